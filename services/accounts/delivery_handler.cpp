@@ -29,6 +29,29 @@ Response delivery_answer(const MailOutcome& outcome, const Mailer& mailer) {
                               {"pause_us", mailer.pause_left_us()}});
 }
 
+// An accepted offer of the lot has replaced the result of the bids.
+Money price_in(const json& auction) {
+    const json settlement = auction.value("settlement", json::object());
+    return read_money(settlement.value("price", auction.at("current_bid")), "price");
+}
+
+MailedLot::Standing standing_in(const json& auction, const std::string& bidder) {
+    using Standing = MailedLot::Standing;
+    const std::string leader = text_member(auction, "highest_bidder");
+    if (auction.at("status") != "OPEN") {
+        const std::string winner =
+            auction.contains("outcome") ? text_member(auction, "winner") : leader;
+        const json settlement = auction.value("settlement", json::object());
+        return settlement.value("winner", winner) == bidder ? Standing::has_won
+                                                            : Standing::owes_nothing;
+    }
+    if (leader != bidder) return Standing::trails;
+    for (const json& correction : auction.value("corrections", json::array())) {
+        if (text_member(correction, "shown_maximum_of") == bidder) return Standing::leads_again;
+    }
+    return Standing::leads;
+}
+
 }  // namespace
 
 std::string read_email(const json& object) {
@@ -58,12 +81,22 @@ struct DeliveryHandler::Draft {
         const bool leads =
             text_member(auction, "highest_bidder") == name_of_account(holder.account);
         if (is_about_bidding && (leads || auction.at("status") != "OPEN")) return;
+        const json corrections = auction.value("corrections", json::array());
+        const bool is_corrected =
+            kind == Notice::Kind::corrected || (kind == Notice::Kind::won && !corrections.empty());
+        const MailedLot::Standing standing = standing_in(auction, name_of_account(holder.account));
+        const bool has_won = standing == MailedLot::Standing::has_won;
+        if (auction.contains("discarded") ||
+            (is_corrected && kind == Notice::Kind::won && !has_won))
+            return;
         const json end = auction.value("closing_time", json());
-        lots[auction_id] = {auction_id, auction.at("name"),
-                            is_about_bidding ? read_money(auction.at("current_bid"), "current_bid")
-                                             : amounts.at(auction_id),
-                            text_member(auction, "currency"),
-                            end.is_number() ? static_cast<std::int64_t>(end.get<double>()) : 0};
+        lots[auction_id] = {
+            auction_id,
+            auction.at("name"),
+            is_about_bidding || is_corrected ? price_in(auction) : amounts.at(auction_id),
+            text_member(auction, "currency"),
+            end.is_number() ? static_cast<std::int64_t>(end.get<double>()) : 0,
+            standing};
     }
 };
 
@@ -160,6 +193,7 @@ void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std:
         for (const json& row : page.at("winners")) {
             for (const json& lot : row.at("lots")) {
                 if (lot.value("settlement", json::object()).contains("paid_at")) continue;
+                if (lot.contains("rehearsal")) continue;
                 const std::uint64_t id = parse_id(text_member(lot, "auction_id")).value_or(0);
                 draft->lots[id] = {id, lot.at("name"), read_money(lot.at("price"), "price"),
                                    text_member(lot, "currency")};

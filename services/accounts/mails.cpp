@@ -63,6 +63,29 @@ std::string title_of(const MailedLot& lot) {
     return normalize_name(lot.name);
 }
 
+std::string standing_text(const Letterhead& head, const MailedLot& lot, const std::string& price) {
+    using Standing = MailedLot::Standing;
+    switch (lot.standing) {
+        case Standing::trails:
+            return say(head, "You do not lead; the price is " + price + ".",
+                       "Sie führen nicht; der Preis ist " + price + ".");
+        case Standing::leads:
+            return say(head, "You lead at " + price + ".", "Sie führen mit " + price + ".");
+        case Standing::leads_again:
+            return say(head,
+                       "You lead again, at " + price +
+                           ". A voided bid has shown your maximum to everybody.",
+                       "Sie führen wieder, mit " + price +
+                           ". Ein gestrichenes Gebot hat Ihr Maximum öffentlich gemacht.");
+        case Standing::has_won:
+            return say(head, "It is yours for " + price + ".",
+                       "Es gehört Ihnen für " + price + ".");
+        case Standing::owes_nothing: break;
+    }
+    return say(head, "You have not won it, and owe nothing for it.",
+               "Sie haben es nicht ersteigert und schulden dafür nichts.");
+}
+
 std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& lot) {
     const std::string name = say(head, '"' + title_of(lot) + '"', "„" + title_of(lot) + "“");
     const std::string price = amount_text(head, lot.amount, lot.currency);
@@ -85,6 +108,10 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
             return say(head, "Bidding on " + name + " goes on: the price is " + price + ".",
                        "Das Bieten auf " + name + " geht weiter: Der Preis ist " + price + ".") +
                    end_text(head, lot);
+        case Kind::corrected:
+            return say(head, "The house has corrected " + name + ". ",
+                       "Das Haus hat " + name + " berichtigt. ") +
+                   standing_text(head, lot, price);
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -105,6 +132,7 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::outbid: return say(head, "Outbid: ", "Überboten: ") + what;
         case Kind::extended:
         case Kind::prolonged: return say(head, "Extended: ", "Verlängert: ") + what;
+        case Kind::corrected: return say(head, "Corrected: ", "Berichtigt: ") + what;
         case Kind::lost:
         case Kind::unsold: break;
     }

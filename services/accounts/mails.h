@@ -39,6 +39,9 @@ struct MailedLot {
     Money amount;
     std::string currency = {};      // "": the house's
     std::int64_t closing_time = 0;  // Unix time; 0: the lot does not end by itself
+    // After a correction: what the lot is for the reader now.
+    enum class Standing : std::uint8_t { trails, leads, leads_again, has_won, owes_nothing };
+    Standing standing = Standing::trails;
 };
 
 // One mail for notices of one kind about one or more lots. It has a link that signs the reader in

@@ -75,14 +75,16 @@ void PriceBoard::apply(const Event& event) {
         case Event::Type::created:
         case Event::Type::edited:
             auction.has_rules = event.has_rules();
-            if (!auction.has_rules) auction.price_units = event.starting_bid.units;
+            auction.price_units = auction.has_rules ? 0 : event.starting_bid.units;
             break;
+        case Event::Type::corrected: auction = {0, auction.status, true}; break;
         case Event::Type::bid:
             if (!auction.has_rules) auction.price_units = event.amount.units;
             break;
         case Event::Type::closed:
         case Event::Type::ended: auction.status = event.status; break;
         case Event::Type::opened:
+        case Event::Type::paused:
         case Event::Type::extended:
         case Event::Type::retracted:
         case Event::Type::settled: break;

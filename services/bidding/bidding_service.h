@@ -18,12 +18,13 @@ struct KnownAuction {
     // A bid must be higher. 0 for an auction with rules, whose price may fall.
     std::int64_t price_units = 0;
     AuctionStatus status = AuctionStatus::open;
-    bool has_rules = false;
+    bool has_rules = false;  // or corrections
 };
 
 // The price and status of the newest auctions (limits::max_screened_auctions), derived from the
 // feed. It may lag behind the auction service and still refuse only bids that can never succeed:
-// prices only rise, and a closed auction remains closed. Loop thread only.
+// prices only rise, and a closed auction remains closed. After a correction, the gateway sends bids
+// past this service. Loop thread only.
 class PriceBoard : public FeedView {
   public:
     std::string log_id() const override { return log_id_; }

@@ -3,6 +3,7 @@
 #include <cassert>
 
 #include "common/base/json_text.h"
+#include "common/base/text.h"
 #include "common/http/piece_stream.h"
 #include "common/limits.h"
 #include "services/contract/json_reader.h"
@@ -29,55 +30,100 @@ bool has_sealed_format(const std::string& rules) {
     return format == "sealed_first_price" || format == "vickrey";
 }
 
+// `details` are those of an event, which begin with the sale.
+std::uint64_t sale_in(std::string_view details) {
+    constexpr std::string_view start = R"("sale_id":")";
+    if (!details.starts_with(start)) return 0;
+    details.remove_prefix(start.size());
+    return parse_number<std::uint64_t>(details.substr(0, details.find('"'))).value_or(0);
+}
+
 }  // namespace
 
 AuctionDocument::AuctionDocument(const Event& created, std::uint64_t lot)
     : id_(created.auction_id),
       lot_(lot),
-      starting_bid_(created.starting_bid),
-      duration_seconds_(created.duration_seconds),
+      sale_id_(sale_in(created.details)),
       closing_time_us_(created.closing_time_us),
       status_(created.status) {
+    describe(created);
+}
+
+void AuctionDocument::describe(const Event& event) {
+    starting_bid_ = event.starting_bid;
+    duration_seconds_ = event.duration_seconds;
     head_ = R"({"id":")" + std::to_string(id_) + R"(","name":)";
-    append_json_string(head_, created.name);
+    append_json_string(head_, event.name);
     head_ += R"(,"description":)";
-    if (created.description) {
-        append_json_string(head_, *created.description);
+    if (event.description) {
+        append_json_string(head_, *event.description);
     } else {
         head_ += "null";
     }
-    if (!created.details.empty()) (head_ += ',') += created.details;
+    if (!event.details.empty()) (head_ += ',') += event.details;
     head_ += R"(,"starting_bid":)";
     append_json_money(head_, starting_bid_);
-    if (!created.has_rules()) return;
-    rules_ = std::make_unique<Rules>();
-    rules_->rules = created.rules;
-    rules_->is_sealed = has_sealed_format(created.rules);
-    rules_->add(created.rule_state, closing_time_us_);
+    if (!event.has_rules()) return;
+    if (rules_ == nullptr) {
+        rules_ = std::make_unique<Rules>();
+        rules_->is_sealed = has_sealed_format(event.rules);
+        rules_->add(event.rule_state, closing_time_us_);
+    }
+    rules_->rules = event.rules;
+}
+
+// An auction gets rules only while it has no bids.
+void AuctionDocument::correct(const Event& event) {
+    describe(event);
+    if (is_over(status_)) {
+        settlement_ = event.settlement;
+        take_result(event);
+    } else if (has_rules()) {
+        rules_->corrected.emplace(current().bid_count, event.rule_state);
+    }
+}
+
+void AuctionDocument::take_result(const Event& event) {
+    if (has_rules()) rules_->result = event.rule_state;
+    if (!event.is_overruled) return;
+    overruling_ = std::make_unique<Overruling>(Overruling{"", event.amount});
+    append_json_string(overruling_->winner_json, event.bidder);
+}
+
+// Changes nothing if a bid moved the end: the bid's event has the new end, too.
+void AuctionDocument::move_end(std::int64_t to_us) {
+    if (closing_time_us() != 0) {
+        moved_by_us_ += to_us - closing_time_us();
+    } else if (to_us != 0) {
+        closing_time_us_ = to_us - moved_by_us_;
+    }
 }
 
 void AuctionDocument::apply(const Event& event) {
     switch (event.type) {
         case Event::Type::created: break;
-        case Event::Type::edited: *this = AuctionDocument(event, lot_); break;
+        case Event::Type::edited: {
+            const bool was_paused = is_paused_;
+            *this = AuctionDocument(event, lot_);
+            is_paused_ = was_paused;
+            break;
+        }
+        case Event::Type::corrected: correct(event); break;
+        case Event::Type::paused: is_paused_ = true; break;
         case Event::Type::bid:
         case Event::Type::retracted: add_bid(event); break;
         case Event::Type::extended:
-            // Changes nothing if a bid moved the end: the bid's event has the new end, too.
-            moved_by_us_ += event.closing_time_us - closing_time_us();
+            move_end(event.closing_time_us);
             if (has_rules() && !event.rules.empty()) rules_->rules = event.rules;
             break;
         case Event::Type::closed:
-        case Event::Type::ended:
-            if (has_rules()) rules_->result = event.rule_state;
-            [[fallthrough]];
+        case Event::Type::ended: take_result(event); [[fallthrough]];
         case Event::Type::opened:
             status_ = event.status;
             status_since_us_ = event.time_us;
+            is_paused_ = false;
             break;
-        case Event::Type::settled:
-            settlement_ = event.settlement;
-            if (has_rules()) rules_->result = event.rule_state;
+        case Event::Type::settled: settlement_ = event.settlement; take_result(event);
     }
 }
 
@@ -111,21 +157,24 @@ void AuctionDocument::Rules::add(const std::string& rule_state, std::int64_t clo
 }
 
 std::string_view AuctionDocument::Rules::rule_state(std::uint32_t bid_count) const {
+    if (corrected && corrected->first == bid_count) return corrected->second;
     return rule_states.between(after[bid_count].start, after[bid_count].end);
 }
 
 std::int64_t AuctionDocument::closing_time_us(Version version) const {
     const bool closed_early = public_status(version.status) == AuctionStatus::closed;
     if (closed_early && status_since_us_ > 0) return status_since_us_;
-    const std::int64_t planned_us =
-        rules_ == nullptr ? closing_time_us_ : rules_->after[version.bid_count].closing_time_us;
+    const std::int64_t by_bids_us =
+        has_rules() ? rules_->after[version.bid_count].closing_time_us : 0;
+    const std::int64_t planned_us = by_bids_us != 0 ? by_bids_us : closing_time_us_;
     return planned_us == 0 ? 0 : planned_us + moved_by_us_;
 }
 
 void AuctionDocument::append_rules(std::string& out, Version version) const {
     const bool is_scheduled = version.status == AuctionStatus::scheduled;
     out += R"(,"state":")";
-    out += is_scheduled ? "SCHEDULED" : to_string(version.status);
+    const bool is_paused = is_paused_ && version.status == AuctionStatus::open;
+    out += is_scheduled ? "SCHEDULED" : is_paused ? "PAUSED" : to_string(version.status);
     out += "\",";
     out += rules_->rules;
     const std::string_view now = is_over(version.status) ? std::string_view(rules_->result)
@@ -184,11 +233,13 @@ void AuctionDocument::append_bid(std::string& out, std::uint32_t number) const {
 
 void AuctionDocument::append_until_bids(std::string& out, Version version,
                                         bool without_bids) const {
+    const Overruling* const result = is_over(version.status) ? overruling_.get() : nullptr;
     out += head_;
     out += R"(,"current_bid":)"sv;
-    append_json_money(out, price(version.bid_count));
+    append_json_money(out, result != nullptr ? result->price : price(version.bid_count));
     out += R"(,"highest_bidder":)"sv;
-    out += highest_bidder_json(version.bid_count);
+    out += result != nullptr ? std::string_view(result->winner_json)
+                             : highest_bidder_json(version.bid_count);
     out += R"(,"duration_seconds":)"sv;
     append_number(out, duration_seconds_);
     out += R"(,"status":")"sv;
@@ -197,7 +248,14 @@ void AuctionDocument::append_until_bids(std::string& out, Version version,
     out += reason_of(version.status);
     out += R"(","closing_time":)"sv;
     append_json_seconds(out, closing_time_us(version));
-    if (rules_ != nullptr) append_rules(out, version);
+    if (rules_ != nullptr) {
+        append_rules(out, version);
+    } else if (result != nullptr && result->winner_json == R"("")") {
+        out += R"(,"outcome":"UNSOLD")"sv;
+    } else if (result != nullptr) {
+        ((out += R"(,"outcome":"SOLD","winner":)"sv) += result->winner_json) += R"(,"price":)"sv;
+        append_json_money(out, result->price);
+    }
     if (!settlement_.empty() && is_over(version.status)) {
         ((out += R"(,"settlement":{)") += settlement_) += '}';
     }

@@ -3,8 +3,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "common/base/append_only.h"
 #include "common/base/money.h"
@@ -17,7 +19,8 @@ namespace gavel {
 // The JSON of one auction, as answers and streams contain it. It follows from the auction's events;
 // a bid is rendered when it is first read, and later answers copy its text. Bids are only appended,
 // so the auction can be rendered as it was after any number of bids. An edit replaces the whole
-// document, since there are no bids yet. Not thread-safe, nor are its const functions.
+// document, since there are no bids yet; a correction changes all versions of it. Not thread-safe,
+// nor are its const functions.
 class AuctionDocument {
   public:
     // The auction as it was after `bid_count` bids.
@@ -42,6 +45,7 @@ class AuctionDocument {
 
     std::uint64_t id() const { return id_; }
     std::uint64_t lot() const { return lot_; }
+    std::uint64_t sale_id() const { return sale_id_; }  // 0: it is in no sale
     std::int64_t closing_time_us() const { return closing_time_us(current()); }
     AuctionStatus status() const { return status_; }
 
@@ -81,10 +85,22 @@ class AuctionDocument {
         AppendText rule_states;      // Event::rule_state after each bid
         AppendList<AfterBid> after;  // by the number of bids
         std::string result;          // Event::rule_state of the event that ended the auction
+        // Replaces the rule state after this number of bids.
+        std::optional<std::pair<std::uint32_t, std::string>> corrected;
         void add(const std::string& rule_state, std::int64_t closing_time_us);
         std::string_view rule_state(std::uint32_t bid_count) const;
     };
 
+    // A result that the house has given.
+    struct Overruling {
+        std::string winner_json;
+        Money price;
+    };
+
+    void describe(const Event& event);
+    void correct(const Event& event);
+    void take_result(const Event& event);
+    void move_end(std::int64_t to_us);
     void add_bid(const Event& event);
     void render_bids(std::uint32_t bid_count) const;
     // 0: the auction does not end by itself.
@@ -93,11 +109,13 @@ class AuctionDocument {
 
     std::uint64_t id_;
     std::uint64_t lot_;
+    std::uint64_t sale_id_ = 0;
     Money starting_bid_;
-    std::int64_t duration_seconds_;
+    std::int64_t duration_seconds_ = 0;
     std::int64_t closing_time_us_;
     std::int64_t moved_by_us_ = 0;  // by operators and corrections of the clock, not by bids
     AuctionStatus status_;
+    bool is_paused_ = false;
     std::int64_t status_since_us_ = 0;
     std::string head_;  // from `{"id"` to the value of starting_bid
     AppendList<Bid> bids_;
@@ -106,8 +124,9 @@ class AuctionDocument {
     // The objects of the first bids, with commas between, and the end of each.
     mutable AppendText bids_text_;
     mutable AppendList<AppendText::Place> bid_ends_;
-    std::unique_ptr<Rules> rules_;  // null: an auction without rules
-    std::string settlement_;        // Event::settlement
+    std::unique_ptr<Rules> rules_;            // null: an auction without rules
+    std::string settlement_;                  // Event::settlement
+    std::unique_ptr<Overruling> overruling_;  // null: the bids have given the result
 };
 
 // The text of AuctionDocument::append_json(), piece by piece. Later bids do not change it.

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "services/contract/json_reader.h"
 
 namespace gavel {
@@ -13,8 +14,9 @@ namespace {
 // An appended "text"sv needs no call of strlen().
 using namespace std::string_view_literals;
 
-constexpr std::array<std::string_view, 9> type_names{
-    "created", "bid", "closed", "ended", "opened", "extended", "retracted", "edited", "settled"};
+constexpr std::array<std::string_view, 11> type_names{"created", "bid",       "closed",    "ended",
+                                                      "opened",  "extended",  "retracted", "edited",
+                                                      "settled", "corrected", "paused"};
 
 // Appends the members that only auctions with rules have.
 void append_rules(std::string& out, const Event& event) {
@@ -22,7 +24,7 @@ void append_rules(std::string& out, const Event& event) {
         if (members.empty()) return;
         ((out += name) += members) += '}';
     };
-    const bool described = event.describes_auction();
+    const bool described = event.has_description();
     if (!described && event.closing_time_us != 0) {
         out += R"(,"closing_time":)";
         append_json_seconds(out, event.closing_time_us);
@@ -37,6 +39,19 @@ void append_rules(std::string& out, const Event& event) {
     }
     object(R"(,"terms":{)", event.rules);
     object(R"(,"moment":{)", event.rule_state);
+}
+
+// Its settlement has another name, since `settlement` marks the stored events of the type
+// `settled`.
+void append_correction(std::string& out, const Event& event) {
+    JSONMembers members(out, false);
+    members.text("bidder", event.bidder);
+    members.money("amount", event.amount);
+    members.text("correction", event.correction);
+    members.text("summary", event.summary);
+    if (!event.voided.empty()) members.text("voided", event.voided);
+    if (!event.affected.empty()) members.text("affected", event.affected);
+    ((members.begin("marks") += '{') += event.settlement) += '}';
 }
 
 }  // namespace
@@ -70,11 +85,12 @@ void append_json(std::string& text, const Event& event) {
     if (event.type == Event::Type::edited) text += R"(,"edited":true)"sv;
     if (is_settlement) ((text += R"(,"settlement":{)") += event.settlement) += '}';
     if (event.has_new_winner) text += R"(,"new_winner":true)"sv;
+    if (event.is_overruled) text += R"(,"overruled":true)"sv;
     text += R"(,"auction_id":)"sv;
     append_number(text, event.auction_id);
     text += R"(,"timestamp":)"sv;
     append_json_seconds(text, event.time_us);
-    if (event.describes_auction()) {
+    if (event.has_description()) {
         text += R"(,"name":)"sv;
         append_json_string(text, event.name);
         text += R"(,"description":)"sv;
@@ -90,6 +106,7 @@ void append_json(std::string& text, const Event& event) {
         append_number(text, event.duration_seconds);
         text += R"(,"closing_time":)"sv;
         append_json_seconds(text, event.closing_time_us);
+        if (event.type == Event::Type::corrected) append_correction(text, event);
     } else {
         if (is_settlement) {
             text += R"(,"name":)"sv;
@@ -140,6 +157,24 @@ std::string read_members(JSONReader& in) {
         return {};
     }
     return std::string(object.substr(1, object.size() - 2));
+}
+
+void read_correction(JSONReader& in, std::string_view name, Event& event) {
+    if (name == "overruled") {
+        event.is_overruled = in.raw() == "true";
+    } else if (name == "correction") {
+        event.correction = in.text();
+    } else if (name == "summary") {
+        event.summary = in.text();
+    } else if (name == "voided") {
+        event.voided = in.text();
+    } else if (name == "affected") {
+        event.affected = in.text();
+    } else if (name == "marks") {
+        event.settlement = read_members(in);
+    } else {
+        in.unknown(name);
+    }
 }
 
 // The names are in the order in which most events have them.
@@ -194,7 +229,7 @@ void read_event(JSONReader& in, Event& event) {
         } else if (name == "retracted_by") {
             event.retracted_by = in.text();
         } else {
-            in.unknown(name);
+            read_correction(in, name, event);
         }
     });
     if (is_edit) event.type = Event::Type::edited;
@@ -317,7 +352,9 @@ std::string history_payload(const Event& event) {
         case Event::Type::edited:
         case Event::Type::settled: return event.name;
         case Event::Type::bid: return event.bidder + " bid " + price();
-        case Event::Type::opened: return "";
+        case Event::Type::corrected: return event.summary;
+        case Event::Type::opened:
+        case Event::Type::paused: return "";
         case Event::Type::extended: {
             std::string seconds;
             append_json_seconds(seconds, event.closing_time_us);

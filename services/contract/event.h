@@ -82,8 +82,8 @@ inline constexpr const char* too_low_body =
 // A public change of an auction, as it travels on the feed (`GET /feed`). `index` and `n` number
 // it: every replica of a log gives the same event the same numbers.
 struct Event {
-    // Only auctions with rules have events `opened` and `retracted`. All others have `extended`
-    // only when an operator or a correction of the clock has moved the end.
+    // Only auctions with rules have `opened`. All others have `retracted` only when the house has
+    // voided a bid, and `extended` when an operator or a correction of the clock has moved the end.
     enum class Type : std::uint8_t {
         created,
         bid,
@@ -92,8 +92,10 @@ struct Event {
         opened,
         extended,
         retracted,
-        edited,   // before the first bid
-        settled,  // after the end: paid, collected, or offered to another bidder
+        edited,     // before the first bid
+        settled,    // after the end: paid, collected, or offered to another bidder
+        corrected,  // by the house, at any time; or discarded with its sale
+        paused,     // with its sale; `opened` ends the pause
     };
 
     std::uint64_t index = 0;  // of the log entry that caused it
@@ -110,10 +112,12 @@ struct Event {
 
     // created, edited: the auction without bids
     bool describes_auction() const { return type == Type::created || type == Type::edited; }
+    // Also `corrected`, which keeps the bids.
+    bool has_description() const { return describes_auction() || type == Type::corrected; }
     std::string name;                        // settled: a summary, as the history has it
     std::optional<std::string> description;  // nothing: JSON null
-    // Category, images, estimates and donor, as members of a JSON object, which answers contain
-    // unchanged.
+    // Sale, category, images, estimates, donor and corrections, as members of a JSON object, which
+    // answers contain unchanged.
     std::string details;
     Money starting_bid;
     std::int64_t duration_seconds = 0;
@@ -124,9 +128,20 @@ struct Event {
     std::string bidder;
     Money amount;
 
-    // settled: members of a JSON object, which answers contain unchanged; "": there are none
+    // settled, corrected: members of a JSON object, which answers contain unchanged; "": there are
+    // none
     std::string settlement;
-    bool has_new_winner = false;  // settled: the bidder has just accepted an offer of the lot
+    // settled, corrected: the bidder has just accepted an offer of the lot, or was awarded it
+    bool has_new_winner = false;
+    // After the end: `bidder` and `amount` are the result, and the house has replaced that of the
+    // bids.
+    bool is_overruled = false;
+
+    // corrected
+    std::string correction;  // its kind, or "discard"
+    std::string summary;     // as the history has it
+    std::string voided;      // void_bid: the bidder
+    std::string affected;    // see Correction in the book
 
     // Only of auctions with rules. `rules` and `rule_state` are members of a JSON object, which
     // answers contain unchanged. They have no secrets.
@@ -180,7 +195,7 @@ const char* to_string(Event::Type type);
 std::optional<Event::Type> parse_event_type(std::string_view name);
 
 // The `payload` of the history: the auction's name, `alice bid $60.0`, the highest bidder, the new
-// end in Unix seconds, or `bob retracted, now $60.0`.
+// end in Unix seconds, or `bob retracted, now $60.0`, or a summary.
 std::string history_payload(const Event& event);
 
 // "<log>-<index>.<n>": identifies an event on the stream and in the history. `log_id` is the

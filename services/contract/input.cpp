@@ -8,6 +8,7 @@
 #include "common/http/json_request.h"
 #include "services/contract/json_reader.h"
 #include "services/contract/limits.h"
+#include "services/contract/names.h"
 
 namespace gavel {
 namespace {
@@ -212,6 +213,13 @@ AuctionStatus read_status(const std::string& text) {
 
 }  // namespace
 
+std::optional<std::uint64_t> read_sale_query(const JSONRequest& request) {
+    const auto text = request.query("sale_id");
+    const auto id = text ? parse_id(*text) : std::nullopt;
+    if (text && !id) throw bad_request("sale_id must be the id of a sale");
+    return id;
+}
+
 AuctionListQuery AuctionListQuery::read(const JSONRequest& request) {
     AuctionListQuery query;
     query.without_bids = read_without_bids(request);
@@ -219,8 +227,20 @@ AuctionListQuery AuctionListQuery::read(const JSONRequest& request) {
     if (limit && *limit == 0) throw bad_request("limit must be at least 1");
     const auto after = request.query("after");
     const auto status = request.query("status");
-    query.paged = limit || after || status;
-    query.limit = static_cast<std::size_t>(limit.value_or(default_page));
+    const auto read_search = [&request](const std::string& name) -> std::optional<std::string> {
+        const std::string text = request.query(name).value_or("");
+        if (text.size() > limits::max_search_bytes) {
+            throw bad_request(name + " is longer than " + std::to_string(limits::max_search_bytes) +
+                              " bytes");
+        }
+        return text.empty() ? std::nullopt : std::optional(searchable_text(normalize_name(text)));
+    };
+    query.sale_id = read_sale_query(request);
+    query.words = read_search("q");
+    query.category = read_search("category");
+    query.paged = limit || after || status || query.is_search();
+    query.limit = static_cast<std::size_t>(
+        limit.value_or(query.is_search() ? limits::max_listed_auctions : default_page));
     if (after) {
         query.after = parse_id(*after);
         if (!query.after) throw bad_request("after must be the id of an auction");

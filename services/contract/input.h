@@ -68,10 +68,20 @@ struct AuctionListQuery {
     std::size_t limit = 0;
     std::optional<std::uint64_t> after;  // id of the last auction of the page before
     std::optional<AuctionStatus> status;
+    // A search is always paged, by default with limits::max_listed_auctions.
+    std::optional<std::uint64_t> sale_id;  // its lots, in catalogue order
+    std::optional<std::string> words;      // searchable_text()
+    std::optional<std::string> category;   // likewise
 
-    // Reads `?limit=&after=&status=&bids=`. Throws HTTPError 400 for invalid values.
+    bool is_search() const { return sale_id || words || category; }
+
+    // Reads `?limit=&after=&status=&bids=&sale_id=&q=&category=`. Throws HTTPError 400 for invalid
+    // values.
     static AuctionListQuery read(const JSONRequest& request);
 };
+
+// `?sale_id=`; nothing if it is missing.
+std::optional<std::uint64_t> read_sale_query(const JSONRequest& request);
 
 // The text of a member; "" when it is missing or not text.
 std::string text_member(const nlohmann::json& object, const char* name);

@@ -53,6 +53,22 @@ inline constexpr std::size_t max_edits = 100;  // of one auction; a further one:
 // saw it.
 inline constexpr std::int64_t bid_pause_after_edit_us = 5'000'000;
 
+// ---- Sales and corrections ------------------------------------------------------------------
+inline constexpr std::size_t max_sales = 10'000;             // a further one: 409
+inline constexpr std::size_t max_sale_lots = 20'000;         // of one sale; a further one: 409
+inline constexpr std::size_t max_sale_name_bytes = 200;      // a longer name: 400
+inline constexpr std::size_t max_terms_bytes = 20'000;       // longer terms: 400
+inline constexpr std::size_t max_sale_bidders = 100'000;     // who accept its terms; then 409
+inline constexpr std::size_t max_lot_number_bytes = 32;      // a longer lot number: 400
+inline constexpr std::int64_t max_interval_seconds = 3'600;  // between two ends; longer: 400
+inline constexpr std::size_t max_search_bytes = 200;         // a longer ?q=: 400
+inline constexpr std::size_t max_corrections = 200;          // of one lot; a further one: 409
+// A sale's end, or a corrected one, that is further away: 400.
+inline constexpr std::int64_t max_time_to_end_us = 3'653LL * 24 * 3'600 * 1'000'000;
+inline constexpr std::int64_t clerk_undo_us = 60 * 1'000'000;  // a later undo by a clerk: 403
+// Corrected lots whose bids a gateway sends past the bidding service. The oldest is dropped.
+inline constexpr std::size_t max_unscreened_lots = 1'000;
+
 // ---- The archive ----------------------------------------------------------------------------
 // Auctions leave the book so long after their end, unless the house has another setting. It is at
 // least a day, so repeated requests and the heads of the day still find them.
@@ -340,6 +356,7 @@ inline constexpr std::size_t stream_window_events = 65'536;  // older Last-Event
 // A snapshot has the newest auctions and events. When auctions are missing it has
 // "truncated": true.
 inline constexpr std::size_t snapshot_auctions = 1'000;
+inline constexpr std::size_t snapshot_lots_of_sale = 60;
 inline constexpr std::size_t snapshot_events = 1'000;
 inline constexpr std::size_t snapshot_bytes = 8 * 1024 * 1024;
 

@@ -60,6 +60,12 @@ std::string comparable_name(std::string_view name) {
     return comparable;
 }
 
+std::string searchable_text(std::string_view text) {
+    if (is_ascii(text)) return comparable_name(text);
+    return mapped(text,
+                  UTF8PROC_COMPAT | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK | UTF8PROC_STRIPCC);
+}
+
 bool is_same_name(std::string_view a, std::string_view b) {
     if (!is_ascii(a) || !is_ascii(b)) return comparable_name(a) == comparable_name(b);
     return std::equal(a.begin(), a.end(), b.begin(), b.end(),

@@ -20,4 +20,7 @@ std::string comparable_name(std::string_view name);
 // comparable_name(a) == comparable_name(b)
 bool is_same_name(std::string_view a, std::string_view b);
 
+// The text without case and accents, for searches.
+std::string searchable_text(std::string_view text);
+
 }  // namespace gavel

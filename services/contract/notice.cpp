@@ -11,8 +11,8 @@
 namespace gavel {
 
 const char* to_string(Notice::Kind kind) {
-    constexpr std::array names = {"won",      "outbid",  "lost",   "unsold",
-                                  "extended", "offered", "unpaid", "prolonged"};
+    constexpr std::array names = {"won",     "outbid", "lost",      "unsold",   "extended",
+                                  "offered", "unpaid", "prolonged", "corrected"};
     return names.at(static_cast<std::size_t>(kind));
 }
 
@@ -81,6 +81,24 @@ void append_offer(const Event& event, std::vector<Notice>& notices) {
     notices.push_back(std::move(notice));
 }
 
+void append_corrected(const Event& event, std::vector<Notice>& notices) {
+    const auto add = [&](const std::string& recipient, const char* reason) {
+        notices.push_back(notice_of(event, Notice::Kind::corrected, recipient));
+        notices.back().reason = reason;
+    };
+    if (event.correction == "discard") return;
+    if (event.correction == "amend") return add("", "amended");
+    if (event.correction == "void_bid") {
+        add(event.voided, "bid_voided");
+        if (!event.affected.empty()) add(event.affected, "maximum_shown");
+        return;
+    }
+    add(event.affected, "result_changed");
+    if (!event.has_new_winner) return;
+    notices.push_back(notice_of(event, Notice::Kind::won, event.bidder));
+    notices.back().reason = "Awarded";
+}
+
 }  // namespace
 
 std::vector<Notice> notices_of(std::span<const Event> events, std::string& leader,
@@ -107,6 +125,8 @@ std::vector<Notice> notices_of(std::span<const Event> events, std::string& leade
                 notices.push_back(notice_of(event, Notice::Kind::won, event.bidder));
                 notices.back().reason = "Offer accepted";
             }
+        } else if (event.type == Event::Type::corrected) {
+            append_corrected(event, notices);
         } else if (is_end(event)) {
             over = true;
             append_end(event, bidders(), notices);

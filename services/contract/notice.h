@@ -26,10 +26,11 @@ struct Notice {
         // Only for mails to their recipient:
         unpaid,     // a reminder, about no single auction
         prolonged,  // `extended`, for a bidder who does not lead
+        corrected,  // public; `reason` says how the house's correction concerns the recipient
     };
     // The public ones.
-    static constexpr Kind kinds[] = {Kind::won,    Kind::outbid,   Kind::lost,
-                                     Kind::unsold, Kind::extended, Kind::offered};
+    static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
+                                     Kind::extended, Kind::offered, Kind::corrected};
 
     Kind kind = Kind::won;
     // Of the event that caused it.
@@ -37,16 +38,16 @@ struct Notice {
     std::uint32_t n = 0;
     std::uint64_t auction_id = 0;
     std::int64_t time_us = 0;
-    std::string recipient;             // "": everybody who follows the auction
-    Money amount;                      // the price; offered: what the lot would cost the recipient
-    std::string reason;                // won, lost, unsold: reason_of() the auction's status
+    std::string recipient;  // "": everybody who follows the auction
+    Money amount;           // the price; offered: what the lot would cost the recipient
+    std::string reason;     // won, lost, unsold: reason_of() the status; corrected: a code
     std::int64_t closing_time_us = 0;  // extended: the new end, Unix time
 };
 
 // The setting in the log that has the progress of mails. Mails are sent from its entry on.
 inline constexpr const char* mail_outbox_setting = "outbox-mail";
 
-// "won", "outbid", "lost", "unsold", "extended", "offered".
+// "won", "outbid", "lost", "unsold", "extended", "offered", "corrected".
 const char* to_string(Notice::Kind kind);
 std::optional<Notice::Kind> parse_notice_kind(std::string_view text);
 

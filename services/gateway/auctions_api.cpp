@@ -97,6 +97,12 @@ AfterCheck AuctionsAPI::cancel(const JSONRequest& request) {
     };
 }
 
+AfterCheck AuctionsAPI::correct(const JSONRequest& request) {
+    return [this, request, id = auction_id_of(request)](const auto&, const Responder& respond) {
+        writes_.correct(request, id, respond);
+    };
+}
+
 void AuctionsAPI::list(const JSONRequest& request, const Responder& respond) {
     const auto query = AuctionListQuery::read(request);
     if (!has_list(view_, query)) {

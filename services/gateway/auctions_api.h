@@ -31,6 +31,7 @@ class AuctionsAPI {
     void send_action(const JSONRequest& request, const Responder& respond);
     void close(const JSONRequest& request, const Responder& respond);
     AfterCheck cancel(const JSONRequest& request);
+    AfterCheck correct(const JSONRequest& request);
 
     void list(const JSONRequest& request, const Responder& respond);
     void read(const JSONRequest& request, const Responder& respond);

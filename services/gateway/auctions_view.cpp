@@ -40,6 +40,7 @@ void AuctionsView::restart(const std::string& log_id) {
     life_ = std::make_shared<const bool>(true);
     lots_ = {};
     in_order_.clear();
+    of_sales_.clear();
     auctions_.clear();
 }
 
@@ -99,10 +100,21 @@ const AuctionDocument* AuctionsView::next(std::uint64_t after_lot,
     return found == lots.end() ? nullptr : at_lot(*found);
 }
 
+std::vector<const AuctionDocument*> AuctionsView::first_of_sale(std::uint64_t sale_id,
+                                                                std::size_t most) const {
+    std::vector<const AuctionDocument*> lots;
+    for (auto at = of_sales_.lower_bound({sale_id, 0});
+         at != of_sales_.end() && at->first == sale_id && lots.size() < most; ++at) {
+        lots.push_back(at_lot(at->second));
+    }
+    return lots;
+}
+
 AuctionsView::Entry& AuctionsView::insert(const Event& created, std::uint64_t lot) {
     auto entry = std::make_shared<Entry>(Entry{AuctionDocument(created, lot)});
     Entry& made = *auctions_.emplace(created.auction_id, std::move(entry)).first->second;
     in_order_.push_back(&made.document);
+    if (made.document.sale_id() != 0) of_sales_.emplace(made.document.sale_id(), lot);
     auto& lots = lots_with(made.document.status());
     lots.insert(lots.end(), lot);
     return made;
@@ -163,6 +175,7 @@ void AuctionsView::forget_oldest() {
         if (changed != 0 && changed + limits::stream_window_events > events_total_) return;
         complete_after_ = std::max(complete_after_, lot);
         lots.erase(lots.begin());
+        of_sales_.erase({(*position)->sale_id(), lot});
         in_order_.erase(position);
         auctions_.erase(id);
     }
@@ -235,6 +248,7 @@ class AuctionList {
 }  // namespace
 
 bool has_list(const AuctionsView& view, const AuctionListQuery& query) {
+    if (query.is_search()) return false;
     if (view.complete_after() == 0) return true;
     if (!query.paged) return lot_before_newest(view) >= view.complete_after();
     const AuctionDocument* const last = query.after ? view.find(*query.after) : nullptr;

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "common/http/json_request.h"
@@ -84,6 +85,9 @@ class AuctionsView : public FeedView {
     // (public_status()). Null: there is none.
     const AuctionDocument* next(std::uint64_t after_lot,
                                 const std::optional<AuctionStatus>& status) const;
+    // Of the lots that the view has, in order of creation.
+    std::vector<const AuctionDocument*> first_of_sale(std::uint64_t sale_id,
+                                                      std::size_t most) const;
     // Expires when the view is emptied.
     std::weak_ptr<const bool> life() const { return life_; }
     // FeedPage::settings_index of the last page.
@@ -121,13 +125,14 @@ class AuctionsView : public FeedView {
     bool caught_up_ = false;
     std::unordered_map<std::uint64_t, std::shared_ptr<Entry>> auctions_;
     std::vector<AuctionDocument*> in_order_;
-    std::array<std::set<std::uint64_t>, 3> lots_;  // by public status
-    std::uint64_t created_count_ = 0;              // the lot of the newest auction
+    std::set<std::pair<std::uint64_t, std::uint64_t>> of_sales_;  // sale and lot
+    std::array<std::set<std::uint64_t>, 3> lots_;                 // by public status
+    std::uint64_t created_count_ = 0;                             // the lot of the newest auction
     std::uint64_t complete_after_ = 0;
     std::shared_ptr<const bool> life_ = std::make_shared<const bool>(true);
 };
 
-// The list has no auction that the view has forgotten.
+// The list is no search, and has no auction that the view has forgotten.
 bool has_list(const AuctionsView& view, const AuctionListQuery& query);
 
 // {"auctions": […]} in order of creation, as of now, and for all pages but the last one "next", the

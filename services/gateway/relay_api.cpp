@@ -73,6 +73,13 @@ void RelayAPI::read_linearizable(const JSONRequest& request, const Responder& re
     pass_on(parts_.auctions, "auction service", linearizable(request), respond);
 }
 
+void RelayAPI::read_secret(const JSONRequest& request, const Responder& respond) {
+    pass_on(parts_.auctions, "auction service", linearizable(request), [respond](Response answer) {
+        answer.headers.set("Cache-Control", "no-store");
+        respond(std::move(answer));
+    });
+}
+
 void RelayAPI::read_page(const JSONRequest& request, const Responder& respond) {
     pass_on(parts_.auctions, "auction service", linearizable(request), noting_next_page(respond));
 }

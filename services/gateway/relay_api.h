@@ -34,6 +34,8 @@ class RelayAPI {
     AfterCheck write(const JSONRequest& request);
     AfterCheck ask_notifier(const JSONRequest& request);
 
+    // read_linearizable() for a secret, which no cache may keep.
+    void read_secret(const JSONRequest& request, const Responder& respond);
     // read_linearizable() for a page of a list.
     void read_page(const JSONRequest& request, const Responder& respond);
 

@@ -35,8 +35,13 @@ Response page_answer(const json& page) {
     return response;
 }
 
+std::string sale_query(const JSONRequest& request) {
+    const auto id = read_sale_query(request);
+    return id ? "&sale_id=" + std::to_string(*id) : "";
+}
+
 std::string page_query(const JSONRequest& request) {
-    std::string query;
+    std::string query = sale_query(request);
     if (const auto limit = request.query_number("limit", limits::max_settlement_page)) {
         query += "&limit=" + std::to_string(*limit);
     }
@@ -181,7 +186,8 @@ void SettlementAPI::answer_with_table(const JSONRequest& request,
         response.body = std::move(table->text);
         answer(std::move(response));
     };
-    read_page(request, short_page_after(after), respond, lifetime_.guard(add));
+    read_page(request, short_page_after(after) + sale_query(request), respond,
+              lifetime_.guard(add));
 }
 
 // Without accounts the lots of each name are public.
@@ -211,6 +217,7 @@ struct SettlementAPI::Debts {
     void add(const json& row) {
         for (const json& lot : row.at("lots")) {
             if (lot.value("settlement", json::object()).contains("paid_at")) continue;
+            if (lot.contains("rehearsal")) continue;
             const std::string bidder = text_member(row, "bidder");
             unreachable.insert(bidder);
             if (const auto account = parse_account_name(bidder)) unasked.insert(*account);

@@ -13,6 +13,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/headers.h"
 #include "common/limits.h"
+#include "services/contract/limits.h"
 #include "services/gateway/stream/stream_window.h"
 
 namespace gavel::gateway {
@@ -55,7 +56,9 @@ void WritePath::create(const JSONRequest& request, const nlohmann::json& auction
     read_name(auction);
     read_starting_bid(auction);
     read_description(auction);
-    if (coordinator_.client == nullptr) {
+    // A vote could not promise a place in a sale until the commit.
+    const bool is_in_sale = !auction.value("sale_id", nlohmann::json()).is_null();
+    if (coordinator_.client == nullptr || is_in_sale) {
         return send(auctions_, request, 0, "/auctions", json_text(auction), std::move(callback));
     }
     const nlohmann::json transaction{{"kind", "create"}, {"request", auction}};
@@ -86,8 +89,8 @@ void WritePath::bid(const JSONRequest& request, std::uint64_t auction_id, const 
         object.money(bid.is_maximum ? "max_amount" : "amount",
                      {bid.amount.units, Money::Notation::decimal});
     }
-    send(bidding_, request, auction_id, auction_path(auction_id, "bid"), std::move(body),
-         std::move(callback));
+    send(corrected_.contains(auction_id) ? auctions_ : bidding_, request, auction_id,
+         auction_path(auction_id, "bid"), std::move(body), std::move(callback));
 }
 
 void WritePath::bulk(const JSONRequest& request, std::uint64_t auction_id, Callback callback) {
@@ -106,6 +109,12 @@ void WritePath::send_action(const JSONRequest& request, std::uint64_t auction_id
     }
     send(auctions_, request, auction_id, auction_path(auction_id, action), std::move(body),
          std::move(callback));
+}
+
+void WritePath::correct(const JSONRequest& request, std::uint64_t auction_id, Callback callback) {
+    corrected_.insert(auction_id);
+    if (corrected_.size() > limits::max_unscreened_lots) corrected_.erase(corrected_.begin());
+    send_body(request, auction_path(auction_id, "corrections"), auction_id, std::move(callback));
 }
 
 void WritePath::send_body(const JSONRequest& request, std::string path, std::uint64_t auction_id,

@@ -66,6 +66,10 @@ class WritePath {
     void send_action(const JSONRequest& request, std::uint64_t auction_id,
                      const std::string& action, const std::string& bidder, Callback callback);
 
+    // A correction can lower the price, which the bidding service learns a moment later. So later
+    // bids on this auction go past that service.
+    void correct(const JSONRequest& request, std::uint64_t auction_id, Callback callback);
+
     // Sends the method and the body of the request to a path of the auction service. `auction_id`:
     // 0, or the auction to which the request's condition applies.
     void send_body(const JSONRequest& request, std::string path, std::uint64_t auction_id,
@@ -108,6 +112,7 @@ class WritePath {
     std::uint64_t last_number_ = 0;
     std::set<std::uint64_t> in_flight_;  // numbers; bounded by the queues of the clients
     std::uint64_t acknowledged_index_ = 0;
+    std::set<std::uint64_t> corrected_;  // auctions; at most limits::max_unscreened_lots
     Lifetime lifetime_;
 };
 

@@ -32,7 +32,7 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
     using Kind = Notice::Kind;
     constexpr NoticeKinds mailed = bit_of(Kind::won) | bit_of(Kind::outbid) |
                                    bit_of(Kind::offered) | bit_of(Kind::unpaid) |
-                                   bit_of(Kind::prolonged);
+                                   bit_of(Kind::prolonged) | bit_of(Kind::corrected);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
         " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind = 0, ?3, ?4)"

@@ -82,12 +82,10 @@ inline std::string public_bids(const Auction& auction) {
 
 // "bid bid extended": the events of a command.
 inline std::string event_names(const Applied& applied) {
-    static const char* const names[] = {"created",  "bid",       "closed", "ended",  "opened",
-                                        "extended", "retracted", "edited", "settled"};
     std::string text;
     for (const auto& event : applied.events) {
         if (!text.empty()) text += ' ';
-        text += names[static_cast<std::size_t>(event.type)];
+        text += gavel::to_string(event.type);
     }
     return text;
 }

@@ -21,7 +21,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         contract conventions crowd documents drill expiry full_disk growth harness images internet
         lots monitoring
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
-        postgres_settings receipts restore people mails replacement_drill
+        postgres_settings receipts restore people mails sales replacement_drill
         raft_disks raft_elections raft_members raft_partitions)
   set(labels system)
   if(name IN_LIST concurrent_tests)
@@ -35,7 +35,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
 endforeach()
 
 # The same answers with the log in PostgreSQL.
-foreach(name contract rules)
+foreach(name contract rules sales)
   add_test(NAME system_${name}_with_postgres
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(system_${name}_with_postgres PROPERTIES LABELS system TIMEOUT ${timeout_seconds}

@@ -78,10 +78,11 @@ class Lots(SystemTest):
         image = {"large": "a" * 64, "small": "b" * 64}
         for changes, reason in (
                 ({}, "give at least one of name, description, category, images, starting_bid, "
-                     "closes_at, estimate_low, estimate_high, donor"),
-                ({"reserve": 5}, "reserve cannot be changed, only name, description, category, "
-                                 "images, starting_bid, closes_at, estimate_low, estimate_high, "
-                                 "donor"),
+                     "closes_at, estimate_low, estimate_high, donor, reserve, seller, currency, "
+                     "lot_number"),
+                ({"proxy": True}, "proxy cannot be changed, only name, description, category, "
+                                  "images, starting_bid, closes_at, estimate_low, estimate_high, "
+                                  "donor, reserve, seller, currency, lot_number"),
                 ({"donor": 5}, "donor must be text"),
                 ({"estimate_low": 9, "estimate_high": 8},
                  "estimate_low must not be above estimate_high"),

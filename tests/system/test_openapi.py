@@ -117,6 +117,7 @@ class OpenAPI(SystemTest):
             self.walk_ends(one)
             self.walk_reads(one)
             self.walk_settlement(one)
+            self.walk_sales()
             self.walk_images()
             stream.wait(lambda events: any(event.type == "notice" for event in events), 10,
                         "a notice")
@@ -259,6 +260,36 @@ class OpenAPI(SystemTest):
         self.walk("POST", settlement, 404, {"auctions": ["999"], "paid": True})
         for query in ("", "?limit=1", "?format=csv"):
             self.walk("GET", settlement, 200, query=query)
+
+    def walk_sales(self) -> None:
+        one, lot = "/api/sales/{sale_id}", "/api/auctions/{auction_id}"
+        defaults = {"format": "english", "increments": 5, "proxy": True, "retractions": False,
+                    "buy_now_policy": "always",
+                    "soft_close": {"window_seconds": 5, "extension_seconds": 5}}
+        made = self.walk("POST", "/api/sales", 201, {
+            "name": "Trial", "currency": "GBP", "rehearsal": True, "terms": "Pay.", "defaults": defaults})
+        sale = {"sale_id": made.json["sale"]["id"]}
+        created = self.walk("POST", "/api/auctions", 201,
+                            {**sale, "name": "Vase", "starting_bid": 10, "reserve": 20})
+        vase = {"auction_id": created.json["auction"]["id"]}
+        self.walk("PATCH", one, 200, {"name": "Rehearsal"}, **sale)
+        for step in ("open", "pause", "resume"):
+            self.walk("POST", f"{one}/{step}", 200, {}, **sale)
+        self.walk("POST", one + "/terms/accept", 200, {}, **sale)
+        self.walk("POST", lot + "/bid", 200, {"max_amount": 50}, **vase)
+        self.walk("POST", lot + "/bid", 200, {"bidder": "bob", "amount": 500}, **vase)
+        for correction in ({"kind": "void_bid", "bidder": "bob", "all": True},
+                           {"kind": "amend", "name": "Blue vase"},
+                           {"kind": "award", "bidder": self.operator.name, "price": 60}):
+            self.walk("POST", lot + "/corrections", 200, {**correction, "reason": "other"}, **vase)
+        self.walk("GET", lot + "/reserve", 200, **vase)
+        self.walk("POST", one + "/close", 200, {}, **sale)
+        for path in ("/api/sales", one, "/api/me"):
+            self.walk("GET", path, 200, **sale)
+        for path in ("/api/auctions", "/api/settlement"):
+            self.walk("GET", path, 200, query="?sale_id=" + sale["sale_id"])
+        self.walk("DELETE", one, 204, **sale)
+        self.walk("GET", lot, 200, **vase)
 
     def walk_images(self) -> None:
         images, image = "/api/images", "/api/images/{sha256}"

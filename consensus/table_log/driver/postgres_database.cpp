@@ -89,12 +89,12 @@ SELECT auction_id, index, n,
          WHEN scheduled THEN 'SCHEDULED'
          WHEN type IN ('created', 'edited', 'opened') THEN 'OPEN'
          ELSE upper(coalesce(closing, type)) END,
-    terms, moment, details, settlement
+    terms, moment, details, coalesce(settlement, marks)
 FROM jsonb_to_recordset(($3::text)::jsonb) AS event (auction_id bigint, index bigint, n integer,
     type text, edited boolean, settlement jsonb, "timestamp" double precision, name text,
     description text, details jsonb, starting_bid numeric, closing_time double precision,
     bidder text, amount numeric, scheduled boolean, automatic boolean, closing text,
-    retracted_by text, terms jsonb, moment jsonb)
+    retracted_by text, terms jsonb, moment jsonb, marks jsonb)
 WHERE EXISTS (SELECT FROM moved))";
 
 constexpr const char* database_name = "the PostgreSQL schema gavel";
@@ -133,6 +133,7 @@ void begin_tables(PostgresConnection& connection, const std::string& log_id) {
     connection.run_script("BEGIN");
     connection.run_script(schema);
     connection.run_script(attachments_schema);
+    connection.run_script(auctions_view);
     const auto version = static_cast<std::uint64_t>(migrations.current_version());
     connection.run({{create_log_sql, {Value::text(log_id), Value::number(version)}}});
 }

@@ -15,9 +15,41 @@ COMMENT ON TABLE gavel.attachments IS
     'Pictures (version 0) and the records of people, which the log names by their hashes';
 )";
 
+inline constexpr const char* auctions_view = R"(
+CREATE OR REPLACE VIEW gavel.auctions AS
+SELECT a.auction_id, a.name, a.description, a.starting_bid, a.time AS created_at,
+    coalesce(s.status, a.status) AS status,
+    coalesce(b.amount, a.starting_bid) AS current_bid,
+    nullif(b.bidder, '') AS highest_bidder,
+    (SELECT count(*) FROM gavel.feed f
+     WHERE f.auction_id = a.auction_id AND f.type IN ('bid', 'retracted')) AS bids,
+    coalesce(e.closes_at, a.closes_at) AS closes_at,
+    s.time AS status_since
+FROM (SELECT DISTINCT ON (auction_id) auction_id, name, description, starting_bid, closes_at,
+          min(status) OVER (PARTITION BY auction_id) AS status,
+          min(time) OVER (PARTITION BY auction_id) AS time
+      FROM gavel.feed WHERE type IN ('created', 'edited', 'corrected')
+      ORDER BY auction_id, index DESC, n DESC) a
+LEFT JOIN LATERAL
+    (SELECT amount, bidder FROM gavel.feed f
+     WHERE f.auction_id = a.auction_id
+         AND f.type IN ('bid', 'retracted', 'closed', 'ended', 'settled', 'corrected')
+     ORDER BY index DESC, n DESC LIMIT 1) b ON true
+LEFT JOIN LATERAL
+    (SELECT closes_at FROM gavel.feed f
+     WHERE f.auction_id = a.auction_id AND f.closes_at IS NOT NULL
+     ORDER BY index DESC, n DESC LIMIT 1) e ON true
+LEFT JOIN LATERAL
+    (SELECT status, time FROM gavel.feed f
+     WHERE f.auction_id = a.auction_id AND f.type IN ('opened', 'closed', 'ended')
+     ORDER BY index DESC, n DESC LIMIT 1) s ON true;
+COMMENT ON VIEW gavel.auctions IS 'Each auction as everybody sees it now';
+)";
+
 // The version is in gavel.log. Services of the release before may still use the tables while a step
 // runs, and after it.
-inline const Migrations migrations{.oldest_version = 1, .steps = {attachments_schema}};
+inline const Migrations migrations{.oldest_version = 1,
+                                   .steps = {attachments_schema, auctions_view}};
 
 // The other tables and views of a log. Their comments are shown by \d+ in psql.
 inline constexpr const char* schema = R"(
@@ -101,34 +133,6 @@ SELECT auction_id, index, time, bidder, amount, automatic, retracted_by
 FROM gavel.feed WHERE type IN ('bid', 'retracted');
 COMMENT ON VIEW gavel.bids IS
     'The bids as everybody sees them. After a retraction there is a row with the new highest bid';
-
-CREATE VIEW gavel.auctions AS
-SELECT a.auction_id, a.name, a.description, a.starting_bid, a.time AS created_at,
-    coalesce(s.status, a.status) AS status,
-    coalesce(b.amount, a.starting_bid) AS current_bid,
-    nullif(b.bidder, '') AS highest_bidder,
-    (SELECT count(*) FROM gavel.feed f
-     WHERE f.auction_id = a.auction_id AND f.type IN ('bid', 'retracted')) AS bids,
-    coalesce(e.closes_at, a.closes_at) AS closes_at,
-    s.time AS status_since
-FROM (SELECT DISTINCT ON (auction_id) auction_id, name, description, starting_bid, closes_at,
-          status, min(time) OVER (PARTITION BY auction_id) AS time
-      FROM gavel.feed WHERE type IN ('created', 'edited')
-      ORDER BY auction_id, index DESC, n DESC) a
-LEFT JOIN LATERAL
-    (SELECT amount, bidder FROM gavel.feed f
-     WHERE f.auction_id = a.auction_id
-         AND f.type IN ('bid', 'retracted', 'closed', 'ended', 'settled')
-     ORDER BY index DESC, n DESC LIMIT 1) b ON true
-LEFT JOIN LATERAL
-    (SELECT closes_at FROM gavel.feed f
-     WHERE f.auction_id = a.auction_id AND f.closes_at IS NOT NULL
-     ORDER BY index DESC, n DESC LIMIT 1) e ON true
-LEFT JOIN LATERAL
-    (SELECT status, time FROM gavel.feed f
-     WHERE f.auction_id = a.auction_id AND f.type IN ('opened', 'closed', 'ended')
-     ORDER BY index DESC, n DESC LIMIT 1) s ON true;
-COMMENT ON VIEW gavel.auctions IS 'Each auction as everybody sees it now';
 )";
 
 }  // namespace gavel::table_log

@@ -83,6 +83,52 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::no_lot_offer:
             return {
                 {{409, "no_lot_offer"}, "this lot is not offered to this bidder, or no longer"}};
+        case OutcomeCode::no_such_sale: return {{404, no_sale_message}};
+        case OutcomeCode::sale_state:
+            return {{{409, "sale_state"}, "this is not possible in the present state of the sale"}};
+        case OutcomeCode::sale_paused: return {{{409, "sale_paused"}, "the sale is paused"}};
+        case OutcomeCode::sale_has_bids:
+            return {{{409, "sale_has_bids"},
+                     "only a rehearsal or a sale without bids can be discarded"}};
+        case OutcomeCode::sale_has_lots:
+            return {{{409, "sale_has_lots"}, "the currency of a sale with lots cannot be changed"}};
+        case OutcomeCode::sale_full:
+            return {{{409, "sale_full"},
+                     "there is no room: the limits are 10,000 sales, each with 20,000 lots and "
+                     "100,000 bidders"}};
+        case OutcomeCode::lot_number_taken:
+            return {{{409, "lot_number_taken"}, "another lot of this sale has this lot_number"}};
+        case OutcomeCode::breaks_sale:
+            return {{{400, "breaks_sale"},
+                     "a lot of a sale has the sale's currency, and keeps an end once it is open; "
+                     "only such a lot has a lot_number"}};
+        case OutcomeCode::terms_not_accepted:
+            return {{{409, "terms_not_accepted"},
+                     "accept the terms of the sale first, with POST /api/sales/ID/terms/accept"}};
+        case OutcomeCode::ends_too_late:
+            return {{{400, "ends_too_late"}, "closes_at must be within ten years"}};
+        case OutcomeCode::no_journal:
+            return {{{409, "no_journal"},
+                     "this auction has no proof, which would show the correction"}};
+        case OutcomeCode::too_many_corrections:
+            return {{{409, "too_many_corrections"},
+                     "this lot has 200 corrections, and can have no more"}};
+        case OutcomeCode::sealed:
+            return {{{409, "sealed"}, "the bids are sealed: correct the result after the end"}};
+        case OutcomeCode::nothing_to_void:
+            return {{{409, "nothing_to_void"}, "this bidder has no bid on this auction"}};
+        case OutcomeCode::below_price:
+            return {{{409, "below_price"},
+                     "price is below the lot's price: add force to award it anyway"}};
+        case OutcomeCode::reserve_not_met:
+            return {{{409, "reserve_not_met"},
+                     "the reserve is not met: add force to award the lot anyway"}};
+        case OutcomeCode::reserve_rises:
+            return {{{409, "reserve_rises"}, "after the first bid the reserve can only fall"}};
+        case OutcomeCode::not_own_entry:
+            return {{{403, "not_own_entry"},
+                     "a clerk can undo only the own last entry for a lot, within a minute: ask an "
+                     "operator"}};
         case OutcomeCode::over_limit:
             return {
                 {ErrorStatus::in_header_only(409, "over_limit"), "This bid exceeds your limit"}};

@@ -16,6 +16,8 @@
 // first answer again, at any later time.
 namespace gavel::auction {
 
+inline constexpr auto no_sale_message = "sale not found";
+
 // The answer to a command about one auction. `document` may be null only if the outcome has no
 // auction. `lean` leaves out the bids.
 Response answer_for(const Outcome& outcome, const AuctionDocument* document, int success_status,

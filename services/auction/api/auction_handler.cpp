@@ -33,12 +33,13 @@ const JSONRequestHandler& AuctionHandler::handler_of(std::string_view resource,
     if (resource == "auctions") {
         if (part == "bid" || part == "bids" || part == "buy_now" || part == "retract")
             return *bids_;
-        if (part == "offer") return *settlement_;
+        if (part == "offer" || part == "corrections") return *settlement_;
         return part == "proof" ? *log_ : *auctions_;
     }
     if (resource == "feed" || resource == "log" || resource == "archive") return *log_;
     if (resource == "two_phase" || resource == "transactions") return *transactions_;
     if (resource == "settings" || resource == "house" || resource == "messages") return *settings_;
+    if (resource == "sales") return *sales_;
     if (resource == "people") return *people_;
     if (resource == "attachments") return *attachments_;
     if (resource == "settlement") return *settlement_;

@@ -38,6 +38,7 @@ class AuctionHandler : public JSONRequestHandler {
     Submitter submitter_;
     const std::unique_ptr<JSONRequestHandler> auctions_ = auctions_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> bids_ = bids_handler(submitter_);
+    const std::unique_ptr<JSONRequestHandler> sales_ = sales_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> settlement_ = settlement_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> transactions_ = transactions_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> settings_ = settings_handler(submitter_);

@@ -40,10 +40,23 @@ class AuctionPage {
                                          [after](const auto& one) { return one->number <= after; });
         for (; next != auctions.end(); ++next) {
             const Auction& auction = **next;
-            if (query_.status && public_status(auction.status) != *query_.status) continue;
+            if (!is_wanted(auction, false)) continue;
             if (!add_left(auction.number) || !add(auction)) return;
         }
         add_left(std::numeric_limits<std::uint64_t>::max());
+    }
+    // Chooses the lots from this position in the catalogue on.
+    void choose(const Sale& sale, std::size_t first) {
+        std::map<AuctionId, const Auction*> left;
+        for (const auto& [number, auction] : archived_) left.emplace(auction.id, &auction);
+        for (std::size_t position = first; position < sale.lots.size(); ++position) {
+            const AuctionId id = sale.lots[position].id;
+            const Auction* auction = live_.book().find(id);
+            const bool has_left = auction == nullptr;
+            if (has_left && !left.contains(id)) continue;
+            if (has_left) auction = left.at(id);
+            if (is_wanted(*auction, has_left) && !add(*auction)) return;
+        }
     }
     const std::string& next() const { return next_; }
 
@@ -66,6 +79,17 @@ class AuctionPage {
         std::shared_ptr<const AuctionDocument> document = nullptr;
         AuctionDocument::Version version = {};
     };
+
+    bool is_wanted(const Auction& auction, bool has_left) const {
+        if (query_.status && public_status(auction.status) != *query_.status) return false;
+        if (!query_.words && !query_.category) return true;
+        const auto fits = [this](const SearchText& text) {
+            return (!query_.category || text.has_category(*query_.category)) &&
+                   (!query_.words || text.has_words(*query_.words));
+        };
+        if (auction.is_discarded()) return false;
+        return has_left ? fits(SearchText(auction)) : fits(live_.search_text(auction));
+    }
 
     // False when the page is full.
     bool add(const Auction& auction) {
@@ -127,6 +151,26 @@ void add_archived(ArchivedAuctions& archived, const std::vector<LeftAuction>& fo
 
 }  // namespace
 
+std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale, std::size_t first,
+                                     std::size_t most) {
+    std::vector<AuctionId> ids;
+    if (!book.some_have_left()) return ids;
+    for (std::size_t i = first; i < sale.lots.size() && i - first < most; ++i) {
+        if (book.find(sale.lots[i].id) == nullptr) ids.push_back(sale.lots[i].id);
+    }
+    return ids;
+}
+
+std::function<std::vector<LeftAuction>(Archive&)> reader_of(std::vector<AuctionId> ids) {
+    return [ids = std::move(ids)](Archive& archive) {
+        std::vector<LeftAuction> found;
+        for (const AuctionId id : ids) {
+            for (LeftAuction& left : archive.read(id)) found.push_back(std::move(left));
+        }
+        return found;
+    };
+}
+
 void when_found(AuctionHouse& house, std::optional<AuctionId> after, const Responder& respond,
                 const std::function<void(const Auction* last)>& then) {
     const auto answer = [&house, after, respond, then](AuctionHouse::ArchiveRead read) {
@@ -152,10 +196,23 @@ void answer_after(const Auction* last, AuctionHouse& house, const AuctionListQue
         limit = limits::max_listed_auctions;
         after = book.created_count() - std::min<std::uint64_t>(book.created_count(), limit);
     }
-    const auto answer = [&house, query, after, limit, respond](ArchivedAuctions archived) {
+    const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
+    if (query.sale_id && sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
+    std::size_t first = 0;  // in the sale's catalogue
+    if (sale != nullptr && last != nullptr) {
+        if (last->sale_id() != sale->id) {
+            return respond(JSONResponse::error(400, "after must be the id of a lot of this sale"));
+        }
+        first = sale->position_of(last->place->lot_number) + 1;
+    }
+    const auto answer = [&house, query, after, first, limit, respond](ArchivedAuctions archived) {
         const auto page =
             std::make_shared<AuctionPage>(house.live(), query, limit, std::move(archived));
-        page->choose(after);
+        if (!query.sale_id) {
+            page->choose(after);
+        } else if (const Sale* const now = house.live().book().sales().find(*query.sale_id)) {
+            page->choose(*now, first);
+        }
         Response response =
             response_in_pieces(house.scheduler(), "application/json",
                                [page](std::string& out) { return page->append_piece(out); });
@@ -165,11 +222,24 @@ void answer_after(const Auction* last, AuctionHouse& house, const AuctionListQue
         respond(std::move(response));
     };
     if (!book.some_have_left() || query.status == AuctionStatus::open) return answer({});
+    std::function<std::vector<LeftAuction>(Archive&)> read = [after, status = query.status,
+                                                              limit](Archive& archive) {
+        return archive.created_after(after, status, limit + 1);
+    };
+    if (query.is_search()) {
+        const bool skips_lots = query.status || query.words || query.category;
+        std::vector<AuctionId> ids;
+        if (sale != nullptr)
+            ids = archived_lots(book, *sale, first, skips_lots ? SIZE_MAX : limit + 1);
+        if (ids.empty()) return answer({});
+        read = reader_of(std::move(ids));
+        after = 0;
+    }
     // The archive's thread decodes those that it reads.
     const auto archived = std::make_shared<ArchivedAuctions>();
     house.read_archive(
-        [archived, after, status = query.status, limit](Archive& archive) {
-            add_archived(*archived, archive.created_after(after, status, limit + 1), status, after);
+        [archived, after, status = query.status, read](Archive& archive) {
+            add_archived(*archived, read(archive), status, after);
             return std::vector<LeftAuction>();
         },
         [&house, archived, status = query.status, after, answer, respond](const auto& unstored) {

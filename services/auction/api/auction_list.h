@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <optional>
+#include <vector>
 
 #include "common/http/response.h"
 #include "services/auction/house/auction_house.h"
@@ -10,10 +11,17 @@
 namespace gavel::auction {
 
 // {"auctions": […]} in order of creation, from the book and the archive, and for all pages but the
-// last one "next", the `after` of the next page. 400 if `after` is no auction; 503 if the archive
-// cannot be read now. Borrows the house.
+// last one "next", the `after` of the next page. A sale's lots are in catalogue order; other
+// searches leave out the archive. 400 if `after` is no auction; 404 for an unknown sale; 503 if the
+// archive cannot be read now. Borrows the house.
 void answer_with_auctions(AuctionHouse& house, const AuctionListQuery& query,
                           const Responder& respond);
+
+// The lots of the sale that have left the book, at most `most` from this position in its catalogue.
+std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale,
+                                     std::size_t first = 0, std::size_t most = SIZE_MAX);
+// For AuctionHouse::read_archive().
+std::function<std::vector<LeftAuction>(Archive&)> reader_of(std::vector<AuctionId> ids);
 
 // For a list that continues after an auction: reads it, from the archive if necessary, and passes
 // it to `then`, which may use it until it returns. Passes null if `after` is nothing. Answers with

@@ -61,6 +61,11 @@ class Authorization {
         check_bidder(Right::retract, retraction.bidder);
     }
     void operator()(CreateAuction& create) const {
+        // Without a consignor, the lot of a sale is the house's own.
+        if (create.sale_id != 0 && caller_.role != Role::seller) {
+            check(Right::operate, Relation::nobody);
+            if (create.rules->seller.empty()) return;
+        }
         const bool names_seller = create.rules && !create.rules->seller.empty();
         if (names_seller) {
             const Relation relation = relation_to(create.rules->seller, "seller");
@@ -73,8 +78,32 @@ class Authorization {
         if (!create.rules) create.rules = AuctionRules();
         create.rules->seller = caller_.name();
     }
-    void operator()(const CloseAuction&) const { check_owner(); }
-    void operator()(const EditAuction&) const { check_owner(); }
+    void operator()(const CloseAuction&) const {
+        if (is_in_sale()) check(Right::operate, Relation::nobody);
+        check_owner();
+    }
+    void operator()(EditAuction& edit) const {
+        check_owner();
+        const bool changes_order = is_in_sale() && (edit.closes_at_us || edit.lot_number);
+        if (changes_order || edit.seller) check(Right::operate, Relation::nobody);
+        if (edit.seller && !edit.seller->empty()) relation_to(*edit.seller, "seller");
+    }
+    // The book decides what a clerk can undo.
+    void operator()(CorrectAuction& correct) const {
+        check(correct.kind == CorrectionKind::amend ? Right::operate : Right::desk,
+              Relation::nobody);
+        if (correct.bidder.empty()) return;
+        const Relation relation = relation_to(correct.bidder, "bidder");
+        if (correct.kind != CorrectionKind::award) return;
+        if (mode_ == AccessMode::accounts) check(Right::bid, relation);
+        if (caller_.role == Role::clerk && relation != Relation::nobody) {
+            check_desk(account_named(correct.bidder));
+        }
+    }
+    void operator()(const CreateSale&) const { check(Right::operate, Relation::nobody); }
+    void operator()(const EditSale&) const { check(Right::operate, Relation::nobody); }
+    void operator()(const SteerSale&) const { check(Right::operate, Relation::nobody); }
+    void operator()(AcceptTerms& accept) const { check_bidder(Right::bid, accept.bidder); }
     void operator()(const CancelAuction&) const { check(Right::operate, Relation::nobody); }
     void operator()(const ExtendAuctions&) const { check(Right::operate, Relation::nobody); }
     void operator()(const RemoveImage&) const { check(Right::operate, Relation::nobody); }
@@ -129,6 +158,7 @@ class Authorization {
     void operator()(const AbortTransaction&) const {}
     void operator()(const FinishTransaction&) const {}
     void operator()(const ExpireAuction&) const {}
+    void operator()(const SteerLot&) const {}
     void operator()(const SetClockOffset&) const {}
     void operator()(const RecallAuction&) const {}
     void operator()(const UseMailedLink&) const {}
@@ -139,6 +169,8 @@ class Authorization {
 
   private:
     void check(Right right, Relation relation) const { require(mode_, right, caller_, relation); }
+
+    bool is_in_sale() const { return auction_ != nullptr && auction_->place; }
 
     // Clerks do not reach the accounts of the staff.
     void check_desk(AccountNumber number) const {
@@ -152,7 +184,7 @@ class Authorization {
     void check_owner() const {
         const bool has_rules = auction_ != nullptr && auction_->rule_state != nullptr;
         const std::string owner = has_rules ? auction_->rule_state->rules.seller : "";
-        check(Right::close, owner.empty()                             ? Relation::nobody
+        check(Right::close, owner.empty() && !is_in_sale()            ? Relation::nobody
                             : caller_.role && owner == caller_.name() ? Relation::self
                                                                       : Relation::other);
     }
@@ -232,6 +264,18 @@ void respell(std::string& name, const Auction& auction) {
     if (!search(auction.rule_state->sealed)) search(auction.rule_state->offers);
 }
 
+// A correction can name any earlier bidder.
+void respell_earlier(std::string& name, const Auction& auction) {
+    if (name.empty() || name.starts_with('#')) return;
+    for (std::size_t number = auction.bids.size(); number > 0; --number) {
+        const Bid bid = auction.bids[number - 1];
+        if (!is_same_name(bid.bidder, name)) continue;
+        name = bid.bidder;
+        return;
+    }
+    respell(name, auction);
+}
+
 }  // namespace
 
 CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
@@ -278,6 +322,8 @@ void use_known_spelling(Action& action, const Auction& auction) {
     const auto replace = [&auction]<class T>(T& known) {
         if constexpr (std::is_same_v<T, PlaceBids>) {
             for (auto& offer : known.offers) respell(offer.bidder, auction);
+        } else if constexpr (std::is_same_v<T, CorrectAuction>) {
+            respell_earlier(known.bidder, auction);
         } else if constexpr (requires { known.bidder; }) {
             respell(known.bidder, auction);
         }

@@ -63,6 +63,12 @@ class Page {
         JSONObject members(out);
         members.text("auction_id", std::to_string(auction.id));
         members.text("name", auction.name);
+        if (auction.place) {
+            members.text("sale_id", std::to_string(auction.place->sale_id));
+            members.text("lot_number", auction.place->lot_number);
+            const Sale* const sale = live_.book().sales().find(auction.place->sale_id);
+            if (sale != nullptr && sale->details.is_rehearsal) members.flag("rehearsal", true);
+        }
         const std::string currency = currency_of(auction);
         if (!currency.empty()) members.text("currency", currency);
         if (price != nullptr) members.money("price", *price);
@@ -133,7 +139,10 @@ std::string offers_to(const std::string& bidder, const LiveBook& live, const Pag
     for (auto at = offered.lower_bound(first);
          at != offered.end() && at->has_same_bidder(first) && count < limits::max_settlement_page;
          ++at) {
-        const Auction& auction = *live.book().find(at->auction_id);
+        // The place of a withdrawn offer can outlive its auction.
+        const Auction* const found = live.book().find(at->auction_id);
+        if (found == nullptr) continue;
+        const Auction& auction = *found;
         const LotOffer* const offer = auction.settlement->open_offer(now_us);
         const bool is_open =
             offer != nullptr && SettlementIndex::place_of(offer->bidder, auction.id) == *at;
@@ -184,10 +193,10 @@ std::string settlement_page(const LiveBook& live, const SettlementQuery& query, 
     auto next_archived = archived.begin();
     // Adds the lot to the page; returns false when the page is full.
     const auto add = [&](const Place& place, const Auction& auction) {
-        const AuctionResult result = current_result(auction);
-        if (SettlementIndex::place_of(result.winner, auction.id) != place) return true;
+        if (query.sale_id && auction.sale_id() != *query.sale_id) return true;
+        if (SettlementIndex::place_of(auction) != place) return true;
         if (count == query.limit) return false;
-        page.add(place, auction, result);
+        page.add(place, auction, current_result(auction));
         last_id = auction.id;
         ++count;
         return true;
@@ -229,9 +238,13 @@ void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
         const auto next_lots = [start, most = query.limit + 1](Archive& archive) {
             return archive.won_after(start, most);
         };
-        if (!house.live().book().some_have_left()) {
-            return answer(std::optional(std::vector<LeftAuction>()));
-        }
+        const AuctionBook& book = house.live().book();
+        const Sale* const sale = book.sales().find(query.sale_id.value_or(0));
+        if (query.sale_id && sale == nullptr)
+            return respond(JSONResponse::error(404, no_sale_message));
+        if (!book.some_have_left()) return answer(std::optional(std::vector<LeftAuction>()));
+        if (sale != nullptr)
+            return house.read_archive(reader_of(archived_lots(book, *sale)), answer);
         house.read_archive(next_lots, answer);
     };
     when_found(house, query.after, respond, read);

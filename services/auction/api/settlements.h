@@ -25,6 +25,7 @@ std::int64_t read_seconds(const nlohmann::json& object, std::int64_t most,
 
 struct SettlementQuery {
     std::optional<std::string> bidder = {};  // only the lots that this bidder has won or can accept
+    std::optional<SaleId> sale_id = {};      // only its lots
     std::optional<AuctionId> after = {};     // the last lot of the page before
     std::size_t limit = limits::max_settlement_page;
 };

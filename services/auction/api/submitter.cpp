@@ -43,9 +43,14 @@ std::uint64_t keys_in(const Command& command, const AuctionBook& book) {
     return is_refused ? std::max<std::uint64_t>(bids->offers.size(), 1) : 1;
 }
 
-// Adds what the log's owner decides about a new auction: whether it needs an account for good, and
-// the seed for the commitments to its secrets.
-void complete_create(Action& action, AccessMode mode, AuctionHouse& house) {
+// Adds what the log's owner decides: the seed for the commitments to an auction's secrets; for a
+// new one also whether it needs an account for good, and the rule of its soft close.
+void complete_action(Action& action, AccessMode mode, AuctionHouse& house) {
+    auto* edit = std::get_if<EditAuction>(&action);
+    const auto* const correct = std::get_if<CorrectAuction>(&action);
+    if (correct != nullptr && correct->amendment) edit = &*correct->amendment;
+    if (edit != nullptr && edit->changes_rules())
+        edit->seed = house.host().random_bytes(limits::seed_bytes);
     auto* create = std::get_if<CreateAuction>(&action);
     if (auto* prepare = std::get_if<PrepareTransaction>(&action)) {
         create = std::get_if<CreateAuction>(&prepare->action);
@@ -53,7 +58,10 @@ void complete_create(Action& action, AccessMode mode, AuctionHouse& house) {
     if (create == nullptr) return;
     create->needs_account =
         mode == AccessMode::accounts && house.rules_version() >= Command::rules_with_people;
-    if (create->rules) create->seed = house.host().random_bytes(limits::seed_bytes);
+    if (!create->rules) return;
+    create->seed = house.host().random_bytes(limits::seed_bytes);
+    create->rules->new_leaders_extend =
+        create->rules->soft_close && house.rules_version() >= Command::rules_with_sales;
 }
 
 // Strangers make such accounts, so their refused bids must not enter the log for a key's sake.
@@ -98,7 +106,7 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
         name_check_ && mode == AccessMode::open && name_check_(request, caller, action, auction);
     authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book.accounts(),
               auction);
-    complete_create(action, mode, house_);
+    complete_action(action, mode, house_);
     Command command;
     if (caller.role) command.caller = caller.name();
     command.action = std::move(action);

@@ -28,6 +28,10 @@ std::vector<Digest> images_in(const Action& action) {
         if constexpr (std::is_same_v<T, EditAuction>) {
             if (known.images) append_hashes(*known.images, hashes);
         }
+        if constexpr (std::is_same_v<T, CorrectAuction>) {
+            const bool has_images = known.amendment && known.amendment->images;
+            if (has_images) append_hashes(*known.amendment->images, hashes);
+        }
     };
     std::visit(read, action);
     if (const auto* prepare = std::get_if<PrepareTransaction>(&action)) {

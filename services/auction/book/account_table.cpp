@@ -310,9 +310,10 @@ void AccountTable::remove_all(AccountNumber number) {
 
 // ---- Costs -------------------------------------------------------------------------------------
 
-AccountTable::Ledger AccountTable::ledger(AccountNumber number) const {
+const AccountTable::Ledger& AccountTable::ledger(AccountNumber number) const {
+    static const Ledger empty;
     const auto found = ledgers_.find(number);
-    return found == ledgers_.end() ? Ledger() : found->second;
+    return found == ledgers_.end() ? empty : found->second;
 }
 
 template <class Change>
@@ -320,22 +321,39 @@ void AccountTable::change_ledger(AccountNumber number, Change change) {
     if (number == 0) return;
     const auto found = ledgers_.try_emplace(number).first;
     change(found->second);
-    if (found->second.units == 0 && found->second.open_auctions == 0) ledgers_.erase(found);
+    if (found->second.sums.sums().empty() && found->second.open_auctions == 0)
+        ledgers_.erase(found);
 }
 
 void AccountTable::add_cost(const Cost& cost, int sign) {
-    change_ledger(cost.account, [&](Ledger& ledger) { ledger.units += sign * cost.units; });
+    change_ledger(cost.account,
+                  [&](Ledger& ledger) { ledger.sums.add(cost.scope, sign * cost.units); });
 }
 
 void AccountTable::add_archived_cost(const Cost& cost, std::int64_t won_us) {
     if (cost.account == 0 || cost.units == 0) return;
     add_cost(cost);
+    if (cost.scope != unknown_currency) {
+        ScopedCosts& scoped = scoped_costs_[cost.account];
+        scoped.units[cost.scope] += cost.units;
+        scoped.last_win_us = std::max(scoped.last_win_us, won_us);
+        return;
+    }
     ArchivedCosts& costs = archived_costs_[cost.account];
     costs.units += cost.units;
     costs.last_win_us = std::max(costs.last_win_us, won_us);
 }
 
 void AccountTable::remove_archived_cost(const Cost& cost) {
+    if (cost.scope != unknown_currency) {
+        const auto scoped = scoped_costs_.find(cost.account);
+        if (scoped == scoped_costs_.end() || !scoped->second.units.contains(cost.scope)) return;
+        add_cost(cost, -1);
+        auto& units = scoped->second.units;
+        if ((units[cost.scope] -= cost.units) == 0) units.erase(cost.scope);
+        if (units.empty()) scoped_costs_.erase(scoped);
+        return;
+    }
     const auto found = archived_costs_.find(cost.account);
     if (found == archived_costs_.end()) return;
     add_cost(cost, -1);
@@ -343,9 +361,18 @@ void AccountTable::remove_archived_cost(const Cost& cost) {
     if (found->second.units == 0) archived_costs_.erase(found);
 }
 
+std::int64_t AccountTable::last_archived_win_us(AccountNumber number) const {
+    const auto last_in = [number](const auto& costs) -> std::int64_t {
+        const auto found = costs.find(number);
+        return found == costs.end() ? 0 : found->second.last_win_us;
+    };
+    return std::max(last_in(archived_costs_), last_in(scoped_costs_));
+}
+
+// REQUIRES: both are of the same auction.
 void AccountTable::replace_cost(const Cost& before, const Cost& after) {
     if (before.account == after.account) {
-        add_cost({after.account, after.units - before.units});
+        add_cost({after.account, after.units - before.units, after.scope});
     } else {
         add_cost(before, -1);
         add_cost(after);
@@ -353,13 +380,13 @@ void AccountTable::replace_cost(const Cost& before, const Cost& after) {
 }
 
 std::optional<std::int64_t> AccountTable::affordable_units(AccountNumber number,
-                                                           std::int64_t cost) const {
+                                                           std::int64_t other_units) const {
     const Account* const account = find(number);
     if (account == nullptr) return any_amount;
     if (account->state != AccountState::active && !mutated("suspensions_come_late")) {
         return std::nullopt;
     }
-    return account->rights.limit_units - committed_units(number) + cost;
+    return account->rights.limit_units - other_units;
 }
 
 void AccountTable::add_open_auction(AccountNumber owner, int sign) {

@@ -11,6 +11,7 @@
 
 #include "common/base/crypto.h"
 #include "services/auction/book/command.h"
+#include "services/auction/book/commitments.h"
 #include "services/auction/book/format/codec.h"
 #include "services/contract/account.h"
 
@@ -51,6 +52,7 @@ struct Credential {
 struct Cost {
     AccountNumber account = 0;
     std::int64_t units = 0;
+    LimitScope scope = unknown_currency;
 };
 
 // The number in a name like "#42"; 0 for all other names.
@@ -115,9 +117,12 @@ class AccountTable {
     // Ignores names that are no account's.
     void make_public(std::string_view name);
 
-    // The sum of the account's costs. The book adds and subtracts them with each change of an
+    // The sums of the account's costs. The book adds and subtracts them with each change of an
     // auction, so snapshots have only those of auctions that have left it.
-    std::int64_t committed_units(AccountNumber number) const { return ledger(number).units; }
+    const Commitments& commitments(AccountNumber number) const { return ledger(number).sums; }
+    std::int64_t committed_units(AccountNumber number) const {
+        return commitments(number).without_sales();
+    }
     void add_cost(const Cost& cost, int sign = 1);
     void replace_cost(const Cost& before, const Cost& after);
     // The cost of an auction that leaves the book, and that was won at this log time. Snapshots
@@ -126,13 +131,11 @@ class AccountTable {
     // The auction comes back to the book.
     void remove_archived_cost(const Cost& cost);
     // The latest win among the archived costs of the account; 0: there is none.
-    std::int64_t last_archived_win_us(AccountNumber number) const {
-        const auto found = archived_costs_.find(number);
-        return found == archived_costs_.end() ? 0 : found->second.last_win_us;
-    }
-    // The most that the account can pay for an auction that now has this cost for it. Nothing if
+    std::int64_t last_archived_win_us(AccountNumber number) const;
+    // The most that the account can pay for an auction, if its other costs are these. Nothing if
     // the account is not active.
-    std::optional<std::int64_t> affordable_units(AccountNumber number, std::int64_t cost) const;
+    std::optional<std::int64_t> affordable_units(AccountNumber number,
+                                                 std::int64_t other_units) const;
     // The number of auctions that the account owns and that are not over.
     std::uint32_t open_auctions(AccountNumber owner) const { return ledger(owner).open_auctions; }
     void add_open_auction(AccountNumber owner, int sign);
@@ -144,10 +147,10 @@ class AccountTable {
   private:
     // Also for numbers without an account: before version 8 of the rules, anybody could bid as #1.
     struct Ledger {
-        std::int64_t units = 0;
+        Commitments sums;
         std::uint32_t open_auctions = 0;
     };
-    Ledger ledger(AccountNumber number) const;
+    const Ledger& ledger(AccountNumber number) const;
     template <class Change>
     void change_ledger(AccountNumber number, Change change);
 
@@ -175,7 +178,16 @@ class AccountTable {
             codec(costs.units, costs.last_win_us);
         }
     };
-    std::map<AccountNumber, ArchivedCosts> archived_costs_;
+    std::map<AccountNumber, ArchivedCosts> archived_costs_;  // of the scope unknown_currency
+    struct ScopedCosts {
+        std::map<LimitScope, std::int64_t> units;  // also in the ledger; never empty
+        std::int64_t last_win_us = 0;
+        bool operator==(const ScopedCosts&) const = default;
+        friend void fields(Is<ScopedCosts> auto& costs, auto& codec) {
+            codec(costs.units, costs.last_win_us);
+        }
+    };
+    std::map<AccountNumber, ScopedCosts> scoped_costs_;  // the other archived ones
 
     static void numbered_fields(auto& table, auto& codec);
     std::uint64_t people_version_ = 0;

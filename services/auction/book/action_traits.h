@@ -25,7 +25,7 @@ enum class Line : std::uint8_t {
     none,
     first,      // written from the new auction
     own,        // with the state of the auction after it
-    after_end,  // without the result, which an earlier line has
+    after_end,  // likewise, but without the result of the bids, which it does not change
 };
 
 class ActionTraits {
@@ -68,6 +68,12 @@ GAVEL_ACTION(SetClockOffset,     always,             nullptr,      client,      
 GAVEL_ACTION(MarkSettlement,     always,             nullptr,      client,      after_end)
 GAVEL_ACTION(OfferLot,           always,             nullptr,      client,      after_end)
 GAVEL_ACTION(AnswerLotOffer,     always,             nullptr,      bidder,      after_end)
+GAVEL_ACTION(CorrectAuction,     always,             nullptr,      client,      after_end)
+GAVEL_ACTION(SteerLot,           always,             nullptr,      client,      after_end)
+GAVEL_ACTION(CreateSale,         always,             nullptr,      client,      none)
+GAVEL_ACTION(EditSale,           always,             nullptr,      client,      none)
+GAVEL_ACTION(SteerSale,          always,             nullptr,      client,      none)
+GAVEL_ACTION(AcceptTerms,        always,             nullptr,      bidder,      none)
 GAVEL_ACTION(RecallAuction,      always,             nullptr,      client,      none)
 // A prepare has the admission and the key of its action. action_of() in journal.h finds the act of
 // a transaction.

@@ -83,4 +83,29 @@ std::int64_t RuleState::closing_time_after(std::uint32_t bid_count) const {
     return count == 0 ? first_end_us : extensions[count - 1].closing_time_us;
 }
 
+// ---- Corrections -------------------------------------------------------------------------------
+
+const std::string* Auction::retracted_by(std::uint32_t bid_number) const {
+    if (rule_state) {
+        const RuleState::Remark* const remark = rule_state->remark_on(bid_number);
+        return remark == nullptr || remark->retracted_by.empty() ? nullptr : &remark->retracted_by;
+    }
+    for (const Correction& one : corrections) {
+        if (one.kind == CorrectionKind::void_bid && one.bid_number == bid_number)
+            return &one.bidder;
+    }
+    return nullptr;
+}
+
+const Correction* Auction::corrected_result() const {
+    const auto found = std::find_if(corrections.rbegin(), corrections.rend(),
+                                    [](const Correction& one) { return one.replaces_result(); });
+    return found == corrections.rend() ? nullptr : &*found;
+}
+
+bool Auction::has_voided_bids() const {
+    return std::any_of(corrections.begin(), corrections.end(),
+                       [](const Correction& one) { return one.kind == CorrectionKind::void_bid; });
+}
+
 }  // namespace gavel::auction

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -14,7 +15,9 @@
 #include "common/base/append_only.h"
 #include "common/base/crypto.h"
 #include "common/base/money.h"
+#include "services/auction/rules/auction_result.h"
 #include "services/auction/rules/auction_rules.h"
+#include "services/auction/rules/correction.h"
 #include "services/auction/rules/rising_price.h"
 #include "services/auction/rules/sealed_bids.h"
 #include "services/auction/rules/settlement.h"
@@ -136,14 +139,57 @@ struct Journal {
     bool operator==(const Journal&) const = default;
 };
 
-// The edits of an auction (EditAuction). Part of the book.
+// The edits of an auction (EditAuction), and what other changes have replaced. Part of the book.
 struct Edits {
     std::uint32_t count = 0;
     std::int64_t last_us = 0;  // log time
     // The lines of the journal up to the last edit, without line feeds. Later lines follow from the
     // auction, which no longer has the values of these.
     std::vector<std::string> lines;
+    // The reserve that the first line has committed to; no value while the lot still has it.
+    std::optional<std::optional<Money>> first_reserve = {};
     bool operator==(const Edits&) const = default;
+};
+
+// A public correction of a lot (CorrectAuction). Part of the book.
+struct Correction {
+    CorrectionKind kind = CorrectionKind::amend;
+    CorrectionReason reason = CorrectionReason::other;
+    std::string by;            // the account of the operator or clerk, like "#7"
+    std::int64_t time_us = 0;  // log time
+    std::string bidder = {};   // void_bid, award
+    bool all = false;          // void_bid
+    // void_bid: the entry in the list of bids that has the new leader and price.
+    std::uint32_t bid_number = 0;
+    std::optional<Money> price = {};  // award
+    // void_bid: the new leader, if the voided bid has shown this bidder's maximum. award,
+    // void_result: the winner before. "": nobody.
+    std::string affected = {};
+    // amend: the values before it, of the fields that it has changed.
+    std::optional<std::string> name = {};
+    std::optional<std::optional<std::string>> description = {};
+    std::optional<std::string> category = {};
+    std::optional<std::vector<LotImage>> images = {};
+    bool moves_end = false;
+    bool changes_reserve = false;
+
+    bool replaces_result() const {
+        return kind == CorrectionKind::award || kind == CorrectionKind::void_result;
+    }
+    bool operator==(const Correction&) const = default;
+};
+
+// Sales take their ids from the same sequence as auctions.
+using SaleId = std::uint64_t;
+
+// The place of a lot in its sale (sale.h). Part of the book.
+struct SalePlace {
+    SaleId sale_id = 0;
+    std::string lot_number;
+    bool has_own_end = false;    // the sale's end does not move it
+    std::int64_t paused_us = 0;  // log time; 0: the lot is not paused
+    bool is_discarded = false;   // with its sale: it has no result
+    bool operator==(const SalePlace&) const = default;
 };
 
 // Log time of creation in milliseconds, or the next free number.
@@ -245,6 +291,8 @@ struct Auction {
     Boxed<Edits> edits;  // null: there was none
     // Null: the house has marked and offered nothing since the end.
     Boxed<Settlement> settlement;
+    std::vector<Correction> corrections;  // at most limits::max_corrections
+    Boxed<SalePlace> place;               // null: it is in no sale. Otherwise it has a rule state.
     // Index of the last log entry that changed this auction. 0: unknown, because no command of
     // rules version 5 or later has been applied.
     std::uint64_t changed_index = 0;
@@ -264,6 +312,19 @@ struct Auction {
 
     Money current_bid() const { return bids.empty() ? starting_bid : bids.back().amount; }
     std::string highest_bidder() const { return bids.empty() ? "" : bids.back().bidder; }
+    SaleId sale_id() const { return place ? place->sale_id : 0; }
+    bool is_paused() const { return place && place->paused_us != 0; }
+    bool is_discarded() const { return place && place->is_discarded; }
+    // Its sale has not opened it, or has paused it, so it neither opens nor ends by itself.
+    bool waits_for_sale() const {
+        return place && (status == AuctionStatus::scheduled || place->paused_us != 0);
+    }
+    // The bidder whose retracted or voided offer has led to this entry in the list of bids; null
+    // for a bid.
+    const std::string* retracted_by(std::uint32_t bid_number) const;
+    // The last award or void_result; null if there was none.
+    const Correction* corrected_result() const;
+    bool has_voided_bids() const;
     bool operator==(const Auction&) const = default;
 };
 
@@ -277,11 +338,24 @@ inline bool hides_its_bids(const Auction& auction) {
     return hides_its_bids(auction, auction.status);
 }
 
+// The public duration of an auction with that end. 0: it does not end by itself.
+inline std::int64_t seconds_between(std::int64_t opened_us, std::int64_t end_us) {
+    if (end_us == 0) return 0;
+    return std::max<std::int64_t>((end_us - opened_us + 999'999) / 1'000'000, 1);
+}
+
 // It has no bids. Of a sealed auction that has opened, nobody may learn whether that is so.
 // REQUIRES: the auction is not over.
 inline bool is_editable(const Auction& auction) {
     const bool is_scheduled = auction.status == AuctionStatus::scheduled;
     return is_scheduled || (auction.bids.empty() && !hides_its_bids(auction));
+}
+
+// It has bids or an award, or nobody may learn whether it has bids.
+inline bool may_have_bids(const Auction& auction) {
+    if (auction.status == AuctionStatus::scheduled) return false;
+    return !auction.bids.empty() || hides_its_bids(auction) ||
+           auction.corrected_result() != nullptr;
 }
 
 }  // namespace gavel::auction

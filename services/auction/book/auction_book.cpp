@@ -5,33 +5,13 @@
 #include <type_traits>
 
 #include "common/base/mutant.h"
+#include "services/auction/book/outcomes.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
 namespace {
 
 constexpr std::int64_t us_per_second = 1'000'000;
-
-Outcome not_found(AuctionId id) {
-    return {.code = OutcomeCode::not_found, .auction_id = id};
-}
-
-Outcome outcome_for(const Auction& auction, OutcomeCode code, AuctionStatus status) {
-    return {.code = code,
-            .auction_id = auction.id,
-            .status = status,
-            .bid_count = static_cast<std::uint32_t>(auction.bids.size())};
-}
-
-Outcome outcome_for(const Auction& auction, OutcomeCode code) {
-    return outcome_for(auction, code, auction.status);
-}
-
-Outcome outcome_for(const Auction& auction, const BidOutcome& bid) {
-    Outcome outcome = outcome_for(auction, bid.code, bid.status);
-    outcome.left_units = bid.left_units;
-    return outcome;
-}
 
 // The outcome of an action on an auction that a transaction has locked.
 template <class T>
@@ -43,18 +23,12 @@ constexpr OutcomeCode code_when_locked() {
 
 template <class T>
 constexpr bool ends_auction = std::is_same_v<T, CloseAuction> || std::is_same_v<T, CancelAuction> ||
-                              std::is_same_v<T, ExpireAuction>;
+                              std::is_same_v<T, ExpireAuction> || std::is_same_v<T, CorrectAuction>;
 
 // The end of an auction that opens at that time; 0: none.
 std::int64_t end_of(const CreateAuction& create, std::int64_t opened_us) {
     if (create.closes_at_us != 0) return create.closes_at_us;
     return create.duration_seconds > 0 ? opened_us + create.duration_seconds * us_per_second : 0;
-}
-
-// The public duration of an auction with that end. 0: it does not end by itself.
-std::int64_t seconds_between(std::int64_t opened_us, std::int64_t end_us) {
-    if (end_us == 0) return 0;
-    return std::max<std::int64_t>((end_us - opened_us + us_per_second - 1) / us_per_second, 1);
 }
 
 // The soft close of a new auction must not have a hard end before the end.
@@ -65,18 +39,9 @@ bool has_valid_end(const CreateAuction& create, std::int64_t now_us) {
     return hard_end_us == 0 || hard_end_us >= end_us;
 }
 
-LotDetails details_after(const EditAuction& edit, const Auction& auction) {
-    LotDetails details = auction.details ? *auction.details : LotDetails();
-    if (edit.category) details.category = *edit.category;
-    if (edit.images) details.images = *edit.images;
-    if (edit.estimate_low) details.estimate_low = *edit.estimate_low;
-    if (edit.estimate_high) details.estimate_high = *edit.estimate_high;
-    if (edit.donor) details.donor = *edit.donor;
-    return details;
-}
-
 // When the auction opens or ends by itself; 0: never.
 std::int64_t due_time_us(const Auction& auction) {
+    if (auction.waits_for_sale()) return 0;
     if (auction.status == AuctionStatus::scheduled) {
         return auction.in_log_time(auction.rule_state->opened_us);
     }
@@ -194,6 +159,13 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
         if (!act.action) return std::nullopt;
         const std::string* const by = operator_of(command);
         if (by != nullptr && is_for_another(*act.action, *by)) act.entered_by = *by;
+        if (auto* const correct = std::get_if<CorrectAuction>(&*act.action)) {
+            act.entered_by = command.caller.value_or("");
+            if (const auto& amendment = correct->amendment) {
+                amendment->seed.clear();
+                if (auto& end_us = amendment->closes_at_us) *end_us = to_log_us(*end_us);
+            }
+        }
     }
     const std::int64_t before_us = auction->journal.last_us;
     const Receipt receipt = append_act(*auction, act);
@@ -212,7 +184,11 @@ Outcome AuctionBook::decide(const Command& command) {
     const auto decide_action = [&]<class T>(const T& action) {
         if constexpr (requires { action.auction_id; }) {
             Auction* auction = find_mutable(action.auction_id);
-            if (auction == nullptr) return not_found(action.auction_id);
+            if (auction == nullptr) {
+                Sale* const sale = sales_.find_mutable(action.auction_id);
+                const bool is_of_sale = std::is_same_v<T, ExpireAuction> && sale != nullptr;
+                return is_of_sale ? expire(*sale) : not_found(action.auction_id);
+            }
             if (is_locked(auction->id) && (ends_auction<T> || !time_is_over(*auction))) {
                 return outcome_for(*auction, code_when_locked<T>());
             }
@@ -227,7 +203,8 @@ Outcome AuctionBook::decide(const Command& command) {
 // ---- Creating ----------------------------------------------------------------------------------
 
 Outcome AuctionBook::decide(const CreateAuction& create, const Command& command) {
-    const CreateAuction timed = in_log_time(create);
+    CreateAuction timed = in_log_time(create);
+    if (create.sale_id != 0) return add_to_sale(std::move(timed), command);
     if (const auto refusal = refusal_of(timed, command)) return {.code = *refusal};
     return make_auction(next_id(), timed);
 }
@@ -248,9 +225,7 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const CreateAuction& create,
 
 // Clients send Unix times.
 CreateAuction AuctionBook::in_log_time(CreateAuction create) const {
-    const auto convert = [this](std::int64_t& time_us) {
-        if (time_us != 0) time_us = std::max<std::int64_t>(time_us - clock_.offset_us(), 1);
-    };
+    const auto convert = [this](std::int64_t& time_us) { time_us = to_log_us(time_us); };
     if (create.rules) {
         convert(create.rules->opens_at_us);
         if (create.rules->soft_close) convert(create.rules->soft_close->hard_end_us);
@@ -259,12 +234,17 @@ CreateAuction AuctionBook::in_log_time(CreateAuction create) const {
     return create;
 }
 
+std::int64_t AuctionBook::to_log_us(std::int64_t unix_us) const {
+    return unix_us == 0 ? 0 : std::max<std::int64_t>(unix_us - clock_.offset_us(), 1);
+}
+
 AuctionId AuctionBook::next_id() {
     last_id_ = std::max(static_cast<AuctionId>(time_us_ / 1000), last_id_ + 1);
     return last_id_;
 }
 
-Outcome AuctionBook::make_auction(AuctionId id, const CreateAuction& create) {
+Outcome AuctionBook::make_auction(AuctionId id, const CreateAuction& create, const Sale* sale,
+                                  bool has_own_end) {
     auto auction = std::make_unique<Auction>();
     auction->id = id;
     auction->name = create.name;
@@ -276,6 +256,13 @@ Outcome AuctionBook::make_auction(AuctionId id, const CreateAuction& create) {
     if (create.rules && create.rules->opens_at_us > time_us_) {
         opened_us = create.rules->opens_at_us;
         auction->status = AuctionStatus::scheduled;
+    }
+    if (sale != nullptr) {
+        auction->place = SalePlace{sale->id, create.lot_number, has_own_end};
+        if (sale->state != SaleState::open) auction->status = AuctionStatus::scheduled;
+        if (sale->state == SaleState::preview) {
+            opened_us = std::max(opened_us, to_log_us(sale->details.opens_at_us));
+        }
     }
     auction->closing_time_us = end_of(create, opened_us);
     auction->has_exact_end = create.closes_at_us != 0;
@@ -293,90 +280,6 @@ Outcome AuctionBook::make_auction(AuctionId id, const CreateAuction& create) {
     insert(std::move(auction));
     add_event(Event::Type::created, created);
     return outcome_for(created, OutcomeCode::accepted);
-}
-
-// ---- Editing -----------------------------------------------------------------------------------
-
-Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Command&) {
-    open_if_due(auction);
-    const AuctionStatus status = effective_status(auction);
-    if (is_over(status)) return outcome_for(auction, OutcomeCode::not_open, status);
-    if (!is_editable(auction)) return outcome_for(auction, OutcomeCode::has_bids);
-    std::int64_t end_us = auction.closing_time_us;
-    if (edit.closes_at_us) {
-        const std::int64_t log_us =
-            std::max<std::int64_t>(*edit.closes_at_us - clock_.offset_us(), 1);
-        end_us = *edit.closes_at_us == 0 ? 0 : log_us + auction.ahead_us;
-    }
-    if (const auto refusal = refusal_of(auction, edit, end_us)) {
-        return outcome_for(auction, *refusal);
-    }
-
-    if (!auction.edits) auction.edits = Edits();
-    keep_lines(auction);
-    ++auction.edits->count;
-    auction.edits->last_us = time_us_;
-    if (edit.name) auction.name = *edit.name;
-    if (edit.description) auction.description = *edit.description;
-    LotDetails details = details_after(edit, auction);
-    auction.details = details.is_empty() ? Boxed<LotDetails>() : std::move(details);
-    if (edit.starting_bid) auction.starting_bid = *edit.starting_bid;
-    if (edit.closes_at_us) set_end(auction, end_us);
-    add_event(Event::Type::edited, auction);
-    return outcome_for(auction, OutcomeCode::accepted);
-}
-
-// `end_us` is by the auction's own clock.
-std::optional<OutcomeCode> AuctionBook::refusal_of(const Auction& auction, const EditAuction& edit,
-                                                   std::int64_t end_us) const {
-    if (auction.edits && auction.edits->count >= limits::max_edits) {
-        return OutcomeCode::too_many_edits;
-    }
-    const std::int64_t opened_us = auction.rule_state ? auction.rule_state->opened_us : 0;
-    const std::int64_t earliest_us = std::max(time_us_ + auction.ahead_us, opened_us);
-    if (edit.closes_at_us && end_us != 0 && end_us <= earliest_us) {
-        return OutcomeCode::ends_too_early;
-    }
-    const LotDetails details = details_after(edit, auction);
-    if (details.has_reversed_estimates()) return OutcomeCode::estimates_reversed;
-    if (!auction.rule_state) return std::nullopt;
-    const AuctionRules& rules = auction.rule_state->rules;
-    for (const auto& estimate : {details.estimate_low, details.estimate_high}) {
-        if (estimate && !amount_refusal(rules, *estimate, "").empty()) return OutcomeCode::too_fine;
-    }
-    const Money starting_bid = edit.starting_bid.value_or(auction.starting_bid);
-    if (!amount_refusal(rules, starting_bid, "").empty()) return OutcomeCode::too_fine;
-    if (!auction::refusal_of(rules, starting_bid, end_us != 0).empty()) {
-        return OutcomeCode::breaks_rules;
-    }
-    const std::int64_t hard_end_us = rules.soft_close ? rules.soft_close->hard_end_us : 0;
-    const bool is_too_late = edit.closes_at_us && hard_end_us != 0 && hard_end_us < end_us;
-    return is_too_late ? std::optional(OutcomeCode::hard_end_before_end) : std::nullopt;
-}
-
-// REQUIRES: the auction has no bids.
-void AuctionBook::set_end(Auction& auction, std::int64_t end_us) {
-    unwatch(auction);
-    auction.closing_time_us = end_us;
-    auto opened_us = static_cast<std::int64_t>(auction.id) * 1000;  // without rules: when created
-    if (auction.rule_state) {
-        auction.rule_state->first_end_us = end_us;
-        opened_us = auction.rule_state->opened_us;
-    }
-    auction.duration_seconds = seconds_between(opened_us, end_us);
-    auction.has_exact_end = end_us != 0;
-    watch(auction);
-}
-
-std::optional<BidOutcome> AuctionBook::refusal_after_edit(Auction& auction,
-                                                          const Command& command) {
-    const bool is_recent =
-        auction.edits && time_us_ < auction.edits->last_us + limits::bid_pause_after_edit_us;
-    if (!is_recent || command.unchanged_since) return std::nullopt;
-    open_if_due(auction);
-    const AuctionStatus status = effective_status(auction);
-    if (status != AuctionStatus::open) return std::nullopt;
-    return BidOutcome{OutcomeCode::edited, status, static_cast<std::uint32_t>(auction.bids.size())};
 }
 
 // ---- Bidding -----------------------------------------------------------------------------------
@@ -399,6 +302,7 @@ Outcome AuctionBook::decide(Auction& auction, const PlaceBids& bids, const Comma
 // one in the log must exceed the first.
 BidOutcome AuctionBook::decide_bid(Auction& auction, const Offer& offer, const Command& command) {
     if (const auto refusal = refusal_after_edit(auction, command)) return *refusal;
+    if (const auto refusal = refusal_by_sale(auction, offer.bidder, command)) return *refusal;
     const auto affordable = affordable_units(auction, offer.bidder, offer.amount.units, command);
     const std::string* const caller = bidding_caller(command);
     if (auction.rule_state != nullptr) {
@@ -427,6 +331,9 @@ Outcome AuctionBook::decide(Auction& auction, const BuyNow& purchase, const Comm
     if (const auto refusal = refusal_after_edit(auction, command)) {
         return outcome_for(auction, *refusal);
     }
+    if (const auto refusal = refusal_by_sale(auction, purchase.bidder, command)) {
+        return outcome_for(auction, *refusal);
+    }
     const std::string* const caller = bidding_caller(command);
     return outcome_for(auction, decide_by_rules(auction, purchase.bidder,
                                                 affordable_units(auction, purchase.bidder,
@@ -437,6 +344,7 @@ Outcome AuctionBook::decide(Auction& auction, const BuyNow& purchase, const Comm
 }
 
 Outcome AuctionBook::decide(Auction& auction, const RetractBids& retraction, const Command&) {
+    if (auction.is_paused()) return outcome_for(auction, OutcomeCode::sale_paused);
     return outcome_for(
         auction,
         decide_by_rules(auction, retraction.bidder, any_amount, OutcomeCode::no_retractions,
@@ -460,7 +368,7 @@ BidOutcome AuctionBook::decide_by_rules(Auction& auction, const std::string& bid
     if (!affordable) return refused(OutcomeCode::suspended);
     const std::int64_t end_us = auction.closing_time_us;
     const Cost before = cost_changed_by(bidder, auction);
-    RulesEngine rules(auction, time_us_, *affordable);
+    RulesEngine rules(auction, time_us_, *affordable, rules_version_);
     const RulesEngine::Decision decision = action(rules);
     accounts_.replace_cost(before, cost_changed_by(bidder, auction));
     add_bid_events(auction, first_new);
@@ -483,7 +391,8 @@ BidOutcome AuctionBook::decide_by_rules(Auction& auction, const std::string& bid
 
 // A scheduled auction opens when its time has come, even before its expire command.
 void AuctionBook::open_if_due(Auction& auction) {
-    if (auction.status != AuctionStatus::scheduled || due_time_us(auction) > time_us_) return;
+    const bool is_scheduled = auction.status == AuctionStatus::scheduled && !auction.place;
+    if (!is_scheduled || due_time_us(auction) > time_us_) return;
     unwatch(auction);
     auction.status = AuctionStatus::open;
     watch(auction);
@@ -525,10 +434,12 @@ void AuctionBook::end_auction(Auction& auction, AuctionStatus status) {
     const bool opens_bids = auction.rule_state != nullptr && status != AuctionStatus::cancelled;
     if (opens_bids) RulesEngine(auction, time_us_).open_sealed();
     add_bid_events(auction, first_new);
-    auction.status = status;
+    const bool was_scheduled = std::exchange(auction.status, status) == AuctionStatus::scheduled;
+    if (auction.place) auction.place->paused_us = 0;
     auction.bids.shrink_to_fit();
     if (!mutated("wins_are_free")) count(auction, 1);
     add_event(status == AuctionStatus::ended ? Event::Type::ended : Event::Type::closed, auction);
+    if (auction.place && was_scheduled) reorder(auction, auction.place->lot_number);
 }
 
 bool AuctionBook::time_is_over(const Auction& auction) const {
@@ -536,7 +447,8 @@ bool AuctionBook::time_is_over(const Auction& auction) const {
 }
 
 bool AuctionBook::ends_until(const Auction& auction, std::int64_t log_us) const {
-    return auction.closing_time_us != 0 && log_us >= auction.in_log_time(auction.closing_time_us);
+    return auction.closing_time_us != 0 && !auction.waits_for_sale() &&
+           log_us >= auction.in_log_time(auction.closing_time_us);
 }
 
 AuctionStatus AuctionBook::effective_status(const Auction& auction) const {
@@ -546,14 +458,10 @@ AuctionStatus AuctionBook::effective_status(const Auction& auction) const {
 
 // ---- Settlements -------------------------------------------------------------------------------
 
-namespace {
-
-Settlement& settlement_of(Auction& auction) {
+Settlement& AuctionBook::settlement_of(Auction& auction) {
     if (!auction.settlement) auction.settlement = Settlement{auction.journal.last_us};
     return *auction.settlement;
 }
-
-}  // namespace
 
 // All auctions are marked, or none.
 Outcome AuctionBook::decide(const MarkSettlement& mark, const Command&) {
@@ -587,6 +495,13 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
     if (!next || next->bidder != offer.bidder) {
         return outcome_for(auction, OutcomeCode::not_next_bidder);
     }
+    if (offer.price) {
+        const bool is_too_fine =
+            auction.rule_state &&
+            !amount_refusal(auction.rule_state->rules, *offer.price, "").empty();
+        if (is_too_fine) return outcome_for(auction, OutcomeCode::too_fine);
+        next->price = *offer.price;
+    }
     next->made_us = time_us_;
     next->seconds = offer.seconds;
     settlement_of(auction).offers.push_back(std::move(*next));
@@ -611,11 +526,9 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
             return refused;
         }
     }
-    const Cost before = cost_to_leader(auction);
+    if (!mutated("winners_keep_debts")) count(auction, -1);
     offer->answer = answer.accepts ? LotOffer::Answer::accepted : LotOffer::Answer::declined;
-    if (!mutated("winners_keep_debts")) {
-        accounts_.replace_cost(before, cost_to_leader(auction));
-    }
+    if (!mutated("winners_keep_debts")) count(auction, 1);
     add_event(Event::Type::settled, auction);
     events_.back().has_new_winner =
         answer.accepts && command.rules_version >= Command::rules_with_people;
@@ -627,6 +540,19 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
 namespace {
 
 constexpr std::int64_t never = INT64_MAX / 2;
+
+// `state` is that of the LeftAuction, which begins with the version at which it left.
+Cost archived_cost(Cost cost, const std::string& state) {
+    const auto version = static_cast<std::uint8_t>(state.front());
+    if (version < Command::rules_with_sales) cost.scope = unknown_currency;
+    return cost;
+}
+
+void count_archived(Sale* sale, const Auction& auction, int sign) {
+    if (sale == nullptr) return;
+    sale->archived_units += static_cast<std::uint64_t>(sign * current_result(auction).price.units);
+    if (may_have_bids(auction)) sale->archived_with_bids += static_cast<std::uint32_t>(sign);
+}
 
 }  // namespace
 
@@ -640,6 +566,9 @@ void AuctionBook::begin_rest(Auction& auction) {
     if (offer != nullptr) {
         auction.resting_since_us = offer->made_us + offer->seconds * us_per_second;
     }
+    // A rehearsal stays until it is discarded, which changes all of its lots.
+    const Sale* const sale = sales_.find(auction.sale_id());
+    if (sale != nullptr && sale->details.is_rehearsal) auction.resting_since_us = never;
     resting_.emplace(auction.resting_since_us, auction.id);
 }
 
@@ -661,8 +590,10 @@ void AuctionBook::archive_old_auctions(std::vector<LeftAuction>& left) {
             continue;
         }
         count(auction, -1);
-        each_cost(auction,
-                  [&](const Cost& cost) { accounts_.add_archived_cost(cost, won_us(auction)); });
+        each_cost(auction, [&](const Cost& cost) {
+            accounts_.add_archived_cost(archived_cost(cost, state), won_us(auction));
+        });
+        count_archived(sales_.find_mutable(auction.sale_id()), auction, 1);
         if (auction.details) {
             for (const LotImage& image : auction.details->images) {
                 archived_images_.insert(image.large);
@@ -689,7 +620,10 @@ Outcome AuctionBook::decide(const RecallAuction& recall, const Command&) {
     auto auction = std::make_unique<Auction>(read_auction(recall.state));
     if (find(auction->id) != nullptr) return {.code = OutcomeCode::ignored};
     Outcome outcome = outcome_for(*auction, OutcomeCode::accepted);
-    each_cost(*auction, [this](const Cost& cost) { accounts_.remove_archived_cost(cost); });
+    each_cost(*auction, [&](const Cost& cost) {
+        accounts_.remove_archived_cost(archived_cost(cost, recall.state));
+    });
+    count_archived(sales_.find_mutable(auction->sale_id()), *auction, -1);
     auction->resting_since_us = time_us_;
     insert(std::move(auction));
     return outcome;
@@ -708,7 +642,9 @@ Outcome AuctionBook::decide(const PrepareTransaction& prepare, const Command& co
     Outcome outcome;
     std::string name;
     if (const auto* create = std::get_if<CreateAuction>(&prepare.action)) {
-        const auto refusal = refusal_of(in_log_time(*create), command);
+        // The sale could change before the commit, which cannot refuse.
+        const auto refusal = create->sale_id != 0 ? std::optional(OutcomeCode::breaks_sale)
+                                                  : refusal_of(in_log_time(*create), command);
         outcome.code = refusal.value_or(OutcomeCode::prepared);
         if (!refusal) outcome.auction_id = next_id();
         name = create->name;
@@ -793,7 +729,13 @@ const std::string* AuctionBook::lock_on(const Command& command) const {
         return std::is_same_v<T, CreateAuction> || std::is_same_v<T, PrepareTransaction> ||
                (requires(T action) { action.auction_id; } && !std::is_same_v<T, ExpireAuction>);
     };
-    if (transactions_.prepared().empty() || !std::visit(can_wait, command.action)) return nullptr;
+    if (transactions_.prepared().empty()) return nullptr;
+    if (const auto* const change = std::get_if<SteerSale>(&command.action)) {
+        const Sale* const sale = sales_.find(change->sale_id);
+        const bool ends = change->step == SaleStep::close || change->step == SaleStep::discard;
+        return sale != nullptr && ends ? lock_on(*sale) : nullptr;
+    }
+    if (!std::visit(can_wait, command.action)) return nullptr;
     // A repeated prepare has its vote.
     if (transactions_.first_outcome(command)) return nullptr;
     const std::string* const transaction = transactions_.locks(auction_of(command.action));
@@ -843,8 +785,7 @@ Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
             if (has_times) add_act(*auction, SetClockOffset{shift_us, time_us_});
         }
         if (clock_.at(auction->in_log_time(auction->closing_time_us)) == end_us) continue;
-        add_event(Event::Type::extended, *auction,
-                  std::max<std::size_t>(auction->bids.size(), 1) - 1);
+        add_end_event(*auction);
     }
     return {};
 }
@@ -854,16 +795,20 @@ Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
 Outcome AuctionBook::decide(const ExtendAuctions& extension, const Command&) {
     Outcome outcome{.code = OutcomeCode::accepted};
     for (const auto& auction : auctions_) {
-        if (is_over(auction->status)) continue;
+        if (is_over(auction->status) || auction->waits_for_sale()) continue;
         if (!is_locked(auction->id)) open_if_due(*auction);
         if (auction->status != AuctionStatus::open || auction->closing_time_us == 0) continue;
         const std::int64_t end_us = auction->in_log_time(auction->closing_time_us);
         const std::int64_t late_us = std::max<std::int64_t>(time_us_ - end_us, 0);
         shift_clock(*auction, -extension.seconds * us_per_second - late_us);
         add_act(*auction, extension);
-        add_event(Event::Type::extended, *auction,
-                  std::max<std::size_t>(auction->bids.size(), 1) - 1);
+        add_end_event(*auction);
         ++outcome.bid_count;
+    }
+    for (const auto& [id, sale] : sales_.all()) {
+        if (sale.state != SaleState::open || sale.details.closes_at_us == 0) continue;
+        sales_.find_mutable(id)->details.closes_at_us += extension.seconds * us_per_second;
+        sales_.watch(id);
     }
     return outcome;
 }
@@ -872,21 +817,21 @@ Outcome AuctionBook::decide(const ExtendAuctions& extension, const Command&) {
 // the change.
 std::int64_t AuctionBook::shift_clock(Auction& auction, std::int64_t change_us) {
     const std::int64_t end_us = auction.in_log_time(auction.closing_time_us);
-    if (end_us != 0) change_us = std::min(change_us, end_us - time_us_);
-    const bool is_watched = !is_locked(auction.id);
-    if (is_watched) unwatch(auction);
+    if (end_us != 0 && !auction.waits_for_sale())
+        change_us = std::min(change_us, end_us - time_us_);
+    unwatch(auction);
     auction.ahead_us += change_us;
-    if (is_watched) watch(auction);
+    watch(auction);
     return change_us;
 }
 
 // Adds an act to the journal that a client did not cause by a command for this auction, so that a
 // check of the proof can do the same.
-void AuctionBook::add_act(Auction& auction, Action action) {
+void AuctionBook::add_act(Auction& auction, Action action, std::string entered_by) {
     if (!auction.journal.is_kept()) return;
     const std::int64_t before_us = auction.journal.last_us;
     append_act(auction, {last_index_, time_us_, static_cast<std::uint32_t>(auction.bids.size()),
-                         auction.status, std::move(action)});
+                         auction.status, std::move(action), std::move(entered_by)});
     daily_heads_.add(auction, before_us);
 }
 
@@ -905,17 +850,20 @@ void AuctionBook::add_event(Event::Type type, const Auction& auction, std::size_
     event.bid_number = static_cast<std::uint32_t>(bid_number);
 }
 
+void AuctionBook::add_end_event(const Auction& auction) {
+    add_event(Event::Type::extended, auction, std::max<std::size_t>(auction.bids.size(), 1) - 1);
+}
+
 void AuctionBook::add_bid_events(const Auction& auction, std::size_t first) {
     for (std::size_t number = first; number < auction.bids.size(); ++number) {
-        const auto* remark = auction.rule_state->remark_on(static_cast<std::uint32_t>(number));
-        const bool retracted = remark != nullptr && !remark->retracted_by.empty();
+        const bool retracted = auction.retracted_by(static_cast<std::uint32_t>(number)) != nullptr;
         add_event(retracted ? Event::Type::retracted : Event::Type::bid, auction, number);
     }
 }
 
 void AuctionBook::watch(const Auction& auction) {
     const std::int64_t due_us = due_time_us(auction);
-    if (due_us != 0) due_.emplace(due_us, auction.id);
+    if (due_us != 0 && !is_locked(auction.id)) due_.emplace(due_us, auction.id);
 }
 
 void AuctionBook::unwatch(const Auction& auction) {
@@ -957,15 +905,23 @@ void AuctionBook::insert(std::unique_ptr<Auction> auction) {
 }
 
 std::optional<std::int64_t> AuctionBook::next_due_us(std::int64_t held_us) const {
+    std::optional<std::int64_t> of_sale;
+    if (!sales_.due().empty()) of_sale = to_log_us(sales_.due().begin()->first);
     for (const auto& [due_us, id] : due_) {
-        if (due_us > held_us || !ends_until(*by_id_.at(id), held_us)) return due_us;
+        if (due_us > held_us || !ends_until(*by_id_.at(id), held_us)) {
+            return std::min(due_us, of_sale.value_or(due_us));
+        }
     }
-    return std::nullopt;
+    return of_sale;
 }
 
 std::vector<AuctionId> AuctionBook::due_auctions(std::int64_t now_us, std::size_t max_count,
                                                  std::int64_t held_us) const {
     std::vector<AuctionId> due;
+    for (const auto& [unix_us, id] : sales_.due()) {
+        if (to_log_us(unix_us) > now_us || due.size() == max_count) break;
+        due.push_back(id);
+    }
     for (const auto& [due_us, id] : due_) {
         if (due_us > now_us || due.size() == max_count) break;
         const bool is_held = due_us <= held_us && ends_until(*by_id_.at(id), held_us);

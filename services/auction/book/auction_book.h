@@ -19,6 +19,7 @@
 #include "services/auction/book/journal.h"
 #include "services/auction/book/message_table.h"
 #include "services/auction/book/public_clock.h"
+#include "services/auction/book/sale_table.h"
 #include "services/auction/book/settings_table.h"
 #include "services/auction/book/transaction_table.h"
 #include "services/contract/event.h"
@@ -49,9 +50,9 @@ struct Applied {
 };
 
 // The state that follows from the log: the auctions that are open or ended in the last days, and
-// all accounts, keys, transactions and settings. It is a deterministic state machine (Schneider
-// 1990): it reads no clock, file, socket or random number, so the same commands in the same order
-// give the same book, byte for byte, on every node and in every replay.
+// all sales, accounts, keys, transactions and settings. It is a deterministic state machine
+// (Schneider 1990): it reads no clock, file, socket or random number, so the same commands in the
+// same order give the same book, byte for byte, on every node and in every replay.
 //
 // Not thread-safe: the thread that applies the log owns it.
 class AuctionBook {
@@ -113,8 +114,7 @@ class AuctionBook {
     // What each of these accounts has committed to pay, as far as everybody can know it: maximums
     // and sealed bids are left out. Takes time in proportion to the number of auctions.
     // REQUIRES: the numbers ascend, and none is house_account
-    std::vector<std::int64_t> public_committed_units(
-        const std::vector<AccountNumber>& accounts) const;
+    std::vector<Commitments> public_commitments(const std::vector<AccountNumber>& accounts) const;
     // The operator or clerk who sent the command; null for all other callers.
     const std::string* operator_of(const Command& command) const;
     // The caller of a bid or purchase, who must not be the seller; null if there is none, and for
@@ -125,6 +125,7 @@ class AuctionBook {
     std::optional<std::int64_t> exceeded_limit(const Auction& auction, const Offer& offer,
                                                const Command& command) const;
 
+    const SaleTable& sales() const { return sales_; }
     const SettingsTable& settings() const { return settings_; }
     // Images that an operator has removed, with the entry of the log that did so.
     const std::map<Digest, std::uint64_t>& removed_images() const { return removed_images_; }
@@ -140,11 +141,11 @@ class AuctionBook {
     std::uint8_t rules_version() const { return rules_version_; }
     // Log time of the last command.
     std::int64_t time_us() const { return time_us_; }
-    // Log time at which the next auction opens or ends by itself. Locked auctions do neither.
-    // Leaves out auctions that had to end until `held_us`.
+    // Log time at which the next auction or sale opens or ends by itself. Locked auctions do
+    // neither. Leaves out auctions that had to end until `held_us`.
     std::optional<std::int64_t> next_due_us(std::int64_t held_us = 0) const;
-    // The auctions that open or end by themselves until that time, the earliest first. Leaves out
-    // the same ones.
+    // The auctions and sales that open or end by themselves until that time, the earliest first.
+    // Leaves out the same ones.
     std::vector<AuctionId> due_auctions(std::int64_t now_us, std::size_t max_count,
                                         std::int64_t held_us = 0) const;
 
@@ -177,7 +178,13 @@ class AuctionBook {
     Outcome decide(Auction& auction, const ExpireAuction&, const Command&);
     Outcome decide(Auction& auction, const OfferLot& offer, const Command&);
     Outcome decide(Auction& auction, const AnswerLotOffer& answer, const Command& command);
+    Outcome decide(Auction& auction, const CorrectAuction& correct, const Command& command);
+    Outcome decide(Auction& auction, const SteerLot& act, const Command&);
     Outcome decide(const CreateAuction& create, const Command&);
+    Outcome decide(const CreateSale& create, const Command&);
+    Outcome decide(const EditSale& edit, const Command& command);
+    Outcome decide(const SteerSale& change, const Command& command);
+    Outcome decide(const AcceptTerms& accept, const Command&);
     Outcome decide(const PrepareTransaction& prepare, const Command& command);
     Outcome decide(const CommitTransaction& commit, const Command&);
     Outcome decide(const AbortTransaction& abort, const Command&);
@@ -204,10 +211,43 @@ class AuctionBook {
     // The event shows an account to everybody, as a bidder or a seller.
     void note_public_account(const Auction& auction, const Event& event);
 
+    // Edits (book_edits.cpp).
     // The bid or purchase may have been sent before its bidder saw an edit of the auction.
     std::optional<BidOutcome> refusal_after_edit(Auction& auction, const Command& command);
     std::optional<OutcomeCode> refusal_of(const Auction& auction, const EditAuction& edit,
                                           std::int64_t end_us) const;
+    // Changes all that the edit has but the end and the lot number. REQUIRES: keep_lines()
+    void change_lot(Auction& auction, const EditAuction& edit);
+    void set_end(Auction& auction, std::int64_t end_us);
+    void move_end(Auction& auction, std::int64_t log_us);
+
+    // Corrections (book_corrections.cpp). Each adds what it has changed to `made`.
+    Outcome void_bid(Auction& auction, Correction& made);
+    Outcome award(Auction& auction, Correction& made, bool force);
+    Outcome void_result(Auction& auction, Correction& made);
+    Outcome amend(Auction& auction, Correction& made, const EditAuction& amendment);
+    void replace_result(Auction& auction, Correction& made);
+    bool is_own_last_entry(const Auction& auction, const CorrectAuction& correct,
+                           const std::string& clerk) const;
+
+    // Sales (book_sales.cpp).
+    Outcome add_to_sale(CreateAuction create, const Command& command);
+    std::optional<OutcomeCode> refusal_of(const SaleDetails& details, bool has_new_end) const;
+    std::optional<OutcomeCode> refusal_of(const Sale& sale, SaleStep step) const;
+    // Nothing if `bidder` may bid on the lot as far as its sale is concerned.
+    std::optional<BidOutcome> refusal_by_sale(const Auction& auction, const std::string& bidder,
+                                              const Command& command) const;
+    Outcome expire(Sale& sale);
+    void steer(Sale& sale, SaleStep step, const Command& command);
+    void steer(Auction& auction, const SteerLot& act);
+    // Gives the lots from this position on the ends that the sale has for them.
+    void schedule(const Sale& sale, std::size_t first, const Command& command);
+    // The lot has left its place in the catalogue: it has a new number or end, or is over.
+    void reorder(Auction& auction, const std::string& lot_number);
+    // Log time; 0: none.
+    std::int64_t end_in_sale(const Sale& sale, std::size_t ends_before) const;
+    const std::string* lock_on(const Sale& sale) const;
+
     BidOutcome decide_bid(Auction& auction, const Offer& offer, const Command& command);
     template <class ApplyRules>
     BidOutcome decide_by_rules(Auction& auction, const std::string& bidder,
@@ -218,16 +258,25 @@ class AuctionBook {
     std::optional<std::int64_t> affordable_units(const Auction& auction, const std::string& bidder,
                                                  std::int64_t wanted_units,
                                                  const Command& command) const;
+    // The same if maximums and sealed bids are left out. `shown` is the auction's public cost.
+    // REQUIRES: the account exists
+    std::int64_t publicly_affordable_units(const Auction& auction, AccountNumber number,
+                                           const Cost& shown, std::uint8_t rules_version) const;
     std::optional<OutcomeCode> refusal_of(const CreateAuction& create,
                                           const Command& command) const;
     Outcome vote_to_close(AuctionId id);
     std::int64_t shift_clock(Auction& auction, std::int64_t change_us);
-    void add_act(Auction& auction, Action action);
+    void add_act(Auction& auction, Action action, std::string entered_by = {});
 
     AuctionId next_id();
     CreateAuction in_log_time(CreateAuction create) const;
-    Outcome make_auction(AuctionId id, const CreateAuction& create);
-    void set_end(Auction& auction, std::int64_t end_us);
+    // A client's Unix time; 0 stays 0.
+    std::int64_t to_log_us(std::int64_t unix_us) const;
+    // `sale` is null, or has a place for the lot.
+    Outcome make_auction(AuctionId id, const CreateAuction& create, const Sale* sale = nullptr,
+                         bool has_own_end = false);
+    // Adds one if the auction has none. REQUIRES: the auction is over.
+    static Settlement& settlement_of(Auction& auction);
     void open_if_due(Auction& auction);
     void end_auction(Auction& auction, AuctionStatus status);
     // The closing time is not after this log time.
@@ -237,13 +286,16 @@ class AuctionBook {
 
     // Adds an event for the caller of apply().
     void add_event(Event::Type type, const Auction& auction, std::size_t bid_number = 0);
+    // The end has moved, and no bid has caused that.
+    void add_end_event(const Auction& auction);
     // Adds an event for each bid from the number `first` on.
     void add_bid_events(const Auction& auction, std::size_t first);
 
-    // Adds the auction's costs and owner to the accounts (sign 1), or subtracts them (-1).
+    // Adds the auction to the sums of the accounts and its sale (sign 1), or subtracts it (-1).
     void count(const Auction& auction, int sign);
 
-    // Adds the auction to `due_`, or removes it. It must not change its times or status between.
+    // Adds the auction to `due_` unless it is locked, or removes it. It must not change its times
+    // or status between.
     void watch(const Auction& auction);
     void unwatch(const Auction& auction);
     Auction* look_up(AuctionId id) const;
@@ -274,6 +326,7 @@ class AuctionBook {
     SettingsTable settings_;
     std::map<Digest, std::uint64_t> removed_images_;
     AccountTable accounts_;
+    SaleTable sales_;
     MessageTable messages_;
     std::map<std::uint64_t, std::string> generations_;
     std::vector<Event> events_;  // of the command that apply() is applying

@@ -5,6 +5,16 @@
 
 // The part of AuctionBook that connects auctions with accounts: callers, limits and costs.
 namespace gavel::auction {
+namespace {
+
+// The sum that counts against the limit for this auction.
+std::int64_t counted_units(const Commitments& sums, const Auction& auction,
+                           std::uint8_t rules_version) {
+    const bool has_scopes = rules_version >= Command::rules_with_sales;
+    return has_scopes ? sums.in(scope_of(auction)) : sums.without_sales();
+}
+
+}  // namespace
 
 const std::string* AuctionBook::operator_of(const Command& command) const {
     const bool knows_accounts = command.rules_version >= Command::rules_with_accounts;
@@ -27,14 +37,26 @@ std::optional<std::int64_t> AuctionBook::affordable_units(const Auction& auction
     const AccountNumber number = account_named(bidder);
     if (number == 0 || command.rules_version < Command::rules_with_accounts) return any_amount;
     const Cost own = cost_changed_by(bidder, auction);
+    const std::int64_t all_units =
+        counted_units(accounts_.commitments(number), auction, command.rules_version);
     const auto affordable =
-        accounts_.affordable_units(number, own.account == number ? own.units : 0);
+        accounts_.affordable_units(number, all_units - (own.account == number ? own.units : 0));
     if (!affordable || *affordable >= wanted_units) return affordable;
     const bool is_entered = command.rules_version >= Command::rules_with_people &&
                             operator_of(command) != nullptr && *command.caller != bidder;
     if (!is_entered) return affordable;
     const Cost shown = public_cost(auction);
-    return accounts_.find(number)->rights.limit_units - public_committed_units({number}).front() +
+    const bool counts_result =
+        command.rules_version >= Command::rules_with_sales && is_over(auction.status);
+    return publicly_affordable_units(
+        auction, number, counts_result ? cost_to_leader(auction) : shown, command.rules_version);
+}
+
+std::int64_t AuctionBook::publicly_affordable_units(const Auction& auction, AccountNumber number,
+                                                    const Cost& shown,
+                                                    std::uint8_t rules_version) const {
+    return accounts_.find(number)->rights.limit_units -
+           counted_units(public_commitments({number}).front(), auction, rules_version) +
            (shown.account == number ? shown.units : 0);
 }
 
@@ -51,14 +73,14 @@ std::optional<std::int64_t> AuctionBook::exceeded_limit(const Auction& auction, 
 }
 
 // Only auctions that are not over have secrets.
-std::vector<std::int64_t> AuctionBook::public_committed_units(
+std::vector<Commitments> AuctionBook::public_commitments(
     const std::vector<AccountNumber>& accounts) const {
-    std::vector<std::int64_t> sums;
-    for (const AccountNumber number : accounts) sums.push_back(accounts_.committed_units(number));
+    std::vector<Commitments> sums;
+    for (const AccountNumber number : accounts) sums.push_back(accounts_.commitments(number));
     const auto add = [&](const Cost& cost, int sign) {
         const auto found = std::lower_bound(accounts.begin(), accounts.end(), cost.account);
         if (found == accounts.end() || *found != cost.account) return;
-        sums[static_cast<std::size_t>(found - accounts.begin())] += sign * cost.units;
+        sums[static_cast<std::size_t>(found - accounts.begin())].add(cost.scope, sign * cost.units);
     };
     for (const auto& auction : auctions_) {
         if (auction->rule_state == nullptr || is_over(auction->status)) continue;
@@ -70,6 +92,10 @@ std::vector<std::int64_t> AuctionBook::public_committed_units(
 
 void AuctionBook::count(const Auction& auction, int sign) {
     each_cost(auction, [&](const Cost& cost) { accounts_.add_cost(cost, sign); });
+    if (auction.place) {
+        sales_.count(auction.place->sale_id, is_over(auction.status),
+                     current_result(auction).price.units, sign);
+    }
     if (auction.rule_state == nullptr || is_over(auction.status)) return;
     accounts_.add_open_auction(account_named(auction.rule_state->rules.seller), sign);
 }
@@ -85,6 +111,8 @@ void AuctionBook::begin_people() {
 void AuctionBook::note_public_account(const Auction& auction, const Event& event) {
     if (event.type == Event::Type::bid) {
         accounts_.make_public(auction.bids[event.bid_number].bidder);
+    } else if (event.type == Event::Type::corrected && !auction.corrections.empty()) {
+        accounts_.make_public(auction.corrections.back().bidder);
     } else if (event.type == Event::Type::created && auction.rule_state) {
         accounts_.make_public(auction.rule_state->rules.seller);
     }

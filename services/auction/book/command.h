@@ -12,6 +12,7 @@
 #include "common/base/crypto.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/format/version.h"
+#include "services/auction/book/sale.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"
@@ -31,6 +32,9 @@ struct CreateAuction {
     std::int64_t closes_at_us = 0;  // Unix time; then the duration is 0. 0: see the duration
     LotDetails details = {};
     bool needs_account = false;  // set by the log's owner, see Auction::needs_account
+    // 0: none. With a sale it has rules, which have the sale's currency and no opening time.
+    SaleId sale_id = 0;
+    std::string lot_number = {};  // in the sale; "": the next one
     bool operator==(const CreateAuction&) const = default;
 };
 
@@ -46,7 +50,31 @@ struct EditAuction {
     std::optional<std::optional<Money>> estimate_low = {};
     std::optional<std::optional<Money>> estimate_high = {};
     std::optional<std::string> donor = {};
+    std::optional<std::optional<Money>> reserve = {};
+    std::optional<std::string> seller = {};
+    std::optional<std::optional<Currency>> currency = {};
+    std::optional<std::string> lot_number = {};  // in its sale
+    // Set by the log's owner if it changes rules: a plain auction has no seed yet (CreateAuction).
+    std::string seed = {};
+
+    bool changes_rules() const { return reserve || seller || currency; }
     bool operator==(const EditAuction&) const = default;
+};
+
+// The house corrects a slip in public (rules/correction.h).
+struct CorrectAuction {
+    AuctionId auction_id = 0;
+    CorrectionKind kind = CorrectionKind::amend;
+    CorrectionReason reason = CorrectionReason::other;
+    std::string bidder = {};          // void_bid, award
+    bool all = false;                 // void_bid: all offers of the bidder, not only the latest
+    std::optional<Money> price = {};  // award
+    // award: also below the public price, while the reserve is not met, or above the bidder's
+    // limit.
+    bool force = false;
+    // amend: has at most name, description, category, images, closes_at_us, reserve and seed.
+    Boxed<EditAuction> amendment = {};
+    bool operator==(const CorrectAuction&) const = default;
 };
 
 struct PlaceBid {
@@ -110,6 +138,7 @@ struct OfferLot {
     AuctionId auction_id = 0;
     std::string bidder;
     std::int64_t seconds = limits::lot_offer_seconds;  // at most limits::max_lot_offer_seconds
+    std::optional<Money> price = {};                   // no value: the bidder's own highest bid
     bool operator==(const OfferLot&) const = default;
 };
 
@@ -128,7 +157,7 @@ struct RecallAuction {
     bool operator==(const RecallAuction&) const = default;
 };
 
-// The owner of the log appends this when an auction opens or ends by itself.
+// The owner of the log appends this when an auction or a sale opens or ends by itself.
 struct ExpireAuction {
     AuctionId auction_id = 0;
     bool operator==(const ExpireAuction&) const = default;
@@ -191,6 +220,52 @@ struct SetSetting {
 struct RemoveImage {
     Digest sha256{};
     bool operator==(const RemoveImage&) const = default;
+};
+
+// ---- Sales -------------------------------------------------------------------------------------
+
+struct CreateSale {
+    SaleDetails details;
+    bool operator==(const CreateSale&) const = default;
+};
+
+// Changes SaleDetails. Values that are absent stay.
+struct EditSale {
+    SaleId sale_id = 0;
+    std::optional<std::string> name = {};
+    std::optional<Currency> currency = {};
+    std::optional<std::string> time_zone = {};
+    std::optional<std::int64_t> opens_at_us = {};
+    std::optional<std::int64_t> closes_at_us = {};
+    std::optional<std::int64_t> interval_seconds = {};
+    std::optional<bool> is_listed = {};
+    std::optional<std::string> defaults = {};
+    std::optional<std::string> terms = {};
+    bool operator==(const EditSale&) const = default;
+};
+
+// Changes the state of a sale and of all its lots.
+struct SteerSale {
+    SaleId sale_id = 0;
+    SaleStep step = SaleStep::open;  // not move_end
+    bool operator==(const SteerSale&) const = default;
+};
+
+// The part of a change of a sale that concerns one lot. No client sends it: it is the act in the
+// lot's journal, and the check of a proof applies it.
+struct SteerLot {
+    AuctionId auction_id = 0;
+    SaleStep step = SaleStep::open;  // not close, whose act is CloseAuction
+    std::int64_t end_us = 0;         // open, move_end: log time; 0: none
+    bool operator==(const SteerLot&) const = default;
+};
+
+struct AcceptTerms {
+    SaleId sale_id = 0;
+    std::string bidder;
+    // The SHA-256 of the text. With any other than the sale's, the outcome is `changed`.
+    Digest terms{};
+    bool operator==(const AcceptTerms&) const = default;
 };
 
 // ---- Accounts ----------------------------------------------------------------------------------
@@ -341,7 +416,8 @@ using Action =
                  CancelAuction, SetClockOffset, FinishTransaction, SetSetting, CreateAccounts,
                  SetAccount, AddCredential, RevokeCredentials, RedeemLink, ExtendAuctions,
                  EditAuction, RemoveImage, MarkSettlement, OfferLot, AnswerLotOffer, RecallAuction,
-                 UseMailedLink, RequireAccounts, ChangePeople, QueueMessages, BeginGeneration>;
+                 UseMailedLink, RequireAccounts, ChangePeople, QueueMessages, BeginGeneration,
+                 CorrectAuction, CreateSale, EditSale, SteerSale, SteerLot, AcceptTerms>;
 
 // A request to change the book, with everything that its effect depends on, including the time.
 struct Command {
@@ -371,6 +447,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_archive = 12;
     static constexpr std::uint8_t rules_with_short_journals = 13;
     static constexpr std::uint8_t rules_with_people = 18;
+    static constexpr std::uint8_t rules_with_sales = 19;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;
@@ -397,7 +474,7 @@ AuctionId auction_of(const Action& action);
 std::uint8_t first_rules_version(const Action& action);
 
 // A hash by which a repeated request is recognised. Ignores the notation of amounts, and what the
-// log's owner adds to a create. The fingerprint of a prepare is that of its action.
+// log's owner adds to it. The fingerprint of a prepare is that of its action.
 std::uint64_t fingerprint_of(const Action& action);
 
 // The record of a command in the log. Equal commands have equal records.
@@ -471,8 +548,30 @@ enum class OutcomeCode : std::uint8_t {
     estimates_reversed,  // an edit after which the low estimate would be above the high one
 
     too_many_credentials,  // the account has too many links and tokens; not remembered
+
+    // Sales.
+    no_such_sale,
+    sale_state,          // the state of the sale excludes the action
+    sale_paused,         // a bid on a paused lot
+    sale_has_bids,       // it cannot be discarded
+    sale_has_lots,       // its currency cannot be changed
+    sale_full,           // no room for a sale, a lot, or a bidder who accepts the terms
+    lot_number_taken,    // by another lot of the sale
+    breaks_sale,         // another currency than the sale's, or a lot number without a sale
+    terms_not_accepted,  // by the bidder
+    ends_too_late,       // further away than limits::max_time_to_end_us
+
+    // Corrections.
+    no_journal,            // the auction is from before there were proofs
+    too_many_corrections,  // it has limits::max_corrections
+    sealed,                // its bids are secret until the end
+    nothing_to_void,       // the bidder has no offer
+    below_price,           // an award below the public price, without force
+    reserve_not_met,       // an award while the reserve is not met, without force
+    reserve_rises,         // after the first bid
+    not_own_entry,         // a clerk undoes anything but the own last entry, or too late
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::too_many_credentials;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::not_own_entry;
 
 // True if a repeated key gets this outcome again. All others are temporary.
 constexpr bool is_lasting(OutcomeCode code) {
@@ -496,7 +595,7 @@ struct BidOutcome {
 struct Outcome {
     std::uint64_t index = 0;  // the entry of the log with the command
     OutcomeCode code = OutcomeCode::accepted;
-    AuctionId auction_id = 0;
+    AuctionId auction_id = 0;  // or the id of the sale, for commands on sales
     AuctionStatus status = AuctionStatus::open;
     // Of the auction. Of an ExtendAuctions or MarkSettlement: the number of changed auctions.
     std::uint32_t bid_count = 0;

@@ -2,88 +2,18 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <nlohmann/json.hpp>
 
 #include "common/http/json_request.h"
+#include "services/auction/book/input_fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/contract/names.h"
 
 namespace gavel::auction {
 namespace {
 
 using nlohmann::json;
-
-// A field that is present and not null, with its name in error texts.
-struct Field {
-    const json& value;
-    std::string name;
-
-    bool flag() const {
-        if (!value.is_boolean()) throw bad_request(name + " must be true or false");
-        return value.get<bool>();
-    }
-    const std::string& text(std::size_t max_bytes = std::string::npos) const {
-        if (!value.is_string()) throw bad_request(name + " must be text");
-        const auto& text = value.get_ref<const std::string&>();
-        if (text.size() <= max_bytes) return text;
-        throw bad_request(name + " is longer than " + std::to_string(max_bytes) + " bytes");
-    }
-    // The value that `find` has for the text.
-    template <class Value>
-    Value named(std::optional<Value> (*find)(std::string_view), const char* error) const {
-        if (auto known = find(text())) return *std::move(known);
-        throw bad_request(error);
-    }
-    Money money() const { return read_money(value, name); }
-    std::int64_t whole_number() const {
-        if (!value.is_number_integer()) throw bad_request(name + " must be a whole number");
-        if (value.is_number_unsigned()) {
-            const auto number = value.get<std::uint64_t>();
-            return number > most ? static_cast<std::int64_t>(most)
-                                 : static_cast<std::int64_t>(number);
-        }
-        return value.get<std::int64_t>();
-    }
-    // Converts Unix seconds to microseconds. The rules check other limits.
-    std::int64_t time_us() const {
-        if (!value.is_number()) throw bad_request(name + " must be a time in Unix seconds");
-        constexpr double too_late = static_cast<double>(limits::max_opens_at_us) + 1e6;
-        const double wanted_us = std::round(value.get<double>() * 1e6);
-        if (!(wanted_us > 0) || wanted_us >= too_late) {
-            throw bad_request(name + " must be a time in Unix seconds, at most " +
-                              std::to_string(limits::max_opens_at_us / 1'000'000));
-        }
-        return static_cast<std::int64_t>(wanted_us);
-    }
-
-    // Larger numbers are read as this one, which every rule refuses.
-    static constexpr std::uint64_t most = 1'000'000'000'000;
-};
-
-// The fields of the request, or of an object in it.
-class Fields {
-  public:
-    explicit Fields(const json& object) : object_(object) {}
-    explicit Fields(const Field& field) : object_(field.value), suffix_(" of " + field.name) {
-        if (!object_.is_object()) throw bad_request(field.name + " must be an object");
-    }
-
-    std::optional<Field> find(const char* name) const {
-        const auto found = object_.find(name);
-        if (found == object_.end() || found->is_null()) return std::nullopt;
-        return Field{*found, name + suffix_};
-    }
-    Field at(const char* name) const {
-        const auto field = find(name);
-        if (!field) throw bad_request(name + suffix_ + " is required");
-        return *field;
-    }
-
-  private:
-    const json& object_;
-    std::string suffix_;
-};
 
 Increments read_table(const Field& field) {
     Increments increments{Increments::Kind::table, {}};
@@ -148,7 +78,27 @@ std::vector<LotImage> read_images(const Field& field) {
     return images;
 }
 
+std::string read_seller(const Field& field) {
+    const std::string& seller = field.text(limits::max_bidder_bytes);
+    if (seller.empty()) throw bad_request("seller must not be empty");
+    return seller;
+}
+
 }  // namespace
+
+Currency read_currency(const Field& field) {
+    return field.named(&find_currency, "currency must be a code of ISO 4217, like EUR");
+}
+
+std::string read_lot_number(const Field& field) {
+    std::string number =
+        field.value.is_number_unsigned() ? field.value.dump() : normalize_name(field.text());
+    if (number.empty() || number.size() > limits::max_lot_number_bytes) {
+        throw bad_request("lot_number must be a text of 1 to " +
+                          std::to_string(limits::max_lot_number_bytes) + " bytes");
+    }
+    return number;
+}
 
 std::optional<AuctionRules> read_rules(const json& object, Money starting_bid, bool has_end) {
     const Fields fields(object);
@@ -157,14 +107,8 @@ std::optional<AuctionRules> read_rules(const json& object, Money starting_bid, b
         rules.format = field->named(&find_format,
                                     "format must be english, sealed_first_price, vickrey or dutch");
     }
-    if (const auto field = fields.find("currency")) {
-        rules.currency =
-            field->named(&find_currency, "currency must be a code of ISO 4217, like EUR");
-    }
-    if (const auto field = fields.find("seller")) {
-        rules.seller = field->text(limits::max_bidder_bytes);
-        if (rules.seller.empty()) throw bad_request("seller must not be empty");
-    }
+    if (const auto field = fields.find("currency")) rules.currency = read_currency(*field);
+    if (const auto field = fields.find("seller")) rules.seller = read_seller(*field);
     if (const auto field = fields.find("increments")) rules.increments = read_increments(*field);
     if (const auto field = fields.find("proxy")) rules.proxy = field->flag();
     if (const auto field = fields.find("reserve")) rules.reserve = field->money();
@@ -196,7 +140,7 @@ Money read_estimate(const Field& field, const CreateAuction& create) {
 // `ignore(name, error)` is called for an unusable value of a field that an earlier release did not
 // know, and so accepted with any value.
 template <class Ignore>
-CreateAuction read_create(const json& object, const Ignore& ignore) {
+CreateAuction read_create(const json& object, bool is_in_sale, const Ignore& ignore) {
     const Fields fields(object);
     // `read` changes the create only if it does not throw.
     const auto read_newer = [&](const char* name, const auto& read) {
@@ -217,7 +161,7 @@ CreateAuction read_create(const json& object, const Ignore& ignore) {
     create.name = read_name(object);
     create.starting_bid = read_starting_bid(object);
     create.description = read_description(object);
-    const bool has_end = create.closes_at_us != 0 || create.duration_seconds != 0;
+    const bool has_end = is_in_sale || create.closes_at_us != 0 || create.duration_seconds != 0;
     if (auto rules = read_rules(object, create.starting_bid, has_end)) {
         create.rules = *std::move(rules);
     }
@@ -239,16 +183,20 @@ CreateAuction read_create(const json& object, const Ignore& ignore) {
 }  // namespace
 
 CreateAuction read_create(const json& object) {
-    return read_create(object, [](const char*, const HTTPError& error) { throw error; });
+    const Fields fields(object);
+    CreateAuction create = read_create(object, fields.find("sale_id").has_value(),
+                                       [](const char*, const HTTPError& error) { throw error; });
+    if (const auto number = fields.find("lot_number")) create.lot_number = read_lot_number(*number);
+    return create;
 }
 
 CreateAuction read_new_auction(const json& object) {
-    return read_create(object, [](const char*, const HTTPError&) {});
+    return read_create(object, false, [](const char*, const HTTPError&) {});
 }
 
 std::vector<UnusableField> unusable_fields(const json& object) {
     std::vector<UnusableField> unusable;
-    read_create(object, [&unusable](const char* name, const HTTPError& error) {
+    read_create(object, false, [&unusable](const char* name, const HTTPError& error) {
         unusable.push_back({name, error.what()});
     });
     return unusable;
@@ -282,13 +230,24 @@ EditAuction read_edit(const nlohmann::json& object) {
         const auto donor = fields.find("donor");
         edit.donor = donor ? donor->text(limits::max_donor_bytes) : "";
     }
+    if (object.contains("reserve")) edit.reserve = amount_or_none("reserve");
+    if (object.contains("seller")) {
+        const auto seller = fields.find("seller");
+        edit.seller = seller ? read_seller(*seller) : "";
+    }
+    if (object.contains("currency")) {
+        const auto currency = fields.find("currency");
+        edit.currency = currency ? std::optional(read_currency(*currency)) : std::nullopt;
+    }
+    if (object.contains("lot_number")) edit.lot_number = read_lot_number(fields.at("lot_number"));
     return edit;
 }
 
 void check_edited_fields(const nlohmann::json& object) {
-    constexpr std::array<std::string_view, 9> known{"name",         "description",   "category",
-                                                    "images",       "starting_bid",  "closes_at",
-                                                    "estimate_low", "estimate_high", "donor"};
+    constexpr std::array<std::string_view, 13> known{
+        "name",      "description",  "category",      "images", "starting_bid",
+        "closes_at", "estimate_low", "estimate_high", "donor",  "reserve",
+        "seller",    "currency",     "lot_number"};
     std::string all;
     for (const auto name : known) (all += all.empty() ? "" : ", ") += name;
     if (object.empty()) throw bad_request("give at least one of " + all);

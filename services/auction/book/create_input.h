@@ -12,14 +12,19 @@ namespace gavel::auction {
 
 inline constexpr auto reversed_estimates_message = "estimate_low must not be above estimate_high";
 
+struct Field;  // input_fields.h
+Currency read_currency(const Field& field);
+std::string read_lot_number(const Field& field);
+
 // The optional fields of a create that are the auction's rules; nothing if all are absent, null or
 // have their default. Throws HTTPError 400 for a malformed field, and for rules that contradict
 // each other (refusal_of() in auction_rules.h).
 std::optional<AuctionRules> read_rules(const nlohmann::json& object, Money starting_bid,
                                        bool has_end);
 
-// Reads the first act of a journal. Throws HTTPError 400 for any unusable value, with the error
-// texts of the recorded contract, and those of read_rules().
+// Reads the first act of a journal, or a new lot of a sale; the caller sets the sale. Throws
+// HTTPError 400 for any unusable value, with the error texts of the recorded contract, and those of
+// read_rules().
 CreateAuction read_create(const nlohmann::json& object);
 
 // Reads a create request in the same way, but ignores its unusable_fields().

@@ -50,6 +50,20 @@ bool is_for_another(const Action& action, const std::string& account) {
     return std::visit(check, action);
 }
 
+bool names_bidder(const Action& action, const std::string& bidder) {
+    const auto is_named = [&bidder](const auto& of) { return of.bidder == bidder; };
+    const auto check = [&]<class T>(const T& known) {
+        if constexpr (std::is_same_v<T, PlaceBids>) {
+            return std::any_of(known.offers.begin(), known.offers.end(), is_named);
+        } else if constexpr (requires { known.bidder; }) {
+            return is_named(known);
+        } else {
+            return false;
+        }
+    };
+    return std::visit(check, action);
+}
+
 Receipt append_act(Auction& auction, const JournalAct& act) {
     Journal& journal = auction.journal;
     const std::string line = act_line(auction, act, ++journal.acts, journal.head);
@@ -68,15 +82,39 @@ std::string read_line(const Auction& auction, JournalPlace& place, const Digest&
     return is_kept ? auction.edits->lines[number] : act_line(auction, act, place.n, before);
 }
 
-void keep_lines(Auction& auction) {
+void keep_lines(Auction& auction, std::uint32_t count) {
+    if (!auction.edits) auction.edits = Edits();
     auto& lines = auction.edits->lines;
+    count = std::min(count, auction.journal.acts);
+    if (lines.size() >= count) return;
     JournalPlace place;
     Digest before{};
-    while (place.n < auction.journal.acts) {
+    while (place.n < count) {
         std::string line = read_line(auction, place, before);
         before = sha256_of({line});
         if (place.n > lines.size()) lines.push_back(std::move(line));
     }
+}
+
+// Most lots never have a voided bid, so they keep their offers only in the journal.
+std::vector<Offer> standing_offers(const Auction& auction) {
+    if (auction.rule_state && auction.rule_state->rules.retractions) {
+        return auction.rule_state->offers;
+    }
+    std::vector<Offer> offers;
+    for (JournalPlace place; place.n < auction.journal.acts;) {
+        const std::optional<Action> action = read_act(auction, place).action;
+        if (!action) continue;
+        if (const auto* bid = std::get_if<PlaceBid>(&*action)) {
+            offers.push_back({bid->bidder, bid->amount, bid->is_maximum});
+        } else if (const auto* bids = std::get_if<PlaceBids>(&*action)) {
+            offers.insert(offers.end(), bids->offers.begin(), bids->offers.end());
+        } else if (const auto* correct = std::get_if<CorrectAuction>(&*action)) {
+            if (correct->kind != CorrectionKind::void_bid) continue;
+            void_offers(offers, correct->bidder, correct->all);
+        }
+    }
+    return offers;
 }
 
 }  // namespace gavel::auction

@@ -46,9 +46,10 @@ struct JournalAct {
     AuctionStatus status = AuctionStatus::open;
     // The part of the command that was accepted; nothing for the create. ExpireAuction when the
     // auction opened or ended by itself. The offset of a SetClockOffset is the change of
-    // Auction::ahead_us.
+    // Auction::ahead_us. The end of an amendment is log time.
     std::optional<Action> action = std::nullopt;
-    // The account of the operator who entered the action for another bidder, like "#7"; else "".
+    // The account of the operator who made a correction, changed the sale, or entered the action
+    // for another bidder, like "#7"; else "".
     std::string entered_by = {};
 };
 
@@ -58,6 +59,9 @@ std::optional<Action> action_of(const Command& command, const Outcome& outcome, 
 
 // A bid, purchase, retraction or answer of another bidder than this one.
 bool is_for_another(const Action& action, const std::string& account);
+
+// One of this bidder, or a correction for the bidder.
+bool names_bidder(const Action& action, const std::string& bidder);
 
 // The act's line. `before` is the hash of the line before it. REQUIRES: the auction was not edited
 // after the act.
@@ -83,9 +87,14 @@ JournalAct read_act(const Auction& auction, JournalPlace& place);
 // The line of the act at the place, which advances. `before` is the hash of the line before it.
 std::string read_line(const Auction& auction, JournalPlace& place, const Digest& before);
 
-// Keeps the lines of the journal that follow from the present values of the auction. Call it before
-// an edit. REQUIRES: auction.edits
-void keep_lines(Auction& auction);
+// Keeps the first lines of the journal, which follow from the present values of the auction. Call
+// it before a change of these values. Only the first line has the texts, the reserve and the first
+// end.
+void keep_lines(Auction& auction, std::uint32_t count = UINT32_MAX);
+
+// The offers that were neither retracted nor voided, in their order. Takes time in proportion to
+// the journal. REQUIRES: the auction has a journal, and rising prices.
+std::vector<Offer> standing_offers(const Auction& auction);
 
 // Checks the journal of an auction from a snapshot, and sets what it has of the last act. Throws
 // MalformedBytes when it is damaged.

@@ -1,5 +1,8 @@
 #include "services/auction/book/public_auction.h"
 
+#include <utility>
+#include <vector>
+
 #include "common/base/json_writer.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/rules/buy_now.h"
@@ -59,13 +62,76 @@ void append_images(std::string& out, const std::vector<LotImage>& images) {
     out += ']';
 }
 
+// The fields that an amendment has changed.
+std::vector<const char*> changed_fields(const Correction& one) {
+    std::vector<const char*> names;
+    if (one.name) names.push_back("name");
+    if (one.description) names.push_back("description");
+    if (one.category) names.push_back("category");
+    if (one.images) names.push_back("images");
+    if (one.moves_end) names.push_back("closes_at");
+    if (one.changes_reserve) names.push_back("reserve");
+    return names;
+}
+
+void append_amendment(JSONMembers& members, const Correction& one) {
+    std::string& changed = members.begin("changed");
+    char before = '[';
+    for (const char* name : changed_fields(one)) {
+        append_json_string(changed += std::exchange(before, ','), name);
+    }
+    changed += before == '[' ? "[]" : "]";
+    JSONObject earlier(members.begin("earlier"));
+    if (one.name) earlier.text("name", *one.name);
+    if (one.description && *one.description) earlier.text("description", **one.description);
+    if (one.description && !*one.description) earlier.begin("description") += "null";
+    if (one.category) earlier.text("category", *one.category);
+    if (one.images) append_images(earlier.begin("images"), *one.images);
+}
+
+void append_corrections(std::string& out, const Auction& auction, const PublicClock& clock) {
+    out += '[';
+    for (const Correction& one : auction.corrections) {
+        JSONObject members(out);
+        members.text("kind", to_string(one.kind));
+        members.text("reason", to_string(one.reason));
+        members.text("by", one.by);
+        members.time("time", clock.at(one.time_us));
+        if (!one.bidder.empty()) members.text("bidder", one.bidder);
+        if (one.price) members.money("price", *one.price);
+        if (one.all) members.flag("all", true);
+        if (one.kind == CorrectionKind::amend) append_amendment(members, one);
+        if (one.kind != CorrectionKind::void_bid) continue;
+        members.number("bid_number", one.bid_number);
+        if (!one.affected.empty()) members.text("shown_maximum_of", one.affected);
+    }
+    out += ']';
+}
+
 }  // namespace
 
-std::string public_details(const Auction& auction) {
+std::string correction_summary(const Correction& one) {
+    std::string text = std::string(to_string(one.kind)) + " (" + to_string(one.reason) + ")";
+    if (!one.bidder.empty()) text += ": " + one.bidder;
+    if (one.price) text += " for $" + format_decimal({one.price->units, Money::Notation::decimal});
+    const char* before = ": ";
+    for (const char* name : changed_fields(one)) (text += std::exchange(before, ", ")) += name;
+    return text;
+}
+
+// AuctionDocument expects the sale first.
+std::string public_details(const Auction& auction, const PublicClock& clock) {
     std::string out;
+    JSONMembers members(out);
+    if (auction.place) {
+        members.text("sale_id", std::to_string(auction.place->sale_id));
+        members.text("lot_number", auction.place->lot_number);
+        if (auction.place->is_discarded) members.flag("discarded", true);
+    }
+    if (!auction.corrections.empty())
+        append_corrections(members.begin("corrections"), auction, clock);
     if (!auction.details) return out;
     const LotDetails& details = *auction.details;
-    JSONMembers members(out);
     if (!details.category.empty()) members.text("category", details.category);
     if (!details.images.empty()) append_images(members.begin("images"), details.images);
     if (details.estimate_low) members.money("estimate_low", *details.estimate_low);
@@ -87,7 +153,7 @@ std::string public_settlement(const Auction& auction, const PublicClock& clock) 
     if (settlement.collected_us != 0) {
         members.time("collected_at", clock.at(settlement.collected_us));
     }
-    if (!settlement.offers.empty()) {
+    if (settlement.offers.size() > settlement.overruled_offers) {
         append_offer(members.begin("offer"), settlement.offers.back(), clock);
     }
     return out;
@@ -95,7 +161,7 @@ std::string public_settlement(const Auction& auction, const PublicClock& clock) 
 
 std::string settlement_summary(const Auction& auction) {
     const Settlement& settlement = *auction.settlement;
-    if (!settlement.is_marked() && !settlement.offers.empty()) {
+    if (!settlement.is_marked() && settlement.offers.size() > settlement.overruled_offers) {
         const LotOffer& offer = settlement.offers.back();
         if (offer.answer == LotOffer::Answer::accepted) return offer.bidder + ": accepted the lot";
         if (offer.answer == LotOffer::Answer::declined) return offer.bidder + ": declined the lot";
@@ -163,7 +229,10 @@ std::string public_result(const Auction& auction) {
     }
     const auto bid_count = static_cast<std::uint32_t>(auction.bids.size());
     if (rule_state.rules.reserve && result.kind != AuctionResult::Kind::cancelled) {
-        members.flag("reserve_met", reserve_met(rule_state.rules, public_lead(auction, bid_count)));
+        const bool is_sold = result.kind == AuctionResult::Kind::sold;
+        const Lead lead = is_sold ? Lead{result.winner, result.price, result.price}
+                                  : public_lead(auction, bid_count);
+        members.flag("reserve_met", reserve_met(rule_state.rules, lead));
     }
     if (rule_state.rules.soft_close) {
         members.number("extensions", rule_state.extensions_after(bid_count));

@@ -1,5 +1,6 @@
 #include "services/auction/book/rules_engine.h"
 
+#include "services/auction/book/journal.h"
 #include "services/auction/rules/buy_now.h"
 #include "services/auction/rules/retraction.h"
 
@@ -71,14 +72,17 @@ RulesEngine::Decision RulesEngine::bid_rising(const Offer& offer) {
     if (ruling.kind == Ruling::Kind::too_low) return {OutcomeCode::too_low};
     // Also if another maximum is higher: the answer must not reveal that.
     if (offer.amount.units > affordable_units_) return {OutcomeCode::over_limit};
-    if (ruling.kind == Ruling::Kind::no_change) return {OutcomeCode::accepted};
-    if (rules().retractions) {
-        rule_state().offers.push_back(offer);
-        rule_state().offers.back().time_us = now_us_;
+    // The house voids the latest offer, whatever its effect was: a proof cannot show that.
+    const bool is_idle = ruling.kind == Ruling::Kind::no_change;
+    if (rules().retractions && (!is_idle || rules_version_ >= Command::rules_with_sales)) {
+        rule_state().offers.push_back(
+            {offer.bidder, offer.amount, offer.is_maximum, now_us_, is_idle});
     }
+    if (is_idle) return {OutcomeCode::accepted};
     if (ruling.kind == Ruling::Kind::moved) append(ruling, before, offer);
     rule_state().maximum = ruling.lead.maximum;
-    if (ruling.lead.price > before.price) extend();
+    const bool has_new_leader = rules().new_leaders_extend && ruling.lead.bidder != before.bidder;
+    if (ruling.lead.price > before.price || has_new_leader) extend();
     return {OutcomeCode::accepted};
 }
 
@@ -113,12 +117,34 @@ RulesEngine::Decision RulesEngine::retract(const std::string& bidder) {
     if (retraction.kind == Retraction::Kind::nothing) return {OutcomeCode::nothing_to_retract};
     if (retraction.kind == Retraction::Kind::too_late) return {OutcomeCode::too_late_to_retract};
     offers = std::move(retraction.left);
+    const std::string leader = auction_.highest_bidder();
+    replace_lead(offers, bidder);
+    if (rules().new_leaders_extend && auction_.highest_bidder() != leader) extend();
+    return {OutcomeCode::accepted};
+}
+
+void RulesEngine::keep_only(std::vector<Offer> offers, const std::string& bidder) {
+    replace_lead(offers, bidder);
+    if (rules().retractions) rule_state().offers = std::move(offers);
+    extend();
+}
+
+void RulesEngine::lift_to_reserve() {
+    const Lead before = lead_of(auction_);
+    if (before.bidder.empty()) return;
+    const Lead after = RisingPrice(rules(), auction_.starting_bid).lifted_to_reserve(before);
+    if (after.price == before.price) return;
+    append(after.bidder, after.price, true);
+    extend();
+}
+
+// Adds the leader and the price that these offers give, now that the bidder has fewer.
+void RulesEngine::replace_lead(const std::vector<Offer>& offers, const std::string& bidder) {
     const Lead after = RisingPrice(rules(), auction_.starting_bid).replay(offers);
     append(after.bidder, after.price, false);
     rule_state().remarks.push_back(
         {static_cast<std::uint32_t>(auction_.bids.size() - 1), false, bidder});
     rule_state().maximum = after.maximum;
-    return {OutcomeCode::accepted};
 }
 
 void RulesEngine::open_sealed() {
@@ -199,19 +225,24 @@ AuctionResult result_of(const Auction& auction) {
 }
 
 AuctionResult current_result(const Auction& auction) {
+    using Kind = AuctionResult::Kind;
+    if (auction.is_discarded()) return {Kind::cancelled, "", {}};
     const LotOffer* const accepted =
         auction.settlement ? auction.settlement->accepted_offer() : nullptr;
-    if (accepted == nullptr) return result_of(auction);
-    return {AuctionResult::Kind::sold, accepted->bidder, accepted->price};
+    if (accepted != nullptr) return {Kind::sold, accepted->bidder, accepted->price};
+    const Correction* const corrected = auction.corrected_result();
+    if (corrected == nullptr) return result_of(auction);
+    return {corrected->price ? Kind::sold : Kind::unsold, corrected->bidder,
+            corrected->price.value_or(Money())};
 }
 
 namespace {
 
-// Passes the bids that were not retracted to `search`, the best one last.
+// Passes the bids that were neither retracted nor voided to `search`, the best one last.
 auto search_ranking(const Auction& auction, auto search) {
     const bool can_retract = auction.rule_state && auction.rule_state->rules.retractions;
-    return can_retract ? search(ranking_of(auction.rule_state->offers, auction.current_bid()))
-                       : search(auction.bids);
+    if (!can_retract && !auction.has_voided_bids()) return search(auction.bids);
+    return search(ranking_of(standing_offers(auction), auction.current_bid()));
 }
 
 }  // namespace
@@ -220,18 +251,25 @@ auto search_ranking(const Auction& auction, auto search) {
 std::int64_t won_us(const Auction& auction) {
     if (!auction.settlement) return auction.journal.last_us;
     const LotOffer* const accepted = auction.settlement->accepted_offer();
-    return accepted != nullptr ? accepted->made_us : auction.settlement->ended_us;
+    if (accepted != nullptr) return accepted->made_us;
+    const Correction* const corrected = auction.corrected_result();
+    return corrected != nullptr ? corrected->time_us : auction.settlement->ended_us;
 }
 
 std::optional<LotOffer> next_lot_offer(const Auction& auction) {
     const AuctionResult result = result_of(auction);
     const bool has_result =
         result.kind == AuctionResult::Kind::sold || result.kind == AuctionResult::Kind::unsold;
-    if (!has_result) return std::nullopt;
+    if (!has_result || auction.is_discarded()) return std::nullopt;
+    std::vector<std::string> awarded;
+    for (const Correction& one : auction.corrections) {
+        if (one.kind == CorrectionKind::award) awarded.push_back(one.bidder);
+    }
     static const std::vector<LotOffer> none;
     const auto& earlier = auction.settlement ? auction.settlement->offers : none;
-    return search_ranking(
-        auction, [&](const auto& ranking) { return next_offer(ranking, result.winner, earlier); });
+    return search_ranking(auction, [&](const auto& ranking) {
+        return next_offer(ranking, result.winner, earlier, awarded);
+    });
 }
 
 std::optional<LotOffer> best_bid_of(const Auction& auction, const std::string& bidder) {
@@ -240,21 +278,30 @@ std::optional<LotOffer> best_bid_of(const Auction& auction, const std::string& b
     });
 }
 
+LimitScope scope_of(const Auction& auction) {
+    if (auction.place) return auction.place->sale_id;
+    const bool has_currency = auction.rule_state && auction.rule_state->rules.currency;
+    return scope_of_currency(
+        has_currency ? std::string_view(auction.rule_state->rules.currency->code) : "");
+}
+
 Cost cost_to_leader(const Auction& auction) {
-    if (auction.bids.empty()) return {};
     if (is_over(auction.status)) {
         const AuctionResult result = current_result(auction);
-        return {account_named(result.winner), result.price.units};
+        return {account_named(result.winner), result.price.units, scope_of(auction)};
     }
+    if (auction.bids.empty()) return {};
     const Bid& last = auction.bids.back();
     const AccountNumber account = account_named(last.bidder);
     if (account == 0) return {};
-    return {account, auction.rule_state ? auction.rule_state->maximum.units : last.amount.units};
+    return {account, auction.rule_state ? auction.rule_state->maximum.units : last.amount.units,
+            scope_of(auction)};
 }
 
 Cost public_cost(const Auction& auction) {
     if (auction.bids.empty()) return {};
-    return {account_named(auction.bids.back().bidder), auction.bids.back().amount.units};
+    return {account_named(auction.bids.back().bidder), auction.bids.back().amount.units,
+            scope_of(auction)};
 }
 
 Cost cost_changed_by(const std::string& bidder, const Auction& auction) {
@@ -262,7 +309,8 @@ Cost cost_changed_by(const std::string& bidder, const Auction& auction) {
     const AccountNumber account = account_named(bidder);
     const RuleState& state = *auction.rule_state;
     const auto own = account == 0 ? state.sealed_of.end() : state.sealed_of.find(bidder);
-    return {account, own == state.sealed_of.end() ? 0 : state.sealed[own->second].amount.units};
+    return {account, own == state.sealed_of.end() ? 0 : state.sealed[own->second].amount.units,
+            scope_of(auction)};
 }
 
 }  // namespace gavel::auction

@@ -18,10 +18,12 @@ namespace gavel::auction {
 class RulesEngine {
   public:
     // `log_us` is the current log time. The bidder can pay at most `affordable_units`.
-    RulesEngine(Auction& auction, std::int64_t log_us, std::int64_t affordable_units = any_amount)
+    RulesEngine(Auction& auction, std::int64_t log_us, std::int64_t affordable_units = any_amount,
+                std::uint8_t rules_version = Command::current_rules_version)
         : auction_(auction),
           now_us_(log_us + auction.ahead_us),
-          affordable_units_(affordable_units) {}
+          affordable_units_(affordable_units),
+          rules_version_(rules_version) {}
 
     struct Decision {
         OutcomeCode code = OutcomeCode::accepted;
@@ -31,6 +33,10 @@ class RulesEngine {
     Decision bid(const Offer& offer, const std::string* caller);
     Decision buy_now(const std::string& bidder, const std::string* caller);
     Decision retract(const std::string& bidder);
+    // The house has voided offers of the bidder; these are left. REQUIRES: rising prices
+    void keep_only(std::vector<Offer> offers, const std::string& bidder);
+    // The reserve has fallen: a maximum that reaches it now raises the price.
+    void lift_to_reserve();
 
     // The auction is over: adds its sealed bids to the list of bids, the best one last and with the
     // price that its bidder pays.
@@ -44,6 +50,7 @@ class RulesEngine {
     // Appends to the list of bids.
     void append(const Ruling& ruling, const Lead& before, const Offer& offer);
     void append(const std::string& bidder, Money amount, bool automatic);
+    void replace_lead(const std::vector<Offer>& offers, const std::string& bidder);
     void extend();
     RuleState& rule_state() const { return *auction_.rule_state; }
     const AuctionRules& rules() const { return auction_.rule_state->rules; }
@@ -51,10 +58,11 @@ class RulesEngine {
     Auction& auction_;
     std::int64_t now_us_;  // by the auction's own clock
     std::int64_t affordable_units_;
+    std::uint8_t rules_version_;
 };
 
-// Returns the refusal of an offer that an open auction can never accept, whatever happens before
-// it. Nothing when it may accept the offer. Also for plain auctions. `caller` is that of
+// Returns the refusal of an offer that an open auction can never accept, whatever other bidders do
+// before it. Nothing when it may accept the offer. Also for plain auctions. `caller` is that of
 // RulesEngine::bid().
 std::optional<OutcomeCode> final_refusal(const Auction& auction, const Offer& offer,
                                          const std::string* caller);
@@ -66,8 +74,7 @@ Lead public_lead(const Auction& auction, std::uint32_t bid_count);
 
 // The result at the end of the auction. Also for plain auctions.
 AuctionResult result_of(const Auction& auction);
-// The result now. If a bidder has accepted an offer of the lot, this bidder is the winner. Also for
-// plain auctions.
+// The result now, after corrections and accepted offers of the lot. Also for plain auctions.
 AuctionResult current_result(const Auction& auction);
 
 // Log time at which current_result() got its winner. REQUIRES: the auction is over.
@@ -79,6 +86,9 @@ std::optional<LotOffer> next_lot_offer(const Auction& auction);
 // The bidder's highest bid that was not retracted, as an offer of the lot. REQUIRES: the auction is
 // over.
 std::optional<LotOffer> best_bid_of(const Auction& auction, const std::string& bidder);
+
+// The lots that count against a limit together with this one.
+LimitScope scope_of(const Auction& auction);
 
 // The highest price that the auction can have for the account that leads it, or the price for the
 // one that has won it. Also for plain auctions.
@@ -93,7 +103,7 @@ Cost cost_changed_by(const std::string& bidder, const Auction& auction);
 void each_cost(const Auction& auction, auto each) {
     if (!hides_its_bids(auction)) return each(cost_to_leader(auction));
     for (const auto& bid : auction.rule_state->sealed) {
-        each(Cost{account_named(bid.bidder), bid.amount.units});
+        each(Cost{account_named(bid.bidder), bid.amount.units, scope_of(auction)});
     }
 }
 

@@ -114,7 +114,9 @@ std::optional<Outcome> final_outcome(const AuctionBook& book, const Command& com
 // Decides the command in a book that has only this auction.
 std::optional<Outcome> outcome_in_archive(const std::string& state, const AuctionBook& book,
                                           Command command) {
-    if (std::holds_alternative<OfferLot>(command.action)) return std::nullopt;
+    const bool is_recalled = std::holds_alternative<OfferLot>(command.action) ||
+                             std::holds_alternative<CorrectAuction>(command.action);
+    if (is_recalled) return std::nullopt;
     Command recall;
     recall.time_us = command.time_us = book.time_us();
     recall.action = RecallAuction{state};

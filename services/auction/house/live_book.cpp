@@ -46,7 +46,7 @@ namespace {
 void describe(Event& event, const Auction& auction, const PublicClock& clock) {
     event.name = auction.name;
     event.description = auction.description;
-    event.details = public_details(auction);
+    event.details = public_details(auction, clock);
     event.starting_bid = auction.starting_bid;
     event.duration_seconds = auction.duration_seconds;
     std::int64_t end_us = auction.closing_time_us;
@@ -59,10 +59,41 @@ void describe(Event& event, const Auction& auction, const PublicClock& clock) {
 
 void add_rule_state(Event& event, const Auction& auction) {
     event.rule_state = public_rule_state(auction, event.bid_number + 1);
-    if (const auto* remark = auction.rule_state->remark_on(event.bid_number)) {
-        event.automatic = remark->automatic;
-        event.retracted_by = remark->retracted_by;
+    const auto* const remark = auction.rule_state->remark_on(event.bid_number);
+    event.automatic = remark != nullptr && remark->automatic;
+}
+
+// REQUIRES: the auction is over.
+void add_result(Event& event, const Auction& auction) {
+    const AuctionResult result = current_result(auction);
+    event.bidder = result.winner;
+    event.amount = result.winner.empty() ? auction.current_bid() : result.price;
+    event.is_overruled = auction.corrected_result() != nullptr || auction.is_discarded();
+    if (auction.rule_state) event.rule_state = public_result(auction);
+}
+
+void add_correction(Event& event, const Auction& auction, const PublicClock& clock) {
+    describe(event, auction, clock);
+    event.closing_time_us = clock.at(auction.in_log_time(auction.closing_time_us));
+    event.bidder = auction.highest_bidder();
+    event.amount = auction.current_bid();
+    if (is_over(auction.status)) {
+        add_result(event, auction);
+        event.settlement = public_settlement(auction, clock);
+    } else if (auction.rule_state) {
+        event.rule_state =
+            public_rule_state(auction, static_cast<std::uint32_t>(auction.bids.size()));
     }
+    if (auction.is_discarded()) {
+        event.correction = "discard";
+        event.summary = "discarded with its sale";
+        return;
+    }
+    const Correction& made = auction.corrections.back();
+    event.correction = to_string(made.kind);
+    event.summary = correction_summary(made);
+    event.affected = made.affected;
+    if (made.kind == CorrectionKind::void_bid) event.voided = made.bidder;
 }
 
 // Adds what clients may know of the auction to an event of the book.
@@ -73,31 +104,35 @@ void complete(Event& event, const Auction& auction, const PublicClock& clock) {
         return;
     }
     const bool has_rules = auction.rule_state != nullptr;
+    if (event.type == Type::corrected) return add_correction(event, auction, clock);
     if (event.type == Type::closed || event.type == Type::ended) {
+        add_result(event, auction);
+        if (event.is_overruled) return;
         event.bidder = result_of(auction).winner;
         event.amount = auction.current_bid();
-        if (has_rules) event.rule_state = public_result(auction);
         return;
     }
     if (event.type == Type::settled) {
-        const AuctionResult result = current_result(auction);
-        event.bidder = result.winner;
-        event.amount = result.winner.empty() ? auction.current_bid() : result.price;
+        add_result(event, auction);
         event.name = settlement_summary(auction);
         event.settlement = public_settlement(auction, clock);
-        if (has_rules) event.rule_state = public_result(auction);
         return;
     }
     event.amount = auction.starting_bid;
-    if (event.type == Type::opened) return;
+    if (event.type == Type::opened || event.type == Type::paused) return;
     if (!auction.bids.empty()) {
         const Bid bid = auction.bids[event.bid_number];
         event.bidder = bid.bidder;
         event.amount = bid.amount;
     }
-    if (has_rules && event.type != Type::extended) add_rule_state(event, auction);
+    if (event.type != Type::extended) {
+        if (has_rules) add_rule_state(event, auction);
+        if (const std::string* const by = auction.retracted_by(event.bid_number))
+            event.retracted_by = *by;
+    }
     // Other times of the rules have moved with the end.
-    const bool has_moved = event.type == Type::extended && auction.ahead_us != 0;
+    const bool has_moved = event.type == Type::extended &&
+                           (auction.ahead_us != 0 || auction.place || !auction.corrections.empty());
     if (has_rules && has_moved) event.rules = public_rules(auction, clock);
     if (!has_rules && event.type != Type::extended) return;
     event.closing_time_us = clock.at(
@@ -127,6 +162,7 @@ void visit_events(const Auction& auction, const PublicClock& clock, std::size_t 
     for (std::size_t number = first_bid; number < auction.bids.size(); ++number) {
         add(Event::Type::bid, AuctionStatus::open, auction.bids[number].time_us, number);
     }
+    if (auction.is_paused()) add(Event::Type::paused, auction.status, auction.place->paused_us);
     if (!is_over(auction.status)) return;
     const bool is_ended = auction.status == AuctionStatus::ended;
     add(is_ended ? Event::Type::ended : Event::Type::closed, auction.status,
@@ -207,6 +243,12 @@ std::shared_ptr<const AuctionDocument> LiveBook::document(AuctionId id) const {
                            : std::shared_ptr<const AuctionDocument>(kept, &kept->document);
 }
 
+const SearchText& LiveBook::search_text(const Auction& auction) const {
+    const auto found = search_texts_.find(auction.id);
+    if (found != search_texts_.end()) return found->second;
+    return search_texts_.emplace(auction.id, SearchText(auction)).first->second;
+}
+
 void LiveBook::keep_ended(std::shared_ptr<const AuctionDocument> document) const {
     if (ended_.size() >= limits::ended_in_memory) ended_.pop_front();
     ended_.push_back(std::move(document));
@@ -217,8 +259,11 @@ void LiveBook::forget_ended(AuctionId id) {
 }
 
 void LiveBook::update_document(const Event& event, std::uint64_t lot) {
-    const bool is_settled = event.type == Event::Type::settled;
-    if (is_settled && !documents_.contains(event.auction_id)) return forget_ended(event.auction_id);
+    if (event.has_description()) search_texts_.erase(event.auction_id);
+    const bool is_after_end =
+        event.type == Event::Type::settled || event.type == Event::Type::corrected;
+    if (is_after_end && !documents_.contains(event.auction_id))
+        return forget_ended(event.auction_id);
     std::shared_ptr<AuctionDocument>& document = documents_[event.auction_id];
     if (document == nullptr) document = std::make_shared<AuctionDocument>(event, lot);
     document->apply(event);
@@ -272,6 +317,7 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
         if (left.is_heads()) continue;
         settlements_.remove(read_auction(left.state));
         documents_.erase(left.id);
+        search_texts_.erase(left.id);
         forget_ended(left.id);
         // An older state may be kept, from before the auction was recalled.
         std::erase_if(archived_, [&](const auto& kept) { return kept->auction.id == left.id; });

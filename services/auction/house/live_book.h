@@ -12,6 +12,7 @@
 #include "common/log/command_log.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/house/event_batch.h"
+#include "services/auction/house/search_text.h"
 #include "services/auction/house/settlement_index.h"
 #include "services/contract/auction_document.h"
 
@@ -68,6 +69,9 @@ class LiveBook {
     void keep_archived(std::string state);
     // Null when it is not kept.
     std::shared_ptr<const ArchivedAuction> archived(AuctionId id) const;
+    // Made when a search first needs it. Valid until the next apply(). REQUIRES: the auction is in
+    // the book.
+    const SearchText& search_text(const Auction& auction) const;
     const SettlementIndex& settlements() const { return settlements_; }
     // The auctions after this number as JSON, see BookPage.
     std::string page(const std::string& log_id, std::uint64_t after, bool with_all_bids) const;
@@ -87,6 +91,7 @@ class LiveBook {
     std::deque<std::shared_ptr<const ArchivedAuction>> archived_;
     std::deque<Receipt> receipts_;  // by index
     SettlementIndex settlements_;
+    mutable std::unordered_map<AuctionId, SearchText> search_texts_;
 };
 
 }  // namespace gavel::auction

@@ -34,8 +34,10 @@ class SettlementIndex {
 
     // Of an auction that is over. Nothing if it needs no settlement.
     static std::optional<Place> place_of(const Auction& auction) {
-        if (auction.bids.empty() || auction.status == AuctionStatus::cancelled) return std::nullopt;
-        return place_of(current_result(auction).winner, auction.id);
+        const AuctionResult result = current_result(auction);
+        const bool is_untouched = auction.bids.empty() && result.winner.empty();
+        if (is_untouched || result.kind == AuctionResult::Kind::cancelled) return std::nullopt;
+        return place_of(result.winner, auction.id);
     }
 
     // Call it after each change of an auction that is over.
@@ -49,6 +51,9 @@ class SettlementIndex {
     // The auction leaves the book.
     void remove(const Auction& auction) {
         won_.erase(place_of(result_of(auction).winner, auction.id));
+        for (const Correction& one : auction.corrections) {
+            if (one.replaces_result()) won_.erase(place_of(one.bidder, auction.id));
+        }
         if (!auction.settlement) return;
         for (const LotOffer& offer : auction.settlement->offers) {
             const Place place = place_of(offer.bidder, auction.id);
@@ -58,7 +63,7 @@ class SettlementIndex {
     }
 
     // By winner; lots with bids but without a winner come first. A place is out of date if it is
-    // not that of current_result().winner.
+    // not place_of() its auction.
     const std::set<Place>& won() const { return won_; }
     // By the bidder to whom the lot was offered. A place is out of date if that offer is not open.
     const std::set<Place>& offered() const { return offered_; }

@@ -10,12 +10,13 @@ namespace gavel::auction {
 namespace {
 
 // The highest price that the auction had. Nothing if its secrets stay closed: until it is over, and
-// for ever if it was cancelled. Only a retraction lowers the price.
+// for ever if it was cancelled. Only a retraction or a voided bid lowers the price; an award is no
+// bid.
 std::optional<Money> highest_price(const Auction& auction) {
     const bool is_decided = is_over(auction.status) && auction.status != AuctionStatus::cancelled;
     if (auction.rule_state == nullptr || !is_decided) return std::nullopt;
     Money highest = auction.current_bid();
-    if (!auction.rule_state->rules.retractions) return highest;
+    if (!auction.rule_state->rules.retractions && !auction.has_voided_bids()) return highest;
     for (const auto& bid : auction.bids) highest = std::max(highest, bid.amount);
     return highest;
 }

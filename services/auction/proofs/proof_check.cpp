@@ -12,8 +12,10 @@
 #include "services/auction/book/auction.h"
 #include "services/auction/book/create_input.h"
 #include "services/auction/book/heads.h"
+#include "services/auction/book/input_fields.h"
 #include "services/auction/book/journal.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sale_input.h"
 #include "services/auction/proofs/proof.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -234,6 +236,7 @@ class Replay {
     explicit Replay(const Chain& chain) : chain_(chain) {}
 
     void run(std::vector<std::string>& notes) {
+        find_unreached_reserve();
         for (const auto& act : chain_.acts()) {
             try {
                 apply(act);
@@ -257,16 +260,37 @@ class Replay {
         fail(act, act_name(act.n) + ": " + what);
     }
 
+    // Of the reserves that corrections have set, the lowest one above all prices of bids.
+    void find_unreached_reserve() {
+        Money highest;
+        for (const Act& act : chain_.acts()) {
+            const auto price = Fields(act.object).find("price");
+            if (price && act.object.contains("leader")) highest = std::max(highest, price->money());
+        }
+        for (const Act& act : chain_.acts()) {
+            const json* const value = chain_.opened(act.n, "reserve", 0);
+            if (value == nullptr || text_member(act.object, "act") != "correct") continue;
+            const Money reserve = read_money(*value, "reserve");
+            if (reserve > highest)
+                unreached_reserve_ = std::min(reserve, unreached_reserve_.value_or(reserve));
+        }
+    }
+
     void apply(const Act& act) {
         const std::string kind = text_member(act.object, "act");
         if ((kind == "create") != (act.n == 1)) {
             contradict(act, "the first act, and no other, must be a create");
         }
         if (kind == "create") {
-            json request = act.object;
-            if (request.contains("reserve")) request["reserve"] = opened(act, "reserve");
-            // A transaction may have begun before the opening time that the auction has.
-            id_ = commit(act, read_create(request), 1).auction_id;
+            create(act);
+        } else if (kind == "correct") {
+            CorrectAuction correct = read_correction_act(with_reserve(act));
+            correct.auction_id = id_;
+            if (correct.amendment) prepare_edit(*correct.amendment);
+            apply(act, std::move(correct));
+        } else if (const auto step = step_named(kind)) {
+            const auto end = Fields(act.object).find("closes_at");
+            apply(act, SteerLot{id_, *step, end ? end->time_us() : 0});
         } else if (kind == "bid") {
             const Offer offer = read_offer(act, act.object, 0);
             apply(act, PlaceBid{id_, offer.bidder, offer.amount, offer.is_maximum});
@@ -293,9 +317,9 @@ class Replay {
             }
             apply(act, ExtendAuctions{seconds});
         } else if (kind == "edit") {
-            EditAuction edit = read_edit(act.object);
+            EditAuction edit = read_edit(with_reserve(act));
             edit.auction_id = id_;
-            if (edit.closes_at_us.value_or(0) != 0) *edit.closes_at_us += clock_offset_us_;
+            prepare_edit(edit);
             apply(act, std::move(edit));
         } else if (kind == "settle") {
             MarkSettlement mark{{id_}};
@@ -306,7 +330,9 @@ class Replay {
             apply(act, std::move(mark));
         } else if (kind == "offer_lot") {
             const auto seconds = act.object.at("seconds").get<std::int64_t>();
-            apply_lot_offer(act, OfferLot{id_, read_bidder(act.object), seconds});
+            OfferLot offer{id_, read_bidder(act.object), seconds};
+            if (const auto price = Fields(act.object).find("price")) offer.price = price->money();
+            apply_lot_offer(act, std::move(offer));
         } else if (kind == "accept_lot" || kind == "decline_lot") {
             apply_lot_offer(act,
                             AnswerLotOffer{id_, read_bidder(act.object), kind == "accept_lot"});
@@ -318,6 +344,49 @@ class Replay {
             contradict(act, "\"" + kind + "\" is an unknown act");
         }
         last_time_us_ = act.time_us;
+    }
+
+    // The book keeps a journal, with any seed, since a voided bid needs the earlier offers.
+    static std::string any_seed() { return std::string(limits::seed_bytes, '0'); }
+
+    json with_reserve(const Act& act) const {
+        json request = act.object;
+        if (request.value("reserve", json()).is_object())
+            request["reserve"] = opened(act, "reserve");
+        return request;
+    }
+
+    void create(const Act& act) {
+        CreateAuction lot = read_create(with_reserve(act));
+        if (lot.rules) {
+            lot.seed = any_seed();
+            lot.rules->new_leaders_extend = act.object.contains("new_leaders_extend");
+        }
+        if (!act.object.contains("sale_id")) {
+            // A transaction may have begun before the opening time that the auction has.
+            id_ = commit(act, std::move(lot), 1).auction_id;
+            return;
+        }
+        const auto currency = lot.rules ? lot.rules->currency : std::nullopt;
+        if (!currency) contradict(act, "a lot of a sale needs a currency");
+        SaleDetails sale{.name = "", .currency = *currency};
+        if (!act.object.contains("preview")) sale.opens_at_us = 1;
+        lot.sale_id = apply_at(1, CreateSale{std::move(sale)}).auction_id;
+        lot.rules->opens_at_us = 0;
+        id_ = apply(act, std::move(lot)).auction_id;
+    }
+
+    void prepare_edit(EditAuction& edit) const {
+        if (edit.closes_at_us && *edit.closes_at_us != 0) *edit.closes_at_us += clock_offset_us_;
+        edit.seed = any_seed();
+    }
+
+    static std::optional<SaleStep> step_named(const std::string& name) {
+        for (const SaleStep step : {SaleStep::open, SaleStep::pause, SaleStep::resume,
+                                    SaleStep::discard, SaleStep::move_end}) {
+            if (name == to_string(step)) return step;
+        }
+        return std::nullopt;
     }
 
     void apply_lot_offer(const Act& act, Action action) {
@@ -391,8 +460,8 @@ class Replay {
     }
 
     // The highest possible amount for a secret that no price has reached. It is below the
-    // buy_now_price, or the bid would have bought the auction, and below a reserve that the price
-    // has not reached.
+    // buy_now_price, or the bid would have bought the auction, and below each reserve that the
+    // price has not reached.
     Money assumed_amount(const Act& act) const {
         const Auction& auction = *book_.find(id_);
         Money amount{limits::max_money_units};
@@ -407,6 +476,8 @@ class Replay {
             if (rules.reserve && price.is_number() && read_money(price, "price") < *rules.reserve) {
                 amount.units = std::min(amount.units, rules.reserve->units - step);
             }
+            if (unreached_reserve_)
+                amount.units = std::min(amount.units, unreached_reserve_->units - step);
         }
         amount.units -= amount.units % step;
         return amount;
@@ -428,7 +499,8 @@ class Replay {
             contradict(act, std::string("by the rules the ") + field + " is \"" + by_rules + "\"");
         };
         if (line.contains("leader")) expect_text("leader", auction.highest_bidder());
-        if (auction.settlement) return;  // the act does not change the result of the auction
+        // The act does not change the result of the bids.
+        if (auction.settlement || auction.corrected_result() != nullptr) return;
         std::string winner = auction.highest_bidder();
         Money price = auction.current_bid();
         if (over && auction.rule_state != nullptr) {
@@ -453,6 +525,7 @@ class Replay {
     std::int64_t last_time_us_ = 1;
     std::int64_t clock_offset_us_ = 0;
     std::size_t assumed_ = 0;
+    std::optional<Money> unreached_reserve_;
 };
 
 // ---- Published heads ---------------------------------------------------------------------------
@@ -534,6 +607,27 @@ class Heads {
     std::optional<json> head_;         // of the auction
 };
 
+// A sentence for each correction.
+void list_corrections(const Chain& chain, std::vector<std::string>& notes) {
+    for (const Act& act : chain.acts()) {
+        const json& line = act.object;
+        if (text_member(line, "act") != "correct") continue;
+        // As JSON, so that no text of the file can pass for a line of the report.
+        const auto shown = [&line](const char* name) {
+            return json_text(line.value(name, json()));
+        };
+        std::string note = act_name(act.n) + ": corrected by " + shown("entered_by") + ", " +
+                           shown("kind") + " for the reason " + shown("reason");
+        if (line.contains("bidder")) note += ", bidder " + shown("bidder");
+        if (text_member(line, "kind") == "award") note += ", price " + shown("price");
+        for (const char* field :
+             {"name", "description", "category", "images", "closes_at", "reserve"}) {
+            if (line.contains(field)) (note += ", new ") += field;
+        }
+        notes.push_back(std::move(note));
+    }
+}
+
 bool has_secrets(const Chain& chain) {
     return std::any_of(chain.acts().begin(), chain.acts().end(), [](const Act& act) {
         return act.text.find(R"({"commitment":)") != std::string_view::npos;
@@ -551,6 +645,7 @@ ProofReport check_proof(std::string_view proof, const std::optional<std::string_
         report.head = chain.head();
         notes.push_back("the chain holds: " + std::to_string(chain.acts().size()) +
                         " acts, none altered, dropped or moved");
+        list_corrections(chain, notes);
         if (heads) {
             const Heads published(*heads, chain);
             notes.push_back("the heads are those whose SHA-256 is " + sha256_text(*heads));

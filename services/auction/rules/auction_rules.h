@@ -44,6 +44,9 @@ struct AuctionRules {
     std::int64_t opens_at_us = 0;  // 0: at once
     std::optional<DutchFall> dutch;
     bool retractions = false;  // bids can be retracted
+    // Each change of the leader extends a soft close, also if the price does not rise. The log's
+    // owner sets it for new lots; older ones keep their rule.
+    bool new_leaders_extend = false;
     bool operator==(const AuctionRules&) const = default;
 
     bool is_sealed() const {

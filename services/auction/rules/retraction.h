@@ -24,10 +24,12 @@ struct Retraction {
 
 // Times are by the auction's own clock (book/auction.h). `closing_time_us` is the current end; 0:
 // none, so all bids of the bidder are retracted.
-inline Retraction retract(const std::vector<Offer>& offers, const std::string& bidder,
-                          std::int64_t now_us, std::int64_t closing_time_us) {
+inline Retraction retract(std::vector<Offer> offers, const std::string& bidder, std::int64_t now_us,
+                          std::int64_t closing_time_us) {
     constexpr std::int64_t us_per_hour = 3'600'000'000;
     const auto is_by_bidder = [&](const Offer& offer) { return offer.bidder == bidder; };
+    // A maximum that had no effect is not the latest bid.
+    std::erase_if(offers, [&](const Offer& offer) { return offer.is_idle && is_by_bidder(offer); });
     const auto latest = std::find_if(offers.rbegin(), offers.rend(), is_by_bidder);
     if (latest == offers.rend()) return {};
     Retraction retraction{Retraction::Kind::retracted, offers};

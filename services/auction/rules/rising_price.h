@@ -17,6 +17,7 @@ struct Offer {
     // Otherwise the amount is the bid itself.
     bool is_maximum = false;
     std::int64_t time_us = 0;  // by the auction's own clock; set where bids can be retracted
+    bool is_idle = false;      // likewise: a leader's maximum that was not above the one before
     bool operator==(const Offer&) const = default;
 };
 
@@ -68,11 +69,13 @@ class RisingPrice {
     // remaining offers alone would have led to. REQUIRES: each of them was accepted once.
     Lead replay(const std::vector<Offer>& offers) const;
 
+    // A maximum that reaches the reserve raises the price to it.
+    Lead lifted_to_reserve(Lead lead) const;
+
   private:
     Ruling raise_own_maximum(const Lead& lead, const Offer& offer) const;
     Ruling outbid(const Lead& lead, const Offer& offer) const;
     Money one_step_above(Money amount) const;
-    Lead lifted_to_reserve(Lead lead) const;
 
     const AuctionRules& rules_;
     Money starting_bid_;

@@ -12,8 +12,8 @@
 
 namespace gavel::auction {
 
-// The house offers the lot of an auction that is over to another bidder, for that bidder's own
-// highest bid (a "second chance offer" at eBay). Times are log time.
+// The house offers the lot of an auction that is over to another bidder, by default for that
+// bidder's own highest bid (a "second chance offer" at eBay). Times are log time.
 struct LotOffer {
     enum class Answer : std::uint8_t { none, accepted, declined };
 
@@ -35,15 +35,24 @@ struct Settlement {
     std::int64_t ended_us = 0;  // when the auction ended
     std::int64_t paid_us = 0;
     std::int64_t collected_us = 0;
-    std::vector<LotOffer> offers = {};  // at most one for each bidder
+    std::vector<LotOffer> offers = {};   // at most one for each bidder
+    std::uint32_t overruled_offers = 0;  // the first ones, which were made before a correction
 
     bool is_marked() const { return paid_us != 0 || collected_us != 0; }
-    // The offer by which its bidder has become the winner. Null: the result of the auction counts.
+    // The offer by which its bidder has become the winner. Null: the result of the auction counts,
+    // or its correction.
     const LotOffer* accepted_offer() const {
-        const auto found = std::find_if(offers.rbegin(), offers.rend(), [](const LotOffer& offer) {
+        const auto end = offers.rend() - overruled_offers;
+        const auto found = std::find_if(offers.rbegin(), end, [](const LotOffer& offer) {
             return offer.answer == LotOffer::Answer::accepted;
         });
-        return found == offers.rend() ? nullptr : &*found;
+        return found == end ? nullptr : &*found;
+    }
+    // A correction replaces the result: earlier offers no longer count, and an open one is
+    // withdrawn.
+    void overrule(std::int64_t now_us) {
+        if (open_offer(now_us) != nullptr) offers.pop_back();
+        overruled_offers = static_cast<std::uint32_t>(offers.size());
     }
     // Null when there is none.
     LotOffer* open_offer(std::int64_t now_us) {
@@ -87,13 +96,14 @@ std::optional<LotOffer> best_bid(const Bids& ranking, Fits fits) {
     return std::nullopt;
 }
 
-// The next offer that the house can make. It goes to the highest bidder who did not win the auction
-// and has had no offer yet.
+// The next offer that the house can make. It goes to the highest bidder who did not win the
+// auction, was not awarded the lot, and has had no offer yet.
 template <class Bids>
 std::optional<LotOffer> next_offer(const Bids& ranking, const std::string& winner,
-                                   const std::vector<LotOffer>& earlier) {
+                                   const std::vector<LotOffer>& earlier,
+                                   const std::vector<std::string>& awarded = {}) {
     return best_bid(ranking, [&](const std::string& bidder) {
-        return bidder != winner &&
+        return bidder != winner && std::count(awarded.begin(), awarded.end(), bidder) == 0 &&
                std::none_of(earlier.begin(), earlier.end(),
                             [&](const LotOffer& offer) { return offer.bidder == bidder; });
     });

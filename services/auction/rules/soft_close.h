@@ -19,7 +19,7 @@ struct SoftClose {
     std::int64_t end_after_bid(std::int64_t end_us, std::int64_t bid_us,
                                std::uint32_t times_extended) const {
         constexpr std::int64_t us_per_second = 1'000'000;
-        const bool in_window = bid_us >= end_us - window_seconds * us_per_second;
+        const bool in_window = end_us != 0 && bid_us >= end_us - window_seconds * us_per_second;
         if (!in_window || times_extended >= max_times) return end_us;
         std::int64_t extended_us = bid_us + extension_seconds * us_per_second;
         if (hard_end_us != 0) extended_us = std::min(extended_us, hard_end_us);

@@ -24,6 +24,7 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
     caller.is_for_bidding = answer.value("for_bidding", false);
     caller.limit = answer.at("limit");
     caller.committed = answer.at("committed");
+    caller.commitments = answer.value("commitments", json());
     return caller;
 }
 

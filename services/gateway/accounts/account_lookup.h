@@ -20,6 +20,7 @@ struct CallerAccount {
     // Numbers for clients, as the auction service renders them.
     nlohmann::json limit = nullptr;  // null: any amount
     nlohmann::json committed = 0.0;
+    nlohmann::json commitments = nullptr;  // by sale or currency; null: there are none
 
     // Strangers can make accounts, whose limit is 0 until an operator admits them.
     bool knows_others() const {

@@ -41,6 +41,7 @@ json account_json(const CallerAccount& caller) {
                  {"state", to_string(caller.state)},
                  {"limit", caller.limit},
                  {"committed", caller.committed}};
+    if (!caller.commitments.is_null()) account["commitments"] = caller.commitments;
     if (caller.is_for_bidding) account["for_bidding"] = true;
     return account;
 }

@@ -33,6 +33,8 @@ constexpr Callers bidders{.roles = {Role::bidder, Role::seller, Role::clerk, Rol
                           .guests = Guests::in_open_mode};
 // For their own lots; operators for all; in open mode anybody for lots without an owner.
 constexpr Callers sellers{.roles = {Role::seller, Role::manager}, .guests = Guests::in_open_mode};
+// For their own lots; operators for all.
+constexpr Callers consignors{.roles = {Role::seller, Role::manager}};
 // For themselves; in open mode anybody for a free name.
 constexpr Callers winners{
     .roles = Roles::all(), .guests = Guests::in_open_mode, .suspended_too = true};
@@ -65,6 +67,22 @@ std::vector<Route> rest_routes(const APIs& api) {
         {"POST", "/api/auctions/<auction_id>/cancel", operators, api.auctions,
          &AuctionsAPI::cancel},
         {"POST", "/api/auctions/extend", operators, api.relay, &RelayAPI::write},
+        {"POST", "/api/auctions/<auction_id>/corrections", desk, api.auctions,
+         &AuctionsAPI::correct},
+        {"GET", "/api/auctions/<auction_id>/reserve", by_log(consignors), api.relay,
+         &RelayAPI::read_secret},
+
+        // Sales
+        {"POST", "/api/sales", operators, api.relay, &RelayAPI::write},
+        {"GET", "/api/sales", anybody, api.relay, &RelayAPI::read_linearizable},
+        {"GET", "/api/sales/<sale_id>", anybody, api.relay, &RelayAPI::read_linearizable},
+        {"PATCH", "/api/sales/<sale_id>", operators, api.relay, &RelayAPI::write},
+        {"DELETE", "/api/sales/<sale_id>", operators, api.relay, &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/open", operators, api.relay, &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/pause", operators, api.relay, &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/resume", operators, api.relay, &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/close", operators, api.relay, &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/terms/accept", by_log(bidders), api.relay, &RelayAPI::write},
 
         // After the end of an auction
         {"POST", "/api/auctions/<auction_id>/offer", operators, api.relay, &RelayAPI::write},

@@ -276,7 +276,7 @@ void EventHub::remove(Subscribers::iterator subscriber) {
 
 EventHub::Snapshot EventHub::snapshot_for(const Subscriber& subscriber) {
     const StreamShape& shape = subscriber.shape;
-    if (!shape.auction_id) {
+    if (shape.is_of_all()) {
         return subscriber.is_gzip ? compressed_snapshot(subscriber)
                                   : snapshot_of_all(shape.without_bids);
     }

@@ -34,6 +34,7 @@ void StreamAPI::subscribe(const JSONRequest& request, const Responder& respond) 
         shape.auction_id = parse_id(*text);
         if (!shape.auction_id) throw bad_request("auction_id must be an auction's id");
     }
+    shape.sale_id = read_sale_query(request);
     shape.without_bids = read_switch(request, "lean");
     shape.notices = read_switch(request, "notices");
     if (!view_.caught_up()) {

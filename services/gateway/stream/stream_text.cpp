@@ -62,7 +62,7 @@ std::vector<std::string> latest_bidders(const AuctionDocument& auction) {
 
 const StreamChunks::Chunk& StreamChunks::from(std::uint64_t from, const StreamShape& shape) {
     Chunk& chunk = newest_[(shape.notices ? 4U : 0U) + (shape.without_bids ? 2U : 0U) +
-                           (shape.auction_id ? 1U : 0U)];
+                           (shape.auction_id ? 1U : 0U) + (shape.sale_id ? 8U : 0U)];
     const bool fits = chunk.to > chunk.from && chunk.from == from && chunk.shape == shape &&
                       (chunk.full || chunk.to == window_.end());
     if (!fits) chunk = render(from, shape);
@@ -71,9 +71,7 @@ const StreamChunks::Chunk& StreamChunks::from(std::uint64_t from, const StreamSh
 
 StreamChunks::Chunk StreamChunks::render(std::uint64_t from, const StreamShape& shape) const {
     const std::uint64_t end = std::min(window_.end(), from + chunk_events);
-    const auto wanted = [&](std::uint64_t serial) {
-        return !shape.auction_id || window_.auction_id(serial) == *shape.auction_id;
-    };
+    const auto wanted = [&](std::uint64_t serial) { return shape.has(window_.auction(serial)); };
     std::unordered_map<std::uint64_t, std::uint64_t> newest_state;  // by auction
     for (std::uint64_t serial = from; shape.without_bids && serial < end; ++serial) {
         if (wanted(serial) && window_.is_state(serial)) {
@@ -106,10 +104,17 @@ std::string snapshot_frame(const AuctionsView& view, const StreamWindow& window,
                            const StreamShape& shape) {
     std::vector<const AuctionDocument*> auctions;
     bool truncated = false;
-    if (!shape.auction_id) {
+    std::size_t max_events = limits::snapshot_events;
+    if (shape.auction_id) {
+        const AuctionDocument* const auction = view.find(*shape.auction_id);
+        if (auction != nullptr && shape.has(*auction)) auctions.push_back(auction);
+    } else if (shape.sale_id) {
+        auctions = view.first_of_sale(*shape.sale_id, limits::snapshot_lots_of_sale + 1);
+        truncated = auctions.size() > limits::snapshot_lots_of_sale || view.complete_after() != 0;
+        auctions.resize(std::min(auctions.size(), limits::snapshot_lots_of_sale));
+        max_events = limits::snapshot_lots_of_sale;
+    } else {
         std::tie(auctions, truncated) = newest_auctions(view, shape.without_bids);
-    } else if (const auto* auction = view.find(*shape.auction_id)) {
-        auctions.push_back(auction);
     }
     std::string text = "id: " + event_id(view.log_part_at(view.last_event_index()),
                                          view.last_event_index(), view.last_event_n());
@@ -119,7 +124,7 @@ std::string snapshot_frame(const AuctionsView& view, const StreamWindow& window,
         auction->append_json(text, auction->current(), shape.without_bids);
     }
     text += R"(],"events":[)";
-    text += window.recent_history(limits::snapshot_events, shape.auction_id);
+    text += window.recent_history(max_events, shape.auction_id, shape.sale_id);
     text += truncated ? R"(],"truncated":true)" : "]";
     return text;
 }

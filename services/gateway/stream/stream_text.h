@@ -19,10 +19,16 @@ namespace gavel::gateway {
 
 // The events that a subscriber has requested, and their form.
 struct StreamShape {
-    bool without_bids = false;                // auctions have `bid_count` instead
-    std::optional<std::uint64_t> auction_id;  // only this auction's events
-    bool notices = false;                     // also `event: notice`
+    bool without_bids = false;                  // auctions have `bid_count` instead
+    std::optional<std::uint64_t> auction_id;    // only this auction's events
+    bool notices = false;                       // also `event: notice`
+    std::optional<std::uint64_t> sale_id = {};  // only the events of this sale's lots
 
+    bool is_of_all() const { return !auction_id && !sale_id; }
+    bool has(const AuctionDocument& auction) const {
+        return (!auction_id || auction.id() == *auction_id) &&
+               (!sale_id || auction.sale_id() == *sale_id);
+    }
     bool operator==(const StreamShape&) const = default;
 };
 
@@ -56,8 +62,9 @@ class StreamChunks {
     Chunk render(std::uint64_t from, const StreamShape& shape) const;
 
     const StreamWindow& window_;
-    // One of each kind: with or without bids, with or without notices, of all auctions or one.
-    std::array<Chunk, 8> newest_;
+    // One of each kind: with or without bids, with or without notices, of all auctions, one, or a
+    // sale.
+    std::array<Chunk, 16> newest_;
 };
 
 // The first event of a stream, without its end: the newest auctions in order of creation and the

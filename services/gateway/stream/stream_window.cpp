@@ -50,7 +50,8 @@ void StreamWindow::add(const Event& event, const AuctionDocument& auction) {
                 .version = version,
                 .change = event.type,
                 .time_us = event.time_us};
-    const bool has_own_text = auction.has_rules() || event.describes_auction() ||
+    const bool has_own_text = auction.has_rules() || event.has_description() ||
+                              event.is_overruled || event.type == Event::Type::retracted ||
                               event.type == Event::Type::settled ||
                               event.status == AuctionStatus::cancelled;
     if (has_own_text) {
@@ -123,11 +124,13 @@ std::uint64_t StreamWindow::bytes_since(std::uint64_t serial) const {
 }
 
 std::string StreamWindow::recent_history(std::size_t max_events,
-                                         const std::optional<std::uint64_t>& auction_id) const {
+                                         const std::optional<std::uint64_t>& auction_id,
+                                         const std::optional<std::uint64_t>& sale_id) const {
     std::vector<const Item*> newest_first;
     for (auto item = items_.rbegin(); item != items_.rend() && newest_first.size() < max_events;
          ++item) {
-        const bool wanted = !auction_id || item->auction->id() == *auction_id;
+        const bool wanted = (!auction_id || item->auction->id() == *auction_id) &&
+                            (!sale_id || item->auction->sale_id() == *sale_id);
         if (wanted && item->change) newest_first.push_back(&*item);
     }
     std::string text;

@@ -64,15 +64,17 @@ class StreamWindow {
                       bool notices = false) const;
     // True for the state of an auction, false for a history event.
     bool is_state(std::uint64_t serial) const { return !at(serial).change; }
+    const AuctionDocument& auction(std::uint64_t serial) const { return *at(serial).auction; }
     std::uint64_t auction_id(std::uint64_t serial) const { return at(serial).auction->id(); }
 
     // The approximate size of the text of all events from this serial on.
     std::uint64_t bytes_since(std::uint64_t serial) const;
 
-    // The newest history events, of all auctions or one, oldest first: JSON objects with commas
-    // between them.
+    // The newest history events, of all auctions, one, or a sale, oldest first: JSON objects with
+    // commas between them.
     std::string recent_history(std::size_t max_events,
-                               const std::optional<std::uint64_t>& auction_id) const;
+                               const std::optional<std::uint64_t>& auction_id,
+                               const std::optional<std::uint64_t>& sale_id = {}) const;
 
   private:
     struct Item {

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <functional>
 #include <map>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -387,10 +388,13 @@ void Log::check_accounts() const {
 std::vector<Win> Log::wins() const {
     std::vector<Win> all;
     std::map<std::string, Win> lots;  // by auction
+    std::set<std::string> over;
     for (const auto& event : events_) {
         Win& lot = lots[event.auction_id];
         if (event.type == "created" || event.type == "edited") lot.title = event.name;
-        if (event.type != "closed" && event.type != "ended" && event.type != "settled") continue;
+        if (event.type == "closed" || event.type == "ended") over.insert(event.auction_id);
+        if (!over.contains(event.auction_id)) continue;
+        if (event.name.empty()) lot.winner.clear();  // the house has voided the result
         if (event.name.empty() || event.name == lot.winner) continue;
         lot.auction_id = event.auction_id;
         lot.winner = event.name;

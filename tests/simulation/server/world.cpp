@@ -308,6 +308,8 @@ std::optional<Finding> World::run() {
     }
     for (const auto& client : clients_) client->start();
     for (const auto& subscriber : subscribers_) subscriber->start();
+    const bool has_sales = !accounts_ && bug_ == PlantedBug::none;
+    if (has_sales) organiser_.begin();
     script_.at(second_us, [this] { operator_.upload_images(); });
     script_.at(5 * second_us, [this] { operator_.settle_lots(); });
     script_.at(8 * second_us, [this] { next_fault(); });
@@ -325,13 +327,14 @@ std::optional<Finding> World::run() {
         for (const auto& client : clients_) {
             if (!client->is_idle()) return false;
         }
-        return !guests_ || guests_->are_idle();
+        return organiser_.is_idle() && (!guests_ || guests_->are_idle());
     };
     while (!finding_ && !is_idle() && queue_.now_us() < over_us + 20 * second_us) {
         queue_.run_until(queue_.now_us() + 100'000);
     }
     run_until(queue_.now_us() + 2 * second_us);  // the followers of the log catch up
     if (!finding_) check_log(*this);
+    if (!finding_ && has_sales) organiser_.check();
     statistics_.events = queue_.events();
     statistics_.simulated_us = static_cast<std::uint64_t>(queue_.now_us());
     return finding_;

@@ -15,6 +15,7 @@
 #include "tests/simulation/server/event_queue.h"
 #include "tests/simulation/server/findings.h"
 #include "tests/simulation/server/operator.h"
+#include "tests/simulation/server/organiser.h"
 #include "tests/simulation/server/sim_database.h"
 #include "tests/simulation/server/sim_host.h"
 #include "tests/simulation/server/sim_mail_server.h"
@@ -211,6 +212,7 @@ class World {
     std::map<std::uint64_t, std::string> books_;                   // by index
     std::map<std::string, std::unique_ptr<ServiceClient>> links_;  // of the operator
     Operator operator_{*this};
+    Organiser organiser_{*this};
 };
 
 }  // namespace gavel::server_simulation

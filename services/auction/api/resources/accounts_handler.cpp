@@ -173,13 +173,27 @@ class AccountsHandler : public JSONRequestHandler {
 
     // Appends the members of the account's JSON object, without its braces and its number.
     void append_members(std::string& out, AccountNumber number, Role role,
-                        std::int64_t committed_units) const {
+                        const Commitments& sums) const {
         const Account& account = *accounts().find(number);
         JSONMembers members(out);
         members.text("role", to_string(role));
         members.text("state", to_string(account.state));
         append_amount(members, "limit", account.rights.limit_units);
-        members.money("committed", {committed_units});
+        members.money("committed", {sums.without_sales()});
+        const auto says_more = [](const Commitments::Sum& sum) {
+            return sum.scope != unknown_currency && sum.scope != scope_of_currency("");
+        };
+        if (std::none_of(sums.sums().begin(), sums.sums().end(), says_more)) return;
+        std::string& list = members.begin("commitments");
+        list += '[';
+        for (const auto& [scope, units] : sums.sums()) {
+            JSONObject sum(list);
+            if (is_sale(scope)) sum.text("sale_id", std::to_string(scope));
+            if (!is_sale(scope) && scope != unknown_currency)
+                sum.text("currency", currency_of_scope(scope));
+            sum.money("committed", {units});
+        }
+        list += ']';
     }
 
     // The accounts as JSON objects with commas between them. Only the reader's own sum has maximums
@@ -187,14 +201,13 @@ class AccountsHandler : public JSONRequestHandler {
     std::string accounts_json(const std::vector<AccountNumber>& numbers,
                               AccountNumber reader) const {
         const bool is_own = numbers == std::vector{reader};
-        const auto sums =
-            is_own ? std::vector<std::int64_t>() : book().public_committed_units(numbers);
+        const auto sums = is_own ? std::vector<Commitments>() : book().public_commitments(numbers);
         std::string list;
         for (std::size_t i = 0; i < numbers.size(); ++i) {
             const AccountNumber number = numbers[i];
             list += (i == 0 ? R"({"number":)" : R"(,{"number":)") + std::to_string(number) + ',';
             append_members(list, number, accounts().find(number)->rights.role,
-                           number == reader ? accounts().committed_units(number) : sums[i]);
+                           number == reader ? accounts().commitments(number) : sums[i]);
             list += '}';
         }
         return list;
@@ -208,7 +221,7 @@ class AccountsHandler : public JSONRequestHandler {
         if (caller.role) {
             body += std::to_string(caller.number) + ',';
             append_members(body, caller.number, *caller.role,
-                           accounts().committed_units(caller.number));
+                           accounts().commitments(caller.number));
             if (caller.has_token) body += R"(,"has_token":true)";
             if (caller.role != accounts().find(caller.number)->rights.role) {
                 body += R"(,"for_bidding":true)";

@@ -1,11 +1,13 @@
 #include <utility>
 
+#include "common/base/json_text.h"
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/book/create_input.h"
+#include "services/auction/book/sale_input.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
@@ -18,6 +20,7 @@ class AuctionsHandler : public JSONRequestHandler {
         route("POST", "/auctions", &AuctionsHandler::create_auction);
         route("GET", "/auctions", &AuctionsHandler::list_auctions);
         route("GET", "/auctions/<auction_id>", &AuctionsHandler::get_auction);
+        route("GET", "/auctions/<auction_id>/reserve", &AuctionsHandler::get_reserve);
         route("PATCH", "/auctions/<auction_id>", &AuctionsHandler::edit_auction);
         route("POST", "/auctions/<auction_id>/close", &AuctionsHandler::end_auction<CloseAuction>);
         route("POST", "/auctions/<auction_id>/cancel",
@@ -27,8 +30,32 @@ class AuctionsHandler : public JSONRequestHandler {
 
   private:
     void create_auction(const JSONRequest& request, const Responder& respond) {
-        submitter_.submit(request, read_new_auction(request.object()),
+        const SaleId sale_id = sale_of_create(request.object());
+        if (sale_id != 0 && house_.not_caught_up() != SubmitError::none) {
+            return respond(answer_for(house_.not_caught_up()));
+        }
+        const Sale* const sale = house_.live().book().sales().find(sale_id);
+        if (sale_id != 0 && sale == nullptr) throw HTTPError(404, no_sale_message);
+        submitter_.submit(request,
+                          sale == nullptr ? read_new_auction(request.object())
+                                          : read_new_lot(request.object(), *sale),
                           submitter_.render_auction(request, 201), respond);
+    }
+
+    // For operators and the consignor.
+    Response get_reserve(const JSONRequest& request) {
+        const CallingAccount caller = find_account(
+            request.caller(), house_.live().book().accounts(), house_.clock().now_us());
+        require(AccessMode::accounts, Right::close, caller, Relation::self);
+        const Auction* const auction = house_.live().find(auction_id_of(request));
+        if (auction == nullptr) throw HTTPError(404, "auction not found");
+        const AuctionRules rules =
+            auction->rule_state ? auction->rule_state->rules : AuctionRules();
+        require(AccessMode::accounts, Right::close, caller,
+                rules.seller == caller.name() ? Relation::self : Relation::other);
+        std::string body = R"({"reserve":)";
+        if (rules.reserve) append_json_money(body, *rules.reserve);
+        return JSONResponse::rendered(200, body + (rules.reserve ? "}" : "null}"));
     }
 
     void list_auctions(const JSONRequest& request, const Responder& respond) {

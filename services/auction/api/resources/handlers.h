@@ -22,7 +22,11 @@ std::unique_ptr<JSONRequestHandler> auctions_handler(Submitter& submitter);
 // Bids, purchases and retractions.
 std::unique_ptr<JSONRequestHandler> bids_handler(Submitter& submitter);
 
-// Lots after the end of their auctions: payment, collection, and offers to the next bidder.
+// Sales, and the acceptance of their terms.
+std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter);
+
+// What the house does with lots, also with archived ones: corrections, payment, collection, and
+// offers to the next bidder.
 std::unique_ptr<JSONRequestHandler> settlement_handler(Submitter& submitter);
 
 // The messages of coordinators, and the list of transactions.

@@ -4,6 +4,8 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
+#include "services/auction/book/input_fields.h"
+#include "services/auction/book/sale_input.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
@@ -17,6 +19,7 @@ class SettlementHandler : public JSONRequestHandler {
         route("POST", "/auctions/<auction_id>/offer", &SettlementHandler::offer_lot);
         route("POST", "/auctions/<auction_id>/offer/accept", &SettlementHandler::answer_lot_offer);
         route("POST", "/auctions/<auction_id>/offer/decline", &SettlementHandler::answer_lot_offer);
+        route("POST", "/auctions/<auction_id>/corrections", &SettlementHandler::correct);
         route("POST", "/settlement", &SettlementHandler::mark_settlement);
         route("GET", "/settlement", &SettlementHandler::list_settlement);
     }
@@ -25,9 +28,10 @@ class SettlementHandler : public JSONRequestHandler {
   private:
     void offer_lot(const JSONRequest& request, const Responder& respond) {
         const AuctionId id = auction_id_of(request);
-        const OfferLot offer{id, read_bidder(request.object()),
-                             read_seconds(request.object(), limits::max_lot_offer_seconds,
-                                          limits::lot_offer_seconds)};
+        OfferLot offer{id, read_bidder(request.object()),
+                       read_seconds(request.object(), limits::max_lot_offer_seconds,
+                                    limits::lot_offer_seconds)};
+        if (const auto price = Fields(request.object()).find("price")) offer.price = price->money();
         if (recall({id}, request, offer, respond)) return;
         submitter_.submit(request, offer, submitter_.render_auction(request, 200), respond);
     }
@@ -40,14 +44,23 @@ class SettlementHandler : public JSONRequestHandler {
             submitter_.render_auction(request, 200), respond);
     }
 
+    void correct(const JSONRequest& request, const Responder& respond) {
+        const AuctionId id = auction_id_of(request);
+        CorrectAuction correction = read_correction(request.object());
+        correction.auction_id = id;
+        if (recall({id}, request, correction, respond)) return;
+        submitter_.submit(request, std::move(correction), submitter_.render_auction(request, 200),
+                          respond);
+    }
+
     void mark_settlement(const JSONRequest& request, const Responder& respond) {
         const MarkSettlement marks = read_marks(request.object());
         if (recall(marks.auctions, request, marks, respond)) return;
         submitter_.submit(request, marks, render_count("changed"), respond);
     }
 
-    // Brings the auctions that have left the book back to it, so that the house can change their
-    // settlement, and handles the request again. Returns false if all are in the book. Throws
+    // Brings the auctions that have left the book back to it, so that the house can change them,
+    // and handles the request again. Returns false if all are in the book. Throws
     // HTTPError if the caller may not send the action.
     bool recall(const std::vector<AuctionId>& ids, const JSONRequest& request, Action action,
                 const Responder& respond) {
@@ -96,6 +109,7 @@ class SettlementHandler : public JSONRequestHandler {
         require_from_service(request);
         SettlementQuery query;
         if (const auto bidder = request.query("bidder")) query.bidder = normalize_name(*bidder);
+        query.sale_id = read_sale_query(request);
         query.after = request.query_number("after", any_index);
         query.limit = std::max<std::uint64_t>(
             request.query_number("limit", limits::max_settlement_page).value_or(query.limit), 1);

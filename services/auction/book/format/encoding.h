@@ -117,12 +117,33 @@ void fields(Is<AuctionRules> auto& rules, auto& codec) {
     codec(rules.format, rules.currency, rules.seller, rules.increments, rules.proxy, rules.reserve,
           rules.buy_now_price, rules.buy_now_policy, rules.soft_close, rules.opens_at_us,
           rules.dutch, rules.retractions);
-    codec.numbered();
+    codec.numbered(field<1, 19>(rules.new_leaders_extend));
     codec.require(rules.format <= Format::dutch && rules.buy_now_policy <= BuyNowPolicy::always,
                   "a rule of an auction has an unknown value");
     codec.require(rules.dutch.has_value() == (rules.format == Format::dutch),
                   "a falling price needs the format dutch, and this format needs one");
-    codec.require(rules != AuctionRules(), "an auction has rules that are all off");
+}
+
+void require_interval(std::int64_t seconds, const auto& codec) {
+    codec.require(seconds >= 0 && seconds <= limits::max_interval_seconds,
+                  "the interval of a sale is out of range");
+}
+
+void fields(Is<SaleDetails> auto& details, auto& codec) {
+    codec(details.name, details.currency, details.time_zone, details.opens_at_us,
+          details.closes_at_us, details.interval_seconds, details.is_listed, details.is_rehearsal);
+    codec.numbered(field<1, 19>(details.defaults),  //
+                   field<2, 19>(details.terms));
+    require_time(details.opens_at_us, codec);
+    require_time(details.closes_at_us, codec);
+    require_interval(details.interval_seconds, codec);
+}
+
+void require_correction(CorrectionKind kind, CorrectionReason reason, bool has_price,
+                        const auto& codec) {
+    codec.require(kind <= CorrectionKind::amend && reason <= CorrectionReason::other &&
+                      has_price == (kind == CorrectionKind::award),
+                  "a correction has an unknown kind or reason, or lacks its price");
 }
 
 }  // namespace gavel::auction

@@ -123,6 +123,7 @@ void write_rules(JSONMembers& members, const RuleState& state) {
     }
     if (rules.dutch) write_dutch(members.begin("dutch"), *rules.dutch);
     if (rules.retractions) members.flag("retractions", true);
+    if (rules.new_leaders_extend) members.flag("new_leaders_extend", true);
 }
 
 // ---- Actions -----------------------------------------------------------------------------------
@@ -131,7 +132,7 @@ void write_rules(JSONMembers& members, const RuleState& state) {
 class ActionMembers {
   public:
     ActionMembers(const Auction& auction, const JournalAct& act, JSONMembers& members)
-        : auction_(auction), members_(members), index_(act.index) {
+        : auction_(auction), members_(members), index_(act.index), status_(act.status) {
         if (auction.rule_state != nullptr) secrets_ = secrets_of(auction, act);
     }
 
@@ -151,6 +152,10 @@ class ActionMembers {
         if (auction_.rule_state == nullptr) return;
         write_rules(members_, *auction_.rule_state);
         if (const Secret* reserve = find("reserve", 0)) commit(members_, *reserve);
+        if (!auction_.place) return;
+        members_.text("sale_id", std::to_string(auction_.place->sale_id));
+        members_.text("lot_number", auction_.place->lot_number);
+        if (status_ == AuctionStatus::scheduled) members_.flag("preview", true);
     }
     void operator()(const PlaceBid& bid) {
         members_.text("act", "bid");
@@ -187,20 +192,32 @@ class ActionMembers {
     }
     void operator()(const EditAuction& edit) {
         members_.text("act", "edit");
-        if (edit.name) members_.text("name", *edit.name);
-        if (edit.description) description(*edit.description);
-        if (edit.category) members_.text("category", *edit.category);
-        if (edit.images) write_images(members_.begin("images"), *edit.images);
-        if (edit.starting_bid) members_.money("starting_bid", *edit.starting_bid);
-        if (edit.estimate_low) estimate("estimate_low", *edit.estimate_low);
-        if (edit.estimate_high) estimate("estimate_high", *edit.estimate_high);
-        if (edit.donor) members_.text("donor", *edit.donor);
+        changes(edit);
         if (!edit.closes_at_us) return;
         if (*edit.closes_at_us == 0) {
             members_.begin("closes_at") += "null";
         } else {
             members_.time("closes_at", auction_.in_log_time(auction_.closing_time_us));
         }
+    }
+
+    // The time of an amendment is log time (JournalAct::action).
+    void operator()(const CorrectAuction& correct) {
+        members_.text("act", "correct");
+        members_.text("kind", to_string(correct.kind));
+        members_.text("reason", to_string(correct.reason));
+        if (!correct.bidder.empty()) members_.text("bidder", correct.bidder);
+        if (correct.all) members_.flag("all", true);
+        if (correct.price) members_.money("price", *correct.price);
+        if (correct.force) members_.flag("force", true);
+        if (!correct.amendment) return;
+        changes(*correct.amendment);
+        if (const auto end_us = correct.amendment->closes_at_us)
+            members_.time("closes_at", *end_us);
+    }
+    void operator()(const SteerLot& steer) {
+        members_.text("act", to_string(steer.step));
+        if (steer.end_us != 0) members_.time("closes_at", steer.end_us);
     }
 
     void operator()(const MarkSettlement& mark) {
@@ -210,18 +227,44 @@ class ActionMembers {
     }
     void operator()(const OfferLot& offer) {
         members_.text("act", "offer_lot");
-        lot_offer(offer.bidder);
+        members_.text("bidder", offer.bidder);
+        members_.money(
+            "amount", offer.price ? *offer.price
+                                  : best_bid_of(auction_, offer.bidder).value_or(LotOffer()).price);
+        if (offer.price) members_.money("price", *offer.price);
         members_.number("seconds", offer.seconds);
     }
     void operator()(const AnswerLotOffer& answer) {
         members_.text("act", answer.accepts ? "accept_lot" : "decline_lot");
-        lot_offer(answer.bidder);
+        members_.text("bidder", answer.bidder);
+        if (!auction_.settlement) return;
+        for (const LotOffer& offer : auction_.settlement->offers) {
+            if (offer.bidder == answer.bidder) members_.money("amount", offer.price);
+        }
     }
 
   private:
-    void lot_offer(const std::string& bidder) {
-        members_.text("bidder", bidder);
-        members_.money("amount", best_bid_of(auction_, bidder).value_or(LotOffer()).price);
+    // All but the end.
+    void changes(const EditAuction& edit) {
+        if (edit.name) members_.text("name", *edit.name);
+        if (edit.description) description(*edit.description);
+        if (edit.category) members_.text("category", *edit.category);
+        if (edit.images) write_images(members_.begin("images"), *edit.images);
+        if (edit.starting_bid) members_.money("starting_bid", *edit.starting_bid);
+        if (edit.estimate_low) estimate("estimate_low", *edit.estimate_low);
+        if (edit.estimate_high) estimate("estimate_high", *edit.estimate_high);
+        if (edit.donor) members_.text("donor", *edit.donor);
+        if (const Secret* reserve = find("reserve", 0)) {
+            commit(members_, *reserve);
+        } else if (edit.reserve) {
+            members_.begin("reserve") += "null";
+        }
+        if (edit.seller) text_or_null("seller", *edit.seller);
+        if (edit.currency) text_or_null("currency", edit.currency->value_or(Currency()).code);
+        if (edit.lot_number) members_.text("lot_number", *edit.lot_number);
+    }
+    void text_or_null(std::string_view name, const std::string& text) {
+        members_.begin(name) += text.empty() ? "null" : json_of(text);
     }
     void description(const std::optional<std::string>& text) {
         if (text) {
@@ -265,6 +308,7 @@ class ActionMembers {
     const Auction& auction_;
     JSONMembers& members_;
     std::uint64_t index_;
+    AuctionStatus status_;
     std::vector<Secret> secrets_;
 };
 
@@ -292,7 +336,8 @@ void add_state(JSONMembers& members, const Auction& auction, const JournalAct& a
     const Lead lead = public_lead(auction, act.bid_count);
     members.text("leader", lead.bidder);
     members.money("price", lead.price);
-    if (rules.soft_close) {
+    // Before its sale opens, the end of a lot moves without a line.
+    if (rules.soft_close && !(auction.place && act.status == AuctionStatus::scheduled)) {
         members.number("closing_time_us", auction.rule_state->closing_time_after(act.bid_count));
     }
 }
@@ -331,10 +376,17 @@ std::string act_line(const Auction& auction, const JournalAct& act, std::uint32_
 std::vector<Secret> secrets_of(const Auction& auction, const JournalAct& act) {
     std::vector<Secret> secrets;
     const AuctionRules& rules = auction.rule_state->rules;
+    const auto add_reserve = [&secrets](const std::optional<Money>& reserve) {
+        if (reserve) secrets.push_back({"reserve", 0, json_of(*reserve)});
+    };
     if (!act.action) {
-        if (rules.reserve) {
-            secrets.push_back({"reserve", 0, json_of(*rules.reserve)});
-        }
+        add_reserve(auction.edits ? auction.edits->first_reserve.value_or(rules.reserve)
+                                  : rules.reserve);
+    } else if (const auto* edit = std::get_if<EditAuction>(&*act.action)) {
+        if (edit->reserve) add_reserve(*edit->reserve);
+    } else if (const auto* correct = std::get_if<CorrectAuction>(&*act.action)) {
+        const bool has_reserve = correct->amendment && correct->amendment->reserve;
+        if (has_reserve) add_reserve(*correct->amendment->reserve);
     } else if (const auto* bid = std::get_if<PlaceBid>(&*act.action)) {
         add_secrets(secrets, auction, {bid->bidder, bid->amount, bid->is_maximum}, 0);
     } else if (const auto* bids = std::get_if<PlaceBids>(&*act.action)) {

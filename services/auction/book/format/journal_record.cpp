@@ -10,11 +10,13 @@
 namespace gavel::auction {
 namespace {
 
-// The values of an edit are in its line. The version of each action is fixed, so that equal books
-// have equal bytes, whichever release wrote them.
+// The values of an edit are in its line, except for the secret one. The version of each action is
+// fixed, so that equal books have equal bytes, whichever release wrote them.
 std::string record_of_action(const JournalAct& act) {
     Command command{.action = *act.action};
-    if (auto* const edit = std::get_if<EditAuction>(&command.action)) *edit = {edit->auction_id};
+    if (auto* const edit = std::get_if<EditAuction>(&command.action)) {
+        *edit = {.auction_id = edit->auction_id, .reserve = edit->reserve};
+    }
     command.rules_version =
         std::max(Command::rules_with_receipts, first_rules_version(command.action));
     if (!act.entered_by.empty()) command.caller = act.entered_by;

@@ -87,7 +87,9 @@ const std::vector<Kind>& kinds() {
         kind(10, EditAuction{}), kind(10, RemoveImage{}), kind(11, MarkSettlement{}),
         kind(11, OfferLot{}), kind(11, AnswerLotOffer{}), kind(12, RecallAuction{}),
         kind(18, UseMailedLink{}), kind(18, RequireAccounts{}), kind(18, ChangePeople{}),
-        kind(18, QueueMessages{}), kind(18, BeginGeneration{}));
+        kind(18, QueueMessages{}), kind(18, BeginGeneration{}), kind(19, CorrectAuction{}),
+        kind(19, CreateSale{}), kind(19, EditSale{}), kind(19, SteerSale{}), kind(19, SteerLot{}),
+        kind(19, AcceptTerms{}));
     return all;
 }
 
@@ -185,7 +187,13 @@ void fields(Is<CreateAuction> auto& create, auto& codec) {
         if (create.rules) codec(*create.rules);
         if (!create.seed.empty()) codec(create.seed);
     }
-    codec.numbered(field<1, 18>(create.needs_account));
+    codec.numbered(field<1, 18>(create.needs_account),  //
+                   field<2, 19>(create.sale_id),        //
+                   field<3, 19>(create.lot_number));
+    codec.require(!create.rules || *create.rules != AuctionRules(),
+                  "an auction has rules that are all off");
+    codec.require(create.sale_id == 0 || (create.rules && create.rules->opens_at_us == 0),
+                  "a lot of a sale has no rules, or an opening of its own");
     codec.require(create.seed.empty() || create.seed.size() == limits::seed_bytes,
                   "a seed has the wrong size");
     codec.require(
@@ -211,8 +219,64 @@ void fields(Is<EditAuction> auto& edit, auto& codec) {
           edit.starting_bid, edit.closes_at_us);
     codec.numbered(field<1, 17>(edit.estimate_low),   //
                    field<2, 17>(edit.estimate_high),  //
-                   field<3, 17>(edit.donor));
+                   field<3, 17>(edit.donor),          //
+                   field<4, 19>(edit.reserve),        //
+                   field<5, 19>(edit.seller),         //
+                   field<6, 19>(edit.currency),       //
+                   field<7, 19>(edit.lot_number),     //
+                   field<8, 19>(edit.seed));
     require_time(edit.closes_at_us.value_or(0), codec);
+}
+
+void fields(Is<CorrectAuction> auto& correct, auto& codec) {
+    codec(correct.auction_id, correct.kind, correct.reason, correct.bidder);
+    codec.numbered(field<1, 19>(correct.all),    //
+                   field<2, 19>(correct.price),  //
+                   field<3, 19>(correct.force),  //
+                   field<4, 19>(correct.amendment));
+    require_correction(correct.kind, correct.reason, correct.price.has_value(), codec);
+    codec.require(static_cast<bool>(correct.amendment) == (correct.kind == CorrectionKind::amend),
+                  "a correction does not have the parts of its kind");
+    const bool names_bidder =
+        correct.kind == CorrectionKind::void_bid || correct.kind == CorrectionKind::award;
+    if (names_bidder) require_length(correct.bidder, limits::max_bidder_bytes, codec);
+}
+
+void fields(Is<CreateSale> auto& create, auto& codec) {
+    codec(create.details);
+}
+
+void fields(Is<EditSale> auto& edit, auto& codec) {
+    codec(edit.sale_id);
+    codec.numbered(field<1, 19>(edit.name),              //
+                   field<2, 19>(edit.currency),          //
+                   field<3, 19>(edit.time_zone),         //
+                   field<4, 19>(edit.opens_at_us),       //
+                   field<5, 19>(edit.closes_at_us),      //
+                   field<6, 19>(edit.interval_seconds),  //
+                   field<7, 19>(edit.is_listed),         //
+                   field<8, 19>(edit.defaults),          //
+                   field<9, 19>(edit.terms));
+    require_time(edit.opens_at_us.value_or(0), codec);
+    require_time(edit.closes_at_us.value_or(0), codec);
+    require_interval(edit.interval_seconds.value_or(0), codec);
+}
+
+void fields(Is<SteerSale> auto& steer, auto& codec) {
+    codec(steer.sale_id, steer.step);
+    codec.require(steer.step <= SaleStep::discard, "a sale has an unknown step");
+}
+
+void fields(Is<SteerLot> auto& steer, auto& codec) {
+    codec(steer.auction_id, steer.step, steer.end_us);
+    codec.require(steer.step <= SaleStep::move_end && steer.step != SaleStep::close,
+                  "a lot has an unknown step");
+    require_time(steer.end_us, codec);
+}
+
+void fields(Is<AcceptTerms> auto& accept, auto& codec) {
+    codec(accept.sale_id, accept.bidder, accept.terms);
+    require_length(accept.bidder, limits::max_bidder_bytes, codec);
 }
 
 template <class T>
@@ -297,6 +361,7 @@ void fields(Is<MarkSettlement> auto& mark, auto& codec) {
 
 void fields(Is<OfferLot> auto& offer, auto& codec) {
     codec(offer.auction_id, offer.bidder, offer.seconds);
+    codec.numbered(field<1, 19>(offer.price));
     require_length(offer.bidder, limits::max_bidder_bytes, codec);
     require_lot_offer_time(offer.seconds, codec);
 }
@@ -473,6 +538,15 @@ std::uint64_t fingerprint_of(const Action& action) {
             CreateAuction as_sent = known;
             as_sent.seed.clear();
             as_sent.needs_account = false;
+            if (as_sent.rules) as_sent.rules->new_leaders_extend = false;
+            return fingerprint_of_known(as_sent);
+        } else if constexpr (std::same_as<T, EditAuction>) {
+            EditAuction as_sent = known;
+            as_sent.seed.clear();
+            return fingerprint_of_known(as_sent);
+        } else if constexpr (std::same_as<T, CorrectAuction>) {
+            CorrectAuction as_sent = known;
+            if (as_sent.amendment) as_sent.amendment->seed.clear();
             return fingerprint_of_known(as_sent);
         } else {
             return fingerprint_of_known(known);

@@ -69,6 +69,7 @@ void fields(Is<RuleState::Extension> auto& extension, auto& codec) {
 
 void fields(Is<Offer> auto& offer, auto& codec) {
     codec(offer.bidder, offer.amount, offer.is_maximum, offer.time_us);
+    codec.numbered(field<1, 19>(offer.is_idle));
     require_time(offer.time_us, codec);
 }
 
@@ -126,7 +127,48 @@ void journal_fields(Is<Auction> auto& auction, Codec& codec) {
 
 void fields(Is<Edits> auto& edits, auto& codec) {
     codec(edits.count, edits.last_us, edits.lines);
-    codec.require(edits.count > 0, "an auction has no edits, but lines of them");
+    codec.numbered(field<1, 19>(edits.first_reserve));
+    codec.require(edits.count > 0 || codec.version >= Command::rules_with_sales,
+                  "an auction has no edits, but lines of them");
+}
+
+void fields(Is<Correction> auto& one, auto& codec) {
+    codec(one.kind, one.reason, one.by, one.time_us);
+    codec.numbered(field<1, 19>(one.bidder),       //
+                   field<2, 19>(one.all),          //
+                   field<3, 19>(one.bid_number),   //
+                   field<4, 19>(one.price),        //
+                   field<5, 19>(one.affected),     //
+                   field<6, 19>(one.name),         //
+                   field<7, 19>(one.description),  //
+                   field<8, 19>(one.category),     //
+                   field<9, 19>(one.images),       //
+                   field<10, 19>(one.moves_end),   //
+                   field<11, 19>(one.changes_reserve));
+    require_correction(one.kind, one.reason, one.price.has_value(), codec);
+    require_time(one.time_us, codec);
+}
+
+void fields(Is<SalePlace> auto& place, auto& codec) {
+    codec(place.sale_id, place.lot_number);
+    codec.numbered(field<1, 19>(place.has_own_end),  //
+                   field<2, 19>(place.paused_us),    //
+                   field<3, 19>(place.is_discarded));
+    require_time(place.paused_us, codec);
+}
+
+void fields(Is<Sale::Lot> auto& lot, auto& codec) {
+    codec(lot.number, lot.id, lot.is_withdrawn);
+}
+
+void fields(Is<Sale> auto& sale, auto& codec) {
+    codec(sale.id, sale.details, sale.state, sale.lots);
+    codec.numbered(field<1, 19>(sale.paused_us),       //
+                   field<2, 19>(sale.accepted),        //
+                   field<3, 19>(sale.archived_units),  //
+                   field<4, 19>(sale.archived_with_bids));
+    codec.require(sale.state <= SaleState::closed, "a sale has an unknown state");
+    require_time(sale.paused_us, codec);
 }
 
 void fields(Is<LotOffer> auto& offer, auto& codec) {
@@ -139,6 +181,9 @@ void fields(Is<LotOffer> auto& offer, auto& codec) {
 
 void fields(Is<Settlement> auto& settlement, auto& codec) {
     codec(settlement.ended_us, settlement.paid_us, settlement.collected_us, settlement.offers);
+    codec.numbered(field<1, 19>(settlement.overruled_offers));
+    codec.require(settlement.overruled_offers <= settlement.offers.size(),
+                  "a correction has overruled an offer that does not exist");
     require_time(settlement.paid_us, codec);
     require_time(settlement.collected_us, codec);
 }
@@ -163,7 +208,10 @@ void fields(Is<Auction> auto& auction, auto& codec) {
         codec.require(auction.number > 0, "an auction has no number");
         require_time(auction.resting_since_us, codec);
     }
-    codec.numbered(field<1, 18>(auction.needs_account));
+    codec.numbered(field<1, 18>(auction.needs_account),  //
+                   field<2, 19>(auction.corrections),    //
+                   field<3, 19>(auction.place));
+    codec.require(!auction.place || auction.rule_state, "a lot of a sale has no rules");
     codec.require(!auction.settlement || is_over(auction.status),
                   "an auction has a settlement before its end");
     require_clock_offset(auction.ahead_us, codec);
@@ -209,8 +257,9 @@ std::size_t usual_bytes(const std::vector<std::unique_ptr<Auction>>& auctions) {
 }  // namespace
 
 void AuctionBook::numbered_fields(auto& book, auto& codec) {
-    codec.numbered(field<1, 18>(book.messages_),  //
-                   field<2, 18>(book.generations_));
+    codec.numbered(field<1, 18>(book.messages_),     //
+                   field<2, 18>(book.generations_),  //
+                   field<3, 19>(book.sales_));
 }
 
 // Nodes of the previous version must read the snapshot as long as they can read the log.
@@ -285,6 +334,7 @@ AuctionBook AuctionBook::deserialize(std::string_view bytes) {
                    "an auction has a number that was not assigned");
     }
     numbered_fields(book, in);
+    book.sales_.watch_all();
     in.expect_end();
     return book;
 }

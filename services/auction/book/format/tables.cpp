@@ -30,7 +30,8 @@ void AccountTable::numbered_fields(auto& table, auto& codec) {
     codec.numbered(field<1, 18>(table.people_version_),  //
                    field<2, 18>(table.older_accounts_),  //
                    field<3, 18>(table.awaits_people_),   //
-                   field<4, 18>(table.used_links_));
+                   field<4, 18>(table.used_links_),      //
+                   field<5, 19>(table.scoped_costs_));
 }
 
 void AccountTable::write(Encoder& out) const {
@@ -53,6 +54,9 @@ void AccountTable::read(Decoder& in) {
     in(archived_costs_);
     for (const auto& [number, costs] : archived_costs_) add_cost({number, costs.units});
     numbered_fields(*this, in);
+    for (const auto& [number, costs] : scoped_costs_) {
+        for (const auto& [scope, units] : costs.units) add_cost({number, units, scope});
+    }
     for (const auto& [id, used] : used_links_) used_links_by_expiry_.emplace(used.expires_us, id);
 }
 

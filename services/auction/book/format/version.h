@@ -13,7 +13,9 @@ namespace gavel::auction {
 // 17: numbered fields; estimates and donor of a lot
 // 18: people's records, mailed links, messages, generations, clerks, makers of credentials, lots
 //     that need an account
-inline constexpr std::uint8_t format_version = 18;
+// 19: sales, corrections, limits for each sale and currency, offers with a price, edits of reserve,
+//     seller and currency, soft closes that each new leader extends
+inline constexpr std::uint8_t format_version = 19;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

@@ -1,0 +1,149 @@
+#include <utility>
+
+#include "common/base/json_writer.h"
+#include "common/zones/time_zone.h"
+#include "services/auction/api/answers.h"
+#include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/input_fields.h"
+#include "services/auction/book/sale_input.h"
+
+namespace gavel::auction {
+namespace {
+
+// Terms are long, so lists leave them out.
+void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, bool with_terms) {
+    const SaleDetails& details = sale.details;
+    JSONObject members(out);
+    const auto time_or_null = [&members](const char* name, std::int64_t unix_us) {
+        if (unix_us != 0) return members.time(name, unix_us);
+        members.begin(name) += "null";
+    };
+    members.text("id", std::to_string(sale.id));
+    members.text("name", details.name);
+    members.text("currency", details.currency.code);
+    if (details.time_zone.empty()) {
+        members.begin("time_zone") += "null";
+    } else {
+        members.text("time_zone", details.time_zone);
+    }
+    time_or_null("opens_at", details.opens_at_us);
+    time_or_null("closes_at", details.closes_at_us);
+    members.number("interval_seconds", details.interval_seconds);
+    members.flag("listed", details.is_listed);
+    members.flag("rehearsal", details.is_rehearsal);
+    members.begin("defaults") += details.defaults.empty() ? "{}" : details.defaults;
+    if (with_terms) members.text("terms", details.terms);
+    members.text("state", to_string(sale.state));
+    members.number("lot_count", static_cast<std::int64_t>(sale.lots.size()));
+    members.number("open_lots", sales.open_lots(sale.id));
+    members.money("total", {sales.total_units(sale)});
+}
+
+void check_time_zone(const std::string& zone) {
+    if (zone.empty() || is_time_zone(zone)) return;
+    throw bad_request("time_zone must be null, or a time zone, like Europe/Berlin");
+}
+
+SaleId sale_id_of(const JSONRequest& request) {
+    if (const auto id = parse_id(request.path_parameter("sale_id"))) return *id;
+    throw HTTPError(404, no_sale_message);
+}
+
+class SalesHandler : public JSONRequestHandler {
+  public:
+    explicit SalesHandler(Submitter& submitter)
+        : JSONRequestHandler("auction_service"), submitter_(submitter) {
+        route("POST", "/sales", &SalesHandler::create_sale);
+        route("GET", "/sales", &SalesHandler::list_sales);
+        route("GET", "/sales/<sale_id>", &SalesHandler::get_sale);
+        route("PATCH", "/sales/<sale_id>", &SalesHandler::edit_sale);
+        route("DELETE", "/sales/<sale_id>", &SalesHandler::steer_sale<SaleStep::discard>);
+        route("POST", "/sales/<sale_id>/open", &SalesHandler::steer_sale<SaleStep::open>);
+        route("POST", "/sales/<sale_id>/pause", &SalesHandler::steer_sale<SaleStep::pause>);
+        route("POST", "/sales/<sale_id>/resume", &SalesHandler::steer_sale<SaleStep::resume>);
+        route("POST", "/sales/<sale_id>/close", &SalesHandler::steer_sale<SaleStep::close>);
+        route("POST", "/sales/<sale_id>/terms/accept", &SalesHandler::accept_terms);
+    }
+
+  private:
+    const SaleTable& sales() const { return submitter_.house().live().book().sales(); }
+
+    void create_sale(const JSONRequest& request, const Responder& respond) {
+        CreateSale create = read_new_sale(request.object());
+        check_time_zone(create.details.time_zone);
+        submitter_.submit(request, std::move(create), render_sale(201), respond);
+    }
+
+    Response list_sales(const JSONRequest&) {
+        std::string body = R"({"sales":[)";
+        for (const auto& [id, sale] : sales().all()) append_sale(body, sale, sales(), false);
+        return JSONResponse::rendered(200, body + "]}");
+    }
+
+    Response get_sale(const JSONRequest& request) { return sale_answer(sale_id_of(request), 200); }
+
+    void edit_sale(const JSONRequest& request, const Responder& respond) {
+        const SaleId id = sale_id_of(request);
+        EditSale edit = read_sale_edit(request.object());
+        edit.sale_id = id;
+        check_time_zone(edit.time_zone.value_or(""));
+        submitter_.submit(request, std::move(edit), render_sale(200), respond);
+    }
+
+    template <SaleStep Step>
+    void steer_sale(const JSONRequest& request, const Responder& respond) {
+        const SteerSale steer{sale_id_of(request), Step};
+        if (!request.body().empty()) Fields(request.object()).allow_only({});
+        submitter_.submit(request, steer, render_sale(Step == SaleStep::discard ? 204 : 200),
+                          respond);
+    }
+
+    // Without `terms` the bidder accepts the text that the sale has now.
+    void accept_terms(const JSONRequest& request, const Responder& respond) {
+        const SaleId id = sale_id_of(request);
+        const Fields fields(request.object());
+        fields.allow_only({"bidder", "terms"});
+        const SubmitError missing = submitter_.house().not_caught_up();
+        if (missing != SubmitError::none) return respond(answer_for(missing));
+        const Sale* const sale = sales().find(id);
+        std::string terms = sale == nullptr ? "" : sale->details.terms;
+        if (const auto shown = fields.find("terms")) terms = shown->text(limits::max_terms_bytes);
+        submitter_.submit(
+            request,
+            AcceptTerms{id, read_bidder(request.object(), request.caller()), sha256_of({terms})},
+            render_sale(200), respond);
+    }
+
+    // A repeated request gets the sale as it is now.
+    Render render_sale(int status) const {
+        return [this, status](const Outcome& outcome) {
+            if (outcome.code != OutcomeCode::accepted)
+                return answer_for(outcome, nullptr, 200, true);
+            Response response =
+                status == 204 ? no_content() : sale_answer(outcome.auction_id, status);
+            response.headers.set("Gavel-Index", std::to_string(outcome.index));
+            if (response.status == 201) {
+                response.headers.set("Location", "/sales/" + std::to_string(outcome.auction_id));
+            }
+            return response;
+        };
+    }
+
+    Response sale_answer(SaleId id, int status) const {
+        const Sale* const sale = sales().find(id);
+        if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
+        std::string body = R"({"sale":)";
+        append_sale(body, *sale, sales(), true);
+        return JSONResponse::rendered(status, body + '}');
+    }
+
+    Submitter& submitter_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter) {
+    return std::make_unique<SalesHandler>(submitter);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,260 @@
+#include <algorithm>
+#include <utility>
+
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/outcomes.h"
+#include "services/auction/book/rules_engine.h"
+
+// The part of AuctionBook that corrects slips (rules/correction.h). No refusal depends on a secret
+// that its caller cannot read.
+namespace gavel::auction {
+namespace {
+
+// The log time by which the rules decide: it stands still during a pause.
+std::int64_t rules_time_us(const Auction& auction, std::int64_t now_us) {
+    return auction.is_paused() ? auction.place->paused_us : now_us;
+}
+
+// The price that everybody sees.
+Money shown_price(const Auction& auction, std::int64_t now_us) {
+    const bool falls = auction.rule_state && auction.rule_state->rules.dutch;
+    if (!falls || is_over(auction.status)) return auction.current_bid();
+    return auction.rule_state->rules.dutch->price_at(
+        auction.starting_bid, auction.rule_state->opened_us,
+        rules_time_us(auction, now_us) + auction.ahead_us);
+}
+
+// The leader has a public bid above the present price, which Gavel made out of a maximum.
+bool has_shown_maximum(const Auction& auction) {
+    for (std::size_t number = 0; number < auction.bids.size(); ++number) {
+        const auto* const remark =
+            auction.rule_state->remark_on(static_cast<std::uint32_t>(number));
+        if (remark == nullptr || !remark->automatic) continue;
+        const Bid bid = auction.bids[number];
+        if (bid.bidder == auction.highest_bidder() && bid.amount > auction.current_bid())
+            return true;
+    }
+    return false;
+}
+
+void note_earlier_values(Correction& made, const Auction& auction, const EditAuction& amendment) {
+    const LotDetails details = auction.details ? *auction.details : LotDetails();
+    if (amendment.name) made.name = auction.name;
+    if (amendment.description) made.description.emplace(auction.description);
+    if (amendment.category) made.category = details.category;
+    if (amendment.images) made.images = details.images;
+    made.moves_end = amendment.closes_at_us.has_value();
+    made.changes_reserve = amendment.reserve.has_value();
+}
+
+}  // namespace
+
+// A lot whose time is over first ends by its own entry of the log, which follows at once: each
+// entry has one line in a journal.
+Outcome AuctionBook::decide(Auction& auction, const CorrectAuction& correct,
+                            const Command& command) {
+    if (!auction.journal.is_kept()) return outcome_for(auction, OutcomeCode::no_journal);
+    if (auction.is_discarded()) return outcome_for(auction, OutcomeCode::no_such_sale);
+    if (effective_status(auction) != auction.status) {
+        return outcome_for(auction, OutcomeCode::not_open, AuctionStatus::ended);
+    }
+    if (auction.corrections.size() >= limits::max_corrections) {
+        return outcome_for(auction, OutcomeCode::too_many_corrections);
+    }
+    const std::string by = command.caller.value_or("");
+    const Account* const account = accounts_.find(account_named(by));
+    const bool is_undo = account != nullptr && account->rights.role == Role::clerk &&
+                         correct.kind != CorrectionKind::award;
+    if (is_undo && !is_own_last_entry(auction, correct, by)) {
+        return outcome_for(auction, OutcomeCode::not_own_entry);
+    }
+    Correction made{.kind = correct.kind,
+                    .reason = correct.reason,
+                    .by = by,
+                    .time_us = time_us_,
+                    .bidder = correct.bidder,
+                    .all = correct.all,
+                    .price = correct.price};
+    switch (correct.kind) {
+        case CorrectionKind::void_bid: return void_bid(auction, made);
+        case CorrectionKind::award: return award(auction, made, correct.force);
+        case CorrectionKind::void_result: return void_result(auction, made);
+        case CorrectionKind::amend: break;
+    }
+    return amend(auction, made, *correct.amendment);
+}
+
+// The clerk's last entry for this lot is the bidder's latest bid, or has given the lot its result.
+bool AuctionBook::is_own_last_entry(const Auction& auction, const CorrectAuction& correct,
+                                    const std::string& clerk) const {
+    bool is_own = false;
+    for (JournalPlace place; place.n < auction.journal.acts;) {
+        const JournalAct act = read_act(auction, place);
+        if (!act.action) continue;
+        const auto* const bid = std::get_if<PlaceBid>(&*act.action);
+        const auto* const other = std::get_if<CorrectAuction>(&*act.action);
+        bool is_undone = false;  // by `correct`, if it is the last one
+        bool is_later = act.entered_by == clerk;
+        if (correct.kind == CorrectionKind::void_bid) {
+            is_undone = bid != nullptr && bid->bidder == correct.bidder && !correct.all;
+            is_later = is_later || names_bidder(*act.action, correct.bidder);
+        } else if (correct.kind == CorrectionKind::void_result) {
+            is_undone = other != nullptr
+                            ? other->kind == CorrectionKind::award
+                            : act.status == AuctionStatus::bought &&
+                                  (bid != nullptr || std::holds_alternative<BuyNow>(*act.action));
+            is_later = true;
+        }
+        if (!is_later) continue;
+        is_own =
+            is_undone && act.entered_by == clerk && time_us_ - act.time_us <= limits::clerk_undo_us;
+    }
+    return is_own;
+}
+
+Outcome AuctionBook::void_bid(Auction& auction, Correction& made) {
+    if (auction.status != AuctionStatus::open) return outcome_for(auction, OutcomeCode::not_open);
+    if (hides_its_bids(auction)) return outcome_for(auction, OutcomeCode::sealed);
+    std::vector<Offer> offers = standing_offers(auction);
+    if (!void_offers(offers, made.bidder, made.all)) {
+        return outcome_for(auction, OutcomeCode::nothing_to_void);
+    }
+    const std::int64_t end_us = auction.closing_time_us;
+    const bool has_led = auction.highest_bidder() == made.bidder;
+    made.bid_number = static_cast<std::uint32_t>(auction.bids.size());
+    unwatch(auction);
+    count(auction, -1);
+    if (auction.rule_state) {
+        RulesEngine(auction, rules_time_us(auction, time_us_))
+            .keep_only(std::move(offers), made.bidder);
+        const bool is_overtaken = has_led && auction.highest_bidder() != made.bidder;
+        if (is_overtaken && has_shown_maximum(auction)) made.affected = auction.highest_bidder();
+    } else if (offers.empty()) {
+        auction.bids.push_back({"", auction.starting_bid, time_us_});
+    } else {
+        auction.bids.push_back({offers.back().bidder, offers.back().amount, time_us_});
+    }
+    count(auction, 1);
+    watch(auction);
+    auction.corrections.push_back(made);
+    add_bid_events(auction, made.bid_number);
+    if (auction.closing_time_us != end_us) add_end_event(auction);
+    add_event(Event::Type::corrected, auction);
+    return outcome_for(auction, OutcomeCode::accepted);
+}
+
+Outcome AuctionBook::award(Auction& auction, Correction& made, bool force) {
+    if (auction.status == AuctionStatus::scheduled || auction.status == AuctionStatus::cancelled) {
+        return outcome_for(auction, OutcomeCode::not_open);
+    }
+    if (hides_its_bids(auction)) return outcome_for(auction, OutcomeCode::sealed);
+    const AuctionRules rules = auction.rule_state ? auction.rule_state->rules : AuctionRules();
+    const Money price = made.price.value_or(Money());
+    if (made.bidder == rules.seller) return outcome_for(auction, OutcomeCode::seller_bids);
+    if (!amount_refusal(rules, price, "").empty())
+        return outcome_for(auction, OutcomeCode::too_fine);
+    const AccountNumber number = account_named(made.bidder);
+    const Account* const account = number == house_account ? nullptr : accounts_.find(number);
+    if (account != nullptr && account->state != AccountState::active) {
+        return outcome_for(auction, OutcomeCode::suspended);
+    }
+    if (!force && price < shown_price(auction, time_us_)) {
+        return outcome_for(auction, OutcomeCode::below_price);
+    }
+    const Lead lead = public_lead(auction, static_cast<std::uint32_t>(auction.bids.size()));
+    if (!force && rules.reserve && !reserve_met(rules, lead)) {
+        return outcome_for(auction, OutcomeCode::reserve_not_met);
+    }
+    if (account != nullptr) {
+        const Cost shown = is_over(auction.status) ? cost_to_leader(auction) : public_cost(auction);
+        std::int64_t left_units = publicly_affordable_units(auction, number, shown, rules_version_);
+        // Force lifts the account's limit, but not that of all accounts.
+        if (force) left_units += any_amount - account->rights.limit_units;
+        if (price.units > left_units) {
+            Outcome refused = outcome_for(auction, OutcomeCode::over_limit);
+            refused.left_units = std::max<std::int64_t>(left_units, 0);
+            return refused;
+        }
+    }
+    replace_result(auction, made);
+    return outcome_for(auction, OutcomeCode::accepted);
+}
+
+Outcome AuctionBook::void_result(Auction& auction, Correction& made) {
+    if (current_result(auction).kind != AuctionResult::Kind::sold) {
+        return outcome_for(auction, OutcomeCode::not_sold);
+    }
+    replace_result(auction, made);
+    return outcome_for(auction, OutcomeCode::accepted);
+}
+
+// A payment was that of one winner and one price.
+void AuctionBook::replace_result(Auction& auction, Correction& made) {
+    const bool was_over = is_over(auction.status);
+    const AuctionResult before = current_result(auction);
+    made.affected = before.winner;
+    const bool has_new_winner = made.bidder != before.winner;
+    if (!was_over) end_auction(auction, AuctionStatus::closed);
+    count(auction, -1);
+    if (was_over) {
+        Settlement& settlement = settlement_of(auction);
+        settlement.overrule(time_us_);
+        if (has_new_winner || made.price != before.price) settlement.paid_us = 0;
+        if (has_new_winner) settlement.collected_us = 0;
+    }
+    auction.corrections.push_back(made);
+    count(auction, 1);
+    add_event(Event::Type::corrected, auction);
+    events_.back().has_new_winner = was_over && has_new_winner && !made.bidder.empty();
+}
+
+Outcome AuctionBook::amend(Auction& auction, Correction& made, const EditAuction& amendment) {
+    const bool is_ended = is_over(auction.status);
+    if (is_ended && (amendment.closes_at_us || amendment.reserve)) {
+        return outcome_for(auction, OutcomeCode::not_open);
+    }
+    const std::int64_t end_us = to_log_us(amendment.closes_at_us.value_or(0));
+    if (amendment.closes_at_us) {
+        const bool opens_later = auction.status == AuctionStatus::scheduled;
+        const std::int64_t opens_us =
+            opens_later ? auction.in_log_time(auction.rule_state->opened_us) : 0;
+        if (end_us <= std::max(time_us_, opens_us))
+            return outcome_for(auction, OutcomeCode::ends_too_early);
+        if (end_us > time_us_ + limits::max_time_to_end_us)
+            return outcome_for(auction, OutcomeCode::ends_too_late);
+    }
+    if (amendment.reserve) {
+        const auto now = auction.rule_state ? auction.rule_state->rules.reserve : std::nullopt;
+        if (may_have_bids(auction) && *amendment.reserve > now) {
+            return outcome_for(auction, OutcomeCode::reserve_rises);
+        }
+        const auto refusal =
+            refusal_of(auction, EditAuction{.reserve = amendment.reserve}, auction.closing_time_us);
+        if (refusal) return outcome_for(auction, *refusal);
+    }
+
+    note_earlier_values(made, auction, amendment);
+    if (is_ended) settlement_of(auction);
+    // Rules change the lines of an auction that had none.
+    keep_lines(auction,
+               !auction.rule_state && amendment.reserve && *amendment.reserve ? UINT32_MAX : 1);
+    change_lot(auction, amendment);
+    const std::int64_t before_us = auction.in_log_time(auction.closing_time_us);
+    if (amendment.closes_at_us) {
+        move_end(auction, end_us);
+        if (auction.place) auction.place->has_own_end = true;
+    }
+    if (amendment.reserve && auction.rule_state && auction.status == AuctionStatus::open) {
+        const std::size_t first_new = auction.bids.size();
+        unwatch(auction);
+        RulesEngine(auction, rules_time_us(auction, time_us_)).lift_to_reserve();
+        watch(auction);
+        add_bid_events(auction, first_new);
+    }
+    auction.corrections.push_back(made);
+    add_event(Event::Type::corrected, auction);
+    if (auction.in_log_time(auction.closing_time_us) != before_us) add_end_event(auction);
+    return outcome_for(auction, OutcomeCode::accepted);
+}
+
+}  // namespace gavel::auction

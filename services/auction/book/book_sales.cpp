@@ -1,0 +1,319 @@
+#include <algorithm>
+#include <utility>
+
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/outcomes.h"
+#include "services/auction/rules/catalogue.h"
+
+// The part of AuctionBook that runs sales. A lot has all that its bids depend on, except for the
+// terms, so its proof can be checked without its sale.
+namespace gavel::auction {
+namespace {
+
+Outcome sale_outcome(SaleId id, OutcomeCode code) {
+    return {.code = code, .auction_id = id};
+}
+
+SaleState state_after(SaleStep step) {
+    if (step == SaleStep::open || step == SaleStep::resume) return SaleState::open;
+    return step == SaleStep::pause ? SaleState::paused : SaleState::closed;
+}
+
+SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
+    const auto set = [](auto& value, const auto& wanted) {
+        if (wanted) value = *wanted;
+    };
+    set(details.name, edit.name);
+    set(details.currency, edit.currency);
+    set(details.time_zone, edit.time_zone);
+    set(details.opens_at_us, edit.opens_at_us);
+    set(details.closes_at_us, edit.closes_at_us);
+    set(details.interval_seconds, edit.interval_seconds);
+    set(details.is_listed, edit.is_listed);
+    set(details.defaults, edit.defaults);
+    set(details.terms, edit.terms);
+    return details;
+}
+
+}  // namespace
+
+// ---- Sales -------------------------------------------------------------------------------------
+
+Outcome AuctionBook::decide(const CreateSale& create, const Command&) {
+    if (sales_.all().size() >= limits::max_sales) return {.code = OutcomeCode::sale_full};
+    if (const auto refusal = refusal_of(create.details, true)) return {.code = *refusal};
+    Sale& sale = sales_.add({.id = next_id(), .details = create.details});
+    expire(sale);
+    return sale_outcome(sale.id, OutcomeCode::accepted);
+}
+
+std::optional<OutcomeCode> AuctionBook::refusal_of(const SaleDetails& details,
+                                                   bool has_new_end) const {
+    if (details.closes_at_us == 0) return std::nullopt;
+    const std::int64_t end_us = to_log_us(details.closes_at_us);
+    if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= time_us_)) {
+        return OutcomeCode::ends_too_early;
+    }
+    if (end_us > time_us_ + limits::max_time_to_end_us) return OutcomeCode::ends_too_late;
+    return std::nullopt;
+}
+
+Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
+    Sale* const sale = sales_.find_mutable(edit.sale_id);
+    if (sale == nullptr) return sale_outcome(edit.sale_id, OutcomeCode::no_such_sale);
+    const SaleDetails& now = sale->details;
+    SaleDetails details = sale_after(edit, now);
+    const bool moves_ends = details.closes_at_us != now.closes_at_us ||
+                            details.interval_seconds != now.interval_seconds;
+    const bool loses_end = details.closes_at_us == 0 && now.closes_at_us != 0;
+    const bool needs_preview = loses_end || details.opens_at_us != now.opens_at_us;
+    if ((needs_preview && sale->state != SaleState::preview) ||
+        (moves_ends && sale->state == SaleState::closed)) {
+        return sale_outcome(sale->id, OutcomeCode::sale_state);
+    }
+    if (details.currency != now.currency && !sale->lots.empty()) {
+        return sale_outcome(sale->id, OutcomeCode::sale_has_lots);
+    }
+    if (const auto refusal = refusal_of(details, moves_ends))
+        return sale_outcome(sale->id, *refusal);
+    sale->details = std::move(details);
+    if (moves_ends && sale->state == SaleState::paused) sale->paused_us = time_us_;
+    if (moves_ends) schedule(*sale, 0, command);
+    sales_.watch(sale->id);
+    return sale_outcome(sale->id, OutcomeCode::accepted);
+}
+
+// A step to the state that the sale has already changes nothing.
+Outcome AuctionBook::decide(const SteerSale& change, const Command& command) {
+    Sale* const sale = sales_.find_mutable(change.sale_id);
+    if (sale == nullptr) return sale_outcome(change.sale_id, OutcomeCode::no_such_sale);
+    if (change.step == SaleStep::discard || state_after(change.step) != sale->state) {
+        if (const auto refusal = refusal_of(*sale, change.step))
+            return sale_outcome(sale->id, *refusal);
+        steer(*sale, change.step, command);
+    }
+    return sale_outcome(change.sale_id, OutcomeCode::accepted);
+}
+
+std::optional<OutcomeCode> AuctionBook::refusal_of(const Sale& sale, SaleStep step) const {
+    if (state_after(step) != SaleState::closed) {
+        const SaleState needed = step == SaleStep::open    ? SaleState::preview
+                                 : step == SaleStep::pause ? SaleState::open
+                                                           : SaleState::paused;
+        if (sale.state != needed) return OutcomeCode::sale_state;
+        return step == SaleStep::open ? refusal_of(sale.details, true) : std::nullopt;
+    }
+    if (step == SaleStep::discard && !sale.details.is_rehearsal) {
+        const auto has_bids = [this](const Sale::Lot& lot) {
+            const Auction* const auction = find(lot.id);
+            return auction != nullptr && may_have_bids(*auction);
+        };
+        if (sale.archived_with_bids > 0 ||
+            std::any_of(sale.lots.begin(), sale.lots.end(), has_bids)) {
+            return OutcomeCode::sale_has_bids;
+        }
+    }
+    return lock_on(sale) == nullptr ? std::nullopt : std::optional(OutcomeCode::in_transaction);
+}
+
+const std::string* AuctionBook::lock_on(const Sale& sale) const {
+    if (transactions_.prepared().empty()) return nullptr;
+    for (const Sale::Lot& lot : sale.lots) {
+        if (const std::string* const transaction = transactions_.locks(lot.id)) return transaction;
+    }
+    return nullptr;
+}
+
+Outcome AuctionBook::expire(Sale& sale) {
+    const std::int64_t due_us = to_log_us(sales_.due_us(sale.id));
+    if (due_us == 0 || due_us > time_us_) return sale_outcome(sale.id, OutcomeCode::ignored);
+    steer(sale, sale.state == SaleState::preview ? SaleStep::open : SaleStep::close, {});
+    return sale_outcome(sale.id, OutcomeCode::accepted);
+}
+
+void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
+    if (step == SaleStep::resume && sale.details.closes_at_us != 0) {
+        sale.details.closes_at_us += time_us_ - sale.paused_us;
+    }
+    sale.state = state_after(step);
+    sale.paused_us = step == SaleStep::pause ? time_us_ : 0;
+    if (sale.state == SaleState::closed) sale.accepted.clear();
+    const std::string by = command.caller.value_or("");
+    std::size_t ends_before = 0;
+    for (const Sale::Lot& lot : sale.lots) {
+        const std::int64_t end_us = end_in_sale(sale, ends_before);
+        ends_before += lot.is_withdrawn ? 0 : 1;
+        Auction* const auction = find_mutable(lot.id);
+        if (auction == nullptr || (is_over(auction->status) && step != SaleStep::discard)) continue;
+        SteerLot act{lot.id, step};
+        if (step == SaleStep::close) {
+            decide(*auction, CloseAuction{lot.id}, command);
+            add_act(*auction, CloseAuction{lot.id}, by);
+            continue;
+        }
+        // A lot that was added during a pause opens after it.
+        if (sale.state == SaleState::open && auction->status == AuctionStatus::scheduled) {
+            const bool has_duration = !auction->has_exact_end && auction->duration_seconds > 0;
+            act.step = SaleStep::open;
+            act.end_us = !auction->place->has_own_end ? end_us
+                         : has_duration ? time_us_ + auction->duration_seconds * 1'000'000
+                                        : auction->in_log_time(auction->closing_time_us);
+        }
+        if (decide(*auction, act, command).code == OutcomeCode::accepted)
+            add_act(*auction, act, by);
+    }
+    if (step == SaleStep::discard) return sales_.remove(sale.id);
+    sales_.watch(sale.id);
+}
+
+Outcome AuctionBook::decide(const AcceptTerms& accept, const Command&) {
+    Sale* const sale = sales_.find_mutable(accept.sale_id);
+    if (sale == nullptr) return sale_outcome(accept.sale_id, OutcomeCode::no_such_sale);
+    if (sale->state == SaleState::closed) return sale_outcome(sale->id, OutcomeCode::sale_state);
+    if (accept.terms != sha256_of({sale->details.terms})) {
+        return sale_outcome(sale->id, OutcomeCode::changed);
+    }
+    if (sale->accepted.size() >= limits::max_sale_bidders &&
+        !sale->accepted.contains(accept.bidder)) {
+        return sale_outcome(sale->id, OutcomeCode::sale_full);
+    }
+    if (!sale->details.terms.empty()) sale->accepted[accept.bidder] = accept.terms;
+    return sale_outcome(sale->id, OutcomeCode::accepted);
+}
+
+// ---- Lots --------------------------------------------------------------------------------------
+
+// REQUIRES: the times of the create are log time.
+Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
+    Sale* const sale = sales_.find_mutable(create.sale_id);
+    if (sale == nullptr) return {.code = OutcomeCode::no_such_sale};
+    if (sale->state == SaleState::closed) return {.code = OutcomeCode::sale_state};
+    if (sale->lots.size() >= limits::max_sale_lots) return {.code = OutcomeCode::sale_full};
+    if (create.rules->currency != sale->details.currency) return {.code = OutcomeCode::breaks_sale};
+    if (create.lot_number.empty()) create.lot_number = sale->next_lot_number();
+    if (sale->has_lot(create.lot_number)) return {.code = OutcomeCode::lot_number_taken};
+    const std::size_t position = sale->position_of(create.lot_number);
+    const bool has_own_end = create.closes_at_us != 0 || create.duration_seconds > 0;
+    if (!has_own_end) create.closes_at_us = end_in_sale(*sale, sale->ends_before(position));
+    if (const auto refusal = refusal_of(create, command)) return {.code = *refusal};
+    Outcome outcome = make_auction(next_id(), create, sale, has_own_end);
+    sale->lots.insert(sale->lots.begin() + static_cast<std::ptrdiff_t>(position),
+                      {create.lot_number, outcome.auction_id});
+    if (sale->state == SaleState::preview) schedule(*sale, position + 1, command);
+    return outcome;
+}
+
+std::int64_t AuctionBook::end_in_sale(const Sale& sale, std::size_t ends_before) const {
+    return staggered_end_us(to_log_us(sale.details.closes_at_us), sale.details.interval_seconds,
+                            ends_before);
+}
+
+// The end of a lot that has not opened moves without a line in its journal, since each new lot can
+// move all others. The line of its opening has the end.
+void AuctionBook::schedule(const Sale& sale, std::size_t first, const Command& command) {
+    if (first == sale.lots.size()) return;
+    std::size_t ends_before = sale.ends_before(first);
+    for (std::size_t position = first; position < sale.lots.size(); ++position) {
+        const Sale::Lot& lot = sale.lots[position];
+        if (lot.is_withdrawn) continue;
+        const SteerLot act{lot.id, SaleStep::move_end, end_in_sale(sale, ends_before++)};
+        Auction* const auction = find_mutable(lot.id);
+        if (auction == nullptr || is_over(auction->status) || auction->place->has_own_end) continue;
+        if (auction->status == AuctionStatus::open) {
+            if (decide(*auction, act, command).code != OutcomeCode::accepted) continue;
+            add_act(*auction, act, command.caller.value_or(""));
+        } else if (auction->in_log_time(auction->closing_time_us) != act.end_us) {
+            move_end(*auction, act.end_us);
+            add_event(Event::Type::edited, *auction);
+        }
+    }
+}
+
+void AuctionBook::reorder(Auction& auction, const std::string& lot_number) {
+    Sale* const sale = sales_.find_mutable(auction.sale_id());
+    if (sale == nullptr) return;
+    const bool is_preview = sale->state == SaleState::preview;
+    const std::size_t before = sale->position_of(auction.place->lot_number);
+    std::size_t after = before;
+    if (lot_number != auction.place->lot_number) {
+        sale->lots.erase(sale->lots.begin() + static_cast<std::ptrdiff_t>(before));
+        after = sale->position_of(lot_number);
+        sale->lots.insert(sale->lots.begin() + static_cast<std::ptrdiff_t>(after),
+                          {lot_number, auction.id});
+        auction.place->lot_number = lot_number;
+    }
+    if (!is_preview) return;
+    sale->lots[after].is_withdrawn = is_over(auction.status);
+    schedule(*sale, std::min(before, after), {});
+}
+
+Outcome AuctionBook::decide(Auction& auction, const SteerLot& act, const Command&) {
+    if (!auction.place) return outcome_for(auction, OutcomeCode::no_such_sale);
+    const bool is_open = effective_status(auction) == AuctionStatus::open;
+    bool fits = !auction.is_discarded();
+    if (act.step == SaleStep::open) fits = auction.status == AuctionStatus::scheduled;
+    if (act.step == SaleStep::pause) fits = is_open && !auction.is_paused();
+    if (act.step == SaleStep::resume) fits = auction.is_paused();
+    if (act.step == SaleStep::move_end) fits = is_open && act.end_us > time_us_;
+    if (!fits) return outcome_for(auction, OutcomeCode::sale_state);
+    steer(auction, act);
+    return outcome_for(auction, OutcomeCode::accepted);
+}
+
+void AuctionBook::steer(Auction& auction, const SteerLot& act) {
+    const bool falls = auction.rule_state->rules.dutch.has_value();
+    switch (act.step) {
+        case SaleStep::open:
+            if (falls || act.end_us != auction.in_log_time(auction.closing_time_us)) {
+                keep_lines(auction, 1);
+                auction.rule_state->opened_us = time_us_ + auction.ahead_us;
+                move_end(auction, act.end_us);
+                add_event(Event::Type::edited, auction);
+            }
+            auction.status = AuctionStatus::open;
+            watch(auction);
+            return add_event(Event::Type::opened, auction);
+        case SaleStep::pause:
+            unwatch(auction);
+            auction.place->paused_us = time_us_;
+            return add_event(Event::Type::paused, auction);
+        case SaleStep::resume:
+            auction.ahead_us -= time_us_ - auction.place->paused_us;
+            auction.place->paused_us = 0;
+            watch(auction);
+            add_event(Event::Type::opened, auction);
+            if (falls || auction.closing_time_us != 0) add_end_event(auction);
+            return;
+        case SaleStep::move_end: move_end(auction, act.end_us); return add_end_event(auction);
+        case SaleStep::close:
+        case SaleStep::discard: break;
+    }
+    if (is_over(auction.status)) {
+        settlement_of(auction).overrule(time_us_);
+    } else {
+        end_auction(auction, AuctionStatus::cancelled);
+    }
+    count(auction, -1);
+    auction.place->is_discarded = true;
+    count(auction, 1);
+    add_event(Event::Type::corrected, auction);
+}
+
+// A bid that the desk enters is on paper, and so are its terms.
+std::optional<BidOutcome> AuctionBook::refusal_by_sale(const Auction& auction,
+                                                       const std::string& bidder,
+                                                       const Command& command) const {
+    if (!auction.place || effective_status(auction) != AuctionStatus::open) return std::nullopt;
+    BidOutcome refused{OutcomeCode::sale_paused, auction.status,
+                       static_cast<std::uint32_t>(auction.bids.size())};
+    if (auction.is_paused()) return refused;
+    const Sale* const sale = sales_.find(auction.sale_id());
+    if (sale == nullptr || sale->details.terms.empty() || sale->accepted.contains(bidder)) {
+        return std::nullopt;
+    }
+    if (operator_of(command) != nullptr && *command.caller != bidder) return std::nullopt;
+    refused.code = OutcomeCode::terms_not_accepted;
+    return refused;
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,120 @@
+#pragma once
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <initializer_list>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/http/json_request.h"
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+
+// Typed access to the members of a request. All errors are HTTPError 400, and name the field.
+namespace gavel::auction {
+
+// A field that is present and not null, with its name in error texts.
+struct Field {
+    const nlohmann::json& value;
+    std::string name;
+
+    bool flag() const {
+        if (!value.is_boolean()) throw bad_request(name + " must be true or false");
+        return value.get<bool>();
+    }
+    const std::string& text(std::size_t max_bytes = std::string::npos) const {
+        if (!value.is_string()) throw bad_request(name + " must be text");
+        const auto& text = value.get_ref<const std::string&>();
+        if (text.size() <= max_bytes) return text;
+        throw bad_request(name + " is longer than " + std::to_string(max_bytes) + " bytes");
+    }
+    // The value that `find` has for the text.
+    template <class Value>
+    Value named(std::optional<Value> (*find)(std::string_view), const char* error) const {
+        if (auto known = find(text())) return *std::move(known);
+        throw bad_request(error);
+    }
+    Money money() const { return read_money(value, name); }
+    std::int64_t whole_number() const {
+        if (!value.is_number_integer()) throw bad_request(name + " must be a whole number");
+        if (value.is_number_unsigned()) {
+            const auto number = value.get<std::uint64_t>();
+            return number > most ? static_cast<std::int64_t>(most)
+                                 : static_cast<std::int64_t>(number);
+        }
+        return value.get<std::int64_t>();
+    }
+    // Converts Unix seconds to microseconds. The rules check other limits.
+    std::int64_t time_us() const {
+        if (!value.is_number()) throw bad_request(name + " must be a time in Unix seconds");
+        constexpr double too_late = static_cast<double>(limits::max_opens_at_us) + 1e6;
+        const double wanted_us = std::round(value.get<double>() * 1e6);
+        if (!(wanted_us > 0) || wanted_us >= too_late) {
+            throw bad_request(name + " must be a time in Unix seconds, at most " +
+                              std::to_string(limits::max_opens_at_us / 1'000'000));
+        }
+        return static_cast<std::int64_t>(wanted_us);
+    }
+
+    // Larger numbers are read as this one, which every rule refuses.
+    static constexpr std::uint64_t most = 1'000'000'000'000;
+};
+
+// The fields of the request, or of an object in it.
+class Fields {
+  public:
+    explicit Fields(const nlohmann::json& object) : object_(object) {}
+    explicit Fields(const Field& field) : object_(field.value), suffix_(" of " + field.name) {
+        if (!object_.is_object()) throw bad_request(field.name + " must be an object");
+    }
+
+    std::optional<Field> find(const char* name) const {
+        const auto found = object_.find(name);
+        if (found == object_.end() || found->is_null()) return std::nullopt;
+        return Field{*found, name + suffix_};
+    }
+    Field at(const char* name) const {
+        const auto field = find(name);
+        if (!field) throw bad_request(name + suffix_ + " is required");
+        return *field;
+    }
+
+    // Refuses all other fields, and names the most similar known one.
+    void allow_only(std::initializer_list<std::string_view> known) const {
+        for (const auto& [name, value] : object_.items()) {
+            if (std::find(known.begin(), known.end(), name) != known.end()) continue;
+            throw bad_request((name.size() > limits::max_search_bytes ? "a long name" : name) +
+                              suffix_ + " is no field here: " + hint_for(name, known));
+        }
+    }
+
+  private:
+    static std::string hint_for(std::string_view name,
+                                std::initializer_list<std::string_view> known) {
+        constexpr std::size_t least_common = 4;
+        std::string all;
+        std::string_view best;
+        std::size_t most = least_common - 1;
+        for (const std::string_view field : known) {
+            (all += all.empty() ? "" : ", ") += field;
+            const auto end =
+                std::mismatch(field.begin(), field.end(), name.begin(), name.end()).first;
+            const auto common = static_cast<std::size_t>(end - field.begin());
+            if (common <= most) continue;
+            most = common;
+            best = field;
+        }
+        if (all.empty()) return "there are none";
+        return (best.empty() ? "" : "did you mean " + std::string(best) + "? ") +
+               "The fields are " + all;
+    }
+
+    const nlohmann::json& object_;
+    std::string suffix_;
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,73 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/crypto.h"
+#include "common/base/currency.h"
+#include "services/auction/book/auction.h"
+
+namespace gavel::auction {
+
+// What the house chooses for a sale.
+struct SaleDetails {
+    std::string name;
+    Currency currency;
+    std::string time_zone = {};  // for pages; "": the house's
+    // Unix times, so a correction of the clock does not change them.
+    std::int64_t opens_at_us = 0;       // 0: an operator opens it
+    std::int64_t closes_at_us = 0;      // of the first lot; 0: an operator closes it
+    std::int64_t interval_seconds = 0;  // between the ends of two lots
+    bool is_listed = true;
+    bool is_rehearsal = false;
+    // A JSON object with fields of a create, which the API adds to each new lot. "": none.
+    std::string defaults = {};
+    std::string terms = {};  // "": bidders need not accept any
+    bool operator==(const SaleDetails&) const = default;
+};
+
+enum class SaleState : std::uint8_t { preview, open, paused, closed };
+
+// What a sale does to all of its lots.
+enum class SaleStep : std::uint8_t { open, pause, resume, close, discard, move_end };
+
+// "PREVIEW", "OPEN", "PAUSED", "CLOSED".
+const char* to_string(SaleState state);
+// The name of its route, and of its act in a journal.
+const char* to_string(SaleStep step);
+
+// An event with a catalogue. Part of the book.
+struct Sale {
+    struct Lot {
+        std::string number;
+        AuctionId id = 0;           // the auction may have left the book
+        bool is_withdrawn = false;  // before the sale opened, so it has no place among the ends
+        bool operator==(const Lot&) const = default;
+    };
+
+    SaleId id = 0;
+    SaleDetails details;
+    SaleState state = SaleState::preview;
+    std::int64_t paused_us = 0;  // log time
+    std::vector<Lot> lots = {};  // in catalogue order
+    // The SHA-256 of the terms that each bidder has accepted. Emptied when the sale closes.
+    std::map<std::string, Digest> accepted = {};
+    // Of the lots that have left the book.
+    std::uint64_t archived_units = 0;
+    std::uint32_t archived_with_bids = 0;
+
+    // The position in `lots` that a lot with this number has, or would have.
+    std::size_t position_of(std::string_view lot_number) const;
+    bool has_lot(std::string_view lot_number) const;
+    // One above the highest number.
+    std::string next_lot_number() const;
+    // The number of lots before this position that were not withdrawn.
+    std::size_t ends_before(std::size_t position) const;
+    bool operator==(const Sale&) const = default;
+};
+
+}  // namespace gavel::auction

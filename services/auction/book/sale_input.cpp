@@ -1,0 +1,206 @@
+#include "services/auction/book/sale_input.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/json.h"
+#include "services/auction/book/create_input.h"
+#include "services/auction/book/input_fields.h"
+#include "services/contract/names.h"
+
+namespace gavel::auction {
+namespace {
+
+using nlohmann::json;
+
+// The value whose name the field has.
+template <class Value>
+Value read_code(const Field& field, const auto& names) {
+    const auto found = std::find(names.begin(), names.end(), field.text());
+    if (found != names.end()) return static_cast<Value>(found - names.begin());
+    std::string all;
+    for (const char* name : names) (all += all.empty() ? "" : ", ") += name;
+    throw bad_request(field.name + " must be one of " + all);
+}
+
+// Checks them as the rules of a lot. Without a currency, any step can be expressed.
+std::string read_defaults(const Field& field, const std::optional<Currency>& currency) {
+    Fields(field).allow_only(
+        {"format", "increments", "proxy", "soft_close", "buy_now_policy", "retractions"});
+    json lot = field.value;
+    lot["currency"] = currency ? currency->code : "CLF";
+    if (lot.contains("buy_now_policy")) lot["buy_now_price"] = 2;
+    read_rules(lot, {Money::units_per_whole}, true);
+    std::string text = field.value.empty() ? "" : json_text(field.value);
+    if (text.size() <= limits::max_terms_bytes) return text;
+    throw bad_request("defaults are longer than " + std::to_string(limits::max_terms_bytes) +
+                      " bytes");
+}
+
+// Null gives a field its default.
+EditSale read_sale_fields(const json& object) {
+    const Fields fields(object);
+    EditSale edit;
+    const auto read = [&](const char* name, auto& value, auto otherwise, const auto& of_field) {
+        if (!object.contains(name)) return;
+        const auto field = fields.find(name);
+        value = field ? of_field(*field) : otherwise;
+    };
+    const auto time_us = [](const Field& field) { return field.time_us(); };
+    if (object.contains("name")) {
+        edit.name = normalize_name(fields.at("name").text(limits::max_sale_name_bytes));
+        if (edit.name->empty()) throw bad_request("name is required");
+    }
+    if (object.contains("currency")) edit.currency = read_currency(fields.at("currency"));
+    read("time_zone", edit.time_zone, std::string(),
+         [](const Field& f) { return f.text(limits::max_sale_name_bytes); });
+    read("opens_at", edit.opens_at_us, std::int64_t{0}, time_us);
+    read("closes_at", edit.closes_at_us, std::int64_t{0}, time_us);
+    read("interval_seconds", edit.interval_seconds, std::int64_t{0}, [](const Field& field) {
+        const std::int64_t seconds = field.whole_number();
+        if (seconds >= 0 && seconds <= limits::max_interval_seconds) return seconds;
+        throw bad_request("interval_seconds must be from 0 to " +
+                          std::to_string(limits::max_interval_seconds));
+    });
+    read("listed", edit.is_listed, true, [](const Field& f) { return f.flag(); });
+    read("defaults", edit.defaults, std::string(),
+         [&](const Field& f) { return read_defaults(f, edit.currency); });
+    read("terms", edit.terms, std::string(),
+         [](const Field& f) { return f.text(limits::max_terms_bytes); });
+    return edit;
+}
+
+// A default that the lot's own fields exclude does not apply.
+bool applies_to(const json& lot, const std::string& name) {
+    if (lot.contains(name)) return false;
+    if (name == "buy_now_policy") return Fields(lot).find("buy_now_price").has_value();
+    const std::string format = text_member(lot, "format");
+    return format.empty() || format == to_string(Format::english);
+}
+
+}  // namespace
+
+CreateSale read_new_sale(const json& object) {
+    const Fields fields(object);
+    fields.allow_only({"name", "currency", "time_zone", "opens_at", "closes_at", "interval_seconds",
+                       "listed", "rehearsal", "defaults", "terms"});
+    const EditSale given = read_sale_fields(object);
+    if (!given.name) throw bad_request("name is required");
+    if (!given.currency) throw bad_request("currency is required");
+    const auto rehearsal = fields.find("rehearsal");
+    return {{.name = *given.name,
+             .currency = *given.currency,
+             .time_zone = given.time_zone.value_or(""),
+             .opens_at_us = given.opens_at_us.value_or(0),
+             .closes_at_us = given.closes_at_us.value_or(0),
+             .interval_seconds = given.interval_seconds.value_or(0),
+             .is_listed = given.is_listed.value_or(true),
+             .is_rehearsal = rehearsal && rehearsal->flag(),
+             .defaults = given.defaults.value_or(""),
+             .terms = given.terms.value_or("")}};
+}
+
+EditSale read_sale_edit(const json& object) {
+    Fields(object).allow_only({"name", "currency", "time_zone", "opens_at", "closes_at",
+                               "interval_seconds", "listed", "defaults", "terms"});
+    if (object.empty()) throw bad_request("give at least one field of the sale");
+    return read_sale_fields(object);
+}
+
+SaleId sale_of_create(const json& object) {
+    const auto field = Fields(object).find("sale_id");
+    if (!field) return 0;
+    const auto id =
+        parse_id(field->value.is_number_unsigned() ? field->value.dump() : field->text());
+    if (id.value_or(0) == 0) throw bad_request("sale_id must be the id of a sale");
+    return id.value_or(0);
+}
+
+CreateAuction read_new_lot(json object, const Sale& sale) {
+    Fields(object).allow_only({"sale_id",
+                               "lot_number",
+                               "name",
+                               "description",
+                               "starting_bid",
+                               "closes_at",
+                               "duration_seconds",
+                               "category",
+                               "images",
+                               "estimate_low",
+                               "estimate_high",
+                               "donor",
+                               "format",
+                               "currency",
+                               "seller",
+                               "increments",
+                               "proxy",
+                               "reserve",
+                               "buy_now_price",
+                               "buy_now_policy",
+                               "soft_close",
+                               "dutch",
+                               "retractions"});
+    if (!Fields(object).find("currency")) object["currency"] = sale.details.currency.code;
+    if (!sale.details.defaults.empty()) {
+        const json own = object;
+        const json defaults = parse_json(sale.details.defaults);
+        for (const auto& [name, value] : defaults.items()) {
+            if (applies_to(own, name)) object[name] = value;
+        }
+    }
+    CreateAuction create = read_create(object);
+    create.sale_id = sale.id;
+    return create;
+}
+
+CorrectAuction read_correction(const json& object) {
+    const Fields fields(object);
+    switch (read_code<CorrectionKind>(fields.at("kind"), correction_kinds)) {
+        case CorrectionKind::void_bid:
+            fields.allow_only({"kind", "reason", "bidder", "all"});
+            break;
+        case CorrectionKind::award:
+            fields.allow_only({"kind", "reason", "bidder", "price", "force"});
+            break;
+        case CorrectionKind::void_result: fields.allow_only({"kind", "reason"}); break;
+        case CorrectionKind::amend:
+            fields.allow_only({"kind", "reason", "name", "description", "category", "images",
+                               "closes_at", "reserve"});
+    }
+    return read_correction_act(object);
+}
+
+CorrectAuction read_correction_act(const json& object) {
+    const Fields fields(object);
+    const auto is_set = [&fields](const char* name) {
+        const auto field = fields.find(name);
+        return field && field->flag();
+    };
+    CorrectAuction correct{
+        .kind = read_code<CorrectionKind>(fields.at("kind"), correction_kinds),
+        .reason = read_code<CorrectionReason>(fields.at("reason"), correction_reasons)};
+    if (correct.kind == CorrectionKind::void_bid) {
+        correct.bidder = read_bidder(object);
+        correct.all = is_set("all");
+    } else if (correct.kind == CorrectionKind::award) {
+        correct.bidder = read_bidder(object);
+        correct.price = fields.at("price").money();
+        correct.force = is_set("force");
+    } else if (correct.kind == CorrectionKind::amend) {
+        const EditAuction all = read_edit(object);
+        correct.amendment = EditAuction{.name = all.name,
+                                        .description = all.description,
+                                        .category = all.category,
+                                        .images = all.images,
+                                        .closes_at_us = all.closes_at_us,
+                                        .reserve = all.reserve};
+        if (all.closes_at_us == 0) throw bad_request("closes_at must be a time in Unix seconds");
+        if (*correct.amendment == EditAuction()) {
+            throw bad_request(
+                "give at least one of name, description, category, images, closes_at, reserve");
+        }
+    }
+    return correct;
+}
+
+}  // namespace gavel::auction

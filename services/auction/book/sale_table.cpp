@@ -1,0 +1,119 @@
+#include "services/auction/book/sale_table.h"
+
+#include <algorithm>
+#include <array>
+
+#include "common/base/text.h"
+#include "services/auction/rules/catalogue.h"
+
+namespace gavel::auction {
+
+const char* to_string(SaleState state) {
+    constexpr std::array names = {"PREVIEW", "OPEN", "PAUSED", "CLOSED"};
+    return names.at(static_cast<std::size_t>(state));
+}
+
+const char* to_string(SaleStep step) {
+    constexpr std::array names = {"open", "pause", "resume", "close", "discard", "move_end"};
+    return names.at(static_cast<std::size_t>(step));
+}
+
+// ---- One sale ----------------------------------------------------------------------------------
+
+std::size_t Sale::position_of(std::string_view lot_number) const {
+    const auto found = std::partition_point(lots.begin(), lots.end(), [&](const Lot& lot) {
+        return std::is_lt(compare_lot_numbers(lot.number, lot_number));
+    });
+    return static_cast<std::size_t>(found - lots.begin());
+}
+
+bool Sale::has_lot(std::string_view lot_number) const {
+    const std::size_t position = position_of(lot_number);
+    return position < lots.size() &&
+           std::is_eq(compare_lot_numbers(lots[position].number, lot_number));
+}
+
+std::string Sale::next_lot_number() const {
+    for (auto lot = lots.rbegin(); lot != lots.rend(); ++lot) {
+        const auto number = parse_number<std::uint32_t>(leading_digits(lot->number));
+        if (number) return std::to_string(std::uint64_t{*number} + 1);
+    }
+    return "1";
+}
+
+std::size_t Sale::ends_before(std::size_t position) const {
+    const auto end = lots.begin() + static_cast<std::ptrdiff_t>(position);
+    return static_cast<std::size_t>(
+        std::count_if(lots.begin(), end, [](const Lot& lot) { return !lot.is_withdrawn; }));
+}
+
+// ---- The table ---------------------------------------------------------------------------------
+
+const Sale* SaleTable::find(SaleId id) const {
+    const auto found = sales_.find(id);
+    return found == sales_.end() ? nullptr : &found->second;
+}
+
+Sale* SaleTable::find_mutable(SaleId id) {
+    const auto found = sales_.find(id);
+    return found == sales_.end() ? nullptr : &found->second;
+}
+
+Sale& SaleTable::add(Sale sale) {
+    const SaleId id = sale.id;
+    Sale& added = sales_.emplace(id, std::move(sale)).first->second;
+    watch(id);
+    return added;
+}
+
+void SaleTable::remove(SaleId id) {
+    sales_.erase(id);
+    watch(id);
+}
+
+SaleTable::Derived SaleTable::derived(SaleId id) const {
+    const auto found = derived_.find(id);
+    return found == derived_.end() ? Derived() : found->second;
+}
+
+void SaleTable::count(SaleId id, bool is_over, std::int64_t sold_units, int sign) {
+    Derived& sums = derived_[id];
+    if (!is_over) sums.open_lots += static_cast<std::uint32_t>(sign);
+    sums.sold_units += static_cast<std::uint64_t>(sign * sold_units);
+    watch(id);
+}
+
+std::uint32_t SaleTable::open_lots(SaleId id) const {
+    return derived(id).open_lots;
+}
+
+std::int64_t SaleTable::total_units(const Sale& sale) const {
+    const std::uint64_t units = derived(sale.id).sold_units + sale.archived_units;
+    return static_cast<std::int64_t>(std::min<std::uint64_t>(units, INT64_MAX));
+}
+
+std::int64_t SaleTable::due_us(SaleId id) const {
+    return derived(id).due_us;
+}
+
+void SaleTable::watch(SaleId id) {
+    Derived& sums = derived_[id];
+    std::int64_t wanted_us = 0;
+    if (const Sale* const sale = find(id)) {
+        if (sale->state == SaleState::preview) wanted_us = sale->details.opens_at_us;
+        if (sale->state == SaleState::open && sums.open_lots == 0) {
+            wanted_us = sale->details.closes_at_us;
+        }
+    }
+    if (wanted_us != sums.due_us) {
+        due_.erase({std::exchange(sums.due_us, wanted_us), id});
+        if (wanted_us != 0) due_.emplace(wanted_us, id);
+    }
+    if (sums.open_lots == 0 && sums.sold_units == 0 && sums.due_us == 0) derived_.erase(id);
+}
+
+void SaleTable::watch_all() {
+    for (const auto& [id, sale] : sales_) watch(id);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,211 @@
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+#include "services/auction/rules/catalogue.h"
+#include "tests/auction/sale_commands.h"
+
+namespace gavel::auction {
+
+TEST_CASE("sales: lot numbers are in catalogue order, and equal without case and leading zeros") {
+    const std::vector<std::string> numbers = {"2", "10", "12", "12-2", "12-10", "12A", "12b", "A1"};
+    for (std::size_t i = 0; i < numbers.size(); ++i) {
+        for (std::size_t j = 0; j < numbers.size(); ++j) {
+            CHECK((compare_lot_numbers(numbers[i], numbers[j]) == std::weak_ordering(i <=> j)));
+        }
+    }
+    CHECK(std::is_eq(compare_lot_numbers("007a", "7A")));
+}
+
+TEST_CASE("sales: each sale numbers its lots from 1, and no number twice") {
+    SaleBook b;
+    const SaleId first = b.sale();
+    const SaleId second = b.sale();
+    for (const char* number : {"", "12A", "Z", ""}) b.done(lot_of(first, number));
+    CHECK(b.sale_at(first).lots[2].number == "13");
+    CHECK(b.code(lot_of(first, "12a")) == OutcomeCode::lot_number_taken);
+    CHECK(b.at(b.done(lot_of(second))).place->lot_number == "1");
+    CHECK(b.code(lot_of(second + 100)) == OutcomeCode::no_such_sale);
+}
+
+TEST_CASE("sales: ends follow the catalogue in the preview; once it is open, no lot moves another") {
+    SaleBook b;
+    const SaleId sale = b.sale();
+    const AuctionId ten = b.done(lot_of(sale, "10"));
+    const AuctionId two = b.done(lot_of(sale, "2"));
+    const AuctionId five = b.done(lot_of(sale, "5"));
+    CHECK(std::vector{b.end_s(two), b.end_s(five), b.end_s(ten)} == std::vector<std::int64_t>{3'600, 3'660, 3'720});
+    b.done(cancel(five));
+    CHECK(b.end_s(ten) == 3'660);
+    b.done({.action = EditAuction{.auction_id = two, .lot_number = "11"}});
+    CHECK(std::vector{b.end_s(ten), b.end_s(two)} == std::vector<std::int64_t>{3'600, 3'660});
+    b.done(steer(sale, SaleStep::open));
+    const AuctionId one = b.done(lot_of(sale, "1"));
+    b.done(cancel(ten));
+    CHECK(std::vector{b.end_s(one), b.end_s(two)} == std::vector<std::int64_t>{3'600, 3'660});
+    b.pass(3'660);
+    CHECK(b.sale_at(sale).state == SaleState::closed);
+    b.check_proofs();
+}
+
+TEST_CASE("sales: all lots open together at opens_at, and accept no bid before") {
+    SaleBook b;
+    SaleDetails details = evening();
+    details.opens_at_us = start_us + 600 * second_us;
+    const SaleId sale = b.sale(details);
+    const AuctionId lot = b.done(lot_of(sale));
+    b.done(lot_of(sale));
+    b.pass(599);
+    CHECK(b.code(bid(lot, "ann", 20)) == OutcomeCode::not_open);
+    CHECK(b.book.next_due_us() == details.opens_at_us);
+    b.now_us = details.opens_at_us;
+    CHECK(event_names(b.apply(expire(sale))) == "opened opened");
+    b.done(bid(lot, "ann", 20));
+    b.done(steer(sale, SaleStep::close));
+    CHECK(b.total(sale) == 20);
+    CHECK(b.code(lot_of(sale)) == OutcomeCode::sale_state);
+    CHECK(b.code(steer(sale, SaleStep::open)) == OutcomeCode::sale_state);
+    b.check_proofs();
+}
+
+TEST_CASE("sales: a pause refuses bids, ends no lot, and moves all ends by its length") {
+    SaleBook b;
+    const SaleId sale = b.sale();
+    const AuctionId lot = b.done(lot_of(sale));
+    b.done(steer(sale, SaleStep::open));
+    b.pass(3'000);
+    b.done(steer(sale, SaleStep::pause));
+    b.pass(1'000);
+    CHECK(b.code(bid(lot, "ann", 20)) == OutcomeCode::sale_paused);
+    const AuctionId late = b.done(amend(lot, {.name = "Old lamp"}));
+    b.book = AuctionBook::deserialize(b.book.serialize());
+    b.done(steer(sale, SaleStep::resume));
+    CHECK(b.end_s(late) == 4'600);
+    CHECK(b.sale_at(sale).details.closes_at_us == start_us + 4'600 * second_us);
+    b.done(bid(lot, "ann", 20));
+    b.pass(600);
+    CHECK(result_text(b.at(lot)) == "ann 20");
+    b.check_proofs();
+}
+
+TEST_CASE("sales: a new end moves lots with bids, earlier too, but none with an end of its own") {
+    SaleBook b;
+    const SaleId sale = b.sale();
+    const AuctionId first = b.done(lot_of(sale));
+    Command timed = lot_of(sale);
+    std::get<CreateAuction>(timed.action).duration_seconds = 900;
+    const AuctionId own = b.done(timed);
+    const AuctionId third = b.done(lot_of(sale));
+    b.pass(100);
+    b.done(steer(sale, SaleStep::open));
+    b.done(maximum(first, "ann", 50));
+    b.done({.action = EditSale{.sale_id = sale, .closes_at_us = start_us + 200 * second_us}});
+    CHECK(std::vector{b.end_s(first), b.end_s(own), b.end_s(third)} == std::vector<std::int64_t>{200, 1'000, 320});
+    CHECK(b.code({.action = EditSale{.sale_id = sale, .closes_at_us = start_us}}) == OutcomeCode::ends_too_early);
+    b.pass(900);
+    b.check_proofs();
+}
+
+TEST_CASE("sales: a limit applies in each sale, and outside sales for each currency") {
+    SaleBook b;
+    b.apply(create_accounts(1, 100));
+    std::vector<AuctionId> lots;
+    for (int evenings = 0; evenings < 2; ++evenings) {
+        const SaleId sale = b.sale();
+        b.done(steer(sale, SaleStep::open));
+        b.done(bid(b.done(lot_of(sale)), "#1", 70));
+        lots.push_back(b.done(lot_of(sale)));
+    }
+    for (const char* code : {"EUR", "JPY"}) {
+        AuctionRules rules;
+        rules.currency = currency_named(code);
+        b.done(bid(b.done(with_seed(create(rules, 10))), "#1", 70));
+        lots.push_back(b.done(with_seed(create(rules, 10, 0))));
+    }
+    const auto check_left = [&](AuctionId id) {
+        CHECK(b.apply(bid(id, "#1", 35)).outcome.left_units == money(30).units);
+    };
+    for (const AuctionId id : lots) check_left(id);
+    // Also after the won lots have left the book.
+    b.pass(86'400);
+    b.now_us += 9 * 86'400 * second_us;
+    const Applied later = b.apply(set("any", "command"));
+    REQUIRE(b.book.auctions().size() == 2);
+    b.book = AuctionBook::deserialize(b.book.serialize());
+    check_left(lots[2]);
+    check_left(lots[3]);
+    const SaleId first = b.book.sales().all().begin()->first;
+    CHECK(b.total(first) == 70);
+    for (const LeftAuction& left : later.left) {
+        if (!left.is_heads()) b.done({.action = RecallAuction{left.state}});
+    }
+    CHECK(b.total(first) == 70);
+    check_left(lots[2]);
+}
+
+TEST_CASE("sales: before version 19 a limit counts all currencies together") {
+    SaleBook b;
+    b.rules_version = 18;
+    b.apply(create_accounts(1, 100));
+    AuctionRules rules;
+    rules.currency = currency_named("JPY");
+    b.done(bid(b.done(with_seed(create(rules, 10))), "#1", 70));
+    CHECK(b.code(bid(b.make("Vase", 10), "#1", 70)) == OutcomeCode::over_limit);
+}
+
+TEST_CASE("sales: a discarded rehearsal leaves no debt, and a real sale with bids stays") {
+    SaleBook b;
+    b.apply(create_accounts(1, 100));
+    for (const bool is_rehearsal : {true, false}) {
+        SaleDetails details = evening(b.now_us);
+        details.is_rehearsal = is_rehearsal;
+        const SaleId sale = b.sale(details);
+        b.done(steer(sale, SaleStep::open));
+        const AuctionId sold = b.done(lot_of(sale));
+        b.done(maximum(b.done(lot_of(sale)), "#1", 40));
+        b.done(award(sold, "#1", 50));
+        if (!is_rehearsal) {
+            CHECK(b.code(steer(sale, SaleStep::discard)) == OutcomeCode::sale_has_bids);
+            continue;
+        }
+        b.now_us += 30 * 86'400 * second_us;
+        b.apply(set("any", "command"));
+        b.done(steer(sale, SaleStep::discard));
+        CHECK(b.book.sales().all().empty());
+        CHECK(b.book.accounts().commitments(1).sums().empty());
+        CHECK(result_text(b.at(sold)) == "unsold");
+        b.check_proofs();
+    }
+}
+
+TEST_CASE("sales: a bidder accepts the present terms once, unless the desk enters the bid") {
+    SaleBook b;
+    SaleDetails details = evening();
+    details.terms = "Pay tonight.";
+    const SaleId sale = b.sale(details);
+    b.done(steer(sale, SaleStep::open));
+    const AuctionId lot = b.done(lot_of(sale));
+    CHECK(b.code(bid(lot, "ann", 20)) == OutcomeCode::terms_not_accepted);
+    CHECK(b.code({.action = AcceptTerms{sale, "ann", sha256_of({"Pay later."})}}) == OutcomeCode::changed);
+    b.done({.action = AcceptTerms{sale, "ann", sha256_of({details.terms})}});
+    b.book = AuctionBook::deserialize(b.book.serialize());
+    b.done(bid(lot, "ann", 20));
+    b.done(sent_by("#0", bid(lot, "bob", 30)));
+}
+
+TEST_CASE("sales: a close waits for a transaction that has locked one of the lots") {
+    SaleBook b;
+    const SaleId sale = b.sale();
+    b.done(steer(sale, SaleStep::open));
+    const AuctionId free = b.done(lot_of(sale));
+    b.apply(prepare_close("t", b.done(lot_of(sale))));
+    CHECK(b.code(steer(sale, SaleStep::close)) == OutcomeCode::in_transaction);
+    CHECK(b.at(free).status == AuctionStatus::open);
+    CHECK(*b.book.lock_on(steer(sale, SaleStep::close)) == "t");
+    b.apply(commit("t"));
+    b.done(steer(sale, SaleStep::close));
+    b.check_proofs();
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,143 @@
+#include "tests/simulation/server/organiser.h"
+
+#include <iterator>
+
+#include "common/base/json.h"
+#include "services/auction/proofs/proof_check.h"
+#include "tests/simulation/server/world.h"
+
+namespace gavel::server_simulation {
+
+using nlohmann::json;
+
+void Organiser::next_write() {
+    is_waiting_ = false;
+    world_.script().after(world_.queue().between(200'000, 2'000'000), [this] {
+        if (world_.is_over()) return;
+        if (needs_sale_) {
+            const json sale{{"name", "Gala"}, {"currency", "EUR"}, {"terms", "Pay."}, {"rehearsal", true},
+                            {"defaults", {{"increments", 1}, {"proxy", true}}}};
+            return write("POST", "/sales", sale, [this](const json& answer) {
+                sales_.push_back(answer["sale"]["id"]);
+                needs_sale_ = false;
+                lots_.clear();
+            });
+        }
+        if (lots_.size() >= 2 && world_.queue().happens(0.65)) return change_lot();
+        change_sale();
+    });
+}
+
+void Organiser::change_sale() {
+    const std::string path = "/sales/" + sales_.back();
+    const std::int64_t choice = lots_.size() < 2 ? 0 : world_.queue().random(20);
+    if (choice < 2) {
+        const json lot{{"sale_id", sales_.back()}, {"name", "lot " + std::to_string(writes_)}, {"starting_bid", 5}};
+        write("POST", "/auctions", lot, [this](const json& answer) {
+            lots_.push_back(answer["auction"]["id"]);
+            ++lot_counts_[sales_.back()];
+        });
+    } else if (choice < 15) {
+        write("POST", path + (choice < 9 ? "/open" : choice < 11 ? "/pause" : "/resume"), json::object());
+    } else if (choice == 15) {
+        write("POST", path + "/terms/accept", {{"bidder", "p0"}});
+    } else if (choice < 18) {
+        // Years ahead by every clock of the world.
+        write("PATCH", path, {{"closes_at", 1'900'000'000 + writes_}, {"interval_seconds", choice}});
+    } else if (choice == 18) {
+        write("POST", path + "/close", json::object(), [this](const json&) { needs_sale_ = true; });
+    } else {
+        write("DELETE", path, json::object(), [this](const json&) {
+            sales_.pop_back();
+            needs_sale_ = true;
+        });
+    }
+}
+
+void Organiser::change_lot() {
+    EventQueue& queue = world_.queue();
+    const std::string id = lots_[static_cast<std::size_t>(queue.random(std::ssize(lots_)))];
+    const std::string bidder = "p" + std::to_string(queue.random(2));
+    const std::size_t amount = writes_ + 5;
+    const std::int64_t choice = queue.random(12);
+    if (choice < 6) {
+        return write("POST", "/auctions/" + id + "/bid", {{"bidder", bidder}, {choice < 3 ? "amount" : "max_amount", amount}});
+    }
+    json correction{{"kind", "void_bid"}, {"bidder", bidder}};
+    if (choice == 9) correction = {{"kind", "award"}, {"bidder", bidder}, {"price", amount}};
+    if (choice == 10) correction = {{"kind", "void_result"}};
+    if (choice == 11) correction = {{"kind", "amend"}, {"category", bidder}};
+    correction["reason"] = "other";
+    write("POST", "/auctions/" + id + "/corrections", correction, [this, id](const json&) {
+        ++corrections_[id];
+        ++world_.statistics().workload["corrections"];
+    });
+}
+
+void Organiser::write(const std::string& method, const std::string& target, const json& body, const Then& accepted) {
+    ++writes_;
+    is_waiting_ = true;
+    send(method, target, json_text(body), accepted);
+}
+
+void Organiser::send(const std::string& method, const std::string& target, const std::string& body, const Then& accepted) {
+    const auto& nodes = world_.auction_nodes();
+    const auto any = static_cast<std::size_t>(world_.queue().random(std::ssize(nodes)));
+    ServiceRequest request{method, target, body, {}, ""};
+    request.headers.set("Idempotency-Key", "sale " + std::to_string(writes_));
+    request.headers.set("Gavel-Client", "organiser");
+    request.idempotent = true;
+    world_.send(nodes[any], std::move(request), [=, this](const ServiceResult& result) {
+        const int status = result.ok() ? result.response.status : 0;
+        world_.trace("ORGANISER gets " + std::to_string(status) + " for " + target + " " + body);
+        if (status == 0 || status >= 500) {
+            world_.script().after(500'000, [=, this] { send(method, target, body, accepted); });
+            return;
+        }
+        if (status < 300 && accepted) accepted(try_parse_json(result.response.body));
+        next_write();
+    });
+}
+
+void Organiser::check() const {
+    if (is_waiting_) return world_.report(Check::progress, "the organiser waits for an outcome");
+    const auto all = world_.read("g1:8000", "/api/sales");
+    if (!all) return;
+    if ((*all)["sales"].size() != sales_.size()) {
+        return world_.report(Check::sales_add_up, "these are not the sales: " + json_text(*all));
+    }
+    for (const json& sale : (*all)["sales"]) {
+        const std::string id = sale["id"];
+        const auto page = world_.read("g1:8000", "/api/auctions?sale_id=" + id);
+        if (!page) return;
+        double total = 0;
+        for (const json& lot : (*page)["auctions"]) {
+            total += lot.value("price", 0.0);
+            check_lot(lot);
+        }
+        const auto count = lot_counts_.find(id);
+        if (sale["total"] != total || sale["lot_count"] != (count == lot_counts_.end() ? 0 : count->second)) {
+            world_.report(Check::sales_add_up, json_text(sale) + " has the lots " + json_text(*page));
+        }
+    }
+}
+
+// It has each acknowledged correction once, the gateway's view agrees, and its proof holds.
+void Organiser::check_lot(const json& lot) const {
+    const std::string id = lot["id"];
+    ++world_.statistics().checks;
+    const auto count = corrections_.find(id);
+    if (lot.value("corrections", json::array()).size() != (count == corrections_.end() ? 0 : count->second)) {
+        world_.report(Check::sales_add_up, "a correction is lost or doubled in " + json_text(lot));
+    }
+    const auto viewed = world_.read("g2:8000", "/api/auctions/" + id);
+    if (viewed && (*viewed)["auction"] != lot) {
+        world_.report(Check::sales_add_up, json_text(*viewed) + " is not " + json_text(lot));
+    }
+    const auto proof = world_.ask("g1:8000", "/api/auctions/" + id + "/proof");
+    if (!proof || proof->status != 200) return;
+    const auction::ProofReport report = auction::check_proof(proof->body);
+    if (!report.holds()) world_.report(Check::sales_add_up, report.faults[0].what + "\n" + proof->body);
+}
+
+}  // namespace gavel::server_simulation
