@@ -53,7 +53,10 @@ class Catalogue:
 class Connection:
     """A kept-alive connection that sends one request after the other."""
 
-    def __init__(self, url: str):
+    def __init__(self, url: str, token: str = ""):
+        self._headers = "Prefer: return=minimal\r\n"
+        if token:
+            self._headers += f"Authorization: Bearer {token}\r\n"
         self._target = parse_target(url)
         self._socket = socket.create_connection((self._target.host, self._target.port), 30)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -61,8 +64,7 @@ class Connection:
 
     def post(self, path: str, body: dict) -> dict:
         self._socket.sendall(self._target.request(
-            "POST", path, json.dumps(body, ensure_ascii=False).encode(),
-            "Prefer: return=minimal\r\n"))
+            "POST", path, json.dumps(body, ensure_ascii=False).encode(), self._headers))
         while piece := self._socket.recv(RECEIVE_BYTES):
             if response := self._parser.feed(piece):
                 if response.status >= 300:

@@ -15,6 +15,9 @@ gavel_unit_test(ruled_auction_test
   SOURCES ruled_book_test.cpp ruled_book_properties_test.cpp proof_test.cpp
           daily_heads_test.cpp admission_test.cpp accounts_test.cpp
           clock_offset_test.cpp extension_test.cpp edit_test.cpp settlement_test.cpp
-          archive_test.cpp format_test.cpp people_book_test.cpp sales_test.cpp corrections_test.cpp
-          sale_properties_test.cpp
+          archive_test.cpp format_test.cpp people_book_test.cpp
   LINKS gavel_auction gavel_host)
+
+gavel_unit_test(sale_test
+  SOURCES sales_test.cpp corrections_test.cpp sale_properties_test.cpp
+  LINKS gavel_auction_house)

@@ -39,6 +39,18 @@ TEST_CASE("corrections: after a voided bid, leader and price follow from the res
     b.check_proofs();
 }
 
+TEST_CASE("corrections: the highest maximum still leads after a lower reserve and a voided bid") {
+    SaleBook b;
+    const AuctionId lot = proxy_lot(b, 100);
+    b.done(maximum(lot, "ann", 72));
+    b.done(maximum(lot, "bob", 74));
+    b.done(bid(lot, "cy", 99));
+    b.done(amend(lot, {.reserve = money(70)}));
+    b.done(void_bid(lot, "cy"));
+    end_with_proof(b, lot);
+    CHECK(result_text(b.at(lot)) == "bob 74");
+}
+
 TEST_CASE("corrections: a plain lot returns to its earlier bid, or to its starting bid") {
     SaleBook b;
     b.apply(create_accounts(1, 600));
@@ -55,7 +67,8 @@ TEST_CASE("corrections: a plain lot returns to its earlier bid, or to its starti
     b.check_proofs();
 }
 
-TEST_CASE("corrections: a proof holds if a secret maximum is voided, whether it had an effect or not") {
+TEST_CASE(
+    "corrections: a proof holds if a secret maximum is voided, whether it had an effect or not") {
     for (const std::int64_t second : {300, 5'000}) {
         for (const bool retractions : {false, true}) {
             SaleBook b;
@@ -71,7 +84,8 @@ TEST_CASE("corrections: a proof holds if a secret maximum is voided, whether it 
     }
 }
 
-TEST_CASE("corrections: an award needs force below the price, under the reserve, or above the limit") {
+TEST_CASE(
+    "corrections: an award needs force below the price, under the reserve, or above the limit") {
     SaleBook b;
     b.apply(create_accounts(1, 100));
     const AuctionId lot = proxy_lot(b);
@@ -98,7 +112,9 @@ TEST_CASE("corrections: an award opens no further secret") {
     b.check_proofs();
 }
 
-TEST_CASE("corrections: a new result moves the debt, and takes back the marks and offers of the old one") {
+TEST_CASE(
+    "corrections: a new result moves the debt, and takes back the marks and offers of the old "
+    "one") {
     SaleBook b;
     b.apply(create_accounts(2, 100));
     const AuctionId lot = b.make("Vase", 10);
@@ -136,7 +152,9 @@ TEST_CASE("corrections: texts and end change after the first bid; the reserve on
     b.done(amend(lot, {.reserve = money(200)}));
     b.done(maximum(lot, "ann", 90));
     CHECK(b.code(amend(lot, {.reserve = money(201)})) == OutcomeCode::reserve_rises);
-    b.done(amend(lot, {.name = "Old lamp", .closes_at_us = start_us + 60 * second_us, .reserve = money(95)}));
+    b.done(amend(
+        lot,
+        {.name = "Old lamp", .closes_at_us = start_us + 60 * second_us, .reserve = money(95)}));
     CHECK(b.at(lot).corrections.back().name == "Lamp");
     CHECK(b.end_s(lot) == 60);
     SUBCASE("and stays above the maximum") {
@@ -169,7 +187,8 @@ TEST_CASE("corrections: a clerk awards, and undoes only the own last entry withi
     b.pass(61);
     CHECK(b.code(sent_by("#1", void_result(lot))) == OutcomeCode::not_own_entry);
     const ProofReport report = check_proof(proof_of(b.at(lot), "log"));
-    CHECK(report.notes.at(1) == R"(act 4: corrected by "#1", "void_bid" for the reason "typing_error", bidder "bob")");
+    CHECK(report.notes.at(1) ==
+          R"(act 4: corrected by "#1", "void_bid" for the reason "typing_error", bidder "bob")");
 }
 
 TEST_CASE("soft close: each new leader extends a new lot, and only a higher price an older one") {
@@ -201,15 +220,21 @@ TEST_CASE("offers: the house can name a price, which meets the reserve only if i
     b.pass(3'600);
     b.done({.action = OfferLot{lot, "ann", 60, money(85)}});
     b.done({.action = AnswerLotOffer{lot, "ann", true}});
-    CHECK(public_result(b.at(lot)) == R"("outcome":"SOLD","winner":"ann","price":85,"reserve_met":false)");
+    CHECK(public_result(b.at(lot)) ==
+          R"("outcome":"SOLD","winner":"ann","price":85,"reserve_met":false)");
     b.check_proofs();
 }
 
 TEST_CASE("edits: reserve, seller and currency change before the first bid, also on a plain lot") {
     SaleBook b;
     const AuctionId lot = b.make("Vase", 10, 60);
-    b.done({.action = EditAuction{.auction_id = lot, .reserve = money(50), .seller = "sam", .currency = currency_named("EUR"), .seed = std::string(limits::seed_bytes, 'e')}});
-    CHECK(b.code({.action = EditAuction{.auction_id = lot, .reserve = money(5)}}) == OutcomeCode::breaks_rules);
+    b.done({.action = EditAuction{.auction_id = lot,
+                                  .reserve = money(50),
+                                  .seller = "sam",
+                                  .currency = currency_named("EUR"),
+                                  .seed = std::string(limits::seed_bytes, 'e')}});
+    CHECK(b.code({.action = EditAuction{.auction_id = lot, .reserve = money(5)}}) ==
+          OutcomeCode::breaks_rules);
     b.done({.action = EditAuction{.auction_id = lot, .reserve = money(77)}});
     b.pass(10);
     CHECK(b.code(bid(lot, "sam", 60)) == OutcomeCode::seller_bids);

@@ -17,8 +17,10 @@ inline Currency currency_named(const char* code) {
 
 // Its first lot ends after an hour, and each further one a minute later.
 inline SaleDetails evening(std::int64_t now_us = start_us) {
-    return {.name = "Evening", .currency = currency_named("GBP"),
-            .closes_at_us = now_us + 3'600 * second_us, .interval_seconds = 60};
+    return {.name = "Evening",
+            .currency = currency_named("GBP"),
+            .closes_at_us = now_us + 3'600 * second_us,
+            .interval_seconds = 60};
 }
 
 inline Command steer(SaleId id, SaleStep step) {
@@ -35,10 +37,12 @@ inline Command lot_of(SaleId sale, std::string number = "", AuctionRules rules =
 }
 
 inline Command void_bid(AuctionId id, std::string bidder, bool all = false) {
-    return {.action = CorrectAuction{id, CorrectionKind::void_bid, CorrectionReason::typing_error, std::move(bidder), all}};
+    return {.action = CorrectAuction{id, CorrectionKind::void_bid, CorrectionReason::typing_error,
+                                     std::move(bidder), all}};
 }
 inline Command award(AuctionId id, std::string bidder, std::int64_t price, bool force = false) {
-    return {.action = CorrectAuction{id, CorrectionKind::award, CorrectionReason::paper_bid, std::move(bidder), false, money(price), force}};
+    return {.action = CorrectAuction{id, CorrectionKind::award, CorrectionReason::paper_bid,
+                                     std::move(bidder), false, money(price), force}};
 }
 inline Command void_result(AuctionId id) {
     return {.action = CorrectAuction{id, CorrectionKind::void_result, CorrectionReason::not_paid}};
@@ -67,9 +71,13 @@ struct SaleBook : TimedBook {
         REQUIRE(outcome.code == OutcomeCode::accepted);
         return outcome.auction_id;
     }
-    SaleId sale(SaleDetails details = evening()) { return done({.action = CreateSale{std::move(details)}}); }
+    SaleId sale(SaleDetails details = evening()) {
+        return done({.action = CreateSale{std::move(details)}});
+    }
     const Sale& sale_at(SaleId id) const { return *book.sales().find(id); }
-    std::int64_t total(SaleId id) const { return book.sales().total_units(sale_at(id)) / Money::units_per_whole; }
+    std::int64_t total(SaleId id) const {
+        return book.sales().total_units(sale_at(id)) / Money::units_per_whole;
+    }
     // Seconds after start_us.
     std::int64_t end_s(AuctionId id) const {
         return (at(id).in_log_time(at(id).closing_time_us) - start_us) / second_us;
@@ -77,7 +85,8 @@ struct SaleBook : TimedBook {
     // Opens and ends all that is due after this time.
     void pass(std::int64_t seconds) {
         now_us += seconds * second_us;
-        for (auto due = book.due_auctions(now_us, 1); !due.empty(); due = book.due_auctions(now_us, 1)) {
+        for (auto due = book.due_auctions(now_us, 1); !due.empty();
+             due = book.due_auctions(now_us, 1)) {
             done(expire(due.front()));
         }
     }

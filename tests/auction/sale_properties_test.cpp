@@ -13,7 +13,8 @@
 namespace gavel::auction {
 namespace {
 
-// Random commands on two sales. The reference has each lot's standing offers, and the house's results.
+// Random commands on two sales. The reference has each lot's standing offers, and the house's
+// results.
 class RandomSales {
   public:
     explicit RandomSales(std::uint64_t seed) : random_(seed) {
@@ -29,7 +30,8 @@ class RandomSales {
 
     void step() {
         now_us_ += below(below(12) == 0 ? 1'500 : 40) * second_us;
-        for (auto due = book().due_auctions(now_us_, 1); !due.empty(); due = book().due_auctions(now_us_, 1)) {
+        for (auto due = book().due_auctions(now_us_, 1); !due.empty();
+             due = book().due_auctions(now_us_, 1)) {
             REQUIRE(apply(expire(due.front())).code == OutcomeCode::accepted);
         }
         const SaleId sale = sales_[below(2)];
@@ -47,7 +49,9 @@ class RandomSales {
         } else if (choice < 81) {
             apply({.action = ExtendAuctions{1 + below(100)}});
         } else if (choice < 83) {
-            apply({.action = SetClockOffset{book().public_clock().offset_us() + (below(200) - 100) * second_us, now_us_ + 1}});
+            apply({.action = SetClockOffset{
+                       book().public_clock().offset_us() + (below(200) - 100) * second_us,
+                       now_us_ + 1}});
         } else {
             const auto step = static_cast<SaleStep>(below(choice == 99 ? 5 : 3));
             apply(steer(sale, step));
@@ -74,7 +78,9 @@ class RandomSales {
 
     const AuctionBook& book() const { return live_.book(); }
     std::int64_t below(std::int64_t end) { return static_cast<std::int64_t>(random_() % end); }
-    std::int64_t some_end_us() { return now_us_ + book().public_clock().offset_us() + (1 + below(2'000)) * second_us; }
+    std::int64_t some_end_us() {
+        return now_us_ + book().public_clock().offset_us() + (1 + below(2'000)) * second_us;
+    }
 
     Outcome apply(Command command) {
         command.time_us = now_us_;
@@ -99,10 +105,12 @@ class RandomSales {
     }
 
     void offer(Lot& lot, const std::string& bidder) {
-        const std::int64_t amount = lot.reference.state().price / Money::units_per_whole + below(40);
+        const std::int64_t amount =
+            lot.reference.state().price / Money::units_per_whole + below(40);
         const bool is_maximum = below(2) == 0;
         const ReferenceAuction::Bid offered{bidder, money(amount).units, is_maximum};
-        const OutcomeCode code = apply(is_maximum ? maximum(lot.id, bidder, amount) : bid(lot.id, bidder, amount)).code;
+        const OutcomeCode code =
+            apply(is_maximum ? maximum(lot.id, bidder, amount) : bid(lot.id, bidder, amount)).code;
         if (code == OutcomeCode::not_open || code == OutcomeCode::sale_paused) return;
         REQUIRE((code == OutcomeCode::accepted) == lot.reference.would_take(offered));
         if (code == OutcomeCode::accepted) lot.reference.taken.push_back(offered);
@@ -130,10 +138,12 @@ class RandomSales {
             lot.given = {bidder, money(price).units};
         } else if (choice > 10 && choice < 14 && is_made(void_result(lot.id))) {
             lot.given = {"", 0};
-        } else if (choice >= 14 && choice < 16 && is_made(amend(lot.id, {.reserve = money(price)}))) {
+        } else if (choice >= 14 && choice < 16 &&
+                   is_made(amend(lot.id, {.reserve = money(price)}))) {
             lot.reference.reserve = money(price).units;
         } else if (choice >= 16) {
-            is_made(amend(lot.id, all ? EditAuction{.name = bidder} : EditAuction{.closes_at_us = some_end_us()}));
+            is_made(amend(lot.id, all ? EditAuction{.name = bidder}
+                                      : EditAuction{.closes_at_us = some_end_us()}));
         }
     }
 
@@ -147,18 +157,21 @@ class RandomSales {
             REQUIRE(auction.current_bid().units == state.price);
             if (is_over(auction.status)) {
                 if (state.leader.empty() || state.price < lot.reference.reserve) state = {};
-                state = auction.is_discarded() ? ReferenceAuction::State() : lot.given.value_or(state);
+                state =
+                    auction.is_discarded() ? ReferenceAuction::State() : lot.given.value_or(state);
                 REQUIRE(current_result(auction).winner == state.leader);
                 totals[lot.sale] += state.price;
             }
-            committed[{lot.sale, state.leader}] += is_over(auction.status) ? state.price : state.maximum;
+            committed[{lot.sale, state.leader}] +=
+                is_over(auction.status) ? state.price : state.maximum;
             compare_documents(auction);
         }
         for (const SaleId id : sales_) {
             const Sale* const sale = book().sales().find(id);
             REQUIRE((sale == nullptr ? 0 : book().sales().total_units(*sale)) == totals[id]);
             for (AccountNumber number = 1; number <= 3; ++number) {
-                REQUIRE(book().accounts().commitments(number).in(id) == committed[{id, name_of_account(number)}]);
+                REQUIRE(book().accounts().commitments(number).in(id) ==
+                        committed[{id, name_of_account(number)}]);
             }
         }
     }

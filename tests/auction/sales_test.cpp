@@ -29,13 +29,15 @@ TEST_CASE("sales: each sale numbers its lots from 1, and no number twice") {
     CHECK(b.code(lot_of(second + 100)) == OutcomeCode::no_such_sale);
 }
 
-TEST_CASE("sales: ends follow the catalogue in the preview; once it is open, no lot moves another") {
+TEST_CASE(
+    "sales: ends follow the catalogue in the preview; once it is open, no lot moves another") {
     SaleBook b;
     const SaleId sale = b.sale();
     const AuctionId ten = b.done(lot_of(sale, "10"));
     const AuctionId two = b.done(lot_of(sale, "2"));
     const AuctionId five = b.done(lot_of(sale, "5"));
-    CHECK(std::vector{b.end_s(two), b.end_s(five), b.end_s(ten)} == std::vector<std::int64_t>{3'600, 3'660, 3'720});
+    CHECK(std::vector{b.end_s(two), b.end_s(five), b.end_s(ten)} ==
+          std::vector<std::int64_t>{3'600, 3'660, 3'720});
     b.done(cancel(five));
     CHECK(b.end_s(ten) == 3'660);
     b.done({.action = EditAuction{.auction_id = two, .lot_number = "11"}});
@@ -101,8 +103,10 @@ TEST_CASE("sales: a new end moves lots with bids, earlier too, but none with an 
     b.done(steer(sale, SaleStep::open));
     b.done(maximum(first, "ann", 50));
     b.done({.action = EditSale{.sale_id = sale, .closes_at_us = start_us + 200 * second_us}});
-    CHECK(std::vector{b.end_s(first), b.end_s(own), b.end_s(third)} == std::vector<std::int64_t>{200, 1'000, 320});
-    CHECK(b.code({.action = EditSale{.sale_id = sale, .closes_at_us = start_us}}) == OutcomeCode::ends_too_early);
+    CHECK(std::vector{b.end_s(first), b.end_s(own), b.end_s(third)} ==
+          std::vector<std::int64_t>{200, 1'000, 320});
+    CHECK(b.code({.action = EditSale{.sale_id = sale, .closes_at_us = start_us}}) ==
+          OutcomeCode::ends_too_early);
     b.pass(900);
     b.check_proofs();
 }
@@ -187,7 +191,8 @@ TEST_CASE("sales: a bidder accepts the present terms once, unless the desk enter
     b.done(steer(sale, SaleStep::open));
     const AuctionId lot = b.done(lot_of(sale));
     CHECK(b.code(bid(lot, "ann", 20)) == OutcomeCode::terms_not_accepted);
-    CHECK(b.code({.action = AcceptTerms{sale, "ann", sha256_of({"Pay later."})}}) == OutcomeCode::changed);
+    CHECK(b.code({.action = AcceptTerms{sale, "ann", sha256_of({"Pay later."})}}) ==
+          OutcomeCode::changed);
     b.done({.action = AcceptTerms{sale, "ann", sha256_of({details.terms})}});
     b.book = AuctionBook::deserialize(b.book.serialize());
     b.done(bid(lot, "ann", 20));

@@ -127,8 +127,8 @@ class Rehearsal {
     Attempt request_for(const Route& route, const Visitor& who) {
         const std::string key = key_of(route);
         const std::string of_lot = "POST /api/auctions/<auction_id>/";
-        const bool needs_owner =
-            key == "PATCH /api/auctions/<auction_id>" || key == of_lot + "close" || key.ends_with("/reserve");
+        const bool needs_owner = key == "PATCH /api/auctions/<auction_id>" ||
+                                 key == of_lot + "close" || key.ends_with("/reserve");
         const bool has_account = who.number != 0;
         std::string path(route.pattern);
         const auto fill = [&path](const std::string& parameter, const auto& value) {
@@ -138,9 +138,11 @@ class Rehearsal {
         std::string lot_id;
         fill("<auction_id>", [&] { return lot_id = lot(needs_owner ? who.number : 0); });
         fill("<sale_id>", [&] {
-            const json sale = done("POST", "/api/sales", {{"name", "Gala"}, {"currency", "EUR"}})["sale"];
+            const json sale =
+                done("POST", "/api/sales", {{"name", "Gala"}, {"currency", "EUR"}})["sale"];
             const std::string id = sale["id"];
-            if (key.ends_with("/pause") || key.ends_with("/resume")) done("POST", "/api/sales/" + id + "/open", json::object());
+            if (key.ends_with("/pause") || key.ends_with("/resume"))
+                done("POST", "/api/sales/" + id + "/open", json::object());
             return id;
         });
         fill("<account>", [&] { return std::to_string((has_account ? who : spare()).number); });
@@ -166,7 +168,10 @@ class Rehearsal {
         if (key == "PATCH /api/sales/<sale_id>") return with({{"name", "Spring gala"}});
         if (key.ends_with("/terms/accept")) return with(named);
         if (key == of_lot + "corrections") {
-            return with({{"kind", "award"}, {"reason", "other"}, {"bidder", others["bidder"]}, {"price", 60}});
+            return with({{"kind", "award"},
+                         {"reason", "other"},
+                         {"bidder", others["bidder"]},
+                         {"price", 60}});
         }
         if (key == of_lot + "buy_now") return with(named);
         if (key == of_lot + "retract") return with(others, 409);  // the rules allow none

@@ -6,7 +6,7 @@ from __future__ import annotations
 import time
 
 from harness.accounts import ACCOUNTS, people
-from harness.command import verified
+from harness.command import run_gavel
 from harness.gavel_process import OPERATOR
 from harness.program import main
 from harness.sse import StreamReader
@@ -16,13 +16,15 @@ from harness.webhook_receiver import Receiver
 
 
 class Sales(SystemTest):
+
     def ask(self, method, path, body=None, status=200, headers=OPERATOR):
         answer = self.gavel.call(method, "/api" + path, body, headers)
         self.assert_answer(answer, status)
         return answer.json if status != 204 else None
 
     def sale(self, **fields):
-        return self.ask("POST", "/sales", {"name": "Gala", "currency": "GBP", **fields}, 201)["sale"]["id"]
+        return self.ask("POST", "/sales", {"name": "Gala", "currency": "GBP", **fields},
+                        201)["sale"]["id"]
 
     def lot(self, sale, name="Lamp", **fields):
         body = {"sale_id": sale, "name": name, "starting_bid": 10, **fields}
@@ -63,13 +65,17 @@ class Sales(SystemTest):
         gavel.start()
         self.assertEqual(gavel.auctions(), shown)
         sales = [sale["id"] for sale in self.ask("GET", "/sales")["sales"]]
-        self.assertEqual(self.ask("GET", "/me", headers=bob.headers)["account"]["commitments"],
-                         [{"sale_id": sale, "committed": 75} for sale in sales])
+        self.assertEqual(
+            self.ask("GET", "/me", headers=bob.headers)["account"]["commitments"],
+            [{"sale_id": sale, "committed": 75} for sale in sales])
         winners = self.ask("GET", f"/settlement?sale_id={sales[1]}")["winners"]
         self.assertEqual([(row["bidder"], row["sums"][0]["owed"]) for row in winners],
                          [(ann.name, 10), (bob.name, 75)])
         for lot in lots:
-            self.assertIn("corrected by", verified(gavel.call("GET", f"/api/auctions/{lot}/proof").text))
+            ended = run_gavel("verify", "-", stdin=gavel.call("GET",
+                                                              f"/api/auctions/{lot}/proof").text)
+            self.assertEqual((ended.status, ended.stdout.count("corrected by") > 0), (0, True),
+                             ended)
 
     def test_a_sale_opens_and_ends_by_itself_and_its_stream_has_only_its_lots(self):
         gavel = self.gavel = self.platform()
@@ -80,7 +86,8 @@ class Sales(SystemTest):
             self.assertEqual([lot["id"] for lot in stream.snapshot().json["auctions"]], [lamp])
             gavel.create("Another")
             self.ask("PATCH", f"/sales/{sale}", {"opens_at": time.time() + 0.2})
-            wait_for(lambda: self.ask("GET", f"/sales/{sale}")["sale"]["state"] == "OPEN", 10, "it opens")
+            wait_for(lambda: self.ask("GET", f"/sales/{sale}")["sale"]["state"] == "OPEN", 10,
+                     "it opens")
             self.ask("POST", f"/sales/{sale}/pause")
             self.assertEqual(gavel.bid(lamp, "ann", 20).headers["gavel-error"], "sale_paused")
             self.ask("POST", f"/sales/{sale}/resume")
@@ -88,7 +95,8 @@ class Sales(SystemTest):
             stream.wait(lambda _: len(stream.of_type("history")) == 5, 15, "the lot ends")
             self.assertEqual([event.json["state"] for event in stream.of_type("auction")],
                              ["OPEN", "PAUSED", "OPEN", "OPEN", "ENDED"])
-        wait_for(lambda: self.ask("GET", f"/sales/{sale}")["sale"]["state"] == "CLOSED", 10, "it closes")
+        wait_for(lambda: self.ask("GET", f"/sales/{sale}")["sale"]["state"] == "CLOSED", 10,
+                 "it closes")
 
     def test_lots_are_found_by_number_and_words_without_case_and_accents(self):
         self.gavel = self.platform()
@@ -97,7 +105,8 @@ class Sales(SystemTest):
         self.lot(sale, "Stuhl", lot_number="12A", category="Möbel")
         first = self.lot(sale, "CAFÉ chair", lot_number="10", description="Red\nwood")
         self.lot(sale, "Cafe sign", lot_number=2)
-        for query, numbers in (("", ["2", "10", "12A"]), ("q=cafe", ["2", "10"]), ("q=12a", ["12A"]),
+        for query, numbers in (("", ["2", "10", "12A"]), ("q=cafe", ["2",
+                                                                     "10"]), ("q=12a", ["12A"]),
                                ("q=wood+caf%C3%A9", ["10"]), ("category=mobel", ["12A"]),
                                (f"after={first}", ["12A"]), ("limit=1", ["2"])):
             self.assertEqual(self.numbers(f"sale_id={sale}&{query}"), numbers, query)
@@ -109,13 +118,18 @@ class Sales(SystemTest):
         self.gavel = self.platform()
         sale = self.sale()
         lot = self.lot(sale)
-        for path, body, hint in (
-                ("/sales", {"name": "x", "currency": "EUR", "close_at": 5}, "did you mean closes_at?"),
-                ("/sales", {"name": "x", "currency": "EUR", "defaults": {"reserve": 5}}, "The fields are"),
-                ("/auctions", {"sale_id": sale, "name": "x", "starting_bid": 5, "reserve_price": 9},
-                 "did you mean reserve?"),
-                (f"/auctions/{lot}/corrections", {"kind": "void_result", "reason": "oops"}, "typing_error"),
-                (f"/auctions/{lot}/corrections", {"kind": "award", "reason": "other", "amount": 5}, "price")):
+        for path, body, hint in (("/sales", {"name": "x", "currency": "EUR",
+                                             "close_at": 5}, "did you mean closes_at?"),
+                                 ("/sales",
+                                  {"name": "x", "currency": "EUR",
+                                   "defaults": {"reserve": 5}}, "The fields are"), ("/auctions", {
+                                       "sale_id": sale, "name": "x", "starting_bid": 5,
+                                       "reserve_price": 9
+                                   }, "did you mean reserve?"),
+                                 (f"/auctions/{lot}/corrections",
+                                  {"kind": "void_result", "reason": "oops"}, "typing_error"),
+                                 (f"/auctions/{lot}/corrections",
+                                  {"kind": "award", "reason": "other", "amount": 5}, "price")):
             self.assertIn(hint, self.ask("POST", path, body, 400)["error"])
 
     def test_a_consignor_reads_the_reserve_but_only_the_house_ends_or_corrects_a_lot(self):
@@ -123,10 +137,12 @@ class Sales(SystemTest):
         consignor, stranger = people(gavel, 2, "seller")
         sale = self.sale()
         lot, own = self.lot(sale, seller=consignor.name, reserve=50), self.lot(sale)
-        self.assertEqual(self.ask("GET", f"/auctions/{lot}/reserve", headers=consignor.headers), {"reserve": 50})
+        self.assertEqual(self.ask("GET", f"/auctions/{lot}/reserve", headers=consignor.headers),
+                         {"reserve": 50})
         self.ask("GET", f"/auctions/{lot}/reserve", None, 403, stranger.headers)
         self.ask("POST", f"/auctions/{lot}/close", None, 403, consignor.headers)
-        self.ask("PATCH", f"/auctions/{lot}", {"closes_at": time.time() + 60}, 403, consignor.headers)
+        self.ask("PATCH", f"/auctions/{lot}", {"closes_at": time.time() + 60}, 403,
+                 consignor.headers)
         self.correct(lot, "amend", 403, consignor.headers, name="x")
         self.ask("PATCH", f"/auctions/{own}", {"name": "x"}, 401, {})
         self.ask("POST", "/auctions", {"sale_id": sale, "name": "x", "starting_bid": 5}, 401, {})
@@ -146,15 +162,21 @@ class Sales(SystemTest):
         self.correct(lot, "void_bid", 200, key, bidder="ann")
         self.ask("POST", f"/auctions/{lot}/close")
         now = self.correct(lot, "award", bidder="bob", price=60)["auction"]
-        self.assertEqual([now[name] for name in ("highest_bidder", "current_bid", "winner", "price")],
-                         ["bob", 60, "bob", 60])
+        self.assertEqual(
+            [now[name] for name in ("highest_bidder", "current_bid", "winner", "price")],
+            ["bob", 60, "bob", 60])
         self.assertEqual(gavel.auctions(), [now])
         wait_for(lambda: len(receiver.events()) == 4, 10, "four messages")
-        self.assertEqual(sorted((notice["kind"], notice["recipient"]) for notice in gavel.notices(kinds="won,corrected")),
-                         [("corrected", "Ann"), ("corrected", "Ann"), ("won", "Ann"), ("won", "bob")])
-        self.assertEqual([event["payload"] for event in gavel.settled_history()
-                          if event["event_type"] == "corrected"],
-                         ["void_bid (typing_error): Ann", "award (typing_error): bob for $60.0"])
+        self.assertEqual(
+            sorted((notice["kind"], notice["recipient"])
+                   for notice in gavel.notices(kinds="won,corrected")), [("corrected", "Ann"),
+                                                                         ("corrected", "Ann"),
+                                                                         ("won", "Ann"),
+                                                                         ("won", "bob")])
+        self.assertEqual([
+            event["payload"]
+            for event in gavel.settled_history() if event["event_type"] == "corrected"
+        ], ["void_bid (typing_error): Ann", "award (typing_error): bob for $60.0"])
 
 
 if __name__ == "__main__":

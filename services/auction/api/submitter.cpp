@@ -8,6 +8,7 @@
 #include "common/base/json_text.h"
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/book/action_traits.h"
 #include "services/auction/house/admission.h"
 #include "services/contract/input.h"
 
@@ -69,6 +70,14 @@ bool cannot_spend(const CallingAccount& caller, const AccountTable& accounts) {
     return caller.role == Role::bidder && accounts.find(caller.number)->rights.limit_units == 0;
 }
 
+// A seller's proof of the name gives no right to add or close lots of a sale.
+bool changes_sale(const Action& action, const Auction* auction) {
+    return visit_requested(action, [auction]<class T>(const T& known) {
+        if constexpr (std::is_same_v<T, CreateAuction>) return known.sale_id != 0;
+        return std::is_same_v<T, CloseAuction> && auction != nullptr && auction->sale_id() != 0;
+    });
+}
+
 // The rights to the action depend on what the book knows of the caller or the auction's owner.
 bool needs_current_book(const Caller& caller, const Action& action) {
     return caller.credential || std::holds_alternative<CloseAuction>(action) ||
@@ -103,7 +112,7 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     const AccessMode mode =
         auction != nullptr && auction->needs_account ? AccessMode::accounts : mode_;
     const bool is_proved =
-        name_check_ && mode == AccessMode::open && name_check_(request, caller, action, auction);
+        name_check_ && !changes_sale(action, auction) && mode == AccessMode::open && name_check_(request, caller, action, auction);
     authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book.accounts(),
               auction);
     complete_action(action, mode, house_);

@@ -118,13 +118,14 @@ RulesEngine::Decision RulesEngine::retract(const std::string& bidder) {
     if (retraction.kind == Retraction::Kind::too_late) return {OutcomeCode::too_late_to_retract};
     offers = std::move(retraction.left);
     const std::string leader = auction_.highest_bidder();
-    replace_lead(offers, bidder);
+    const RisingPrice rising(rules(), auction_.starting_bid);
+    replace_lead(auction_.corrections.empty() ? rising.replay(offers) : rising.replay_all(offers), bidder);
     if (rules().new_leaders_extend && auction_.highest_bidder() != leader) extend();
     return {OutcomeCode::accepted};
 }
 
 void RulesEngine::keep_only(std::vector<Offer> offers, const std::string& bidder) {
-    replace_lead(offers, bidder);
+    replace_lead(RisingPrice(rules(), auction_.starting_bid).replay_all(offers), bidder);
     if (rules().retractions) rule_state().offers = std::move(offers);
     extend();
 }
@@ -138,9 +139,8 @@ void RulesEngine::lift_to_reserve() {
     extend();
 }
 
-// Adds the leader and the price that these offers give, now that the bidder has fewer.
-void RulesEngine::replace_lead(const std::vector<Offer>& offers, const std::string& bidder) {
-    const Lead after = RisingPrice(rules(), auction_.starting_bid).replay(offers);
+// Adds the leader and the price, now that the bidder has fewer offers.
+void RulesEngine::replace_lead(const Lead& after, const std::string& bidder) {
     append(after.bidder, after.price, false);
     rule_state().remarks.push_back(
         {static_cast<std::uint32_t>(auction_.bids.size() - 1), false, bidder});

@@ -50,7 +50,7 @@ class RulesEngine {
     // Appends to the list of bids.
     void append(const Ruling& ruling, const Lead& before, const Offer& offer);
     void append(const std::string& bidder, Money amount, bool automatic);
-    void replace_lead(const std::vector<Offer>& offers, const std::string& bidder);
+    void replace_lead(const Lead& after, const std::string& bidder);
     void extend();
     RuleState& rule_state() const { return *auction_.rule_state; }
     const AuctionRules& rules() const { return auction_.rule_state->rules; }

@@ -73,4 +73,18 @@ Lead RisingPrice::replay(const std::vector<Offer>& offers) const {
     return lead;
 }
 
+Lead RisingPrice::replay_all(const std::vector<Offer>& offers) const {
+    Lead lead = initial_lead();
+    for (const auto& offer : offers) {
+        Ruling ruling = rule(lead, offer);
+        const bool raises_own_maximum = offer.bidder == lead.bidder && offer.is_maximum;
+        if (ruling.kind == Ruling::Kind::too_low && !raises_own_maximum) {
+            ruling = outbid(lead, offer);
+            ruling.lead.price = std::max(ruling.lead.price, lead.price);
+        }
+        lead = std::move(ruling.lead);
+    }
+    return lead;
+}
+
 }  // namespace gavel::auction

@@ -28,7 +28,8 @@ const char* name_of(Check check) {
                                      "people_are_kept",
                                      "erased_are_gone",
                                      "wins_are_mailed",
-                                     "sales_add_up", "progress",
+                                     "sales_add_up",
+                                     "progress",
                                      "membership_changes",
                                      "deterministic"};
     static_assert(std::size(names) == static_cast<std::size_t>(Check::count_));

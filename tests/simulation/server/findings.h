@@ -32,7 +32,7 @@ enum class Check : std::uint8_t {
     people_are_kept,          // no acknowledged name or address is lost
     erased_are_gone,          // no disk has a former name, or anything about a deleted person
     wins_are_mailed,          // a winner with an address gets a mail about each lot
-    sales_add_up,  // sales have their lots, corrections and totals, and proofs that hold
+    sales_add_up,             // sales have their lots, corrections and totals, and proofs that hold
     progress,                 // after the faults every client's writes are accepted
     membership_changes,       // nodes join and leave on request; a node with an old disk ends
     deterministic,            // the same seed gives the same run

@@ -15,7 +15,10 @@ void Organiser::next_write() {
     world_.script().after(world_.queue().between(200'000, 2'000'000), [this] {
         if (world_.is_over()) return;
         if (needs_sale_) {
-            const json sale{{"name", "Gala"}, {"currency", "EUR"}, {"terms", "Pay."}, {"rehearsal", true},
+            const json sale{{"name", "Gala"},
+                            {"currency", "EUR"},
+                            {"terms", "Pay."},
+                            {"rehearsal", true},
                             {"defaults", {{"increments", 1}, {"proxy", true}}}};
             return write("POST", "/sales", sale, [this](const json& answer) {
                 sales_.push_back(answer["sale"]["id"]);
@@ -32,18 +35,25 @@ void Organiser::change_sale() {
     const std::string path = "/sales/" + sales_.back();
     const std::int64_t choice = lots_.size() < 2 ? 0 : world_.queue().random(20);
     if (choice < 2) {
-        const json lot{{"sale_id", sales_.back()}, {"name", "lot " + std::to_string(writes_)}, {"starting_bid", 5}};
+        const json lot{{"sale_id", sales_.back()},
+                       {"name", "lot " + std::to_string(writes_)},
+                       {"starting_bid", 5}};
         write("POST", "/auctions", lot, [this](const json& answer) {
             lots_.push_back(answer["auction"]["id"]);
             ++lot_counts_[sales_.back()];
         });
     } else if (choice < 15) {
-        write("POST", path + (choice < 9 ? "/open" : choice < 11 ? "/pause" : "/resume"), json::object());
+        write("POST",
+              path + (choice < 9    ? "/open"
+                      : choice < 11 ? "/pause"
+                                    : "/resume"),
+              json::object());
     } else if (choice == 15) {
         write("POST", path + "/terms/accept", {{"bidder", "p0"}});
     } else if (choice < 18) {
         // Years ahead by every clock of the world.
-        write("PATCH", path, {{"closes_at", 1'900'000'000 + writes_}, {"interval_seconds", choice}});
+        write("PATCH", path,
+              {{"closes_at", 1'900'000'000 + writes_}, {"interval_seconds", choice}});
     } else if (choice == 18) {
         write("POST", path + "/close", json::object(), [this](const json&) { needs_sale_ = true; });
     } else {
@@ -61,7 +71,8 @@ void Organiser::change_lot() {
     const std::size_t amount = writes_ + 5;
     const std::int64_t choice = queue.random(12);
     if (choice < 6) {
-        return write("POST", "/auctions/" + id + "/bid", {{"bidder", bidder}, {choice < 3 ? "amount" : "max_amount", amount}});
+        return write("POST", "/auctions/" + id + "/bid",
+                     {{"bidder", bidder}, {choice < 3 ? "amount" : "max_amount", amount}});
     }
     json correction{{"kind", "void_bid"}, {"bidder", bidder}};
     if (choice == 9) correction = {{"kind", "award"}, {"bidder", bidder}, {"price", amount}};
@@ -74,13 +85,15 @@ void Organiser::change_lot() {
     });
 }
 
-void Organiser::write(const std::string& method, const std::string& target, const json& body, const Then& accepted) {
+void Organiser::write(const std::string& method, const std::string& target, const json& body,
+                      const Then& accepted) {
     ++writes_;
     is_waiting_ = true;
     send(method, target, json_text(body), accepted);
 }
 
-void Organiser::send(const std::string& method, const std::string& target, const std::string& body, const Then& accepted) {
+void Organiser::send(const std::string& method, const std::string& target, const std::string& body,
+                     const Then& accepted) {
     const auto& nodes = world_.auction_nodes();
     const auto any = static_cast<std::size_t>(world_.queue().random(std::ssize(nodes)));
     ServiceRequest request{method, target, body, {}, ""};
@@ -116,8 +129,10 @@ void Organiser::check() const {
             check_lot(lot);
         }
         const auto count = lot_counts_.find(id);
-        if (sale["total"] != total || sale["lot_count"] != (count == lot_counts_.end() ? 0 : count->second)) {
-            world_.report(Check::sales_add_up, json_text(sale) + " has the lots " + json_text(*page));
+        if (sale["total"] != total ||
+            sale["lot_count"] != (count == lot_counts_.end() ? 0 : count->second)) {
+            world_.report(Check::sales_add_up,
+                          json_text(sale) + " has the lots " + json_text(*page));
         }
     }
 }
@@ -127,7 +142,8 @@ void Organiser::check_lot(const json& lot) const {
     const std::string id = lot["id"];
     ++world_.statistics().checks;
     const auto count = corrections_.find(id);
-    if (lot.value("corrections", json::array()).size() != (count == corrections_.end() ? 0 : count->second)) {
+    if (lot.value("corrections", json::array()).size() !=
+        (count == corrections_.end() ? 0 : count->second)) {
         world_.report(Check::sales_add_up, "a correction is lost or doubled in " + json_text(lot));
     }
     const auto viewed = world_.read("g2:8000", "/api/auctions/" + id);
@@ -137,7 +153,8 @@ void Organiser::check_lot(const json& lot) const {
     const auto proof = world_.ask("g1:8000", "/api/auctions/" + id + "/proof");
     if (!proof || proof->status != 200) return;
     const auction::ProofReport report = auction::check_proof(proof->body);
-    if (!report.holds()) world_.report(Check::sales_add_up, report.faults[0].what + "\n" + proof->body);
+    if (!report.holds())
+        world_.report(Check::sales_add_up, report.faults[0].what + "\n" + proof->body);
 }
 
 }  // namespace gavel::server_simulation

@@ -28,14 +28,16 @@ class Organiser {
     void next_write();
     void change_sale();
     void change_lot();
-    void write(const std::string& method, const std::string& target, const nlohmann::json& body, const Then& accepted = {});
-    void send(const std::string& method, const std::string& target, const std::string& body, const Then& accepted);
+    void write(const std::string& method, const std::string& target, const nlohmann::json& body,
+               const Then& accepted = {});
+    void send(const std::string& method, const std::string& target, const std::string& body,
+              const Then& accepted);
     void check_lot(const nlohmann::json& lot) const;
 
     World& world_;
     std::vector<std::string> sales_;  // that were not discarded
     bool needs_sale_ = true;
-    std::vector<std::string> lots_;                 // of the last sale
+    std::vector<std::string> lots_;                   // of the last sale
     std::map<std::string, std::size_t> lot_counts_;   // by sale
     std::map<std::string, std::size_t> corrections_;  // by lot
     std::size_t writes_ = 0;
