@@ -55,8 +55,10 @@ const wordsIn = (text) => text.toLowerCase().match(/\p{L}{2,}/gu) ?? [];
 
 // Texts with values are written for one and for many.
 async function wordsOf(language) {
-  const { default: texts } = await import(`../../frontend/static/texts/${language}.js`);
-  const written = Object.values(texts).flatMap((section) => Object.values(section))
+  const files = await Promise.all([language, `staff/${language}`].map((name) => (
+    import(`../../frontend/static/texts/${name}.js`))));
+  const written = files.flatMap((file) => Object.values(file.default))
+    .flatMap((section) => Object.values(section))
     .flatMap((text) => (typeof text !== 'function' ? [text]
       : [1, 2].map((count) => text(...new Array(text.length).fill(count)))));
   return new Set(written.flatMap(wordsIn));

@@ -50,17 +50,23 @@ test('all languages have the same texts, and each text is used', async () => {
   const folder = join(STATIC, 'texts');
   const languages = (await readdir(folder)).filter((file) => /^..\.js$/.test(file)).sort();
   assert.deepEqual(languages, ['de.js', 'en.js']);
+  const keysOf = async (file) => keysIn((await import(join(folder, file))).default);
   const [german, english] = await Promise.all(languages.map(async (file) => (
-    keysIn((await import(join(folder, file))).default))));
+    [...await keysOf(file), ...await keysOf(`staff/${file}`)])));
+  const staffKeys = (await keysOf('staff/en.js')).map((key) => key.split(' ')[0]);
   assert.deepEqual(german, english);
 
   const files = (await readdir(STATIC, { recursive: true })).filter((file) => (
-    /\.(js|html)$/.test(file) && !/^texts\/(texts|en|de)\.js$/.test(file)));
+    /\.(js|html)$/.test(file) && !/^texts\/(staff\/)?(texts|en|de)\.js$/.test(file)));
   const used = new Set();
   for (const file of files) {
     const text = await readFile(join(STATIC, file), 'utf8');
     for (const [, js, html] of text.matchAll(
-      /\btexts\.(\w+\.\w+)|\bdata-(?:text|label|placeholder)="([^"]+)"/g)) used.add(js ?? html);
+      /\btexts\.(\w+\.\w+)|\bdata-(?:text|label|placeholder)="([^"]+)"/g)) {
+      used.add(js ?? html);
+      assert.ok(!staffKeys.includes(js ?? html) || text.includes('/staff_texts.js'),
+        `${file} needs staff_texts.js for ${js ?? html}`);
+    }
   }
   assert.deepEqual([...used].sort(), english.map((key) => key.split(' ')[0]).sort());
 });

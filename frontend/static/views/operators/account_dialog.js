@@ -9,7 +9,7 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { nameProblem } from '../../state/identity.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { LimitField, RoleField } from './account_fields.js';
 
 // account: { number, name, role, state, limit }. Resolves when the dialog is closed.

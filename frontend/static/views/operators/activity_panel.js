@@ -2,7 +2,7 @@
 
 import { formatMilliseconds, formatTenths, formatWhole } from '../../format/locale.js';
 import { element, setText, svgElement } from '../../parts/element.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 const WIDTH = 300;
 const HEIGHT = 64;

@@ -11,7 +11,7 @@ import { Field } from '../../parts/field.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { OperatorsHead } from './operators_head.js';
 
 const KINDS = { '': texts.operators.everything, refused: texts.operators.refusals };

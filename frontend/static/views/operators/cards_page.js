@@ -6,7 +6,7 @@ import { CARDS_AT_ONCE } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { LimitField, RoleField } from './account_fields.js';
 import { OperatorsHead } from './operators_head.js';
 import { PrintForm, PrintPanel, withLimit } from './print_panel.js';

@@ -5,7 +5,7 @@ import { formatWhole } from '../../format/locale.js';
 import { CLUSTER_NODES_SHOWN } from '../../limits.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
 import { Table } from '../../parts/table.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { panelWithTable, showNoAnswer } from './table_panel.js';
 
 const UNKNOWN = { words: '–', tone: 'unknown' };

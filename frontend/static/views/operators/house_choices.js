@@ -2,7 +2,7 @@
 
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { LANGUAGES, texts } from '../../texts/texts.js';
+import { LANGUAGES, texts } from '../../texts/staff_texts.js';
 
 export class HouseChoices {
   // The first option of each is what the server does without the field.

@@ -9,7 +9,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { isDarkEnough } from '../../state/house.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { ImageField } from '../selling/image_field.js';
 import { HouseChoices } from './house_choices.js';
 import { OperatorsHead } from './operators_head.js';

@@ -8,7 +8,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { isOpen } from '../../state/auction.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { OperatorsHead } from './operators_head.js';
 import { PrintForm, PrintPanel } from './print_panel.js';
 

@@ -5,7 +5,7 @@ import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { dataText } from '../../parts/table.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 export class MailHint {
   #reason = dataText('');

@@ -11,7 +11,7 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
-import { language, texts } from '../../texts/texts.js';
+import { language, texts } from '../../texts/staff_texts.js';
 import { emailField, emailProblem } from '../account/sign_in_ways.js';
 import { troubleOf } from './mail_hint.js';
 import { OperatorsHead } from './operators_head.js';

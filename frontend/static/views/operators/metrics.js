@@ -4,7 +4,7 @@ import {
   formatDuration, formatMilliseconds, formatMoney, formatRelative, formatTenths, formatWhole,
 } from '../../format/locale.js';
 import { element, newId, setData, setText } from '../../parts/element.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 const STATE_WORDS = {
   connecting: texts.operators.connecting,

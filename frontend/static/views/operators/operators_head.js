@@ -2,7 +2,7 @@
 
 import { element } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { mayOpen } from '../views.js';
 
 const PAGES = {

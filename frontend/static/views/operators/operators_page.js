@@ -4,7 +4,7 @@
 import { Poll } from '../../connection/poll.js';
 import { ACTIVITY_POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { ClusterPanel } from './cluster_panel.js';
 import { WinnerNoticesPanel } from './winner_notices_panel.js';
 import { GatewayMetrics, StreamMetrics, Totals } from './metrics.js';

@@ -8,7 +8,7 @@ import { PEOPLE_SHOWN, PEOPLE_UPDATE_MS, TEXT_SHOWN } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { dataText, Table } from '../../parts/table.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { changeAccount } from './account_dialog.js';
 import { OperatorsHead } from './operators_head.js';
 import { ROLE_WORDS } from './account_fields.js';

@@ -7,7 +7,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { displayName } from '../../state/account_names.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { CredentialList } from '../account/credential_list.js';
 import { LimitField, ROLE_WORDS } from './account_fields.js';
 import { OperatorsHead } from './operators_head.js';

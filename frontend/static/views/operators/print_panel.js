@@ -4,7 +4,7 @@
 import { formatMoney } from '../../format/locale.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 const THIS_COMPUTER = /^(localhost|127\..*|\[::1\])$/;
 

@@ -3,7 +3,7 @@
 import { formatMilliseconds } from '../../format/locale.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { dataText, Table } from '../../parts/table.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { panelWithTable, showNoAnswer } from './table_panel.js';
 
 const SERVICES_SHOWN = 20;

@@ -14,7 +14,7 @@ import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { searchable } from '../../state/auction.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { statement, sumWords, titleOf } from '../settlement/statement.js';
 import { OperatorsHead } from './operators_head.js';
 

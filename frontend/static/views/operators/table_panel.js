@@ -1,7 +1,7 @@
 // A panel with a title, a summary and a table.
 
 import { element, setData, setText } from '../../parts/element.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 // summary: nodes. table: a Table.
 export function panelWithTable({ id, title, summary, table }) {

@@ -7,7 +7,7 @@ import { TEXT_SHOWN, TRANSACTIONS_SHOWN } from '../../limits.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
-import { language, texts } from '../../texts/texts.js';
+import { language, texts } from '../../texts/staff_texts.js';
 import { panelWithTable, showNoAnswer } from './table_panel.js';
 
 const STATES = {

@@ -7,7 +7,7 @@ import { element, timeElement } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { panelWithTable } from './table_panel.js';
 
 // By the server's sentence.

@@ -19,7 +19,7 @@ import { hasBids, isOpen } from '../../state/auction.js';
 import { inOrder } from '../../state/list_order.js';
 import { raisedBy } from '../../state/raised.js';
 import { isScheduled } from '../../state/rules.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { numberOf, priceOf, stateOf, timeOf } from '../auction/auction_card.js';
 import { isOfThisComputer } from '../operators/print_panel.js';
 

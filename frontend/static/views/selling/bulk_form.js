@@ -17,7 +17,7 @@ import { FileField } from '../../parts/file_field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { isOpen } from '../../state/auction.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 export class BulkForm {
   #store;

@@ -6,7 +6,7 @@ import { DONOR_BYTES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 /**
  * The members of a create or an edit. null: the lot has none.

@@ -7,7 +7,7 @@ import { uploadImage } from '../../connection/images.js';
 import { onceReconnected } from '../../connection/stream.js';
 import { IMAGES_A_LOT } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { ImageProblem, shrinkImage } from './shrink_image.js';
 
 const PROBLEMS = {

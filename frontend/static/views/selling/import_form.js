@@ -16,7 +16,7 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { saveFile } from '../../parts/save_file.js';
 import { isOpen } from '../../state/auction.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { importKeys, ImageFiles, readLots } from './import_rows.js';
 import { problemOf } from './image_field.js';
 import { RuleOptions } from './rule_options.js';

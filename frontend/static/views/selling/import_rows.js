@@ -8,7 +8,7 @@ import { bytesOf } from '../../format/text.js';
 import {
   CATEGORY_BYTES, DESCRIPTION_BYTES, NAME_BYTES, IMAGES_A_LOT,
 } from '../../limits.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 const COLUMNS = {
   name: ['title', 'name', 'lot', 'item', 'lot title', 'titel', 'bezeichnung', 'objekt', 'artikel'],

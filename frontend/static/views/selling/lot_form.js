@@ -18,7 +18,7 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { countCategories } from '../../state/list_order.js';
 import { loadJson, saveText } from '../../state/storage.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
 import { LotPreview } from './lot_preview.js';
 import { ImageField } from './image_field.js';

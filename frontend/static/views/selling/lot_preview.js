@@ -2,7 +2,7 @@
 
 import { element } from '../../parts/element.js';
 import { readAuction } from '../../state/auction.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { AuctionCard } from '../auction/auction_card.js';
 
 export class LotPreview {

@@ -8,7 +8,7 @@ import { SOFT_CLOSE_MAX_MINUTES, SOFT_CLOSE_MAX_TIMES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 
 const FORMATS = {
   english: texts.selling.english, sealed_first_price: texts.selling.sealedFirstPrice,

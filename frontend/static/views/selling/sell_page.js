@@ -2,7 +2,7 @@
 // only for users who may bid under any name.
 
 import { element, setText } from '../../parts/element.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { BulkForm } from './bulk_form.js';
 import { ImportForm } from './import_form.js';
 import { LotForm } from './lot_form.js';
