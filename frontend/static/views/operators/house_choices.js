@@ -2,7 +2,8 @@
 
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { LANGUAGES, texts } from '../../texts/staff_texts.js';
+import { texts } from '../../texts/staff_texts.js';
+import { LANGUAGES } from '../../texts/texts.js';
 
 export class HouseChoices {
   // The first option of each is what the server does without the field.
