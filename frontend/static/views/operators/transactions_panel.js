@@ -7,7 +7,8 @@ import { TEXT_SHOWN, TRANSACTIONS_SHOWN } from '../../limits.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
-import { language, texts } from '../../texts/staff_texts.js';
+import { texts } from '../../texts/staff_texts.js';
+import { language } from '../../texts/texts.js';
 import { panelWithTable, showNoAnswer } from './table_panel.js';
 
 const STATES = {
