@@ -1,8 +1,9 @@
 // Connects the parts of the page. The event stream updates the store, the store requests a frame,
 // and the frame draws the open view.
 
-import { earlyMe } from './connection/early_requests.js';
+import { earlyMe, readSales } from './connection/early_requests.js';
 import { importModule, retryLater } from './connection/modules.js';
+import { Scope } from './connection/scope.js';
 import { localSeconds, serverClock } from './connection/server_clock.js';
 import { UpdateStream } from './connection/stream.js';
 import { CLOCK_FIRST_MS, CLOCK_MEASURED_MS, TICK_MS } from './limits.js';
@@ -10,6 +11,7 @@ import { setText } from './parts/element.js';
 import { addressIn, replaceHash } from './parts/router.js';
 import { House } from './state/house.js';
 import { Identity } from './state/identity.js';
+import { Sales } from './state/sales.js';
 import { Standings } from './state/standings.js';
 import { Store } from './state/store.js';
 import { WatchList } from './state/watch_list.js';
@@ -23,9 +25,11 @@ fillTexts(document);
 const store = new Store(requestDraw);
 const identity = new Identity();
 const house = new House();
+const sales = new Sales(store, readSales);
 const standings = new Standings(store, identity);
 const watchList = new WatchList(store, standings);
 identity.listen(() => store.redrawPeople());
+sales.listen(drawEverything);
 earlyMe.then((me) => { if (me !== null) identity.update(me); });
 
 const stream = new UpdateStream({
@@ -35,7 +39,7 @@ const stream = new UpdateStream({
     standings.enterLog(logId);
     watchList.enterLog(logId);
     const first = !store.loaded;
-    store.replaceAll(data);
+    store.replaceAll(stream.saleId === null ? data : { ...data, truncated: true });
     if (first) draw(); // drawn at once, without waiting for a frame
   },
   auction: (auction) => store.putAuction(auction),
@@ -48,11 +52,13 @@ const stream = new UpdateStream({
   paused: () => store.redrawPeople(), // with the hints of the bid forms
 });
 
-const model = { store, identity, house, standings, watchList, stream, clock: serverClock };
+const model = { store, identity, house, sales, standings, watchList, stream, clock: serverClock };
+const scope = new Scope(model);
 const badge = new ConnectionBadge(() => stream.reconnect());
 const masthead = new Masthead(model);
 const truncatedNotice = document.getElementById('truncated');
-const views = new Views(model, requestDraw, drawEverything, new AuctionList(model, requestDraw));
+const list = new AuctionList(model, requestDraw);
+const views = new Views(model, requestDraw, drawEverything, list);
 
 let deferred = null; // null until the first auctions are on the screen
 let deferredRequested = false;
@@ -71,6 +77,7 @@ function requestDraw() {
 }
 
 function draw() {
+  scope.update(addressIn(location.hash).path, !list.root.hidden);
   const changes = store.takeChanges();
   if (redrawAll) changes.all = true;
   redrawAll = false;
@@ -115,6 +122,8 @@ async function openAddress(event) {
 
 async function measureClock() {
   if (document.hidden) return;
+  // The stream of one sale does not show that another has opened.
+  if (stream.saleId !== null) sales.refresh();
   await deferred?.measureClock();
   views.tick();
 }
@@ -137,3 +146,4 @@ document.addEventListener('visibilitychange', measureClock);
 
 openAddress();
 stream.start();
+sales.refresh();

@@ -24,7 +24,7 @@ export class DeferredFeatures {
   // Adds `rates`, `backlog` and `LotActions` to the model. openId() returns the auction whose page
   // is open.
   constructor(model, openId) {
-    const { store, standings, identity, house } = model;
+    const { store, standings, identity, house, sales } = model;
     this.#identity = identity;
     followIdentity(model);
     new NameReader(identity, () => store.redrawPeople());
@@ -34,12 +34,12 @@ export class DeferredFeatures {
     new PriceAnnouncements(model, openId);
     model.backlog = new Backlog(store, standings);
     updateHouse(house);
-    onReconnect((hasGap) => {
-      model.backlog.readAgain(hasGap);
+    onReconnect(() => {
+      model.backlog.readAgain();
+      sales.refresh();
       updateHouse(house);
     });
     this.#ownNotices = new OwnNotices(model, new Notices(), openId);
-    model.backlog.read();
     offerLanguages();
   }
 

@@ -9,6 +9,11 @@ export const REQUEST_RETRY_FIRST_MS = 300;
 export const REQUEST_RETRY_MAX_MS = 5_000;
 export const UNANSWERED_KEPT = 100;
 export const REFRESH_RETRY_MS = 3_000;
+// The lots of a sale change together, and one request for the sales follows all of them.
+export const SALES_DELAY_MS = 250;
+export const SEARCH_DELAY_MS = 200;
+export const SEARCH_RESULTS = 200;
+export const SEARCH_CHARACTERS = 60;
 
 // ---- Accounts --------------------------------------------------------------------
 export const ACCOUNT_DELAY_MS = 250;
@@ -53,6 +58,8 @@ export const CLOCK_JUMP_MS = 500;
 
 // ---- Stored data -----------------------------------------------------------------
 export const AUCTIONS_KEPT = 20_000;
+// In addition, for the sales that the user opens.
+export const SALE_LOTS_KEPT = 20_000;
 export const AUCTIONS_PER_PAGE = 1_000;
 export const EVENTS_KEPT = 200;
 export const MINE_KEPT = 2_000;

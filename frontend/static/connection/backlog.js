@@ -1,7 +1,7 @@
-// The snapshot of the stream contains only the newest auctions. This reads the others in pages:
-// first the open ones, then the rest, up to AUCTIONS_KEPT.
+// The snapshot of the stream contains only some auctions. This reads the others in pages: those of
+// the sales that the page needs, then the open ones, then the rest, up to AUCTIONS_KEPT.
 
-import { AUCTIONS_KEPT, AUCTIONS_PER_PAGE, MINE_KEPT } from '../limits.js';
+import { AUCTIONS_KEPT, AUCTIONS_PER_PAGE, SALE_LOTS_KEPT, SEARCH_RESULTS } from '../limits.js';
 import { readAuctions, readLeanAuction } from './reads.js';
 import { RequestError } from './requests.js';
 
@@ -10,29 +10,74 @@ export class Backlog {
   #standings;
   #round = 0;
   #hasFailed = false;
+  #needed = new Set(); // ids of sales; null for all lots
+  #results = new Map(); // for each of them that was read: whether all its lots are in the store
 
   constructor(store, standings) {
     this.#store = store;
     this.#standings = standings;
+    store.listen({
+      snapshot: () => {
+        this.#results.clear();
+        if (this.#needed.size > 0) this.#read();
+      },
+    });
   }
 
-  // Called after a reconnect. hasGap: with a new snapshot.
-  readAgain(hasGap) {
-    if (hasGap || this.#hasFailed) this.read();
+  // Reads the lots of this sale, or with null all lots, unless they were asked for before.
+  need(saleId) {
+    if (this.#needed.has(saleId)) return;
+    this.#needed.add(saleId);
+    this.#read();
+  }
+
+  // True if the store has all lots of this sale, or with null all lots.
+  has(saleId) {
+    return !this.#store.truncated || this.#results.get(saleId) === true;
+  }
+
+  // True if the store is too full for the remaining lots of this sale, or a request has failed.
+  lacks(saleId) {
+    return !this.has(saleId) && (this.#hasFailed || this.#results.has(saleId));
+  }
+
+  // Called after a reconnect.
+  readAgain() {
+    if (this.#hasFailed) this.#read();
   }
 
   // Stops an earlier run.
-  read() {
+  #read() {
     this.#hasFailed = false;
     this.#round += 1;
     const round = this.#round;
     return this.#untilError(async () => {
-      if (this.#store.truncated) {
-        await this.#readPages('OPEN', round);
-        if (await this.#readPages(null, round)) this.#store.complete();
+      // The sale that was asked for last is on the screen.
+      const sales = [...this.#needed].filter((saleId) => saleId !== null).reverse();
+      for (const saleId of this.#needed.has(null) ? [...sales, null] : sales) {
+        if (this.has(saleId) || this.#results.has(saleId)) continue;
+        if (saleId === null) await this.#readPages({ status: 'OPEN' }, round);
+        const isComplete = await this.#readPages({ saleId }, round);
+        if (round !== this.#round) return;
+        this.#results.set(saleId, isComplete);
+        if (isComplete && saleId === null) this.#store.complete();
+        else this.#store.redrawPeople();
       }
       await this.#readMine(round);
     });
+  }
+
+  // Lets the server search, and adds the lots that it finds to the store. Resolves with their ids,
+  // or with none after an error. filter: saleId, q and category, see readAuctions().
+  async search(filter) {
+    try {
+      const { auctions } = await readAuctions({ ...filter, limit: SEARCH_RESULTS });
+      for (const auction of auctions) this.#store.putAuction(auction);
+      return auctions.map((auction) => String(auction?.id));
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      return [];
+    }
   }
 
   // Loads auctions in which the user takes part and that are missing in the store.
@@ -51,12 +96,15 @@ export class Backlog {
   }
 
   // Returns true after the last page.
-  async #readPages(status, round) {
+  async #readPages(filter, round) {
+    const more = filter.saleId ? SALE_LOTS_KEPT : 0;
     let after = null;
-    while (this.#store.auctions.size < AUCTIONS_KEPT) {
-      const page = await readAuctions({ after, limit: AUCTIONS_PER_PAGE, status });
+    while (round === this.#round && this.#store.auctions.size < AUCTIONS_KEPT + more) {
+      const page = await readAuctions({ ...filter, after, limit: AUCTIONS_PER_PAGE }).catch(
+        // The sale was discarded.
+        (error) => (error.status === 404 ? { auctions: [], next: null } : Promise.reject(error)));
       if (round !== this.#round) return false;
-      this.#store.addAuctions(page.auctions);
+      this.#store.addAuctions(page.auctions, more);
       if (page.next === null || page.auctions.length === 0) return true;
       after = page.next;
     }
@@ -71,7 +119,7 @@ export class Backlog {
         throw error;
       });
       if (round !== this.#round) return;
-      if (auction !== null) this.#store.addAuctions([auction], MINE_KEPT);
+      if (auction !== null) this.#store.putAuction(auction);
     }
   }
 }

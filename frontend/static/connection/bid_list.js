@@ -43,7 +43,11 @@ export class BidList {
     this.#onChange = () => {};
   }
 
-  get #hasRules() { return Boolean(this.#store.auction(this.#id)?.rules); }
+  // After a correction amounts can fall without rules, too.
+  get #hasRules() {
+    const auction = this.#store.auction(this.#id);
+    return Boolean(auction?.rules) || auction?.corrections.length > 0;
+  }
 
   #readEvent(event) {
     if (!this.#loaded || event.event_type !== 'bid' || event.auction_id !== this.#id) return;
@@ -69,7 +73,7 @@ export class BidList {
     const whole = await readWholeAuction(this.#id);
     try {
       this.#take(whole);
-      this.#store.addAuctions([whole]);
+      this.#store.putAuction(whole);
       this.#finish(null);
     } catch (error) {
       if (!(error instanceof InvalidData)) throw error;

@@ -1,20 +1,30 @@
-// Opens the event stream and asks who the user is while the browser still loads the rest of the
-// page, so that the first view is early and right. This file imports nothing, and index.html loads
-// it first.
+// Opens the event stream and asks for the user and the sales while the browser still loads the rest
+// of the page, so that the first view is early and right. This file imports nothing, and index.html
+// loads it first.
 
-export const STREAM_PATH = 'api/updates/stream?lean=1&notices=1';
+// saleId: null for the lots of all sales and those without one.
+export function streamPath(saleId) {
+  return `api/updates/stream?lean=1&notices=1${saleId === null ? '' : `&sale_id=${saleId}`}`;
+}
+
+// The sale whose link the user has opened, or null.
+export const FIRST_SALE = /^#\/sales\/(\d{1,19})(?:$|[/?])/.exec(location.hash)?.[1] ?? null;
 export const STREAM_TYPES = ['snapshot', 'auction', 'history', 'notice', 'ping'];
 
-// Tabs with this name share one stream (shared_stream.js): those of the same server and folder.
-export const STREAM_NAME = new URL(STREAM_PATH, location.href).href;
+// Tabs with this name share one stream (shared_stream.js): those of the same server, folder and
+// sale.
+export function streamName(saleId) {
+  return new URL(streamPath(saleId), location.href).href;
+}
+
 // Browsers have Web Locks only with HTTPS and on localhost.
 export const CAN_SHARE = 'locks' in navigator && 'BroadcastChannel' in window;
 
 // Requests the lock of the tab that holds the stream. Resolves with { release(), ended }, where
 // `ended` settles when another tab has taken the lock; or with null if this tab does not get it.
-export function lockStream(options) {
+export function lockStream(name, options) {
   return new Promise((resolve) => {
-    const ended = navigator.locks.request(STREAM_NAME, options, (lock) => (
+    const ended = navigator.locks.request(name, options, (lock) => (
       lock === null ? resolve(null) : new Promise((release) => { resolve({ release, ended }); })));
     ended.catch(() => resolve(null));
   });
@@ -23,9 +33,10 @@ export function lockStream(options) {
 const openedAt = Date.now();
 const events = [];
 const listen = (event) => events.push(event);
-let source = new EventSource(STREAM_PATH);
+let source = new EventSource(streamPath(FIRST_SALE));
 for (const type of STREAM_TYPES) source.addEventListener(type, listen);
-const earlyLock = CAN_SHARE ? lockStream({ ifAvailable: true }) : Promise.resolve(null);
+const earlyLock = CAN_SHARE
+  ? lockStream(streamName(FIRST_SALE), { ifAvailable: true }) : Promise.resolve(null);
 
 // Many tabs can open at once. If their streams stayed open, no connection would be left for the
 // rest of the page.
@@ -48,3 +59,20 @@ export function takeEarlyStream() {
 export const earlyMe = fetch('api/me', { cache: 'no-store' })
   .then((response) => (response.ok ? response.json() : null))
   .catch(() => null);
+
+let earlySales = fetchSales();
+
+// Resolves with the sales, or with null after an error. The first call gets the early answer.
+export function readSales() {
+  const sales = earlySales ?? fetchSales();
+  earlySales = null;
+  return sales;
+}
+
+function fetchSales() {
+  return fetch('api/sales', { cache: 'no-store' })
+    // During an upgrade the gateway may not know sales yet.
+    .then((response) => (response.status === 404 ? { sales: [] } : response.json()))
+    .then(({ sales }) => (Array.isArray(sales) ? sales : null))
+    .catch(() => null);
+}

@@ -4,7 +4,7 @@ import { HISTORY_EXPORT_PAGE, PEOPLE_A_REQUEST, REQUEST_TIMEOUT_MS } from '../li
 import { texts } from '../texts/texts.js';
 import { read, RequestError } from './requests.js';
 import { winnersIn } from '../state/settlement.js';
-import { auctionPath } from './writes.js';
+import { auctionPath, salePath } from './writes.js';
 
 const LONG_TIMEOUT = { timeoutMs: REQUEST_TIMEOUT_MS };
 
@@ -15,6 +15,11 @@ export async function readWholeAuction(id) {
 
 export async function readLeanAuction(id) {
   return expect((await read(`${auctionPath(id)}?bids=0`)).auction, 'object');
+}
+
+// With its terms.
+export async function readSale(id) {
+  return expect((await read(salePath(id))).sale, 'object');
 }
 
 // The name, currency and terms of the auction house.
@@ -29,12 +34,15 @@ export async function readCodes(paths) {
   return codes;
 }
 
-// Returns { auctions, next } in order of creation; next is null on the last page. status: OPEN,
-// CLOSED, ENDED, or null for all.
-export async function readAuctions({ after = null, limit, status = null }) {
+// Returns { auctions, next } in order of creation, or of the sale's catalogue; next is null on the
+// last page. status: OPEN, CLOSED, ENDED, or null for all. q: a lot's number, or words.
+export async function readAuctions({
+  after = null, limit, status = null, saleId = null, q = null, category = null,
+}) {
   const query = new URLSearchParams({ limit, bids: 0 });
-  if (after !== null) query.set('after', after);
-  if (status !== null) query.set('status', status);
+  for (const [name, value] of Object.entries({ after, status, sale_id: saleId, q, category })) {
+    if (value !== null) query.set(name, value);
+  }
   const answer = await read(`api/auctions?${query}`, LONG_TIMEOUT);
   expect(answer.auctions, 'object');
   return { auctions: answer.auctions, next: answer.next ?? null };
@@ -62,11 +70,12 @@ export async function readAccounts() {
   return all;
 }
 
-// For operators: the winners and their lots, see state/settlement.js.
-export async function readSettlement() {
+// For operators: the winners and their lots, see state/settlement.js. saleId: null for all lots.
+export async function readSettlement(saleId = null) {
   const pages = [];
   for (let after = null; pages.length === 0 || after !== null;) {
-    const query = after === null ? '' : `?${new URLSearchParams({ after })}`;
+    const given = Object.entries({ sale_id: saleId, after }).filter(([, value]) => value !== null);
+    const query = given.length === 0 ? '' : `?${new URLSearchParams(given)}`;
     const page = await read(`api/settlement${query}`, LONG_TIMEOUT);
     if (!Array.isArray(page.winners)) throw unexpected();
     pages.push(page);

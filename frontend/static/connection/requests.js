@@ -29,6 +29,20 @@ export async function request(path, options) {
   return response;
 }
 
+// Aborts after this time, or together with `other`. Safari has AbortSignal.timeout() only from
+// version 16, and AbortSignal.any() from 17.4.
+export function timeoutSignal(milliseconds, other = undefined) {
+  const controller = new AbortController();
+  const abort = () => {
+    other?.removeEventListener('abort', abort);
+    controller.abort();
+  };
+  setTimeout(abort, milliseconds);
+  if (other?.aborted) abort();
+  else other?.addEventListener('abort', abort);
+  return controller.signal;
+}
+
 // Returns null if the body is not JSON, for example an error page of a proxy.
 export async function jsonOf(response) {
   try {
@@ -53,12 +67,9 @@ export function errorOf(response, answer) {
 
 // Throws a RequestError, with status 404 if the resource does not exist.
 export async function read(path, { timeoutMs = POLL_TIMEOUT_MS, signal } = {}) {
-  const timeout = AbortSignal.timeout(timeoutMs);
   let response;
   try {
-    response = await request(path, {
-      signal: signal === undefined ? timeout : AbortSignal.any([timeout, signal]),
-    });
+    response = await request(path, { signal: timeoutSignal(timeoutMs, signal) });
   } catch {
     throw new RequestError(texts.errors.unreachable);
   }

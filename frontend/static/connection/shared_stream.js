@@ -17,7 +17,7 @@
 
 import { SHARED_EVENTS_KEPT, SHARED_UNANSWERED_MAX } from '../limits.js';
 import { isAfter, parseEventId } from '../state/auction.js';
-import { CAN_SHARE, lockStream, STREAM_NAME } from './early_requests.js';
+import { CAN_SHARE, FIRST_SALE, lockStream, streamName } from './early_requests.js';
 
 // For browsers that refuse all locks.
 const NO_LOCK = { release: () => {}, ended: new Promise(() => {}) };
@@ -25,7 +25,8 @@ const NO_LOCK = { release: () => {}, ended: new Promise(() => {}) };
 export class SharedStream {
   #tab; // the functions of this tab's stream, see the constructor
   #id = `${Date.now()}-${Math.random()}`;
-  #channel = CAN_SHARE ? new BroadcastChannel(STREAM_NAME) : null;
+  #name;
+  #channel = null;
   #period = null; // an object; null while the page is frozen or cached
   #lock = null; // while this tab leads
   #waiting = null; // an AbortController for the request for the lock
@@ -42,7 +43,7 @@ export class SharedStream {
   // new snapshot. check() replaces a broken stream, and reconnect() any.
   constructor(tab) {
     this.#tab = tab;
-    this.#channel?.addEventListener('message', ({ data }) => this.#handle(data));
+    this.#enter(streamName(FIRST_SALE));
     addEventListener('pagehide', () => this.#rest());
     addEventListener('pageshow', (event) => { if (event.persisted) this.start(); });
     if (CAN_SHARE) {
@@ -64,12 +65,30 @@ export class SharedStream {
     if (this.#period !== null) return;
     const period = {};
     this.#period = period;
-    const lock = await (early ?? (CAN_SHARE ? lockStream({ ifAvailable: true }) : null));
+    const lock = await (early
+      ?? (CAN_SHARE ? lockStream(this.#name, { ifAvailable: true }) : null));
     if (this.#period !== period) lock?.release();
     else if (lock !== null) this.#lead(lock);
     else if (CAN_SHARE) this.#follow();
     else if (document.hidden) this.#rest();
     else this.#lead(NO_LOCK);
+  }
+
+  // Closes the tab's stream, and shares that of another sale from now on. saleId: see streamPath().
+  moveTo(saleId) {
+    this.#rest();
+    this.#enter(streamName(saleId));
+    this.#hasFollowers = false;
+    this.#recent = [];
+    this.#since = this.#tab.position();
+    this.start();
+  }
+
+  #enter(name) {
+    this.#name = name;
+    this.#channel?.close();
+    this.#channel = CAN_SHARE ? new BroadcastChannel(name) : null;
+    this.#channel?.addEventListener('message', ({ data }) => this.#handle(data));
   }
 
   // Called after each new event, in their order.
@@ -140,7 +159,7 @@ export class SharedStream {
     this.#waiting = waiting;
     this.#leader = null;
     this.#join();
-    const lock = await lockStream({ signal: waiting.signal });
+    const lock = await lockStream(this.#name, { signal: waiting.signal });
     if (lock === null) return;
     if (this.#waiting !== waiting) {
       lock.release();
@@ -153,7 +172,7 @@ export class SharedStream {
   async #takeLock() {
     this.#stopWaiting();
     const period = this.#period;
-    const lock = await lockStream({ steal: true }) ?? NO_LOCK;
+    const lock = await lockStream(this.#name, { steal: true }) ?? NO_LOCK;
     if (this.#period === period) this.#lead(lock);
     else lock.release();
   }

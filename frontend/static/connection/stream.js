@@ -6,7 +6,7 @@ import {
   STREAM_RETRY_MAX_MS, STREAM_SILENCE_MS, STREAM_SLEPT_MS,
 } from '../limits.js';
 import { isAfter, parseEventId } from '../state/auction.js';
-import { STREAM_PATH, STREAM_TYPES, takeEarlyStream } from './early_requests.js';
+import { FIRST_SALE, STREAM_TYPES, streamPath, takeEarlyStream } from './early_requests.js';
 import { localSeconds } from './server_clock.js';
 import { SharedStream } from './shared_stream.js';
 
@@ -42,6 +42,7 @@ export class UpdateStream {
     check: () => this.#check(),
     reconnect: () => this.reconnect(),
   });
+  #saleId = FIRST_SALE;
   #source = null; // null while another tab has the stream
   #position = new EventPosition();
   #lastEventId = '';
@@ -67,6 +68,8 @@ export class UpdateStream {
   get state() { return this.#state === 'live' && this.#isPaused ? 'paused' : this.#state; }
   // The local time of the last data, in milliseconds.
   get lastReceivedAt() { return this.#lastReceivedAt; }
+  // The sale whose lots the stream has, or null for all lots.
+  get saleId() { return this.#saleId; }
 
   start() {
     this.#setState('connecting');
@@ -75,6 +78,16 @@ export class UpdateStream {
     addEventListener('online', () => { if (this.#source !== null) this.reconnect(); });
     addEventListener('offline', () => this.#setState('offline'));
     document.addEventListener('visibilitychange', () => this.#check());
+  }
+
+  // The stream of a sale begins with a snapshot. That of all lots continues at the same position,
+  // so the page keeps the lots that it has.
+  follow(saleId) {
+    if (saleId === this.#saleId) return;
+    this.#saleId = saleId;
+    if (saleId !== null) this.#lastEventId = '';
+    this.#shared.moveTo(saleId);
+    if (this.#lastEventId === '') this.#connect();
   }
 
   // Reconnects without delay: the network is back, or the user asked for it.
@@ -114,7 +127,7 @@ export class UpdateStream {
     // A new EventSource does not send Last-Event-ID, so the id is in the query.
     const resume = this.#lastEventId === ''
       ? '' : `&last_event_id=${encodeURIComponent(this.#lastEventId)}`;
-    this.#follow(new EventSource(STREAM_PATH + resume));
+    this.#follow(new EventSource(streamPath(this.#saleId) + resume));
   }
 
   // Continues with the stream that early_requests.js opened.

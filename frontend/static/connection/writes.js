@@ -9,7 +9,7 @@ import { toHex } from '../format/text.js';
 import { keepReceipt } from '../state/receipts.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/texts.js';
-import { errorOf, jsonOf, reasonIn, request, RequestError } from './requests.js';
+import { errorOf, jsonOf, reasonIn, request, RequestError, timeoutSignal } from './requests.js';
 
 // key: an idempotency key, if the caller may repeat the request later.
 export async function createAuction(fields, onRetry, key) {
@@ -65,6 +65,10 @@ export function auctionPath(auctionId) {
   return `api/auctions/${encodeURIComponent(auctionId)}`;
 }
 
+export function salePath(saleId) {
+  return `api/sales/${encodeURIComponent(saleId)}`;
+}
+
 // Idempotency keys of requests without an answer. If the user sends the same request again, it has
 // the same key.
 const unansweredKeys = new Map();
@@ -77,13 +81,14 @@ export function onIdentityDoubted(listener) {
 }
 
 // fields: null for a request without a body. Returns { answer, receipt }; receipt may be null.
-export async function write(method, path, fields, onRetry = () => {}, ownKey = null) {
+export async function write(method, path, fields, onRetry = () => {}, ownKey = null, headers = {}) {
   const body = fields === null ? null : JSON.stringify(fields);
   const name = `${method} ${path}\n${body}`;
   const key = ownKey ?? unansweredKeys.get(name) ?? newIdempotencyKey();
   rememberUnanswered(name, key);
 
-  const response = await sendUntilAnswered(method, path, body, key, onRetry);
+  const response = await sendUntilAnswered(
+    method, path, body, { ...headers, 'Idempotency-Key': key }, onRetry);
   const answer = response.status === NO_CONTENT ? {} : await jsonOf(response);
   // Without a readable answer it is unknown whether the request took effect, so its key is kept.
   if (answer === null) throw errorOf(response, null);
@@ -114,11 +119,11 @@ function rememberUnanswered(name, key) {
 }
 
 // onRetry(message) is called before each further attempt.
-async function sendUntilAnswered(method, path, body, key, onRetry) {
+async function sendUntilAnswered(method, path, body, headers, onRetry) {
   let delay = REQUEST_RETRY_FIRST_MS;
   let lost = 0;
   for (let attempt = 1; ; attempt += 1) {
-    const response = await send(method, path, body, key);
+    const response = await send(method, path, body, headers);
     if (response !== null && !isTemporary(response.status)) return response;
 
     if (response === null) lost += 1;
@@ -135,15 +140,13 @@ async function sendUntilAnswered(method, path, body, key, onRetry) {
 }
 
 // Returns null if there is no answer.
-async function send(method, path, body, key) {
+async function send(method, path, body, headers) {
   try {
     return await request(path, {
       method,
-      headers: {
-        'Content-Type': 'application/json', 'Idempotency-Key': key, Prefer: 'return=minimal',
-      },
+      headers: { 'Content-Type': 'application/json', Prefer: 'return=minimal', ...headers },
       body,
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+      signal: timeoutSignal(REQUEST_TIMEOUT_MS),
     });
   } catch {
     return null;

@@ -52,8 +52,16 @@ export function lazily(make) {
 
 // For amounts without a currency.
 const DEFAULT_CURRENCY = 'USD';
+// ISO 4217, as in common/base/currency.cpp; all other currencies have two decimals. Browsers follow
+// local habits instead, and would round HUF 102.50.
+const CURRENCIES_BY_DECIMALS = {
+  0: 'BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF',
+  3: 'BHD IQD JOD KWD LYD OMR TND',
+  4: 'CLF UYW',
+};
+const DECIMALS = new Map(Object.entries(CURRENCIES_BY_DECIMALS).flatMap(([decimals, codes]) => (
+  codes.split(' ').map((code) => [code, Number(decimals)]))));
 const MONEY_KINDS = {
-  usual: {},
   cents: { minimumFractionDigits: 2, maximumFractionDigits: 2 },
   precise: { minimumFractionDigits: AMOUNT_DECIMALS, maximumFractionDigits: AMOUNT_DECIMALS },
   whole: { minimumFractionDigits: 0, maximumFractionDigits: 0 },
@@ -61,6 +69,8 @@ const MONEY_KINDS = {
 };
 export const moneyFormat = lazily((to, currency, kind = 'usual') => new Intl.NumberFormat(to, {
   style: 'currency', currency: currency || DEFAULT_CURRENCY, currencyDisplay: 'narrowSymbol',
+  minimumFractionDigits: decimalsOf(currency || DEFAULT_CURRENCY),
+  maximumFractionDigits: decimalsOf(currency || DEFAULT_CURRENCY),
   ...MONEY_KINDS[kind],
 }));
 
@@ -97,8 +107,7 @@ export function formatMoneyShortly(amount, currency = null) {
 
 // The number of decimals of the currency.
 export function decimalsOf(currency) {
-  return currency === null
-    ? AMOUNT_DECIMALS : moneyFormat(currency).resolvedOptions().maximumFractionDigits;
+  return currency === null ? AMOUNT_DECIMALS : DECIMALS.get(currency) ?? 2;
 }
 
 export function formatWhole(number) {

@@ -13,6 +13,7 @@ const CANCELLED = 'Cancelled';
 // SHA-256, in hexadecimal.
 const HASH = /^[0-9a-f]{64}$/;
 const NO_IMAGES = [];
+const NO_CORRECTIONS = [];
 
 const text = (value) => (typeof value === 'string' ? value : String(value ?? ''));
 
@@ -30,8 +31,15 @@ export function readAuction(raw, before) {
   const { winner, price } = raw.settlement ?? {};
   const isSoldLater = typeof winner === 'string' && Number.isFinite(price);
   const rules = readRules(isSoldLater ? { ...raw, winner, price, outcome: 'SOLD' } : raw);
+  const corrections = readCorrections(raw.corrections);
+  // The house has voided the result, so that nobody has won.
+  const isVoided = raw.outcome === 'UNSOLD' && !isSoldLater
+    && corrections.some(({ kind }) => kind === 'void_result');
+  const leader = isVoided ? '' : raw.highest_bidder;
   return {
     id,
+    sale_id: typeof raw.sale_id === 'string' ? raw.sale_id : null,
+    lot_number: text(raw.lot_number), // '' without a sale
     // The number in the catalogue, or 0. Answers to writes do not have it.
     lot: Number.isSafeInteger(raw.lot) ? raw.lot : before?.lot ?? 0,
     name,
@@ -43,13 +51,15 @@ export function readAuction(raw, before) {
     donor: text(raw.donor),
     starting_bid: Number.isFinite(raw.starting_bid) ? raw.starting_bid : raw.current_bid,
     current_bid: isSoldLater ? price : raw.current_bid,
-    highest_bidder: text(isSoldLater ? winner : raw.highest_bidder),
+    highest_bidder: text(isSoldLater ? winner : leader),
     duration_seconds: Number.isFinite(raw.duration_seconds) ? raw.duration_seconds : 0,
     status: raw.status,
     status_reason: text(raw.status_reason),
     closing_time: Number.isFinite(raw.closing_time) ? raw.closing_time : 0,
     bid_count: Number.isSafeInteger(count) ? count : 0,
     rules,
+    corrections, // oldest first
+    isVoided,
     // A cancelled auction has no winner.
     cancelled: rules === null ? text(raw.status_reason) === CANCELLED
       : rules.outcome === 'CANCELLED',
@@ -67,6 +77,31 @@ function readImages(raw) {
   return raw.slice(0, IMAGES_A_LOT)
     .filter((image) => HASH.test(image?.large) && HASH.test(image?.small))
     .map(({ large, small }) => ({ large, small }));
+}
+
+function readCorrections(raw) {
+  if (!Array.isArray(raw)) return NO_CORRECTIONS;
+  return raw.map((correction) => ({
+    kind: text(correction?.kind),
+    reason: text(correction?.reason),
+    by: text(correction?.by),
+    time: Number(correction?.time) || 0,
+    bidder: text(correction?.bidder),
+    price: Number.isFinite(correction?.price) ? correction.price : null,
+    all: correction?.all === true,
+    changed: Array.isArray(correction?.changed) ? correction.changed.map(text) : [],
+    earlier: {
+      name: text(correction?.earlier?.name),
+      description: text(correction?.earlier?.description),
+      category: text(correction?.earlier?.category),
+      images: readImages(correction?.earlier?.images),
+    },
+  }));
+}
+
+// The number in the sale's catalogue, such as "12A", or else in the house's; '' if it is unknown.
+export function lotNumberOf({ lot_number: inSale, lot }) {
+  return inSale || (lot ? String(lot) : '');
 }
 
 // Lower case without accents, so that "Tomas" finds "Tomás".
@@ -118,6 +153,9 @@ export function hasBids(auction) {
 // Compares two states of an auction that arrived in any order. An auction is scheduled, then open,
 // then over. Its number of bids never falls, since a retraction counts as another bid.
 export function isLater(auction, other) {
+  // A correction can lower the price and change a result.
+  const corrected = auction.corrections.length - other.corrections.length;
+  if (corrected !== 0) return corrected > 0;
   if (isOpen(auction) !== isOpen(other)) return isOpen(other);
   if (auction.bid_count !== other.bid_count) return auction.bid_count > other.bid_count;
   if (isScheduled(auction) !== isScheduled(other)) return isScheduled(other);

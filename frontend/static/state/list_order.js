@@ -1,11 +1,24 @@
 // Searches and sorts lots.
 
-import { byNewest, isOpen, searchable } from './auction.js';
+import { byNewest, isOpen, lotNumberOf, searchable } from './auction.js';
 
-// Open lots come first, in each order.
+let collator; // made when it is needed, since that takes milliseconds
+
+// 2 before 10, and 12 before 12A. Lots of different sales, and those without one, are in the order
+// of their sales and their creation.
+export function byCatalogue(a, b) {
+  if (a.sale_id !== b.sale_id) return byNewest({ id: b.sale_id ?? '' }, { id: a.sale_id ?? '' });
+  if (a.sale_id === null) return byNewest(b, a);
+  collator ??= new Intl.Collator('en', { numeric: true });
+  return collator.compare(a.lot_number, b.lot_number) || byNewest(b, a);
+}
+
+// Open lots come first, in each order but that of the catalogue.
 export const SORTS = {
+  number: byCatalogue,
   // By closing time, then lots without one. Of those that are over the latest is first.
-  ending: (a, b) => (isOpen(a) ? endOf(a) - endOf(b) : b.closing_time - a.closing_time),
+  ending: (a, b) => (isOpen(a) ? endOf(a) - endOf(b) : b.closing_time - a.closing_time)
+    || (a.closing_time > 0 || a.sale_id !== null ? byCatalogue(a, b) : 0),
   newest: byNewest,
   price: (a, b) => b.current_bid - a.current_bid,
   bids: (a, b) => b.bid_count - a.bid_count,
@@ -18,16 +31,20 @@ export const LIVE_SORTS = new Set(['price', 'bids']);
 // sort: a key of SORTS. Returns a new array.
 export function inOrder(lots, sort) {
   const compare = SORTS[sort];
+  if (sort === 'number') return [...lots].sort(compare);
   return [...lots].sort((a, b) => isOpen(b) - isOpen(a) || compare(a, b) || byNewest(a, b));
 }
 
-// search: words of the name or category, or a lot's number or id, with or without `#`.
+// search: words of the name or category, or a lot's number, with or without `#`. A lot without a
+// sale is also found by its id.
 export function matcher(search) {
   const words = searchable(search.trim()).split(/\s+/);
   if (words[0] === '') return () => true;
-  const number = /^#?(\d+)$/.exec(words.join(' '))?.[1];
+  const number = words.join(' ').replace(/^#/, '');
   const hasWords = ({ searched }) => words.every((word) => searched.includes(word));
-  return (lot) => lot.id === number || String(lot.lot) === number || hasWords(lot);
+  const hasNumber = (lot) => lotNumberOf(lot).toLowerCase() === number
+    || (lot.sale_id === null && lot.id === number);
+  return (lot) => (number !== '' && hasNumber(lot)) || hasWords(lot);
 }
 
 // The number of lots in each category, by its name, the largest first.

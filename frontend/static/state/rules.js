@@ -56,6 +56,11 @@ export function isScheduled({ rules }) {
   return rules?.state === 'SCHEDULED';
 }
 
+// The lot's sale is paused. The lot takes no bids, and its end moves by the length of the pause.
+export function isPaused({ rules }) {
+  return rules?.state === 'PAUSED';
+}
+
 // Bids are secret until the auction ends.
 export function isSealed({ rules }) {
   return rules?.format === 'sealed_first_price' || rules?.format === 'vickrey';

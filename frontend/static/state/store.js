@@ -6,6 +6,7 @@ import { InvalidData, isLater, isOpen, readAuction, readEvent } from './auction.
 
 export class Store {
   #auctions = new Map();
+  #discarded = new Set(); // ids of removed lots, which an older answer may still have
   #events = [];
   #eventsReceived = 0;
   #changes = noChanges();
@@ -35,27 +36,36 @@ export class Store {
     return this.#auctions.get(id);
   }
 
-  // listener: any of auction(before, after), event(event, id) and snapshot(). They are called at
-  // once, even while the page is hidden.
+  // listener: any of auction(before, after), event(event, id), snapshot() and discarded(auction).
+  // They are called at once, even while the page is hidden.
   listen(listener) {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  replaceAll({ auctions = [], events = [], truncated = false }) {
+  // The store is empty until the next snapshot.
+  clear() {
     this.#auctions.clear();
+    this.#discarded.clear();
     this.#totals = { open: 0, bids: 0, highest: null };
     this.#events = [];
-    this.#readEach(auctions, (raw) => this.#put(readAuction(raw), this.#auctions.get(raw.id)));
+    this.#loaded = false;
+    this.#changes.all = true;
+  }
+
+  replaceAll({ auctions = [], events = [], truncated = false }) {
+    this.clear();
+    this.#readEach(auctions, (raw) => {
+      if (raw?.discarded !== true) this.#put(readAuction(raw), this.#auctions.get(raw.id));
+    });
     this.#readEach(events, (raw) => this.#append(readEvent(raw), null));
     this.#truncated = truncated === true;
     this.#loaded = true;
-    this.#changes.all = true;
     this.#notify('snapshot');
     this.#onChange();
   }
 
-  // For updates from the stream.
+  // For updates from the stream, and for auctions that the user has asked for.
   putAuction(raw) {
     this.#readEach([raw], () => this.#merge(raw));
     this.#onChange();
@@ -115,9 +125,22 @@ export class Store {
   #merge(raw) {
     const before = this.#auctions.get(String(raw?.id));
     const after = readAuction(raw, before);
+    if (raw.discarded === true || this.#discarded.has(after.id)) {
+      if (before !== undefined) this.#discard(before);
+      return;
+    }
     if (before !== undefined && !isLater(after, before)) return;
     this.#put(after, before);
     this.#notify('auction', before, after);
+  }
+
+  #discard(auction) {
+    this.#auctions.delete(auction.id);
+    this.#discarded.add(auction.id);
+    this.#totals.open -= Number(isOpen(auction));
+    this.#totals.bids -= auction.bid_count;
+    this.#changes.all = true;
+    this.#notify('discarded', auction);
   }
 
   #put(after, before) {

@@ -1,0 +1,51 @@
+// Decides which lots the page loads and follows. A guest who stays in one sale gets only its lots.
+// Once the page needs others it follows all lots, until it is loaded again.
+
+import { isOpen } from '../state/auction.js';
+
+// First parts of addresses whose views need no other lots than those of the current sale.
+const IN_ONE_SALE = [undefined, 'auctions', 'sales', 'in', 'account', 'about', 'unsubscribe'];
+
+export class Scope {
+  #model;
+  #isWide = false;
+
+  /** @param {any} model store, sales, stream, identity, and later backlog */
+  constructor(model) {
+    this.#model = model;
+    model.store.listen({
+      // The user takes part in another sale, and must learn of a higher bid there.
+      auction: (/** @type {unknown} */ _, /** @type {any} */ lot) => {
+        const { saleId } = model.stream;
+        if (saleId !== null && lot.sale_id !== saleId && isOpen(lot)) this.#widen();
+      },
+    });
+  }
+
+  /**
+   * Call this before each draw.
+   * @param {string[]} path of the address
+   * @param {boolean} showsList true if the list of lots is open
+   */
+  update([section], showsList) {
+    const { sales, stream, store, identity, backlog } = this.#model;
+    if (!sales.loaded) return;
+    const saleId = sales.current?.id ?? null;
+    const isInOneSale = IN_ONE_SALE.includes(section);
+    if (!isInOneSale || (stream.saleId !== null && stream.saleId !== saleId)) {
+      this.#widen();
+    } else if (showsList && !this.#isWide && stream.saleId !== saleId) {
+      store.clear();
+      stream.follow(saleId);
+    }
+    if (!store.loaded) return;
+    backlog?.need(saleId);
+    // The backlog reads the lots with the user's bids in any case, but not those that they sell.
+    if (section === 'mine' ? identity.maySell : !isInOneSale) backlog?.need(null);
+  }
+
+  #widen() {
+    this.#isWide = true;
+    this.#model.stream.follow(null);
+  }
+}

@@ -1,0 +1,154 @@
+// The sales of the house, and the one that the page shows. The stream has no events for sales, so
+// they are read again when their lots change state.
+
+import { REFRESH_RETRY_MS, SALES_DELAY_MS } from '../limits.js';
+
+/**
+ * @typedef {object} Sale as in GET /api/sales
+ * @property {string} id
+ * @property {string} name
+ * @property {string} currency
+ * @property {string} state PREVIEW, OPEN, PAUSED or CLOSED
+ * @property {boolean} listed
+ * @property {boolean} rehearsal
+ * @property {string | null} time_zone
+ * @property {number | null} opens_at
+ * @property {number | null} closes_at
+ * @property {number} interval_seconds
+ * @property {Record<string, any>} defaults
+ * @property {number} lot_count
+ * @property {number} open_lots
+ * @property {number} total
+ */
+
+/** In place of a sale's id: the lots that belong to no sale. */
+export const NO_SALE = 'none';
+
+export class Sales {
+  #read;
+  /** @type {Sale[]} */
+  #all = [];
+  /** @type {Map<string, Sale>} */
+  #byId = new Map();
+  /** @type {Sale | null} */
+  #featured = null;
+  /** @type {string | null} */
+  #chosen = null;
+  #loaded = false;
+  #asked = 0;
+  #answered = 0; // the newest request with an answer
+  /** @type {ReturnType<typeof setTimeout> | null} */
+  #timer = null;
+  /** @type {Set<() => void>} */
+  #listeners = new Set();
+
+  /**
+   * @param {import('./store.js').Store} store
+   * @param {() => Promise<any[] | null>} read resolves with null if the server cannot be reached
+   */
+  constructor(store, read) {
+    this.#read = read;
+    store.listen({
+      auction: (/** @type {any} */ before, /** @type {any} */ after) => {
+        if (this.#isOutdatedBy(before, after)) this.#refreshIn(SALES_DELAY_MS);
+      },
+      discarded: () => this.#refreshIn(SALES_DELAY_MS),
+    });
+  }
+
+  /** True after the first answer. */
+  get loaded() { return this.#loaded; }
+
+  /** Oldest first, also those that are not listed. */
+  get all() { return this.#all; }
+
+  /** A sale's id, NO_SALE, or null while the user has not chosen. */
+  get chosen() { return this.#chosen; }
+
+  /** The sale that the page shows; null for the lots without a sale, and for an unknown sale. */
+  get current() {
+    return this.#chosen === null ? this.#featured : this.find(this.#chosen) ?? null;
+  }
+
+  /** The sale that the page shows unless the user chooses another. */
+  get featured() { return this.#featured; }
+
+  /** @param {string | null} id */
+  find(id) {
+    return id === null ? undefined : this.#byId.get(id);
+  }
+
+  /** @param {string | null} id see `chosen` */
+  choose(id) {
+    if (id === this.#chosen) return;
+    this.#chosen = id;
+    this.#notify();
+  }
+
+  /** @param {() => void} listener is called after any change */
+  listen(listener) {
+    this.#listeners.add(listener);
+  }
+
+  /** Never fails: without an answer the sales stay as they are, and are read again later. */
+  async refresh() {
+    this.#asked += 1;
+    const question = this.#asked;
+    const answer = await this.#read();
+    if (question < this.#answered) return;
+    if (answer === null) {
+      this.#refreshIn(REFRESH_RETRY_MS);
+      return;
+    }
+    this.#answered = question;
+    const all = answer.filter(isSale);
+    if (this.#loaded && JSON.stringify(all) === JSON.stringify(this.#all)) return;
+    this.#loaded = true;
+    this.#all = all;
+    this.#byId = new Map(all.map((sale) => [sale.id, sale]));
+    this.#featured = featuredOf(all);
+    this.#notify();
+  }
+
+  /**
+   * @param {any} before undefined for a lot that is new to the store
+   * @param {any} after
+   */
+  #isOutdatedBy(before, after) {
+    if (after.sale_id === null) return false;
+    if (before === undefined) return this.#loaded && !this.#byId.has(after.sale_id);
+    return before.rules?.state !== after.rules?.state
+      || before.corrections.length !== after.corrections.length;
+  }
+
+  /** @param {number} milliseconds */
+  #refreshIn(milliseconds) {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null;
+      this.refresh();
+    }, milliseconds);
+  }
+
+  #notify() {
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+/** @param {any} raw */
+function isSale(raw) {
+  return ['id', 'name', 'state'].every((key) => typeof raw?.[key] === 'string')
+    && /^[A-Z]{3}$/.test(raw.currency);
+}
+
+/**
+ * Of the listed sales: the newest that is open or paused, else the next in preview, else the last
+ * that has closed.
+ * @param {Sale[]} all oldest first
+ */
+export function featuredOf(all) {
+  const listed = all.filter((sale) => sale.listed);
+  const opening = (/** @type {Sale} */ sale) => sale.opens_at ?? Number.MAX_VALUE;
+  return listed.findLast(({ state }) => state === 'OPEN' || state === 'PAUSED')
+    ?? listed.filter(({ state }) => state === 'PREVIEW').sort((a, b) => opening(a) - opening(b))[0]
+    ?? listed.at(-1) ?? null;
+}
