@@ -56,7 +56,6 @@ const model = { store, identity, house, sales, standings, watchList, stream, clo
 const scope = new Scope(model);
 const badge = new ConnectionBadge(() => stream.reconnect());
 const masthead = new Masthead(model);
-const truncatedNotice = document.getElementById('truncated');
 const list = new AuctionList(model, requestDraw);
 const views = new Views(model, requestDraw, drawEverything, list);
 
@@ -82,8 +81,7 @@ function draw() {
   if (redrawAll) changes.all = true;
   redrawAll = false;
   views.draw(changes);
-  truncatedNotice.hidden = !store.truncated;
-  const outbid = masthead.draw();
+  const outbid = masthead.draw(store.auction(views.auctionId));
   setText(document.querySelector('title'),
     texts.shell.title(outbid, views.title, house.name));
   if (store.loaded && !deferredRequested) loadDeferred();

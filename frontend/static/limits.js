@@ -165,3 +165,20 @@ export const CODES_A_REQUEST = 100;
 export const MARKS_A_REQUEST = 1_000;
 export const LABELS_AT_ONCE = 1_000;
 export const BID_SHEET_LINES = 20;
+
+// ---- Sales, for the staff --------------------------------------------------------
+export const SALE_NAME_BYTES = 200;
+export const SALE_NAME_SHOWN = 80;
+export const SALE_INTERVAL_MAX_SECONDS = 86_400;
+export const LOT_NUMBER = /^[A-Za-z0-9.-]{1,16}$/;
+// How long the server knows an idempotency key, and how long a card works.
+export const KEYS_VALID_SECONDS = 86_400;
+export const CARD_DAYS = 30;
+export const TABLE_LOTS = 200;
+export const REFUSALS_SHOWN = 5;
+export const LOTS_WITH_BIDS_A_REQUEST = 200;
+export const GUESTS_SUGGESTED = 4;
+export const DESK_ENTRIES_SHOWN = 20;
+export const UNDO_SECONDS = 60;
+// For lots that end together; also in screen.css.
+export const SCREEN_COLUMNS = 3;

@@ -265,7 +265,10 @@ scenario('the totals agree with the server', async (dashboard, gavel) => {
 
 test('the later of two states of an auction wins, in any order of arrival', async () => {
   const { isLater } = await import('../../frontend/static/state/auction.js');
-  const state = (status, count, price) => ({ status, bid_count: count, current_bid: price });
+  const state = (status, count, price, corrections = []) => (
+    { status, bid_count: count, current_bid: price, corrections });
+  assert.ok(isLater(state('ENDED', 1, 3, [{}]), state('ENDED', 1, 4)));
+  assert.ok(!isLater(state('ENDED', 1, 4), state('ENDED', 1, 3, [{}])));
   assert.ok(isLater(state('OPEN', 2, 5), state('OPEN', 1, 4)));
   assert.ok(!isLater(state('OPEN', 1, 4), state('OPEN', 2, 5)));
   assert.ok(isLater(state('ENDED', 1, 4), state('OPEN', 1, 4)));

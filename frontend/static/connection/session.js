@@ -43,6 +43,9 @@ export function followIdentity({ identity, store }) {
       const concerned = identity.is(before?.highest_bidder) || identity.is(after.highest_bidder);
       if (concerned && identity.account !== null) updateIdentitySoon(identity);
     },
+    discarded: (auction) => {
+      if (identity.is(auction.highest_bidder)) updateIdentitySoon(identity);
+    },
   });
 }
 

@@ -3,7 +3,7 @@
 
 import { shortened } from '../format/text.js';
 import { PICKER_CHOICES } from '../limits.js';
-import { byNewest } from '../state/auction.js';
+import { byNewest, lotNumberOf } from '../state/auction.js';
 import { matcher } from '../state/list_order.js';
 import { element, newId } from './element.js';
 import { Field } from './field.js';
@@ -37,7 +37,11 @@ export class AuctionPicker {
     const written = /(?:^|\(|\s)#(\d+)\)?$/.exec(text) ?? /^(\d{6,})$/.exec(text);
     const auctions = [...this.#store.auctions.values()];
     if (written !== null) {
-      return auctions.find(({ lot }) => String(lot) === written[1])?.id ?? written[1];
+      // Each sale has its own numbers.
+      const numbered = auctions.filter((auction) => lotNumberOf(auction) === written[1]);
+      const lot = numbered.find(({ sale_id: saleId }) => saleId === null) ?? numbered[0];
+      if (numbered.length > 1 && lot.sale_id !== null) return null;
+      return lot?.id ?? written[1];
     }
     const named = auctions.filter(({ name }) => name.trim() === text);
     return named.length === 1 ? named[0].id : null;
@@ -65,6 +69,7 @@ export class AuctionPicker {
   }
 }
 
-function labelOf({ id, lot, name }) {
+function labelOf({ id, lot, lot_number: inSale, name }) {
+  if (inSale !== '') return `${inSale}. ${shortened(name, NAME_SHOWN)} (#${id})`;
   return `${shortened(name, NAME_SHOWN)} (#${lot || id})`;
 }

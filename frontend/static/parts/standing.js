@@ -1,14 +1,14 @@
 // Badges with the status of a lot and the standing of the user.
 
 import { shortened } from '../format/text.js';
-import { isScheduled } from '../state/rules.js';
+import { isPaused, isScheduled } from '../state/rules.js';
 import { texts } from '../texts/texts.js';
 import { element, setData, setText } from './element.js';
 
 const STATUS_WORDS = {
   SCHEDULED: texts.lot.scheduled, OPEN: texts.lot.open, CLOSED: texts.lot.closed,
   ENDED: texts.lot.ended, SOLD: texts.lot.sold, UNSOLD: texts.lot.unsold,
-  CANCELLED: texts.lot.cancelled,
+  CANCELLED: texts.lot.cancelled, PAUSED: texts.lot.paused,
 };
 export const STANDING_WORDS = {
   leading: texts.lot.leading, outbid: texts.lot.outbid, waiting: texts.lot.waiting,
@@ -30,6 +30,7 @@ export class Badge {
   draw(auction) {
     let status = auction.rules?.outcome || auction.status;
     if (isScheduled(auction)) status = 'SCHEDULED';
+    if (isPaused(auction)) status = 'PAUSED';
     if (auction.cancelled) status = 'CANCELLED';
     setText(this.#status, STATUS_WORDS[status] ?? shortened(status, STATUS_SHOWN));
     setData(this.#status, 'status', status);

@@ -28,7 +28,7 @@ export class StandingStrip {
 
 function sentenceFor(standing, auction, most) {
   const { rules, cancelled, current_bid: price, highest_bidder: leader, currency } = auction;
-  if (cancelled || rules?.outcome === 'UNSOLD') return texts.lot.unsoldWords;
+  if (cancelled || auction.isVoided || rules?.outcome === 'UNSOLD') return texts.lot.unsoldWords;
   const money = (amount) => formatMoneyBriefly(amount, currency);
   const other = shortened(displayName(rules?.winner || leader), NAME_SHOWN);
   const paid = money(rules?.price ?? price);

@@ -150,6 +150,17 @@ export function hasBids(auction) {
   return auction.highest_bidder !== '';
 }
 
+// The time at which the house last voided a bid of the user, or 0.
+export function voidedAt({ corrections }, identity) {
+  const isOwn = ({ kind, bidder }) => kind === 'void_bid' && identity.is(bidder);
+  return corrections.findLast(isOwn)?.time ?? 0;
+}
+
+// The correction that the lot got at this time, or undefined. Times are rounded on their way.
+export function correctionAt({ corrections }, time) {
+  return corrections.findLast((correction) => Math.abs(correction.time - time) < 0.002);
+}
+
 // Compares two states of an auction that arrived in any order. An auction is scheduled, then open,
 // then over. Its number of bids never falls, since a retraction counts as another bid.
 export function isLater(auction, other) {

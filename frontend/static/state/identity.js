@@ -35,7 +35,8 @@ export class Identity {
     });
   }
 
-  // { number, name, role, limit, committed, for_bidding }, or null without a sign-in. for_bidding:
+  // { number, name, role, limit, commitments, for_bidding }, or null without a sign-in.
+  // commitments: [{ sale_id, currency, committed }], with one of the first two. for_bidding:
   // a member of the staff has a bidder's rights in this session.
   get account() { return this.#me.account; }
 
@@ -69,7 +70,7 @@ export class Identity {
   }
 
   mayClose(auction) {
-    return this.isOperator || this.sells(auction);
+    return this.isOperator || (auction.sale_id === null && this.sells(auction));
   }
 
   // In `open` mode lots have no seller; those that this browser created count as the user's.
@@ -78,10 +79,28 @@ export class Identity {
     return this.isOpenMode && this.#created.includes(id);
   }
 
-  // The amount that the account may still spend; null for any amount.
-  get left() {
-    const { limit = null, committed = 0 } = this.account ?? {};
-    return limit === null ? null : Math.max(0, limit - committed);
+  // The limit applies in each sale separately, and to lots without a sale in each currency.
+  // where: a lot, or its sale_id and currency.
+  committedFor({ sale_id: saleId, currency }) {
+    const isThere = (sum) => (
+      sum.sale_id === saleId && (saleId !== null || sum.currency === currency));
+    return this.account?.commitments.find(isThere)?.committed ?? 0;
+  }
+
+  // The amount that the account may still spend there; null for any amount.
+  leftFor(where) {
+    const limit = this.account?.limit ?? null;
+    return limit === null ? null : Math.max(0, limit - this.committedFor(where));
+  }
+
+  // The sale and currency for which a page without a lot shows the limit. sale: null for the lots
+  // without one; then the currency is the house's, unless the user has only bid in others.
+  limitScope(sale, houseCurrency) {
+    if (sale !== null) return { sale_id: sale.id, currency: sale.currency };
+    const used = (this.account?.commitments ?? []).filter((sum) => sum.sale_id === null)
+      .map(({ currency }) => currency);
+    const isUsual = used.length === 0 || used.includes(houseCurrency);
+    return { sale_id: null, currency: isUsual ? houseCurrency : used[0] };
   }
 
   // True if `bidder` is the user's name in an auction. The server compares names without case, and
@@ -158,7 +177,11 @@ function readMe(raw) {
     provider: raw?.provider ?? '',
     account: account === null ? null : {
       number: account.number, name: account.name ?? '', role: account.role,
-      limit: amount(account.limit), committed: amount(account.committed) ?? 0,
+      limit: amount(account.limit),
+      commitments: (Array.isArray(account.commitments) ? account.commitments : []).map((sum) => ({
+        sale_id: sum.sale_id ?? null, currency: sum.currency || null,
+        committed: amount(sum.committed) ?? 0,
+      })),
       for_bidding: account.for_bidding === true,
     },
   };

@@ -82,6 +82,7 @@ export function isSeller({ rules }, identity) {
 // is null when the price has reached its floor.
 export function fallenPrice({ starting_bid: start, rules }, now) {
   const { floor, step, interval_seconds: interval } = rules.dutch;
+  if (rules.state === 'SCHEDULED') return { price: start, fallsAt: null };
   const falls = Math.max(0, Math.floor((now - rules.opens_at) / interval));
   const price = Math.max(floor, Math.round((start - falls * step) * UNITS_IN_ONE) / UNITS_IN_ONE);
   return { price, fallsAt: price > floor ? rules.opens_at + (falls + 1) * interval : null };

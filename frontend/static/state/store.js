@@ -6,7 +6,7 @@ import { InvalidData, isLater, isOpen, readAuction, readEvent } from './auction.
 
 export class Store {
   #auctions = new Map();
-  #discarded = new Set(); // ids of removed lots, which an older answer may still have
+  #discarded = new Set(); // ids; an older answer may still have these lots
   #events = [];
   #eventsReceived = 0;
   #changes = noChanges();
@@ -34,6 +34,11 @@ export class Store {
 
   auction(id) {
     return this.#auctions.get(id);
+  }
+
+  // True for a lot of a sale that the house has discarded.
+  isDiscarded(id) {
+    return this.#discarded.has(id);
   }
 
   // listener: any of auction(before, after), event(event, id), snapshot() and discarded(auction).
@@ -126,7 +131,8 @@ export class Store {
     const before = this.#auctions.get(String(raw?.id));
     const after = readAuction(raw, before);
     if (raw.discarded === true || this.#discarded.has(after.id)) {
-      if (before !== undefined) this.#discard(before);
+      this.#discarded.add(after.id);
+      if (before !== undefined) this.#remove(before);
       return;
     }
     if (before !== undefined && !isLater(after, before)) return;
@@ -134,9 +140,8 @@ export class Store {
     this.#notify('auction', before, after);
   }
 
-  #discard(auction) {
+  #remove(auction) {
     this.#auctions.delete(auction.id);
-    this.#discarded.add(auction.id);
     this.#totals.open -= Number(isOpen(auction));
     this.#totals.bids -= auction.bid_count;
     this.#changes.all = true;

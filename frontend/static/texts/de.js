@@ -42,7 +42,7 @@ export default {
     newest: 'Neueste zuerst',
     price: 'Höchster Preis',
     bids: 'Meiste Gebote',
-    truncated: 'Es gibt mehr Lose, als diese Seite zeigt. Hier sind die neuesten und die offenen.',
+    truncated: 'Es gibt mehr Lose, als diese Seite zeigt. Die Suche findet die übrigen.',
     waiting: 'Warten auf den Server …',
     show: 'Anzeigen',
     all: 'Alle',
@@ -61,6 +61,7 @@ export default {
     noMatch: 'Kein Los passt.',
     noName: 'Geben Sie den Namen ein, unter dem Sie bieten: oben unter „Ihr Name“.',
     noneOfMine: 'Hier erscheinen Lose, die Sie sich merken oder auf die Sie bieten.',
+    number: 'Losnummer',
   },
   lot: {
     estimate: (range) => `Schätzpreis: ${range}`,
@@ -143,6 +144,48 @@ export default {
     events: 'Alle Ereignisse',
     share: 'Teilen',
     copied: 'Link kopiert.',
+    bidding: 'Bieten',
+    preview: 'Vorschau',
+    paused: 'Pausiert',
+    voided: (bidder) => `Vom Haus gestrichen: Gebot von ${bidder}`,
+    ownVoided: 'Das Haus hat Ihr Gebot gestrichen.',
+  },
+  sales: {
+    others: 'Andere Auktionen',
+    without: 'Lose ohne Auktion',
+    rehearsal: (name) => `Probe: ${name}`,
+    preview: 'Vorschau: Bieten ist noch nicht möglich.',
+    opens: (time) => `Vorschau: Gebote ab ${time}.`,
+    paused: 'Die Auktion pausiert. Kein Los verliert Zeit.',
+    closed: 'Die Auktion ist beendet.',
+    unlisted: 'Diese Auktion ist nicht gelistet, aber nicht geheim: Alle können sie sehen.',
+    missing: 'Diese Auktion gibt es nicht. Prüfen Sie, ob die Adresse vollständig ist.',
+    terms: (name) => `Bedingungen für „${name}“`,
+    accept: 'Annehmen und weiter',
+  },
+  corrections: {
+    title: 'Korrekturen des Hauses',
+    corrected: 'Vom Haus korrigiert',
+    voidBid: (bidder) => `Letztes Gebot von ${bidder} gestrichen`,
+    voidAll: (bidder) => `Alle Gebote von ${bidder} gestrichen`,
+    award: (bidder, price) => `Zuschlag an ${bidder} für ${price}`,
+    voidResult: 'Zuschlag aufgehoben',
+    amend: (fields) => `Geändert: ${fields}`,
+    by: (operator) => `von ${operator}`,
+    earlier: (field) => `${field} vorher:`,
+    name: 'Titel',
+    description: 'Beschreibung',
+    category: 'Kategorie',
+    images: 'Bilder',
+    end: 'Ende',
+    reserve: 'Mindestpreis',
+    typing_error: 'Tippfehler',
+    bidder_request: 'Auf Wunsch der bietenden Person',
+    not_paid: 'Nicht bezahlt',
+    item_problem: 'Problem mit dem Gegenstand',
+    paper_bid: 'Gebot auf Papier',
+    misconduct: 'Fehlverhalten',
+    other: 'Anderer Grund',
   },
   bid: {
     section: 'Bieten',
@@ -304,6 +347,12 @@ export default {
     announceOthers: (count) => (
       count === 1 ? 'Ein weiteres Los hat sich geändert.'
         : `${count} weitere Lose haben sich geändert.`),
+    corrected: 'Korrigiert',
+    maximumShown: 'Das Haus hat ein anderes Gebot gestrichen. Es kann Ihr Maximum verraten '
+      + 'haben.',
+    resultChanged: 'Das Haus hat das Ergebnis korrigiert.',
+    amended: 'Das Haus hat die Angaben zu diesem Los geändert.',
+    severalLots: (count) => `${count} Lose`,
   },
   history: {
     title: 'Verlauf',
@@ -355,6 +404,9 @@ export default {
     eventClosedUnsold: 'Geschlossen ohne Zuschlag',
     eventEndedUnsold: 'Zeit abgelaufen ohne Zuschlag',
     eventCancelled: 'Zurückgezogen',
+    corrected: 'Korrigiert',
+    paused: 'Pausiert',
+    eventPaused: 'Bieten pausiert',
   },
   receipts: {
     title: 'Meine Gebote',
@@ -543,6 +595,7 @@ export default {
     namesAreFree: 'Namen sind hier nicht geschützt: Jeder kann unter jedem Namen bieten, auch '
       + 'unter Ihrem.',
     keep: 'Übernehmen',
+    limitInEachSale: 'Limit je Auktion',
   },
   room: {
     screen: 'Beamer',
@@ -565,7 +618,7 @@ export default {
     allPaid: 'Alles ist bezahlt. Vielen Dank!',
     toPay: (sum) => `Zu zahlen: ${sum}`,
     offered: (price, end) => (
-      `Sie können das Los für ${price} haben, Ihr eigenes Gebot. Antworten Sie bis ${end}.`),
+      `Sie können das Los für ${price} haben. Antworten Sie bis ${end}.`),
     accept: 'Kaufen',
     decline: 'Nein, danke',
   },
@@ -642,5 +695,7 @@ export default {
     unanswered: 'Der Server antwortet nicht. Versuchen Sie es später noch einmal; nichts wird '
       + 'doppelt ausgeführt.',
     retrying: 'Der Server antwortet nicht. Neuer Versuch …',
+    salePaused: 'Die Auktion pausiert und nimmt gerade keine Gebote an.',
+    termsNotAccepted: 'Um in dieser Auktion zu bieten, müssen Sie ihre Bedingungen annehmen.',
   },
 };

@@ -29,6 +29,8 @@ const BY_CODE = {
   too_many_edits: texts.errors.tooManyEdits,
   too_many_images: texts.errors.tooManyImages,
   images_full: texts.errors.imagesFull,
+  sale_paused: texts.errors.salePaused,
+  terms_not_accepted: texts.errors.termsNotAccepted,
 };
 
 // The server's sentences for these have details, such as the amount that is left.

@@ -5,11 +5,14 @@ import { shortened } from '../format/text.js';
 import { formatMoney, formatTime, formatWhole } from '../format/locale.js';
 import { setData, setText } from '../parts/element.js';
 import { pathOf } from '../parts/lot_image.js';
+import { listHashOf } from '../parts/sale_words.js';
 import { isDarkEnough } from '../state/house.js';
 import { texts } from '../texts/texts.js';
 import { mayOpen } from './views.js';
 
 const NAME_SHOWN = 24;
+// Longer names of a house are set in smaller type.
+const LONG_HOUSE = 20;
 
 export class Masthead {
   #links = document.querySelectorAll('.nav a');
@@ -19,6 +22,7 @@ export class Masthead {
   #house = document.getElementById('house');
   #logo = document.getElementById('logo');
   #staff = document.querySelector('.nav [data-section="operators"]');
+  #toList = document.querySelectorAll('.brand, .nav [data-section="auctions"]');
   #about = document.getElementById('about');
   #model;
 
@@ -42,8 +46,15 @@ export class Masthead {
     }
   }
 
-  // Returns the number of auctions in which the user was outbid.
-  draw() {
+  // Returns the number of auctions in which the user was outbid. lot: the one whose page is open.
+  draw(lot) {
+    const { identity, sales, house } = this.#model;
+    const where = lot ?? identity.limitScope(sales.current, house.currency);
+    const left = sales.loaded ? identity.leftFor(where) : null;
+    setText(this.#account.lastElementChild,
+      left === null ? '' : texts.shell.amountLeft(formatMoney(left, where.currency)));
+    const hash = listHashOf(sales.chosen);
+    for (const link of this.#toList) if (link.hash !== hash) link.href = hash;
     const { outbid } = this.#model.standings.count();
     this.#outbid.parentElement.hidden = outbid === 0;
     setText(this.#outbid, outbid === 0 ? '' : formatWhole(outbid));
@@ -53,6 +64,7 @@ export class Masthead {
   #drawHouse() {
     const { name, profile } = this.#model.house;
     setText(this.#house, name);
+    setData(this.#house, 'long', String(name.length > LONG_HOUSE));
     this.#logo.hidden = profile.logo === null;
     if (profile.logo !== null) this.#logo.src = pathOf(profile.logo);
     this.#about.hidden = ['terms', 'payment', 'opening_hours'].every((key) => profile[key] === '');
@@ -76,13 +88,11 @@ export class Masthead {
     this.#drawAccount(identity);
   }
 
-  #drawAccount({ account, left }) {
-    const [names, leftWords] = this.#account.children;
-    const [name, number] = names.children;
+  #drawAccount({ account }) {
+    const [name, number] = this.#account.firstElementChild.children;
     this.#account.href = account === null ? '#/in' : '#/account';
     setText(name, account === null ? texts.shell.signIn : account.name);
     setText(number, account === null ? '' : `#${account.number}`);
-    setText(leftWords, left === null ? '' : texts.shell.amountLeft(formatMoney(left)));
   }
 }
 

@@ -7,6 +7,7 @@ import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { saleNameOf } from '../../parts/sale_words.js';
 import { displayName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
@@ -17,6 +18,7 @@ import { sessionsPanel } from './session_list.js';
 
 export class AccountPage {
   title = texts.account.title;
+  #model;
   #identity;
   #heading = element('h2', { className: 'page-title data' });
   #facts = element('dl', { className: 'facts' });
@@ -29,7 +31,9 @@ export class AccountPage {
   #sessions;
   #tokens = new Tokens();
 
-  constructor({ identity }) {
+  constructor(model) {
+    const { identity } = model;
+    this.#model = model;
     this.#identity = identity;
     this.#signIn = new OwnSignIn(identity);
     this.#sessions = sessionsPanel(identity);
@@ -57,20 +61,29 @@ export class AccountPage {
   }
 
   draw() {
-    const { account, left } = this.#identity;
+    const { account } = this.#identity;
     if (account === null) return;
     setText(this.#heading, displayName(`#${account.number}`));
     this.#forBidding.hidden = !account.for_bidding;
     this.#tokens.root.hidden = account.for_bidding;
     const facts = [[texts.account.role, ROLE_WORDS[account.role] ?? account.role]];
-    if (left === null) facts.push([texts.account.limit, texts.account.noLimit]);
-    else {
-      facts.push([texts.account.limit, formatMoney(account.limit)],
-        [texts.account.used, formatMoney(account.committed)],
-        [texts.account.left, formatMoney(left)]);
-    }
+    if (account.limit === null) facts.push([texts.account.limit, texts.account.noLimit]);
+    else facts.push(...this.#limitFacts());
     this.#facts.replaceChildren(...facts.map(([term, value]) => element('div', {},
       element('dt', { textContent: term }), element('dd', { textContent: value }))));
+  }
+
+  #limitFacts() {
+    const { identity, sales: { current: sale }, house } = this.#model;
+    const where = identity.limitScope(sale, house.currency);
+    const money = (amount) => formatMoney(amount, where.currency);
+    const inSale = (words) => (sale === null ? words : `${words} · ${saleNameOf(sale)}`);
+    return [
+      [sale === null ? texts.account.limit : texts.account.limitInEachSale,
+        money(identity.account.limit)],
+      [inSale(texts.account.used), money(identity.committedFor(where))],
+      [inSale(texts.account.left), money(identity.leftFor(where))],
+    ];
   }
 
   close() {}

@@ -11,9 +11,10 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { displayName } from '../../state/account_names.js';
 import { hasBids, isOpen } from '../../state/auction.js';
-import { isScheduled, isSealed, isSeller } from '../../state/rules.js';
+import { isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { identifyBidder } from './ask_name.js';
+import { withTerms } from './ask_terms.js';
 
 export class AuctionActions {
   #identity;
@@ -25,14 +26,15 @@ export class AuctionActions {
   #close;
   #cancel;
 
-  constructor(id, { identity }) {
+  constructor(id, { identity, store }) {
     this.#identity = identity;
     this.#buy = new ConfirmedAction({
       action: texts.actions.buy, title: texts.actions.buyTitle, busyWords: texts.actions.buying,
       warning: texts.actions.buyWarning,
       perform: async (onRetry) => {
         const bidder = await identifyBidder(identity);
-        if (bidder !== null) await buyNow(id, bidder, onRetry);
+        if (bidder === null) return;
+        await withTerms(store.auction(id), identity, () => buyNow(id, bidder, onRetry));
       },
     });
     this.#retract = new ConfirmedAction({
@@ -70,7 +72,7 @@ export class AuctionActions {
     const price = formatMoneyBriefly(rules?.buy_now_price, currency);
     this.#buy.draw({
       possible: open && rules?.can_buy_now === true && identity.mayBid
-        && !isSeller(auction, identity),
+        && !isPaused(auction) && !isSeller(auction, identity),
       name, action: texts.actions.buyFor(price), outcome: texts.actions.youPay(price),
     });
     const { control } = this.#retracted;

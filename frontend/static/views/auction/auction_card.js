@@ -8,8 +8,8 @@ import { LotImage } from '../../parts/lot_image.js';
 import { hashOf } from '../../parts/router.js';
 import { STANDING_WORDS } from '../../parts/standing.js';
 import { WatchButton } from '../../parts/watch_button.js';
-import { hasBids, isOpen } from '../../state/auction.js';
-import { fallenPrice, isScheduled, isSealed } from '../../state/rules.js';
+import { hasBids, isOpen, lotNumberOf } from '../../state/auction.js';
+import { fallenPrice, isPaused, isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 
 // The widths of a card in auctions.css.
@@ -52,6 +52,7 @@ export class AuctionCard {
     setText(this.#number, numberOf(auction) || shortened(auction.category, TEXT_SHOWN));
     if (before?.name !== auction.name) setText(this.#link, shortened(auction.name, TEXT_SHOWN));
     setData(this.root, 'status', auction.status);
+    setData(this.root, 'picture', String(auction.images.length > 0));
     const standing = this.#model.standings.of(auction);
     this.#standing.hidden = standing === null;
     this.#state.hidden = standing !== null;
@@ -84,15 +85,17 @@ export class AuctionCard {
     setText(this.#price, price);
     setData(this.#price, 'long', String(price.length > LONG_PRICE));
     const remaining = auction.closing_time - now;
-    const isLast = isOpen(auction) && auction.closing_time > 0 && remaining < SOON_SECONDS;
+    const isLast = isOpen(auction) && !isPaused(auction) && auction.closing_time > 0
+      && remaining < SOON_SECONDS;
     setData(this.root, 'phase', isLast ? 'soon' : '');
     setText(this.#time, timeOf(auction, remaining, now));
   }
 }
 
 // "Lot 12", or '' if the number is unknown.
-export function numberOf({ lot }) {
-  return lot === 0 ? '' : texts.lot.number(lot);
+export function numberOf(auction) {
+  const number = lotNumberOf(auction);
+  return number === '' ? '' : texts.lot.number(number);
 }
 
 export function priceOf(auction, now) {
@@ -103,7 +106,9 @@ export function priceOf(auction, now) {
 
 export function timeOf(auction, remaining, now) {
   if (!isOpen(auction)) return texts.lot.ended;
+  if (isPaused(auction)) return texts.lot.paused;
   if (isScheduled(auction)) {
+    if (auction.rules.opens_at === 0) return texts.lot.preview; // it opens with its sale
     return texts.list.opensIn(formatRemaining(Math.max(1, auction.rules.opens_at - now)));
   }
   return auction.closing_time > 0 ? formatRemaining(remaining) : texts.lot.open;

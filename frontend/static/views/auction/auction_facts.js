@@ -8,7 +8,9 @@ import { EXTENDED_SHOWN_SECONDS, SOON_SECONDS, TEXT_SHOWN } from '../../limits.j
 import { element, setData, setText } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
 import { hasBids, isOpen } from '../../state/auction.js';
-import { fallenPrice, isAtItsLastEnd, isScheduled, isSealed } from '../../state/rules.js';
+import {
+  fallenPrice, isAtItsLastEnd, isPaused, isScheduled, isSealed,
+} from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 
 // The price, the leading bidder and the number of bids.
@@ -74,6 +76,9 @@ function resultOf(auction) {
     return { label: texts.lot.soldFor, price: rules.price ?? price, before: texts.lot.to,
       name: rules.winner, count };
   }
+  if (auction.isVoided) {
+    return { label: texts.lot.unsold, price, before: texts.corrections.voidResult, count };
+  }
   const bids = hasBids(auction);
   const label = bids ? texts.lot.highestBid : texts.lot.startingBid;
   if (auction.cancelled) return { label, price, before: texts.lot.withdrawn, count };
@@ -120,6 +125,10 @@ export class AuctionTime {
     if (!isOpen(auction)) {
       const label = auction.status === 'ENDED' ? texts.lot.ended : texts.lot.closed;
       this.#show(label, auction.closing_time > 0 ? formatTime(auction.closing_time) : '', 'over');
+    } else if (isPaused(auction)) {
+      this.#show(texts.lot.bidding, texts.lot.paused, 'endless');
+    } else if (isScheduled(auction) && auction.rules.opens_at === 0) {
+      this.#show(texts.lot.bidding, texts.lot.notOpen, 'endless'); // it opens with its sale
     } else if (isScheduled(auction)) {
       const remaining = auction.rules.opens_at - this.#clock.now();
       this.#show(texts.lot.opensIn, formatRemaining(remaining, texts.lot.openingNow), 'endless');

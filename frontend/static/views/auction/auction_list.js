@@ -1,8 +1,10 @@
-// The list of lots: all of them, or those of the user. The address contains the search, the choice
-// and the order.
+// The list of lots: those of a sale, those without one, or those of the user. The address contains
+// the sale, the search, the choice and the order.
 
+import { ServerSearch } from '../../connection/server_search.js';
 import { element, newId, setData, setText } from '../../parts/element.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
+import { saleNameOf } from '../../parts/sale_words.js';
 import { STANDING_WORDS } from '../../parts/standing.js';
 import { VirtualGrid } from '../../parts/virtual_grid.js';
 import { formatWhole } from '../../format/locale.js';
@@ -11,9 +13,11 @@ import { CATEGORIES_SHOWN, REORDER_MS } from '../../limits.js';
 import {
   countCategories, FIRST_SORT, inOrder, LIVE_SORTS, matcher, SORTS,
 } from '../../state/list_order.js';
+import { NO_SALE } from '../../state/sales.js';
 import { STANDINGS } from '../../state/standings.js';
 import { texts } from '../../texts/texts.js';
 import { AuctionCard } from './auction_card.js';
+import { SaleHead } from './sale_head.js';
 
 const ALL = 'all';
 const IN_CATEGORY = 'in ';
@@ -32,7 +36,12 @@ export class AuctionList {
   #newAuctions = document.getElementById('new-auctions');
   #empty = document.getElementById('auctions-empty');
   #gridRoot = document.getElementById('auction-grid');
+  #truncated = document.getElementById('truncated');
   #grid;
+  #saleHead;
+  #serverSearch;
+  #path = ['auctions'];
+  #chosenSort = null; // null: the usual order of this list
   #isMine = null; // null before the first open()
   #choice = ALL; // a name of #choices
   #choiceNodes = new Map(); // by name
@@ -43,14 +52,23 @@ export class AuctionList {
   #pointedAt = -Infinity;
   #timer = null;
 
-  // model: store, standings, watchList, identity, clock. requestDraw asks for a draw().
+  // model: store, sales, standings, watchList, identity, clock. requestDraw asks for a draw().
   constructor(model, requestDraw) {
     this.#model = model;
     this.#requestDraw = requestDraw;
     this.#grid = new VirtualGrid(
       this.#gridRoot, (id) => new AuctionCard(id, model), requestDraw);
     this.#search.addEventListener('input', () => this.#applyQuery());
-    this.#sort.addEventListener('change', () => this.#applyQuery());
+    this.#sort.addEventListener('change', () => {
+      this.#chosenSort = this.#sort.value;
+      this.#applyQuery();
+    });
+    this.#saleHead = new SaleHead(model.sales);
+    this.#title.after(this.#saleHead.root);
+    this.#serverSearch = new ServerSearch(model, () => {
+      this.#reorder();
+      requestDraw();
+    });
     this.#show.addEventListener('change', ({ target }) => {
       this.#choice = target.value;
       this.#applyQuery();
@@ -66,17 +84,25 @@ export class AuctionList {
   }
 
   get root() { return this.#root; }
-  get title() { return this.#isMine ? texts.shell.mine : texts.list.title; }
+
+  get title() {
+    const { current, chosen } = this.#model.sales;
+    if (this.#isMine) return texts.shell.mine;
+    if (current !== null) return saleNameOf(current);
+    return chosen === NO_SALE ? texts.sales.without : texts.list.title;
+  }
 
   // isReturn: the user comes back to an earlier page, and finds the list in the order that it had.
   open({ path, query }, isReturn) {
     const before = this.#query;
     this.#isMine = path[0] === 'mine';
-    setText(this.#title, this.title);
-    setData(this.#root, 'kind', this.#isMine ? 'mine' : 'auctions');
+    const saleId = path[0] === 'sales' ? path[1] ?? null : null;
+    this.#path = saleId === null ? [this.#isMine ? 'mine' : 'auctions'] : ['sales', saleId];
     if (this.#isMine) this.#findMine();
+    else this.#model.sales.choose(saleId);
     this.#search.value = query.get('q') ?? '';
-    this.#sort.value = Object.hasOwn(SORTS, query.get('sort')) ? query.get('sort') : FIRST_SORT;
+    this.#chosenSort = Object.hasOwn(SORTS, query.get('sort')) ? query.get('sort') : null;
+    this.#drawHead();
     const show = CHOICES.find((name) => name === query.get('show')) ?? ALL;
     this.#choice = query.has('category') ? IN_CATEGORY + query.get('category') : show;
     if (isReturn && this.#query === before) {
@@ -94,6 +120,9 @@ export class AuctionList {
   // changes: from Store.takeChanges().
   draw(changes) {
     const { store } = this.#model;
+    if (changes.all && this.#drawHead()) this.#reorder();
+    if (!this.#isMine) this.#serverSearch.ask(this.#search.value, this.#category);
+    this.#truncated.hidden = !this.#isTruncated;
     if (changes.all || changes.arrived || changes.ends) this.#outdated = true;
     const hasChanged = changes.people || changes.ids.size > 0;
     // Any change can make a lot one of the user's.
@@ -116,6 +145,49 @@ export class AuctionList {
     for (const card of this.#grid.cards) card.tick();
   }
 
+  // Returns true if the list shows another sale than before.
+  #drawHead() {
+    const { current, chosen } = this.#model.sales;
+    const before = this.#root.dataset.sale;
+    setData(this.#root, 'sale', current?.id ?? '');
+    setText(this.#title, this.title);
+    const kind = current === null && chosen === null ? 'auctions' : 'sale';
+    setData(this.#root, 'kind', this.#isMine ? 'mine' : kind);
+    this.#saleHead.draw(!this.#isMine);
+    this.#sort.value = this.#chosenSort ?? this.#usualSort;
+    return before !== this.#root.dataset.sale;
+  }
+
+  get #usualSort() {
+    return this.#isMine || this.#model.sales.current === null ? FIRST_SORT : 'number';
+  }
+
+  get #category() {
+    return this.#choice.startsWith(IN_CATEGORY) ? this.#choice.slice(IN_CATEGORY.length) : null;
+  }
+
+  get #isTruncated() {
+    const { sales, backlog } = this.#model;
+    return !this.#isMine && backlog?.lacks(sales.current?.id ?? null) === true;
+  }
+
+  // True if the address names a sale that does not exist, or is not read yet.
+  get #isSaleUnknown() {
+    const { current, chosen } = this.#model.sales;
+    return !this.#isMine && current === null && chosen !== null && chosen !== NO_SALE;
+  }
+
+  // Those of the current sale, or those without a sale.
+  get #lots() {
+    const { store, sales } = this.#model;
+    const all = [...store.auctions.values()];
+    if (this.#isSaleUnknown) return [];
+    // Otherwise the lots without a sale would appear for a moment.
+    if (!sales.loaded && all.some((lot) => lot.sale_id !== null)) return [];
+    const saleId = sales.current?.id ?? null;
+    return all.filter((lot) => lot.sale_id === saleId);
+  }
+
   // True while the user has scrolled down, points at a card or has focused one. Cards must not move
   // then.
   get #keepsOrder() {
@@ -127,12 +199,12 @@ export class AuctionList {
 
   // The part of the address for the list as it is.
   get #query() {
-    const isCategory = this.#choice.startsWith(IN_CATEGORY);
-    return hashOf([this.#isMine ? 'mine' : 'auctions'], {
+    const category = this.#category;
+    return hashOf(this.#path, {
       q: this.#search.value.trim(),
-      category: isCategory ? this.#choice.slice(IN_CATEGORY.length) : null,
-      show: isCategory || this.#choice === ALL ? null : this.#choice,
-      sort: this.#sort.value === FIRST_SORT ? null : this.#sort.value,
+      category,
+      show: category !== null || this.#choice === ALL ? null : this.#choice,
+      sort: this.#chosenSort === this.#usualSort ? null : this.#chosenSort,
     });
   }
 
@@ -146,7 +218,12 @@ export class AuctionList {
   #reorder() {
     setData(this.#root, 'choice', this.#choice);
     this.#drawChoices();
-    this.#listed = inOrder(this.#found, this.#sort.value).map(({ id }) => id);
+    const lots = this.#found;
+    this.#listed = inOrder(lots, this.#sort.value).map(({ id }) => id);
+    // All cards have the same height, so large pictures leave a gap for each lot without one.
+    const all = this.#isMine ? lots : this.#lots;
+    const hasPictures = 2 * all.filter(({ images }) => images.length > 0).length > all.length;
+    setData(this.#gridRoot, 'layout', hasPictures ? 'tiles' : 'rows');
     this.#listedIds = new Set(this.#listed);
     this.#orderedAt = performance.now();
     this.#outdated = false;
@@ -154,24 +231,26 @@ export class AuctionList {
 
   // The lots of the choice that match the search.
   get #found() {
-    return this.#chosen.filter(matcher(this.#search.value));
+    const matches = matcher(this.#search.value);
+    if (this.#isMine) return this.#chosen.filter(matches);
+    this.#serverSearch.ask(this.#search.value, this.#category);
+    return this.#chosen.filter((lot) => matches(lot) || this.#serverSearch.found.has(lot.id));
   }
 
   get #chosen() {
-    const { store, standings, watchList } = this.#model;
+    const { standings, watchList } = this.#model;
     const choice = this.#choice;
-    if (choice.startsWith(IN_CATEGORY)) {
-      const wanted = choice.slice(IN_CATEGORY.length);
-      return [...store.auctions.values()].filter(({ category }) => category === wanted);
-    }
+    const wanted = this.#category;
+    if (wanted !== null) return this.#lots.filter(({ category }) => category === wanted);
     if (choice === 'selling') return this.#sold;
     if (choice === 'watching') {
-      return watchList.auctions.filter(({ id }) => !this.#isMine || !standings.has(id));
+      return this.#isMine ? watchList.auctions.filter(({ id }) => !standings.has(id))
+        : this.#lots.filter(({ id }) => watchList.has(id));
     }
     if (STANDINGS.includes(choice)) {
       return standings.auctions.filter((lot) => standings.of(lot) === choice);
     }
-    return this.#isMine ? watchList.auctions : [...store.auctions.values()];
+    return this.#isMine ? watchList.auctions : this.#lots;
   }
 
   get #sold() {
@@ -200,12 +279,14 @@ export class AuctionList {
 
   // [name, words, count] of each choice that has lots.
   get #choices() {
-    const { store, standings, watchList } = this.#model;
-    const marked = watchList.auctions.length;
+    const { standings, watchList } = this.#model;
     if (!this.#isMine) {
-      const rest = [['watching', texts.list.watching, marked], ...categoriesOf(store)];
-      return [[ALL, texts.list.all, store.auctions.size], ...rest];
+      const lots = this.#lots;
+      const watched = lots.filter(({ id }) => watchList.has(id)).length;
+      const rest = [['watching', texts.list.watching, watched], ...categoriesOf(lots)];
+      return [[ALL, texts.list.all, lots.length], ...rest];
     }
+    const marked = watchList.auctions.length;
     const counts = standings.count();
     const bidOn = STANDINGS.reduce((sum, name) => sum + counts[name], 0);
     return [
@@ -235,8 +316,13 @@ export class AuctionList {
   }
 
   #emptyMessage() {
-    const { store, identity } = this.#model;
-    if (!store.loaded) return texts.list.waiting;
+    const { store, sales, identity, backlog } = this.#model;
+    if (sales.loaded && this.#isSaleUnknown) return texts.sales.missing;
+    if (!store.loaded || !sales.loaded) return texts.list.waiting;
+    if (!this.#isMine && this.#lots.length === 0) {
+      const isComplete = !store.truncated || backlog?.has(sales.current?.id ?? null);
+      return isComplete || this.#isTruncated ? texts.list.none : texts.list.waiting;
+    }
     if (store.auctions.size === 0) return texts.list.none;
     if (!this.#isMine || this.#search.value !== '') return texts.list.noMatch;
     if (identity.name === '') return texts.list.noName;
@@ -252,8 +338,8 @@ function choiceNode(name, words) {
 }
 
 // The choices for the largest categories, sorted by name.
-function categoriesOf(store) {
-  return countCategories(store.auctions.values()).slice(0, CATEGORIES_SHOWN)
+function categoriesOf(lots) {
+  return countCategories(lots).slice(0, CATEGORIES_SHOWN)
     .sort(([a], [b]) => a.localeCompare(b))
     .map(([name, count]) => [IN_CATEGORY + name, shortened(name, CATEGORY_SHOWN), count]);
 }

@@ -7,11 +7,13 @@ import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
+import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
 import { isOpen } from '../../state/auction.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
+import { NO_SALE } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { LotActions } from '../selling/lot_actions.js';
 import { AuctionActions, ShareLink } from './auction_actions.js';
@@ -19,6 +21,7 @@ import { numberOf } from './auction_card.js';
 import { AuctionPrice, AuctionTime } from './auction_facts.js';
 import { BidForm } from './bid_form.js';
 import { BidsPanel } from './bids_panel.js';
+import { CorrectionsPanel } from './corrections_panel.js';
 import { Gallery } from './gallery.js';
 import { RulesPanel, SellerPanel } from './rules_panel.js';
 
@@ -28,6 +31,7 @@ export class AuctionPage {
   #id = null;
   #parts = null; // the nodes for the current lot
   #heading = element('h2', { className: 'lot-title data' });
+  #back = element('a', { className: 'back data' });
   #trouble = element('p', { className: 'empty' });
   #body = element('div', { className: 'lot' });
 
@@ -35,8 +39,7 @@ export class AuctionPage {
     this.#model = model;
     this.#requestDraw = requestDraw;
     this.root = element('div', { className: 'view auction-page' },
-      element('a', { className: 'back', href: '#/auctions', textContent: `← ${texts.lot.back}` }),
-      this.#trouble, this.#body);
+      this.#back, this.#trouble, this.#body);
   }
 
   get title() { return shortened(this.#heading.textContent || texts.lot.number(this.#id), 60); }
@@ -59,6 +62,7 @@ export class AuctionPage {
     const auction = this.#model.store.auction(this.#id);
     const missing = auction === undefined;
     setData(this.root, 'status', missing ? 'MISSING' : auction.status);
+    this.#drawSale(auction);
     this.#trouble.hidden = !missing;
     this.#parts.show(!missing);
     if (missing) {
@@ -71,6 +75,17 @@ export class AuctionPage {
 
   tick() {
     this.#parts?.tick();
+  }
+
+  // The lot's sale becomes the one that the page shows.
+  #drawSale(auction) {
+    const { sales } = this.#model;
+    if (auction !== undefined && sales.loaded && auction.sale_id !== (sales.current?.id ?? null)) {
+      sales.choose(auction.sale_id ?? NO_SALE);
+    }
+    const { current, chosen } = sales;
+    this.#back.setAttribute('href', listHashOf(chosen));
+    setText(this.#back, `← ${current === null ? texts.lot.back : saleNameOf(current)}`);
   }
 
   #leave() {
@@ -106,6 +121,7 @@ class Parts {
   #description = element('p', { className: 'lot-description data' });
   #bids;
   #bidsPanel;
+  #corrections = new CorrectionsPanel();
   #rules = new RulesPanel();
   #proof;
   #receipts;
@@ -138,7 +154,7 @@ class Parts {
       this.#standing.root, this.#bar, this.#bidForm.root, this.#actions.buy, this.#seller.root,
       this.#selling.root, this.#actions.root);
     this.#details = element('div', { className: 'lot-details' },
-      this.#description, this.#bidsPanel.root, this.#rules.root,
+      this.#description, this.#corrections.root, this.#bidsPanel.root, this.#rules.root,
       element('section', { className: 'panel proof' },
         element('h3', { textContent: texts.lot.more }),
         element('p', { textContent: texts.lot.proofWords }),
@@ -162,8 +178,10 @@ class Parts {
   }
 
   emptyMessage() {
-    if (!this.#model.store.loaded || this.#bids.problem === null) return texts.list.waiting;
     const { problem } = this.#bids;
+    const { store } = this.#model;
+    if (store.isDiscarded(this.#id)) return texts.lot.missing;
+    if (!store.loaded || problem === null) return texts.list.waiting;
     return problem.status === 404 ? texts.lot.missing : problem.message;
   }
 
@@ -180,6 +198,7 @@ class Parts {
     this.#bidForm.draw(auction);
     this.#seller.draw(auction, this.#model.identity);
     this.#rules.draw(auction);
+    this.#corrections.draw(auction, changes.all || changes.people);
     this.#actions.draw(auction);
     this.#selling.draw(auction);
     // A proof shows the number of bids, which is secret until the end.

@@ -10,11 +10,12 @@ import {
 } from '../../limits.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { statusLine } from '../../parts/form_status.js';
+import { saleStateOf } from '../../parts/sale_words.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen } from '../../state/auction.js';
+import { isOpen, voidedAt } from '../../state/auction.js';
 import { nextBids } from '../../state/next_bids.js';
 import { highestOffer } from '../../state/receipts.js';
-import { fallenPrice, isScheduled, isSealed, isSeller } from '../../state/rules.js';
+import { fallenPrice, isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { askAmount, confirmBid, confirmPurchase } from './ask_amount.js';
 import { identifyBidder } from './ask_name.js';
@@ -99,7 +100,7 @@ export class BidForm {
     this.#auction = auction;
     const { identity } = this.#model;
     const open = isOpen(auction);
-    const mayBid = open && identity.mayBid && !isScheduled(auction);
+    const mayBid = open && identity.mayBid && !isScheduled(auction) && !isPaused(auction);
     const forGuests = mayBid && identity.isAtDesk;
     const own = mayBid && !this.#sellsToItself;
     const amounts = own && !this.#leads ? this.#nextAmounts() : [];
@@ -112,8 +113,11 @@ export class BidForm {
     this.#other.hidden = isFixed || !own || showsForm;
     this.#guest.hidden = !forGuests;
     this.#form.hidden = !showsForm;
-    // An operator's own next bid is more prominent than the form for guests.
-    this.#submit.classList.toggle('button-primary', !forGuests || amounts.length === 0);
+    // One button is filled. The desk always has the form, and it counts once something is typed.
+    const isTyped = this.#guestText !== '' || this.#amount.value !== '';
+    const isFormFirst = showsForm && (!forGuests || isTyped || amounts.length === 0);
+    this.#submit.classList.toggle('button-primary', isFormFirst);
+    this.#next[0].root.classList.toggle('button-primary', !isFormFirst);
     this.#drawWords(auction);
     this.#showStatus();
   }
@@ -169,9 +173,13 @@ export class BidForm {
   #hintInWords() {
     const auction = this.#auction;
     const { rules } = auction;
-    const { identity, stream } = this.#model;
+    const { identity, stream, sales } = this.#model;
     if (!isOpen(auction)) return '';
     if (stream.state === 'paused') return texts.bid.paused;
+    if (isPaused(auction)) return texts.sales.paused;
+    if (isScheduled(auction) && rules.opens_at === 0) {
+      return saleStateOf({ ...sales.find(auction.sale_id), state: 'PREVIEW' });
+    }
     if (isScheduled(auction)) return texts.bid.opens(formatFullTime(rules.opens_at));
     if (!identity.mayBid) return identity.account === null ? texts.bid.needsCard : '';
     if (this.#sellsToItself) {
@@ -193,8 +201,9 @@ export class BidForm {
     if (problem !== undefined) return problem;
     const { rules, currency, current_bid: price } = this.#auction;
     const takesMost = Boolean(rules?.proxy);
+    const { identity } = this.#model;
     const standing = takesMost || isSealed(this.#auction)
-      ? highestOffer(this.#auctionId, this.#model.identity.name) : null;
+      ? highestOffer(this.#auctionId, identity.name, voidedAt(this.#auction, identity)) : null;
     if (standing !== null && amount < standing) {
       return (takesMost ? texts.bid.stands : texts.bid.higherStands)(
         formatMoneyBriefly(standing, currency));
@@ -328,6 +337,9 @@ export class BidForm {
   #setResult(resultFor) {
     this.#resultFor = resultFor;
     this.draw(this.#auction);
+    // On phones the button is fixed to the lower edge, and may be far from this line.
+    const isForUser = ['refused', 'beaten', 'done'].includes(this.#status.dataset.outcome);
+    if (isForUser) this.#status.scrollIntoView({ block: 'nearest' });
   }
 }
 

@@ -7,7 +7,7 @@ import { TEXT_SHOWN } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen } from '../../state/auction.js';
+import { correctionAt, isOpen } from '../../state/auction.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { countOfBids } from './auction_facts.js';
@@ -67,7 +67,12 @@ export class BidsPanel {
       ? texts.lot.hideAutomatic : texts.lot.showAutomatic(count, formatWhole(count)));
     this.#rows.root.hidden = bids.length === 0;
     this.#rows.draw(bids.filter((bid, i) => this.#showsAutomatic || !isFolded(bid, i))
-      .map((bid) => ({ ...bid, currency })).reverse());
+      .map((bid) => ({ ...bid, currency, isVoided: this.#isVoided(bid) })).reverse());
+  }
+
+  // In the list of bids a correction looks like a retraction.
+  #isVoided({ retracted_by: bidder, timestamp }) {
+    return bidder !== '' && correctionAt(this.#auction, timestamp)?.kind === 'void_bid';
   }
 
   tick() {
@@ -87,7 +92,8 @@ function bidRow(bid) {
       textContent: formatMoney(bid.amount, bid.currency) }));
 }
 
-function bidderCell({ bidder, automatic, retracted_by: retractedBy }) {
+function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoided }) {
+  if (isVoided) return [texts.lot.voided(nameOf(retractedBy))];
   if (retractedBy !== '') {
     return [bidder === '' ? texts.lot.retractedAll(nameOf(retractedBy))
       : texts.lot.retracted(nameOf(retractedBy), nameOf(bidder))];

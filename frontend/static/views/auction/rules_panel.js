@@ -39,7 +39,8 @@ function sentencesOf(auction) {
   const add = (condition, make) => { if (condition) sentences.push(make()); };
 
   add(rules.outcome, () => outcomeOf(rules, money));
-  add(open && isScheduled(auction), () => texts.rules.opens(formatFullTime(rules.opens_at)));
+  add(open && isScheduled(auction) && rules.opens_at > 0,
+    () => texts.rules.opens(formatFullTime(rules.opens_at)));
   add(rules.format === 'sealed_first_price', () => texts.rules.sealed);
   add(rules.format === 'vickrey', () => texts.rules.vickrey);
   add(rules.dutch, () => texts.rules.dutch(

@@ -2,23 +2,27 @@
 // bid.
 
 import { readLeanAuction } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { reasonIn, RequestError } from '../../connection/requests.js';
 import { updateIdentitySoon } from '../../connection/session.js';
 import { placeBid } from '../../connection/writes.js';
 import { formatMoney, formatMoneyBriefly } from '../../format/locale.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen } from '../../state/auction.js';
+import { isOpen, voidedAt } from '../../state/auction.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
+import { withTerms } from './ask_terms.js';
+
+// Refusals with status 409 that have nothing to do with the price.
+const NOT_OF_PRICE = ['over_limit', 'sale_paused', 'terms_not_accepted'];
 
 // bid: { bidder, amount } or { bidder, max_amount }. current() returns the lot's latest state.
 // Returns { accepted, isTemporary, resultFor(auction) }; resultFor() returns { words, outcome }.
 // isTemporary: the server could not be reached.
 export async function sendBid(auctionId, bid, identity, current, onRetry) {
-  const standing = highestOffer(auctionId, bid.bidder);
+  const standing = highestOffer(auctionId, bid.bidder, voidedAt(current(), identity));
   try {
-    await placeBid(auctionId, bid, onRetry);
+    await withTerms(current(), identity, () => placeBid(auctionId, bid, onRetry));
     const describe = identity.is(bid.bidder) ? ownResult : guestResult;
     return {
       accepted: true, isTemporary: false,
@@ -26,8 +30,12 @@ export async function sendBid(auctionId, bid, identity, current, onRetry) {
     };
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
-    const refusal = error.code === 'over_limit' ? overLimit(error, bid, identity)
-      : await refusalFor(error, auctionId, bid.amount ?? bid.max_amount, current());
+    if (NOT_OF_PRICE.includes(error.code)) {
+      const resultFor = error.code === 'over_limit' ? overLimit(error, bid, identity, current())
+        : refused(error.message);
+      return { accepted: false, isTemporary: false, resultFor };
+    }
+    const refusal = await refusalFor(error, auctionId, bid.amount ?? bid.max_amount, current());
     return {
       accepted: false, isTemporary: error.isTemporary,
       // The leader lacks nothing, for example after pressing twice.
@@ -94,10 +102,11 @@ function refused(words) {
 }
 
 // The server's message to the account itself names the amount that is left.
-function overLimit(error, { bidder }, identity) {
+function overLimit(error, { bidder }, identity, auction) {
   if (!identity.is(bidder)) return refused(texts.bid.overLimit(displayName(bidder)));
-  const left = Number(/([\d.]+) is left/.exec(error.message)?.[1]);
-  return refused(texts.bid.overOwnLimit(formatMoney(Number.isNaN(left) ? identity.left : left)));
+  const named = Number(/([\d.]+) is left/.exec(reasonIn(error.answer))?.[1]);
+  const left = Number.isNaN(named) ? identity.leftFor(auction) : named;
+  return refused(texts.bid.overOwnLimit(formatMoney(left, auction.currency)));
 }
 
 // The server's answer says that the bid was too low; the lot's state says how high it must be.

@@ -3,15 +3,17 @@
 import { formatMoney, formatTime } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
+import { correctionInWords } from '../../parts/correction_words.js';
 import { element, phrase } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
-import { bidInPayload } from '../../state/auction.js';
+import { bidInPayload, correctionAt } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
 
 export const EVENT_TYPES = {
   created: texts.history.created, edited: texts.history.edited, opened: texts.history.opened,
   bid: texts.history.bid, extended: texts.history.extended, retracted: texts.history.retracted,
   closed: texts.history.closed, ended: texts.history.ended, settled: texts.history.settled,
+  paused: texts.history.paused, corrected: texts.history.corrected,
 };
 
 // Returns nodes and strings for append(). auction: undefined if it is not in the store.
@@ -28,7 +30,7 @@ export function plainSentenceOf(event, auction) {
 }
 
 // Returns a text and the values for its places.
-function wordsOf({ event_type: type, payload }, auction) {
+function wordsOf({ event_type: type, payload, timestamp }, auction) {
   switch (type) {
     case 'created': return [texts.history.eventCreated];
     case 'opened': return [texts.history.eventOpened];
@@ -41,8 +43,17 @@ function wordsOf({ event_type: type, payload }, auction) {
     case 'ended': return wordsOfEnd(payload, auction,
       texts.history.eventEndedWon, texts.history.eventEndedUnsold);
     case 'settled': return [texts.history.eventSettled];
+    case 'paused': return [texts.history.eventPaused];
+    case 'corrected': return wordsOfCorrection(timestamp, auction);
     default: return ['{1}', `${type} ${payload}`];
   }
+}
+
+// The payload is English, so the words come from the lot's list of corrections.
+function wordsOfCorrection(timestamp, auction) {
+  const correction = auction && correctionAt(auction, timestamp);
+  return correction === undefined ? [texts.corrections.corrected]
+    : ['{1}', correctionInWords(correction, auction.currency)];
 }
 
 function wordsOfEnd(winner, auction, won, unsold) {

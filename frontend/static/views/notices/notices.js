@@ -5,6 +5,7 @@ import { shortened } from '../../format/text.js';
 import { NOTICE_MS, NOTICES_SHOWN, NOTIFICATION_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
+import { STANDINGS } from '../../state/standings.js';
 import { texts } from '../../texts/texts.js';
 
 const NAME_SHOWN = 80;
@@ -13,35 +14,50 @@ const NAME_SHOWN = 80;
 const TITLES = {
   outbid: texts.notices.outbid, extended: texts.notices.extended, won: texts.notices.won,
   lost: texts.notices.lost, unsold: texts.notices.unsold, offered: texts.notices.offered,
+  corrected: texts.notices.corrected,
 };
 
+// Notices of one kind merge into one, so that many lots that end together do not fill the screen.
 export class Notices {
   #root = document.getElementById('notices');
-  #notices = new Map(); // by auction
+  #lots = new Map(); // { kind, auction, words } by auction
+  #notices = new Map(); // by kind, oldest first
   #notifiedAt = -Infinity;
 
-  // kind: a key of TITLES. auction: { id, name }.
+  // kind: a key of TITLES. auction: { id, name }. It replaces the notice about the same auction.
   show(kind, auction, words) {
-    this.#add(kind, auction, words);
+    this.withdraw(auction);
+    this.#lots.set(auction.id, { kind, auction, words });
+    this.#draw(kind);
     this.#notify(kind, auction, words);
   }
 
   // True if a notice about this auction is on the page.
   has(id) {
-    return this.#notices.has(id);
+    return this.#lots.has(id);
   }
 
   // Removes a notice that is no longer true.
   withdraw({ id }) {
-    this.#notices.get(id)?.close();
+    const { kind } = this.#lots.get(id) ?? {};
+    if (this.#lots.delete(id)) this.#draw(kind);
   }
 
-  // A new notice replaces the one about the same auction.
-  #add(kind, auction, words) {
-    this.withdraw(auction);
+  #draw(kind) {
+    this.#notices.get(kind)?.remove();
+    this.#notices.delete(kind);
+    const lots = [...this.#lots.values()].filter((lot) => lot.kind === kind);
+    if (lots.length === 0) return;
     if (this.#notices.size >= NOTICES_SHOWN) this.#notices.values().next().value.close();
-    const notice = new Notice(kind, auction, words, () => this.#notices.delete(auction.id));
-    this.#notices.set(auction.id, notice);
+    const onClose = () => {
+      this.#notices.delete(kind);
+      for (const { auction } of lots) this.#lots.delete(auction.id);
+    };
+    const names = lots.map(({ auction }) => auction.name).reverse().join(', ');
+    const notice = lots.length === 1 ? new Notice(kind, lots[0].auction, lots[0].words, onClose)
+      : new Notice(kind, { name: texts.notices.severalLots(lots.length), href: listOf(kind) },
+        shortened(names, NAME_SHOWN), onClose);
+    this.#notices.set(kind, notice);
     notice.wait();
     this.#root.append(notice.root);
   }
@@ -53,9 +69,14 @@ export class Notices {
     this.#notifiedAt = performance.now();
     // The browser replaces a notification with the same tag, also from another tab.
     const heading = texts.notices.heading(TITLES[kind], shortened(name, NAME_SHOWN));
-    const notification = new Notification(heading, {
-      body: words, tag: `${kind}-${id}`, icon: 'favicon.svg',
-    });
+    let notification;
+    try {
+      notification = new Notification(heading, {
+        body: words, tag: `${kind}-${id}`, icon: 'favicon.svg',
+      });
+    } catch {
+      return; // on Android only a service worker can show one
+    }
     notification.addEventListener('click', () => {
       focus();
       location.hash = hashOf(['auctions', id]);
@@ -64,17 +85,23 @@ export class Notices {
   }
 }
 
+// The page that lists the lots of a merged notice.
+function listOf(kind) {
+  if (kind === 'offered') return hashOf(['mine', 'purchases']);
+  return hashOf(['mine'], { show: STANDINGS.includes(kind) ? kind : null });
+}
+
 export class Notice {
   #onClose;
   #timer;
 
-  constructor(kind, { id, name }, words, onClose) {
+  constructor(kind, { id, name, href = hashOf(['auctions', id]) }, words, onClose) {
     this.#onClose = onClose;
     const dismiss = element('button', { className: 'notice-dismiss', type: 'button' }, '×');
     dismiss.setAttribute('aria-label', texts.notices.dismiss);
     dismiss.addEventListener('click', () => this.close());
     const link = element('a', {
-      className: 'data', href: hashOf(['auctions', id]), textContent: shortened(name, NAME_SHOWN),
+      className: 'data', href, textContent: shortened(name, NAME_SHOWN),
     });
     link.addEventListener('click', () => this.close());
     this.root = element('div', { className: 'notice' },
@@ -91,9 +118,15 @@ export class Notice {
   }
 
   close() {
-    clearTimeout(this.#timer);
-    this.root.remove();
+    if (!this.root.isConnected) return;
+    this.remove();
     this.#onClose();
+  }
+
+  // For a notice that another one replaces.
+  remove() {
+    this.root.remove();
+    clearTimeout(this.#timer);
   }
 
   // Closes it after NOTICE_MS, unless the user reads or uses it.

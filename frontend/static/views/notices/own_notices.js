@@ -6,10 +6,15 @@ import { formatMoney, formatTime } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { NOTICES_REMEMBERED } from '../../limits.js';
 import { displayName } from '../../state/account_names.js';
+import { hasBids } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
 
 const NAME_SHOWN = 80;
-const KINDS = ['outbid', 'extended', 'won', 'lost', 'unsold', 'offered'];
+const KINDS = ['outbid', 'extended', 'won', 'lost', 'unsold', 'offered', 'corrected'];
+const CORRECTED_WORDS = new Map([
+  ['bid_voided', texts.lot.ownVoided], ['maximum_shown', texts.notices.maximumShown],
+  ['result_changed', texts.notices.resultChanged], ['amended', texts.notices.amended],
+]);
 
 export class OwnNotices {
   #model;
@@ -29,15 +34,18 @@ export class OwnNotices {
   // text: a notice as JSON. Most are for other users, so it is parsed only if it contains the
   // user's name, in any case.
   handle(text) {
-    const { identity, standings } = this.#model;
+    const { identity, standings, watchList } = this.#model;
     const name = JSON.stringify(identity.name).toLowerCase();
     const own = identity.name !== '' && text.toLowerCase().includes(name);
     if (!own && !text.includes('"recipient":""')) return;
     const notice = readNotice(text);
     if (notice === null || this.#isRepeated(notice)) return;
     const known = standings.has(notice.id);
-    if (notice.recipient === '' ? !known : !identity.is(notice.recipient)) return;
-    if (notice.kind === 'extended') {
+    const follows = notice.kind === 'corrected' ? watchList.has(notice.id) : known;
+    if (notice.recipient === '' ? !follows : !identity.is(notice.recipient)) return;
+    if (notice.kind === 'corrected') {
+      this.#showCorrection(notice);
+    } else if (notice.kind === 'extended') {
       this.#showExtension(notice);
     } else if (notice.kind === 'offered') {
       this.#showOffer(notice);
@@ -59,13 +67,14 @@ export class OwnNotices {
 
   #handleStanding(auction, before, after) {
     // Without an earlier standing the user has just bought the auction, and the form shows the
-    // result.
+    // result; or the house has awarded it for a bid on paper.
+    const isNews = before !== undefined || auction.corrections.at(-1)?.kind === 'award';
     const isOver = after === 'won' || after === 'lost';
     // The lot's own page shows where the user stands.
     const isSeen = this.#openId() === auction.id && !document.hidden;
-    if (before === 'leading' && after === 'outbid' && !isSeen) {
+    if (before === 'leading' && after === 'outbid' && hasBids(auction) && !isSeen) {
       this.#showOutbid(auction);
-    } else if (isOver && before !== undefined && this.#openId() !== auction.id) {
+    } else if (isOver && isNews && this.#openId() !== auction.id) {
       this.#showEnd(auction, after);
     } else {
       this.#notices.withdraw(auction);
@@ -81,7 +90,7 @@ export class OwnNotices {
     const { rules, cancelled } = auction;
     if (after === 'won') {
       this.#notices.show('won', auction, texts.notices.wonWords(priceOf(auction)));
-    } else if (cancelled || rules?.outcome === 'UNSOLD') {
+    } else if (cancelled || auction.isVoided || rules?.outcome === 'UNSOLD') {
       this.#notices.show('unsold', auction, rules?.reserve_met === false
         ? texts.notices.reserveWords : texts.notices.unsoldWords);
     } else {
@@ -99,6 +108,23 @@ export class OwnNotices {
     if (auction === undefined) return;
     this.#notices.show('extended', auction,
       texts.notices.extendedWords(formatTime(notice.closingTime)));
+  }
+
+  // A notice for all followers of a lot must not replace one about the user's own bid.
+  async #showCorrection({ id, recipient, reason }) {
+    const { store, standings, backlog } = this.#model;
+    if (recipient === '' && (this.#openId() === id || this.#notices.has(id))) return;
+    if (recipient !== '' && store.auction(id) === undefined) {
+      standings.join(id);
+      await backlog.readMine();
+    }
+    const auction = store.auction(id);
+    if (auction === undefined) return;
+    if (reason === 'result_changed' && standings.of(auction) === 'won' && this.#notices.has(id)) {
+      return;
+    }
+    this.#notices.show('corrected', auction,
+      CORRECTED_WORDS.get(reason) ?? texts.corrections.corrected);
   }
 
   // The user can answer on the page of purchases.
@@ -130,7 +156,7 @@ function readNotice(text) {
     && typeof raw.recipient === 'string';
   return valid ? {
     eventId: raw.event_id, kind: raw.kind, id: raw.auction_id, recipient: raw.recipient,
-    closingTime: raw.closing_time, amount: raw.amount,
+    closingTime: raw.closing_time, amount: raw.amount, reason: raw.reason,
   } : null;
 }
 
@@ -145,6 +171,6 @@ function nameOf(bidder) {
 function isInView(id) {
   const card = document.querySelector(`.card[data-auction-id="${CSS.escape(id)}"]`);
   if (card === null || document.hidden) return false;
-  const { top, bottom } = card.getBoundingClientRect();
-  return card.checkVisibility() && bottom > 0 && top < innerHeight;
+  const { top, bottom } = card.getBoundingClientRect(); // both are 0 for a hidden card
+  return bottom > 0 && top < innerHeight;
 }

@@ -7,6 +7,7 @@ import { changeAuction } from '../../connection/writes.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { element, setText } from '../../parts/element.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
 import { statement } from './statement.js';
 
@@ -33,6 +34,7 @@ export class PurchasesPage {
       this.#offers, this.#status, this.#print);
     model.identity.listen((renamed) => { if (renamed) this.#refresh.now(); });
     model.house.listen(() => this.#show());
+    model.sales.listen(() => this.#refresh.now());
   }
 
   open() {
@@ -67,10 +69,23 @@ export class PurchasesPage {
     if (this.#answer === null) return;
     const lots = this.#answer.winners.flatMap((winner) => winner.lots);
     this.#print.hidden = lots.length === 0;
-    this.#statement.replaceChildren(lots.length === 0
-      ? element('p', { className: 'empty', textContent: texts.settlement.nothingWon })
-      : statement(lots, this.#model));
+    this.#statement.replaceChildren(...(lots.length === 0
+      ? [element('p', { className: 'empty', textContent: texts.settlement.nothingWon })]
+      : this.#statements(lots)));
     this.#offers.replaceChildren(...this.#answer.offers.map((lot) => this.#offer(lot)));
+  }
+
+  // One for each sale, the newest first, and one for the lots without a sale.
+  #statements(lots) {
+    const { sales } = this.#model;
+    const saleOf = (lot) => sales.find(lot.sale_id ?? null) ?? null;
+    if (lots.every((lot) => saleOf(lot) === null)) return [statement(lots, this.#model)];
+    return [null, ...sales.all].reverse().flatMap((sale) => {
+      const own = lots.filter((lot) => saleOf(lot) === sale);
+      const textContent = sale === null ? texts.sales.without : saleNameOf(sale);
+      return own.length === 0 ? [] : element('section', { className: 'panel' },
+        element('h3', { className: 'data', textContent }), statement(own, this.#model));
+    });
   }
 
   #offer(lot) {

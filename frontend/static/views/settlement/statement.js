@@ -4,6 +4,7 @@
 import { formatMoney, formatTime } from '../../format/locale.js';
 import { element } from '../../parts/element.js';
 import { Table, dataText } from '../../parts/table.js';
+import { lotNumberOf } from '../../state/auction.js';
 import { isCollected, isPaid, sumsOf } from '../../state/settlement.js';
 import { texts } from '../../texts/texts.js';
 
@@ -30,9 +31,9 @@ export function sumWords(lots) {
 }
 
 // With the number in the catalogue.
-export function titleOf({ auction_id: id, name }, store) {
-  const number = store.auction(id)?.lot ?? 0;
-  return number === 0 ? name : `${number}. ${name}`;
+export function titleOf({ auction_id: id, name, lot_number: inSale }, store) {
+  const number = inSale || lotNumberOf(store.auction(id) ?? {});
+  return number === '' ? name : `${number}. ${name}`;
 }
 
 function stateOf(lot) {

@@ -1,0 +1,48 @@
+// Lets the server search for the list while the store lacks some of the lots.
+
+import { SEARCH_CHARACTERS, SEARCH_DELAY_MS } from '../limits.js';
+
+export class ServerSearch {
+  #model;
+  #onFound;
+  #key = '';
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+  /** @type {Set<string>} The ids of the lots that were found. */
+  found = new Set();
+
+  /**
+   * @param {any} model sales, store, and later backlog
+   * @param {() => void} onFound
+   */
+  constructor(model, onFound) {
+    this.#model = model;
+    this.#onFound = onFound;
+    // A snapshot empties the store.
+    model.store.listen({ snapshot: () => { this.#key = ''; } });
+  }
+
+  /**
+   * Does nothing if the search is that of the last call.
+   * @param {string} words
+   * @param {string | null} category
+   */
+  ask(words, category) {
+    const { backlog, sales } = this.#model;
+    if (backlog === undefined) return;
+    const saleId = sales.current?.id ?? null;
+    const q = [...words.trim().replace(/^#/, '')].slice(0, SEARCH_CHARACTERS).join('') || null;
+    const key = JSON.stringify([saleId, q, category]);
+    if (key === this.#key) return;
+    this.#key = key;
+    this.found = new Set();
+    clearTimeout(this.#timer);
+    if ((q === null && category === null) || backlog.has(saleId)) return;
+    this.#timer = setTimeout(async () => {
+      const ids = await backlog.search({ saleId, q, category });
+      if (key !== this.#key) return;
+      this.found = new Set(ids);
+      this.#onFound();
+    }, SEARCH_DELAY_MS);
+  }
+}

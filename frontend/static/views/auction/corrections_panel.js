@@ -1,0 +1,47 @@
+// The house's corrections of a lot, oldest first, with the text that each amendment has replaced.
+
+import { element, timeElement } from '../../parts/element.js';
+import { correctionInWords, FIELD_WORDS } from '../../parts/correction_words.js';
+import { pathOf } from '../../parts/lot_image.js';
+import { displayName } from '../../state/account_names.js';
+import { texts } from '../../texts/texts.js';
+
+const TEXT_FIELDS = ['name', 'description', 'category'];
+
+export class CorrectionsPanel {
+  #list = element('ol');
+  #drawn = 0;
+  root = element('section', { className: 'panel corrections', hidden: true },
+    element('h3', { textContent: texts.corrections.title }), this.#list);
+
+  /**
+   * @param {{corrections: any[], currency: string | null}} auction
+   * @param {boolean} hasNewNames
+   */
+  draw({ corrections, currency }, hasNewNames) {
+    this.root.hidden = corrections.length === 0;
+    if (corrections.length === this.#drawn && !hasNewNames) return;
+    this.#drawn = corrections.length;
+    this.#list.replaceChildren(...corrections.map((correction) => element('li', {},
+      element('p', { className: 'data', textContent: correctionInWords(correction, currency) }),
+      element('p', { className: 'label data' }, timeElement(correction.time),
+        correction.by === '' ? '' : ` · ${texts.corrections.by(displayName(correction.by))}`),
+      ...earlierOf(correction))));
+  }
+}
+
+/** @param {{changed: string[], earlier: Record<string, any>}} correction */
+function earlierOf({ changed, earlier }) {
+  const line = (/** @type {string} */ field, /** @type {any[]} */ ...content) => element(
+    'p', { className: 'correction-earlier data' },
+    element('span', { className: 'label' }, texts.corrections.earlier(FIELD_WORDS[field])), ' ',
+    ...content);
+  const lines = TEXT_FIELDS.filter((field) => changed.includes(field))
+    .map((field) => line(field, earlier[field] || '–'));
+  /** @type {{large: string}[]} */
+  const images = earlier.images;
+  if (images.length === 0) return lines;
+  return [...lines, line('images', ...images.flatMap(({ large }, i) => [
+    element('a', { href: pathOf(large), textContent: texts.lot.image(i + 1, images.length) }), ' ',
+  ]))];
+}
