@@ -41,12 +41,14 @@ export function correctionInWords(correction, currency) {
 
 /**
  * @param {Parameters<typeof correctionInWords>[0]} correction
- * @param {string | null} currency
+ * @param {any} currency
  */
 function effectOf({ kind, bidder = '', price = null, all = false, changed = [] }, currency) {
   const name = shortened(displayName(bidder), TEXT_SHOWN);
   const fields = changed.filter((field) => Object.hasOwn(FIELD_WORDS, field));
-  if (kind === 'void_bid') return (all ? texts.corrections.voidAll : texts.corrections.voidBid)(name);
+  if (kind === 'void_bid') {
+    return all ? texts.corrections.voidAll(name) : texts.corrections.voidBid(name);
+  }
   if (kind === 'award') return texts.corrections.award(name, formatMoney(price, currency));
   if (kind === 'void_result') return texts.corrections.voidResult;
   return fields.length === 0 ? texts.corrections.corrected

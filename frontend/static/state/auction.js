@@ -89,6 +89,7 @@ function readCorrections(raw) {
     bidder: text(correction?.bidder),
     price: Number.isFinite(correction?.price) ? correction.price : null,
     all: correction?.all === true,
+    bid_number: correction?.bid_number ?? null, // of a voided bid: its entry in the list of bids
     changed: Array.isArray(correction?.changed) ? correction.changed.map(text) : [],
     earlier: {
       name: text(correction?.earlier?.name),

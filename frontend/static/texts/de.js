@@ -476,6 +476,8 @@ export default {
     actAccepted: 'Das Angebot wurde angenommen',
     actDeclined: 'Das Angebot wurde abgelehnt',
     actExtended: 'Ende verschoben',
+    actResumed: 'Bieten fortgesetzt',
+    actDiscarded: 'Mit der Auktion verworfen',
     actClockSet: 'Uhr gestellt',
     actCancelled: 'Zurückgezogen',
 

@@ -467,6 +467,8 @@ export default {
     actAccepted: 'The offer was accepted',
     actDeclined: 'The offer was declined',
     actExtended: 'The end was moved',
+    actResumed: 'Bidding resumed',
+    actDiscarded: 'Discarded with its sale',
     actClockSet: 'The clock was set',
     actCancelled: 'Cancelled',
 

@@ -7,7 +7,7 @@ import { TEXT_SHOWN } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { displayName } from '../../state/account_names.js';
-import { correctionAt, isOpen } from '../../state/auction.js';
+import { isOpen } from '../../state/auction.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { countOfBids } from './auction_facts.js';
@@ -59,7 +59,9 @@ export class BidsPanel {
 
   #drawRows() {
     const { bids } = this.#list;
-    const { currency } = this.#auction;
+    const { currency, corrections } = this.#auction;
+    // In the list of bids a correction looks like a retraction.
+    const voided = new Set(corrections.map(({ bid_number: number }) => bids[number]));
     const isFolded = ({ automatic }, i) => automatic && i < bids.length - 1;
     const count = bids.filter(isFolded).length;
     this.#fold.hidden = count === 0;
@@ -67,12 +69,7 @@ export class BidsPanel {
       ? texts.lot.hideAutomatic : texts.lot.showAutomatic(count, formatWhole(count)));
     this.#rows.root.hidden = bids.length === 0;
     this.#rows.draw(bids.filter((bid, i) => this.#showsAutomatic || !isFolded(bid, i))
-      .map((bid) => ({ ...bid, currency, isVoided: this.#isVoided(bid) })).reverse());
-  }
-
-  // In the list of bids a correction looks like a retraction.
-  #isVoided({ retracted_by: bidder, timestamp }) {
-    return bidder !== '' && correctionAt(this.#auction, timestamp)?.kind === 'void_bid';
+      .map((bid) => ({ ...bid, currency, isVoided: voided.has(bid) })).reverse());
   }
 
   tick() {

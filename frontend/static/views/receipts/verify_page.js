@@ -3,6 +3,7 @@
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { PROOF_FILE_BYTES, RECEIPT_FILE_BYTES, TEXT_SHOWN } from '../../limits.js';
+import { correctionInWords } from '../../parts/correction_words.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FileField } from '../../parts/file_field.js';
@@ -144,10 +145,13 @@ const DONE = {
   cancel: texts.receipts.actCancelled, extend: texts.receipts.actExtended,
   settle: texts.receipts.actSettled, offer_lot: texts.receipts.actOffered,
   accept_lot: texts.receipts.actAccepted, decline_lot: texts.receipts.actDeclined,
-  set_clock: texts.receipts.actClockSet,
+  set_clock: texts.receipts.actClockSet, open: texts.history.eventOpened,
+  pause: texts.history.eventPaused, resume: texts.receipts.actResumed,
+  move_end: texts.receipts.actExtended, discard: texts.receipts.actDiscarded,
 };
 
-function wordsOf({ act, bidder, amount, max_amount: most }, currency) {
+function wordsOf(line, currency) {
+  const { act, bidder, amount, max_amount: most } = line;
   const name = typeof bidder === 'string' ? shortened(bidder, TEXT_SHOWN) : texts.receipts.somebody;
   const much = (value) => (
     Number.isFinite(value) ? formatMoney(value, currency) : texts.receipts.hidden);
@@ -156,6 +160,9 @@ function wordsOf({ act, bidder, amount, max_amount: most }, currency) {
       ? texts.receipts.actBid(name, much(amount)) : texts.receipts.actBidUpTo(name, much(most));
     case 'buy_now': return texts.receipts.actBought(name);
     case 'retract': return texts.receipts.actRetracted(name);
+    case 'correct': return correctionInWords({
+      ...line, bidder: name, reason: String(line.reason), changed: Object.keys(line),
+    }, currency);
     default: return DONE[act] ?? shortened(String(act ?? '–'), TEXT_SHOWN);
   }
 }
