@@ -116,7 +116,8 @@ const TRANSACTIONS = { transactions: [
 
 const PAGES = ['auctions', 'auctions?q=zzz', 'mine', 'mine/bids', 'sell', 'history', 'verify',
   'account', 'operators', 'operators/people', 'operators/cards', 'operators/poster',
-  'operators/audit', 'operators/house', 'operators/mails', 'in'];
+  'operators/audit', 'operators/house', 'operators/mails', 'operators/status', 'operators/desk',
+  'operators/sales/new', 'in'];
 
 for (const [device, viewport, colorScheme] of [
   ['phone', { width: 390, height: 844 }, 'light'],

@@ -256,6 +256,7 @@ scenario('the notice of an accepted offer has its reason in the page’s languag
     await dashboard.go(new URL(link).hash);
     await dashboard.page.getByRole('textbox', { name: 'Ihr Name' }).fill('Ida');
     await button(dashboard.page, 'Teilnehmen').click();
+    await dashboard.page.getByRole('link', { name: 'Zustand' }).click();
     await expectText(rowsOf(dashboard, 'Nachrichten über Zuschläge').filter({ hasText: 'Uwe' }),
       /Angebot angenommen/);
   }, { live: false, contextOptions: { locale: 'de-DE' } });
@@ -287,7 +288,8 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   const refused = refusalsOf(dashboard);
   await page.getByRole('link', { name: 'Desk' }).click();
   await expectText(page.getByRole('navigation', { name: 'Operators' }).getByRole('link'),
-    'Payment\nPeople\nCards\nPoster');
+    'Bid entry\nPayment\nPeople\nCards\nPoster');
+  await page.getByRole('link', { name: 'People' }).click();
   const people = rowsOf(dashboard, 'People');
   await expectText(people.filter({ hasText: 'Carl' }), /Clerk/);
   await expectCount(people.filter({ hasText: 'Olga' }).getByRole('button'), 0);

@@ -6,12 +6,17 @@ import { element } from '../parts/element.js';
 import { ScrollMemory } from '../parts/scroll_memory.js';
 import { texts } from '../texts/texts.js';
 
+const WITH_SALES = ['tables.css', 'sales.css'];
 const DEFERRED = {
   auction: { file: 'auction/auction_page.js', view: 'AuctionPage', style: 'auction_page.css' },
   bids: { file: 'receipts/bids_page.js', view: 'BidsPage', style: 'tables.css' },
   sell: { file: 'selling/sell_page.js', view: 'SellPage', style: 'forms.css' },
   verify: { file: 'receipts/verify_page.js', view: 'VerifyPage', style: 'tables.css' },
   history: { file: 'history/history_page.js', view: 'HistoryPage', style: 'tables.css' },
+  sales: { file: 'sales/sales_page.js', view: 'SalesPage', style: WITH_SALES },
+  sale: { file: 'sales/sale_page.js', view: 'SalePage', style: WITH_SALES },
+  saleForm: { file: 'sales/sale_form.js', view: 'SaleForm', style: 'forms.css' },
+  desk: { file: 'desk/desk_page.js', view: 'DeskPage', style: WITH_SALES },
   status: { file: 'operators/operators_page.js', view: 'OperatorsPage', style: 'tables.css' },
   people: { file: 'operators/people_page.js', view: 'PeoplePage', style: 'tables.css' },
   cards: { file: 'operators/cards_page.js', view: 'CardsPage', style: 'cards.css' },
@@ -40,7 +45,7 @@ const SECTIONS = [
   'sell', 'history', 'verify', 'account', 'components', 'screen', 'about', 'unsubscribe',
 ];
 const OPERATORS_VIEWS = [
-  'settlement', 'people', 'cards', 'poster', 'labels', 'house', 'mails', 'audit',
+  'status', 'desk', 'settlement', 'people', 'cards', 'poster', 'labels', 'house', 'mails', 'audit',
 ];
 
 // Everybody may open the views and sections that are missing here.
@@ -52,6 +57,10 @@ const RIGHTS = {
   sell: (identity) => identity.maySell,
   operators: (identity) => mayOpen('status', identity) || identity.isAtDesk,
   status: (identity) => identity.isOpenMode || identity.mayAudit,
+  sales: (identity) => identity.isOperator,
+  sale: (identity) => identity.isOperator,
+  saleForm: (identity) => identity.isOperator,
+  desk: (identity) => identity.isAtDesk,
   people: (identity) => identity.isAtDesk,
   cards: (identity) => identity.isAtDesk,
   poster: (identity) => identity.isAtDesk,
@@ -163,7 +172,8 @@ export class Views {
   async #make(name) {
     if (!this.#made.has(name)) {
       const { file, view: className, style } = DEFERRED[name];
-      const [module] = await Promise.all([importModule(`views/${file}`), loadStyle(style)]);
+      const [module] = await Promise.all(
+        [importModule(`views/${file}`), ...[style].flat().map(loadStyle)]);
       if (module === null) return null;
       if (!this.#made.has(name)) {
         const view = new module[className](this.#model, this.#requestDraw);
@@ -176,13 +186,17 @@ export class Views {
   }
 }
 
-function placeOf({ path: [first, second] }, identity) {
+function placeOf({ path: [first, second, third, fourth] }, identity) {
   if (first === 'auctions' && second !== undefined) return { section: 'auctions', name: 'auction' };
   if (first === 'mine' && (second === 'bids' || second === 'purchases')) {
     return { section: 'mine', name: second };
   }
   if (first === 'operators') {
-    const start = mayOpen('status', identity) ? 'status' : 'people';
+    if (second === 'sales' && third !== undefined) {
+      const isForm = third === 'new' || fourth === 'edit';
+      return { section: 'operators', name: isForm ? 'saleForm' : 'sale' };
+    }
+    const start = ['sales', 'desk'].find((name) => mayOpen(name, identity)) ?? 'status';
     return { section: 'operators', name: OPERATORS_VIEWS.includes(second) ? second : start };
   }
   if (SECTIONS.includes(first)) return { section: first, name: first };
@@ -192,7 +206,7 @@ function placeOf({ path: [first, second] }, identity) {
 
 const styles = new Map();
 
-function loadStyle(file) {
+export function loadStyle(file) {
   if (!styles.has(file)) {
     styles.set(file, new Promise((resolve) => {
       const link = element('link', { rel: 'stylesheet', href: `styles/${file}` });

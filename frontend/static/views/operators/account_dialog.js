@@ -10,6 +10,7 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
+import { offerToVoidBids } from '../corrections/open_bids.js';
 import { LimitField, RoleField } from './account_fields.js';
 
 // account: { number, name, role, state, limit }. Resolves when the dialog is closed.
@@ -67,7 +68,12 @@ class AccountDialog {
     newLink.addEventListener('click', () => this.#makeLink(number));
     this.#suspend.addEventListener('click', () => {
       const next = this.#state === 'active' ? 'suspended' : 'active';
-      this.#change({ state: next }, () => this.#setState(next));
+      this.#status.follow(async (onRetry) => {
+        await write('PATCH', this.#path, { state: next }, onRetry);
+        this.#setState(next);
+        return next === 'suspended' && identity.isOperator
+          ? offerToVoidBids(`#${number}`, title.textContent) : null;
+      }, (voided) => voided ?? texts.account.saved);
     });
     signOut.addEventListener('click', () => this.#signOut(title.textContent));
     remove.addEventListener('click', () => this.#remove(title.textContent));
@@ -96,7 +102,7 @@ class AccountDialog {
       ? texts.operators.suspend : texts.operators.activate);
   }
 
-  #change(fields, onDone = () => {}) {
+  #change(fields, onDone) {
     this.#status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry), () => {
       onDone();
       return texts.account.saved;

@@ -1,18 +1,20 @@
 // Makes accounts for guests, and prints a card with a sign-in code for each.
 
 import { write } from '../../connection/writes.js';
-import { formatWhole } from '../../format/locale.js';
-import { CARDS_AT_ONCE } from '../../limits.js';
+import { daysAfter } from '../../format/dates.js';
+import { formatWhole, locale } from '../../format/locale.js';
+import { CARD_DAYS, CARDS_AT_ONCE } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { texts } from '../../texts/staff_texts.js';
 import { LimitField, RoleField } from './account_fields.js';
 import { OperatorsHead } from './operators_head.js';
-import { PrintForm, PrintPanel, withLimit } from './print_panel.js';
+import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class CardsPage {
   title = texts.operators.cards;
+  #model;
   #identity;
   #head;
   #count = new Field(texts.operators.cardsCount, element('input', {
@@ -23,7 +25,9 @@ export class CardsPage {
   #form;
   #result = new PrintPanel();
 
-  constructor({ identity }) {
+  constructor(model) {
+    const { identity } = model;
+    this.#model = model;
     this.#identity = identity;
     this.#head = new OperatorsHead('cards', texts.operators.cards, identity);
     this.#form = new PrintForm([this.#count, this.#limit, this.#role], texts.operators.makeCards,
@@ -58,18 +62,23 @@ export class CardsPage {
   }
 
   #show(accounts, limit) {
+    // The last day on which a card works until midnight.
+    const lastDay = new Date(daysAfter(this.#model.clock.now(), CARD_DAYS - 1) * 1_000)
+      .toLocaleDateString(locale(), { dateStyle: 'medium' });
+    const words = withLimit(texts.operators.cardText, limit, this.#model);
+    const text = `${words} ${texts.operators.cardUntil(lastDay)}`;
     const cards = element('ol', { className: 'cards' },
-      ...accounts.map((account) => card(account, limit)));
+      ...accounts.map((account) => card(account, text, this.#model)));
     cards.setAttribute('aria-label', texts.operators.cards);
     this.#result.show(cards, accounts[0].link);
   }
 }
 
-function card({ number, link, qr }, limit) {
+function card({ number, link, qr }, textContent, model) {
   return element('li', { className: 'guest-card' },
     qrCode(qr, texts.operators.codeOf(number)),
-    element('div', { className: 'guest-card-words' },
+    element('div', { className: 'guest-card-words' }, houseLine(model),
       element('strong', { textContent: `#${number}` }),
-      element('p', { textContent: withLimit(texts.operators.cardText, limit) }),
+      element('p', { textContent }),
       element('p', { className: 'guest-card-link', textContent: link })));
 }

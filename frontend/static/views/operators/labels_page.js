@@ -3,18 +3,25 @@
 import { readCodes } from '../../connection/reads.js';
 import { formatFullTime, formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import { BID_SHEET_LINES, CODES_A_REQUEST, LABELS_AT_ONCE, TEXT_SHOWN } from '../../limits.js';
+import {
+  BID_SHEET_LINES, CODES_A_REQUEST, LABELS_AT_ONCE, LOT_NUMBER, TEXT_SHOWN,
+} from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { pathOf } from '../../parts/lot_image.js';
 import { qrCode } from '../../parts/qr_code.js';
-import { isOpen } from '../../state/auction.js';
+import { isOpen, lotNumberOf } from '../../state/auction.js';
+import { byCatalogue } from '../../state/list_order.js';
+import { incrementAt } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
+import { lotsOf, RUNNING, SaleField } from '../sales/sale_field.js';
 import { OperatorsHead } from './operators_head.js';
-import { PrintForm, PrintPanel } from './print_panel.js';
+import { houseLine, PrintForm, PrintPanel } from './print_panel.js';
 
 export class LabelsPage {
   title = texts.room.labels;
-  #store;
+  #model;
+  #sale;
   #head;
   #kind = new Field(texts.room.print, element('select', { name: 'kind' },
     element('option', { value: 'labels', textContent: texts.room.labels }),
@@ -24,33 +31,42 @@ export class LabelsPage {
   #form;
   #result = new PrintPanel(texts.room.printHint);
 
-  constructor({ identity, store }) {
-    this.#store = store;
-    this.#head = new OperatorsHead('labels', texts.room.labels, identity);
-    this.#form = new PrintForm([this.#kind, this.#lots], texts.room.prepare,
+  constructor(model) {
+    this.#model = model;
+    this.#sale = new SaleField(model, ['PREVIEW', ...RUNNING, 'CLOSED'], () => this.draw());
+    this.#head = new OperatorsHead('labels', texts.room.labels, model.identity);
+    this.#form = new PrintForm([this.#sale, this.#kind, this.#lots], texts.room.prepare,
       () => this.#prepare());
     this.root = element('div', { className: 'view sheet print-view' }, this.#head.root,
       this.#form.root, this.#result.root);
   }
 
-  open() {}
+  open({ query }) {
+    this.#sale.open(query);
+  }
+
   close() {}
   tick() {}
 
   draw() {
     this.#head.draw();
+    this.#sale.draw();
+    this.#model.backlog?.need(this.#sale.id);
   }
 
   #prepare() {
     const wanted = numbersIn(this.#lots.value);
     if (!this.#lots.showProblem(wanted === null ? texts.room.lotsWanted : null)) return;
-    const lots = [...this.#store.auctions.values()]
-      .filter((lot) => (wanted.length === 0 ? isOpen(lot) : isAmong(lot.lot, wanted)))
-      .sort((a, b) => a.lot - b.lot).slice(0, LABELS_AT_ONCE);
+    const { backlog } = this.#model;
+    const isLoading = !backlog?.has(this.#sale.id) && !backlog?.lacks(this.#sale.id);
+    if (!this.#lots.showProblem(isLoading ? texts.room.lotsLoading : null)) return;
+    const lots = lotsOf(this.#model, this.#sale.id)
+      .filter((lot) => (wanted.length === 0 ? isOpen(lot) : isAmong(lotNumberOf(lot), wanted)))
+      .sort(byCatalogue).slice(0, LABELS_AT_ONCE);
     if (!this.#lots.showProblem(lots.length === 0 ? texts.room.noSuchLots : null)) return;
     this.#form.status.follow(() => codesOf(lots), (codes) => {
       const make = this.#kind.value === 'sheets' ? sheet : label;
-      const nodes = lots.map((lot, i) => make(lot, codes[i].qr));
+      const nodes = lots.map((lot, i) => make(lot, codes[i].qr, this.#model));
       this.#result.show(element('ol', { className: this.#kind.value }, ...nodes), codes[0].link);
       return texts.room.prepared(lots.length, formatWhole(lots.length));
     });
@@ -66,38 +82,57 @@ async function codesOf(lots) {
   return codes;
 }
 
-// Reads numbers and ranges, as in "1-40, 45". Returns [[from, to], …], or null for other text.
+// Reads numbers and ranges, as in "1-40, 45A". Returns [{ from, to } or { number }, …], or null for
+// other text.
 function numbersIn(text) {
   const parts = text.split(/[,;]/).map((part) => part.trim()).filter((part) => part !== '');
-  const ranges = parts.map((part) => /^#?(\d+)(?:\s*[-–]\s*#?(\d+))?$/.exec(part));
-  if (ranges.includes(null)) return null;
-  return ranges.map(([, from, to = from]) => [Number(from), Number(to)]);
+  const wanted = parts.map((part) => {
+    const [, from, to] = /^#?(\d+)\s*[-–]\s*#?(\d+)$/.exec(part) ?? [];
+    if (from !== undefined) return { from: Number(from), to: Number(to) };
+    const number = part.replace(/^#/, '').toLowerCase();
+    return LOT_NUMBER.test(number) && /\d/.test(number) ? { number } : null;
+  });
+  return wanted.includes(null) ? null : wanted;
 }
 
-function isAmong(number, ranges) {
-  return ranges.some(([from, to]) => from <= number && number <= to);
+// 12A is in a range that has 12.
+function isAmong(text, wanted) {
+  const whole = parseInt(text, 10);
+  return wanted.some(({ from, to, number }) => (
+    number === text.toLowerCase() || (from <= whole && whole <= to)));
 }
 
-function label(lot, qr) {
+function label(lot, qr, model) {
+  const number = lotNumberOf(lot);
   return element('li', { className: 'guest-card lot-label' },
-    qrCode(qr, texts.room.codeOf(lot.lot)),
-    element('div', { className: 'guest-card-words' },
-      element('strong', { textContent: String(lot.lot) }), ...wordsOf(lot)));
+    qrCode(qr, texts.room.codeOf(number)),
+    element('div', { className: 'guest-card-words' }, houseLine(model),
+      element('strong', { textContent: number }), ...wordsOf(lot)));
 }
 
-function sheet(lot, qr) {
+function sheet(lot, qr, model) {
+  const number = lotNumberOf(lot);
+  const picture = lot.images.slice(0, 1).map(({ small }) => (
+    element('img', { src: pathOf(small), alt: '' })));
   const lines = Array.from({ length: BID_SHEET_LINES }, () => (
     element('tr', {}, element('td'), element('td'))));
   return element('li', { className: 'bid-sheet' },
-    element('header', {},
-      element('div', {}, element('strong', { textContent: texts.lot.number(lot.lot) }),
-        ...wordsOf(lot)),
-      qrCode(qr, texts.room.codeOf(lot.lot))),
+    element('header', {}, ...picture,
+      element('div', {}, houseLine(model),
+        element('strong', { textContent: texts.lot.number(number) }), ...wordsOf(lot),
+        element('p', { textContent: stepWords(lot) })),
+      qrCode(qr, texts.room.codeOf(number))),
     element('table', {},
       element('thead', {}, element('tr', {},
         element('th', { textContent: texts.room.sheetBidder }),
         element('th', { textContent: texts.room.sheetAmount }))),
       element('tbody', {}, ...lines)));
+}
+
+// Paper has one step: that at the starting bid.
+function stepWords({ starting_bid: start, rules, currency }) {
+  const step = incrementAt(start, rules?.increments);
+  return step === 0 ? '' : texts.room.sheetStep(formatMoney(step, currency));
 }
 
 function wordsOf(lot) {

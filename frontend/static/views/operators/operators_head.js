@@ -6,10 +6,11 @@ import { texts } from '../../texts/staff_texts.js';
 import { mayOpen } from '../views.js';
 
 const PAGES = {
-  status: texts.operators.status, settlement: texts.settlement.title,
+  sales: texts.staff.title, desk: texts.desk.title, settlement: texts.settlement.title,
   people: texts.operators.people, cards: texts.operators.cards, poster: texts.operators.poster,
   labels: texts.room.labels,
-  house: texts.room.house, mails: texts.mails.title, audit: texts.operators.audit,
+  house: texts.room.house, mails: texts.mails.title, status: texts.operators.status,
+  audit: texts.operators.audit,
 };
 
 export class OperatorsHead {
@@ -21,7 +22,7 @@ export class OperatorsHead {
   constructor(page, title, identity) {
     this.#identity = identity;
     this.#links = Object.entries(PAGES).map(([name, textContent]) => {
-      const path = name === 'status' ? ['operators'] : ['operators', name];
+      const path = name === 'sales' ? ['operators'] : ['operators', name];
       const link = element('a', { href: hashOf(path), textContent });
       if (name === page) link.setAttribute('aria-current', 'page');
       return { name, link };

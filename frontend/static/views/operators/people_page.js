@@ -9,6 +9,7 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
+import { RUNNING, SaleField } from '../sales/sale_field.js';
 import { changeAccount } from './account_dialog.js';
 import { OperatorsHead } from './operators_head.js';
 import { ROLE_WORDS } from './account_fields.js';
@@ -16,7 +17,9 @@ import { ROLE_WORDS } from './account_fields.js';
 export class PeoplePage {
   title = texts.operators.people;
   #identity;
+  #house;
   #head;
+  #sale;
   #search = new Field(texts.operators.search, element('input', {
     type: 'search', name: 'search', autocomplete: 'off',
   }), texts.operators.searchHint);
@@ -32,17 +35,22 @@ export class PeoplePage {
   #drawn = '';
   #timer = null;
 
-  constructor({ identity }) {
+  constructor(model) {
+    const { identity } = model;
     this.#identity = identity;
+    this.#house = model.house;
+    this.#sale = new SaleField(model, [...RUNNING, 'PREVIEW', 'CLOSED'], () => this.#drawRows());
+    this.#sale.setHint(texts.staff.limitHint);
     this.#head = new OperatorsHead('people', texts.operators.people, identity);
     this.#status.setAttribute('role', 'status');
     this.#search.control.addEventListener('input', () => this.#drawRows());
     this.root = element('div', { className: 'view sheet' }, this.#head.root,
-      element('div', { className: 'filters' }, this.#search.root), this.#status,
+      element('div', { className: 'filters' }, this.#search.root, this.#sale.root), this.#status,
       this.#table.root);
   }
 
-  open() {
+  open({ query }) {
+    this.#sale.open(query);
     this.#read();
     this.#timer = setInterval(() => { if (!document.hidden) this.#read(); }, PEOPLE_UPDATE_MS);
   }
@@ -55,6 +63,7 @@ export class PeoplePage {
 
   draw() {
     this.#head.draw();
+    this.#sale.draw();
   }
 
   async #read() {
@@ -79,14 +88,23 @@ export class PeoplePage {
     setText(this.#status, found.length > shown.length
       ? texts.operators.accountsFirst(count, formatWhole(PEOPLE_SHOWN))
       : texts.operators.accounts(found.length, count));
-    const drawn = JSON.stringify([shown, this.#identity.isOperator]);
+    const drawn = JSON.stringify([shown, this.#identity.isOperator, this.#sale.id, this.#currency]);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
     this.#table.show(shown.map((account) => this.#row(account)));
   }
 
+  get #currency() { return this.#sale.sale?.currency ?? this.#house.currency; }
+
+  // The sum in the chosen sale. Without one, a sum for each currency.
+  #usedBy({ commitments = [] }) {
+    const sums = commitments.filter(({ sale_id: id = null }) => id === this.#sale.id)
+      .map(({ committed, currency = this.#currency }) => formatMoney(committed, currency || null));
+    return sums.join(' + ') || formatMoney(0, this.#currency);
+  }
+
   #row(account) {
-    const { role, email, state, limit, committed } = account;
+    const { role, email, state, limit } = account;
     const who = [this.#nameOf(account)];
     if (state !== 'active') {
       who.push(' ', element('span', {
@@ -95,7 +113,8 @@ export class PeoplePage {
       }));
     }
     return this.#table.row([who, ROLE_WORDS[role] ?? role, email ? dataText(email) : '–',
-      limit === null ? texts.account.noLimit : formatMoney(limit), formatMoney(committed)]);
+      limit === null ? texts.account.noLimit : formatMoney(limit, this.#currency),
+      this.#usedBy(account)]);
   }
 
   #nameOf(account) {

@@ -1,7 +1,7 @@
 // Makes a poster with one sign-in code for many guests, and lists the codes that still work.
 
 import { write } from '../../connection/writes.js';
-import { formatMoney, formatSpan, formatTime, formatWhole } from '../../format/locale.js';
+import { formatSpan, formatTime, formatWhole } from '../../format/locale.js';
 import { GUESTS_OF_POSTER, POSTER_SECONDS } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -9,13 +9,14 @@ import { qrCode } from '../../parts/qr_code.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
 import { CredentialList } from '../account/credential_list.js';
+import { limitWords } from '../sales/sale_field.js';
 import { LimitField, ROLE_WORDS } from './account_fields.js';
 import { OperatorsHead } from './operators_head.js';
-import { PrintForm, PrintPanel, withLimit } from './print_panel.js';
+import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class PosterPage {
   title = texts.operators.poster;
-  #clock;
+  #model;
   #head;
   #guests = new Field(texts.operators.guests, element('input', {
     name: 'guests', inputMode: 'numeric', autocomplete: 'off', value: '100',
@@ -28,12 +29,12 @@ export class PosterPage {
   #result = new PrintPanel();
   #links;
 
-  constructor({ identity, clock }) {
-    this.#clock = clock;
-    this.#head = new OperatorsHead('poster', texts.operators.poster, identity);
+  constructor(model) {
+    this.#model = model;
+    this.#head = new OperatorsHead('poster', texts.operators.poster, model.identity);
     this.#form = new PrintForm([this.#guests, this.#limit, this.#time], texts.operators.makePoster,
       () => this.#make());
-    this.#links = new CredentialList('links', wordsOf, this.#form.status);
+    this.#links = new CredentialList('links', (link) => wordsOf(link, model), this.#form.status);
     this.root = element('div', { className: 'view sheet print-view' }, this.#head.root,
       element('p', { className: 'lead', textContent: texts.operators.posterHint }), this.#form.root,
       this.#result.root,
@@ -60,36 +61,36 @@ export class PosterPage {
     const right = this.#guests.showProblem(isCount ? null
       : texts.operators.countWanted(formatWhole(GUESTS_OF_POSTER)));
     if (!right || limit === undefined) return;
-    const end = Math.floor(this.#clock.now()) + Number(this.#time.value);
+    const end = Math.floor(this.#model.clock.now()) + Number(this.#time.value);
     const fields = { uses, limit, expires_at: end };
     const request = (onRetry) => write('POST', 'api/links', fields, onRetry);
     this.#form.status.follow(request, ({ answer }) => {
-      this.#result.show(poster(answer, limit), answer.link);
+      this.#result.show(poster(answer, limit, this.#model), answer.link);
       this.#links.update();
       return texts.operators.posterReady;
     }, this.#limit);
   }
 }
 
-function poster({ qr, link }, limit) {
-  return element('div', { className: 'poster' },
+function poster({ qr, link }, limit, model) {
+  return element('div', { className: 'poster' }, houseLine(model),
     element('strong', { textContent: texts.operators.posterTitle }),
     qrCode(qr, texts.operators.posterCode),
-    element('p', { textContent: withLimit(texts.operators.posterText, limit) }),
+    element('p', { textContent: withLimit(texts.operators.posterText, limit, model) }),
     element('p', { className: 'guest-card-link', textContent: link }));
 }
 
-function wordsOf(link) {
+function wordsOf(link, model) {
   const { uses = 1, maker = null, expires_at: expires } = link;
   const works = texts.operators.worksUntil(
-    holderOf(link), uses, formatWhole(uses), formatTime(expires));
+    holderOf(link, model), uses, formatWhole(uses), formatTime(expires));
   return maker === null ? works : texts.operators.madeBy(works, displayName(`#${maker}`));
 }
 
 // A link leads to an account that exists, or it makes accounts.
-function holderOf({ account, role, limit = null }) {
+function holderOf({ account, role, limit = null }, model) {
   if (account) return texts.operators.linkTo(displayName(`#${account}`));
   const name = ROLE_WORDS[role] ?? role;
   return limit === null ? texts.operators.withoutLimit(name)
-    : texts.operators.withLimit(name, formatMoney(limit));
+    : texts.operators.withLimit(name, limitWords(model, limit));
 }

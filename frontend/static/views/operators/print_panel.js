@@ -1,10 +1,10 @@
 // Shows cards, posters or labels, and prints them without the rest of the page. PrintForm asks for
 // what they need.
 
-import { formatMoney } from '../../format/locale.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { texts } from '../../texts/staff_texts.js';
+import { limitWords } from '../sales/sale_field.js';
 
 const THIS_COMPUTER = /^(localhost|127\..*|\[::1\])$/;
 
@@ -59,6 +59,12 @@ export function isOfThisComputer(link) {
 }
 
 // The text of a card or poster. limit: what the guest can spend, or null.
-export function withLimit(words, limit) {
-  return limit === null ? words : `${words} ${texts.operators.spendUpTo(formatMoney(limit))}`;
+export function withLimit(words, limit, model) {
+  if (limit === null) return words;
+  return `${words} ${texts.operators.spendUpTo(limitWords(model, limit))}`;
+}
+
+// The name of the house, for anything printed.
+export function houseLine({ house }) {
+  return element('p', { className: 'print-house data', textContent: house.profile.name });
 }

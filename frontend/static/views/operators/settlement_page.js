@@ -4,17 +4,22 @@ import { readSettlement } from '../../connection/reads.js';
 import { Refresh } from '../../connection/refresh.js';
 import { RequestError } from '../../connection/requests.js';
 import { changeAuction, write } from '../../connection/writes.js';
+import { formatForField } from '../../format/amounts.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { MARKS_A_REQUEST } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
 import { confirm } from '../../parts/confirmation.js';
+import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { askAndSend } from '../../parts/form_dialog.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { searchable } from '../../state/auction.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
+import { RUNNING, SaleField } from '../sales/sale_field.js';
 import { statement, sumWords, titleOf } from '../settlement/statement.js';
 import { OperatorsHead } from './operators_head.js';
 
@@ -28,6 +33,10 @@ export class SettlementPage {
   title = texts.settlement.title;
   #model;
   #head;
+  #sale;
+  #csv = element('a', {
+    className: 'button', download: 'settlement.csv', textContent: texts.settlement.csv,
+  });
   #headline = element('p', { className: 'headline' });
   #search = new Field(texts.operators.search, element('input', {
     type: 'search', name: 'search', autocomplete: 'off',
@@ -47,10 +56,13 @@ export class SettlementPage {
     this.#head = new OperatorsHead('settlement', texts.settlement.title, model.identity);
     const print = button(texts.settlement.printAll, () => this.#print(this.#sold));
     print.classList.add('button-primary');
-    const csv = element('a', {
-      className: 'button', href: 'api/settlement?format=csv', download: 'settlement.csv',
-      textContent: texts.settlement.csv,
-    });
+    this.#sale = new SaleField(model, [...RUNNING, 'CLOSED', 'PREVIEW'], () => {
+      const { id } = this.#sale;
+      this.#csv.href = `api/settlement?format=csv${id === null ? '' : `&sale_id=${id}`}`;
+      this.#winners = [];
+      this.#list.replaceChildren();
+      this.#refresh.now();
+    }, texts.staff.allSales);
     const remind = button(texts.settlement.remind, async () => {
       const sure = await confirm({
         title: texts.settlement.remindTitle, action: texts.settlement.remind,
@@ -62,13 +74,16 @@ export class SettlementPage {
       control.addEventListener('input', () => this.#show());
     }
     this.root = element('div', { className: 'view sheet paper-view' }, this.#head.root,
-      this.#headline, element('p', { className: 'table-end settlement-files' }, print, csv, remind),
-      element('div', { className: 'filters' }, this.#search.root, this.#choice.root),
+      this.#headline,
+      element('p', { className: 'table-end settlement-files' }, print, this.#csv, remind),
+      element('div', { className: 'filters' },
+        this.#sale.root, this.#search.root, this.#choice.root),
       this.#status, this.#list, this.#paper);
     model.house.listen(() => this.#show());
   }
 
-  open() {
+  open({ query }) {
+    this.#sale.open(query);
     this.#refresh.open();
   }
 
@@ -82,14 +97,21 @@ export class SettlementPage {
   // to an offer.
   draw({ ids, ends }) {
     this.#head.draw();
+    this.#sale.draw();
     const hasChanged = ({ lots }) => lots.some(({ auction_id: id }) => ids.has(id));
-    if (ends || this.#winners.some(hasChanged)) this.#refresh.now();
+    // A correction can give a lot that had no bids a winner.
+    const { store } = this.#model;
+    const isCorrected = [...ids].some((id) => store.auction(id)?.corrections.length > 0);
+    if (ends || isCorrected || this.#winners.some(hasChanged)) this.#refresh.now();
   }
 
   get #sold() { return this.#winners.filter(({ bidder }) => bidder !== ''); }
 
   async #read() {
-    this.#winners = await readSettlement();
+    const { id } = this.#sale;
+    const winners = await readSettlement(id);
+    if (id !== this.#sale.id) return;
+    this.#winners = winners;
     this.#show();
   }
 
@@ -161,13 +183,18 @@ export class SettlementPage {
     if (next === undefined || isPaid(lot) || !this.#model.identity.isOperator) return '';
     const words = texts.settlement.offerTo(displayName(next.bidder), money(next.price));
     return button(words, async () => {
-      const sure = await confirm({
-        title: `${words}?`, action: texts.settlement.offer,
-        body: element('p', { textContent: texts.settlement.offerHint }),
+      const field = new AmountField(texts.settlement.price, {
+        name: 'price', value: formatForField(next.price, currency),
       });
-      if (!sure) return;
-      await this.#send((onRetry) => (
-        changeAuction(lot.auction_id, 'offer', { bidder: next.bidder }, onRetry)));
+      await askAndSend({
+        title: texts.settlement.offerTitle(displayName(next.bidder)),
+        action: texts.settlement.offer, content: [texts.settlement.offerHint, field.root],
+        read: () => field.read({ currency }) ?? null,
+        send: (price, onRetry) => changeAuction(lot.auction_id, 'offer', {
+          bidder: next.bidder, price: price === next.price ? undefined : price,
+        }, onRetry),
+      });
+      await this.#refresh.now();
     }, 'link-button');
   }
 
@@ -213,6 +240,7 @@ export class SettlementPage {
     const { house } = this.#model;
     this.#paper.replaceChildren(...winners.map((winner) => element('section', {},
       element('p', { className: 'data', textContent: house.name }),
+      element('p', { className: 'data', textContent: this.#sale.sale?.name ?? '' }),
       element('h2', { className: 'data', textContent: nameOf(winner) }),
       statement(winner.lots, this.#model))));
     window.print();
@@ -221,10 +249,4 @@ export class SettlementPage {
 
 function nameOf({ bidder, name }) {
   return name === '' ? bidder : `${name} ${bidder}`;
-}
-
-function button(textContent, onClick, className = 'button') {
-  const node = element('button', { className, type: 'button', textContent });
-  node.addEventListener('click', onClick);
-  return node;
 }

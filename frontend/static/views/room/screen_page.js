@@ -1,5 +1,6 @@
 // The page for a projector. It shows the lots that end next, a few at a time, and each lot alone in
-// its last minute, in letters that people can read from far away.
+// its last minute, in letters that people can read from far away. Lots that end together share the
+// screen. All of them belong to one sale: that of the address, or else the one that guests see.
 
 import { readCodes } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
@@ -8,20 +9,22 @@ import {
   formatMoneyBriefly, formatRemaining, formatTime, formatWhole,
 } from '../../format/locale.js';
 import {
-  SCREEN_CONTROLS_MS, SCREEN_LAST_SECONDS, SCREEN_LOTS, SCREEN_PAGE_SECONDS, SCREEN_PAGES,
-  SCREEN_RESULT_SECONDS,
+  SCREEN_COLUMNS, SCREEN_CONTROLS_MS, SCREEN_LAST_SECONDS, SCREEN_LOTS, SCREEN_PAGE_SECONDS,
+  SCREEN_PAGES, SCREEN_RESULT_SECONDS,
 } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { LotImage } from '../../parts/lot_image.js';
 import { qrCode } from '../../parts/qr_code.js';
+import { saleNameOf } from '../../parts/sale_words.js';
 import { displayName } from '../../state/account_names.js';
 import { hasBids, isOpen } from '../../state/auction.js';
-import { inOrder } from '../../state/list_order.js';
+import { byCatalogue, inOrder } from '../../state/list_order.js';
 import { raisedBy } from '../../state/raised.js';
-import { isScheduled } from '../../state/rules.js';
+import { isPaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { numberOf, priceOf, stateOf, timeOf } from '../auction/auction_card.js';
 import { isOfThisComputer } from '../operators/print_panel.js';
+import { lotsOf } from '../sales/sale_field.js';
 
 export class ScreenPage {
   title = texts.room.screen;
@@ -29,12 +32,14 @@ export class ScreenPage {
   #house = element('h2', { className: 'screen-house data' });
   #raised = element('p', { className: 'screen-raised' });
   #clock = element('p', { className: 'screen-clock' });
-  #rows = Array.from({ length: SCREEN_LOTS }, () => new ScreenRow());
-  #list = element('ol', { className: 'screen-lots' }, ...this.#rows.map(({ root }) => root));
+  #rows = [];
+  #list = element('ol', { className: 'screen-lots' });
   #empty = element('p', { className: 'screen-empty', textContent: texts.room.noLots });
   #page = element('p', { className: 'screen-page' });
   #code = element('div', { className: 'screen-code', hidden: true });
   #last = new LastMinute();
+  #saleId = null; // of the address
+  #lots = [];
   #listed = []; // the lots of all pages
   #wakeLock = null;
   #controlsTimer = null;
@@ -59,7 +64,8 @@ export class ScreenPage {
     this.root.addEventListener('focusin', () => this.#showControls());
   }
 
-  open() {
+  open({ query }) {
+    this.#saleId = query.get('sale');
     this.#showControls();
     this.#stayAwake();
     document.addEventListener('visibilitychange', this.#onVisible);
@@ -75,9 +81,11 @@ export class ScreenPage {
   }
 
   draw() {
-    const { store, house } = this.#model;
-    setText(this.#house, house.name);
-    const lots = [...store.auctions.values()];
+    const { sales, house } = this.#model;
+    const sale = sales.find(this.#saleId) ?? sales.current;
+    setText(this.#house, sale === null ? house.name : `${house.name} · ${saleNameOf(sale)}`);
+    const lots = lotsOf(this.#model, sale?.id ?? null);
+    this.#lots = lots;
     const open = lots.filter((lot) => isOpen(lot) && !isScheduled(lot));
     // When no lot is open, the screen shows the results.
     this.#listed = inOrder(open.length > 0 ? open : lots, 'ending')
@@ -94,33 +102,37 @@ export class ScreenPage {
     const now = this.#model.clock.now();
     setText(this.#clock, formatTime(now));
     const last = this.#lastAt(now);
-    this.#last.draw(last, now);
-    setData(this.root, 'kind', last === null ? 'lots' : 'last');
+    this.#last.draw(last.length === 1 ? last[0] : null, now);
+    setData(this.root, 'kind', last.length === 1 ? 'last' : 'lots');
+    const listed = last.length > 1 ? last : this.#listed;
+    // With n columns a row is an n-th as wide and as high.
+    const columns = last.length > 1
+      ? Math.min(SCREEN_COLUMNS, Math.ceil(Math.sqrt(last.length / SCREEN_LOTS))) : 1;
+    const most = SCREEN_LOTS * columns ** 2;
+    setData(this.#list, 'columns', String(columns));
     // All screens of a room show the same page, since it follows from the time.
-    const pages = Math.ceil(this.#listed.length / SCREEN_LOTS);
+    const pages = Math.ceil(listed.length / most);
     const page = pages === 0 ? 0 : Math.floor(now / SCREEN_PAGE_SECONDS) % pages;
-    const shown = this.#listed.slice(page * SCREEN_LOTS, (page + 1) * SCREEN_LOTS);
+    const shown = listed.slice(page * most, (page + 1) * most);
+    while (this.#rows.length < shown.length) {
+      this.#rows.push(new ScreenRow());
+      this.#list.append(this.#rows.at(-1).root);
+    }
     this.#rows.forEach((row, i) => row.draw(shown[i] ?? null, now));
     setText(this.#page, pages < 2 ? ''
       : texts.room.page(formatWhole(page + 1), formatWhole(pages)));
   }
 
-  // The lot in its last minute, or else a lot that has just ended; of several, the one that ends
-  // first. Null without one.
+  // The lots in their last minute and those that have just ended, in the order of their ends. If
+  // only one of them is open, it is alone.
   #lastAt(now) {
-    let last = null;
-    for (const lot of this.#model.store.auctions.values()) {
+    const last = this.#lots.filter((lot) => {
       const left = lot.closing_time - now;
-      const isLast = isOpen(lot) && !isScheduled(lot) && lot.closing_time > 0
-        && left <= SCREEN_LAST_SECONDS;
-      const isResult = !isOpen(lot) && !lot.cancelled && left <= 0
-        && left > -SCREEN_RESULT_SECONDS;
-      if (!isLast && !isResult) continue;
-      const comesFirst = last === null || (isLast && !isOpen(last))
-        || (isLast === isOpen(last) && lot.closing_time < last.closing_time);
-      if (comesFirst) last = lot;
-    }
-    return last;
+      return isOpen(lot) ? isRunning(lot) && lot.closing_time > 0 && left <= SCREEN_LAST_SECONDS
+        : !lot.cancelled && left <= 0 && left > -SCREEN_RESULT_SECONDS;
+    }).sort((a, b) => a.closing_time - b.closing_time || byCatalogue(a, b));
+    const open = last.filter(isOpen);
+    return open.length === 1 ? open : last;
   }
 
   async #drawCode() {
@@ -148,6 +160,10 @@ export class ScreenPage {
       setData(this.root, 'controls', 'hidden');
     }, SCREEN_CONTROLS_MS);
   }
+}
+
+function isRunning(lot) {
+  return isOpen(lot) && !isScheduled(lot) && !isPaused(lot);
 }
 
 function leaderOf(lot) {
@@ -180,7 +196,7 @@ class ScreenRow {
     setText(this.#leader, leaderOf(lot) || stateOf(lot));
     setText(this.#price, formatMoneyBriefly(priceOf(lot, now), lot.currency));
     const left = lot.closing_time - now;
-    const isLast = isOpen(lot) && lot.closing_time > 0 && left < SCREEN_LAST_SECONDS;
+    const isLast = isRunning(lot) && lot.closing_time > 0 && left < SCREEN_LAST_SECONDS;
     setData(this.root, 'phase', isLast ? 'soon' : '');
     setText(this.#time, isOpen(lot) ? timeOf(lot, left, now) : stateOf(lot));
   }

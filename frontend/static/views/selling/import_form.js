@@ -3,7 +3,7 @@
 
 import { RequestError } from '../../connection/requests.js';
 import { uploadImage } from '../../connection/images.js';
-import { createAuction } from '../../connection/writes.js';
+import { createLot } from '../../connection/staff_requests.js';
 import { decimalSignOf } from '../../format/amounts.js';
 import { CSV_BEGIN, csvLine, textOfFile } from '../../format/csv.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
@@ -17,6 +17,7 @@ import { hashOf } from '../../parts/router.js';
 import { saveFile } from '../../parts/save_file.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
+import { lotsOf } from '../sales/sale_field.js';
 import { importKeys, ImageFiles, readLots } from './import_rows.js';
 import { problemOf } from './image_field.js';
 import { RuleOptions } from './rule_options.js';
@@ -29,6 +30,8 @@ const KEY_WITH_OTHER_CONTENT = 422;
 
 export class ImportForm {
   #model;
+  #sale = null;
+  #hasSaleLots = true; // the store has them, so that #findExisting() finds them
   #text = null; // of the CSV file
   #images = new ImageFiles();
   #uploaded = new Map(); // { large, small } by file, for lines with the same image
@@ -95,8 +98,23 @@ export class ImportForm {
     this.#preview();
   }
 
+  // sale: null for lots without one. It does not change during an import.
+  set sale(sale) {
+    const summaryOf = (one) => JSON.stringify([one?.id, one?.currency, one?.defaults]);
+    if (this.#status.busy || summaryOf(sale) === summaryOf(this.#sale)) return;
+    this.#sale = sale;
+    this.#options.sale = sale;
+    this.#end.control.value = sale === null
+      ? localTimeOf(eveningAfter(this.#model.clock.now(), DAYS)) : '';
+    this.#end.setHint(sale === null ? texts.selling.importEndHint : texts.selling.endsWithSale);
+    this.#preview();
+  }
+
   draw() {
     this.#options.draw();
+    const hasLots = this.#sale === null || this.#model.backlog?.has(this.#sale.id) === true;
+    if (hasLots && !this.#hasSaleLots) this.#preview();
+    this.#hasSaleLots = hasLots;
   }
 
   async #take(files) {
@@ -121,11 +139,11 @@ export class ImportForm {
   #preview() {
     if (this.#status.busy) return;
     const { at: end = null } = readLocalTime(this.#end.value);
-    this.#options.hasEnd = end !== null;
+    this.#options.hasEnd = end !== null || this.#sale !== null;
     const { currency } = this.#options;
     const { problem = '', rows = [], ignored = [], question = null } = this.#text === null ? {}
       : readLots(this.#text, {
-        ...this.#answers, currency, now: this.#model.clock.now(),
+        ...this.#answers, currency, now: this.#model.clock.now(), isOfSale: this.#sale !== null,
         end: { at: end, timeOfDay: this.#end.value.slice(11, 16) || '20:00' },
       });
     setText(this.#problem, rows.length > IMPORT_LINES
@@ -133,7 +151,7 @@ export class ImportForm {
     this.#rows = rows.length > IMPORT_LINES ? [] : rows;
     this.#findImages();
     this.#findExisting();
-    const keys = importKeys(this.#rows);
+    const keys = importKeys(this.#rows, this.#sale?.id);
     this.#rows.forEach((row, i) => { row.key = keys[i]; });
     this.#ask(question, currency);
     this.#status.show('');
@@ -162,11 +180,11 @@ export class ImportForm {
   // Lots that are for sale already are not created again, also if the file was changed elsewhere or
   // the server has forgotten the keys.
   #findExisting() {
-    const { store, identity } = this.#model;
+    const { identity } = this.#model;
     const nameOf = ({ name, starting_bid: start }) => JSON.stringify([name, start]);
     const counts = new Map();
-    for (const auction of store.auctions.values()) {
-      if (!isOpen(auction) || !identity.mayClose(auction)) continue;
+    for (const auction of lotsOf(this.#model, this.#sale?.id ?? null)) {
+      if (!isOpen(auction) || !(identity.isOperator || identity.sells(auction))) continue;
       counts.set(nameOf(auction), (counts.get(nameOf(auction)) ?? 0) + 1);
     }
     for (const row of this.#rows) {
@@ -230,6 +248,7 @@ export class ImportForm {
     if (this.#status.busy || rules === null || ready.length === 0) return;
     this.#status.follow((onRetry) => this.#import(ready, rules, onRetry), (created) => {
       this.#drawButton();
+      if (this.#sale !== null) this.#model.sales.refresh();
       return texts.selling.imported(formatWhole(created), formatWhole(ready.length));
     });
   }
@@ -244,7 +263,7 @@ export class ImportForm {
         for (const file of row.files) images.push(await this.#upload(file));
         const fields = { ...rules, ...row.fields };
         if (images.length > 0) fields.images = images;
-        const { auction } = await createAuction(fields, onRetry, row.key);
+        const { auction } = await createLot(fields, onRetry, row.key);
         this.#model.identity.addCreated(String(auction.id));
         created += 1;
         row.exists = true;
@@ -284,7 +303,9 @@ function rowOf(row, currency) {
   else showResult(row, exists ? texts.selling.exists : texts.selling.ready, 'none');
   return element('tr', {}, cell(formatWhole(line), 'line-number'),
     element('th', {
-      scope: 'row', className: 'data', textContent: shortened(fields.name, TEXT_SHOWN),
+      scope: 'row', className: 'data',
+      textContent: (fields.lot_number ? `${fields.lot_number}. ` : '')
+        + shortened(fields.name, TEXT_SHOWN),
     }),
     cell(start === undefined ? '' : formatMoney(start, currency), 'number'),
     cell(end === undefined ? '' : formatTime(end)),

@@ -6,12 +6,16 @@ import { readCsv } from '../../format/csv.js';
 import { dateOrderIn, readWrittenTime } from '../../format/dates.js';
 import { bytesOf } from '../../format/text.js';
 import {
-  CATEGORY_BYTES, DESCRIPTION_BYTES, NAME_BYTES, IMAGES_A_LOT,
+  CATEGORY_BYTES, DESCRIPTION_BYTES, NAME_BYTES, IMAGES_A_LOT, LOT_NUMBER,
 } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
 const COLUMNS = {
   name: ['title', 'name', 'lot', 'item', 'lot title', 'titel', 'bezeichnung', 'objekt', 'artikel'],
+  lot_number: [
+    'number', 'no', 'no.', 'lot number', 'lot no', 'lot no.', 'nummer', 'nr', 'nr.', 'los',
+    'losnummer',
+  ],
   description: ['description', 'details', 'beschreibung'],
   category: ['category', 'department', 'kategorie', 'rubrik'],
   starting_bid: [
@@ -34,6 +38,7 @@ const LINES_ABOVE_NAMES = 20; // a title and empty lines, for example
 
 // text: of a CSV file. Options:
 //   currency, now
+//   isOfSale   only lots of a sale have numbers of their own
 //   end        { at, timeOfDay } for lots without an end, and for days without a time
 //   decimal, order   the user's answers to an earlier question, or null
 // Returns { problem }, or { rows, ignored, question }:
@@ -46,7 +51,8 @@ export function readLots(text, options) {
   const first = lines.slice(0, LINES_ABOVE_NAMES).findIndex(({ cells }) => (
     REQUIRED.every((column) => columnsIn(cells).includes(column))));
   if (first < 0) return { problem: texts.selling.columnsMissing };
-  const columns = columnsIn(lines[first].cells);
+  const columns = columnsIn(lines[first].cells)
+    .map((column) => (column === 'lot_number' && !options.isOfSale ? null : column));
   const ignored = lines[first].cells.filter((name, i) => name !== '' && columns[i] === null);
   if (lines.length === first + 1) return { problem: texts.selling.noLots };
   const table = lines.slice(first + 1).map(({ number, cells }) => ({
@@ -65,8 +71,12 @@ export function readLots(text, options) {
 // Returns the key of COLUMNS for each cell, or null. Each column counts once.
 function columnsIn(cells) {
   const found = [];
-  for (const cell of cells) {
-    const name = cell.toLowerCase().replace(/\(.*?\)|[*:?]/g, '').replace(/[\s_-]+/g, ' ').trim();
+  const names = cells.map((cell) => (
+    cell.toLowerCase().replace(/\(.*?\)|[*:?]/g, '').replace(/[\s_-]+/g, ' ').trim()));
+  // Beside a title, "Lot" is the number.
+  const hasTitle = names.some((name) => name !== 'lot' && COLUMNS.name.includes(name));
+  for (const written of names) {
+    const name = written === 'lot' && hasTitle ? 'number' : written;
     const column = Object.keys(COLUMNS).find((key) => COLUMNS[key].includes(name)) ?? null;
     found.push(found.includes(column) ? null : column);
   }
@@ -92,6 +102,10 @@ class RowReader {
     };
     const category = this.#text('category', CATEGORY_BYTES);
     if (category !== '') fields.category = category;
+    if (this.#has('lot_number')) {
+      fields.lot_number = this.#cells.lot_number.trim();
+      if (!LOT_NUMBER.test(fields.lot_number)) this.#problems.push(texts.selling.lotNumberWanted);
+    }
     if (this.#has('reserve')) fields.reserve = this.#amount('reserve');
     const end = this.#end();
     if (end !== null) fields.closes_at = end;
@@ -172,7 +186,7 @@ const HASH_PRIME = 0x01000193;
 // An idempotency key for each row. A repeated import has the same keys, so the server creates
 // nothing twice. Equal rows of one file are different lots. The hash is FNV-1a, since browsers
 // offer SHA-256 only with HTTPS.
-export function importKeys(rows) {
+export function importKeys(rows, saleId = null) {
   const seen = new Map();
   return rows.map(({ fields, images }) => {
     const content = JSON.stringify([fields, images]);
@@ -181,6 +195,7 @@ export function importKeys(rows) {
     const bytes = bytesOf(`${earlier} ${content}`);
     const parts = HASH_BEGINS.map((begin) => (
       bytes.reduce((hash, byte) => Math.imul(hash ^ byte, HASH_PRIME) >>> 0, begin)));
-    return `import-${parts.map((part) => part.toString(16).padStart(8, '0')).join('')}`;
+    const prefix = saleId === null ? 'import' : `import-${saleId}`;
+    return `${prefix}-${parts.map((part) => part.toString(16).padStart(8, '0')).join('')}`;
   });
 }

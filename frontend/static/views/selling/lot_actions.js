@@ -1,5 +1,7 @@
-// Links from a lot to the seller's form: "Edit" until the first bid, "Sell again" after the end.
+// Links from a lot to the seller's form: "Edit" until the first bid, "Sell again" after the end. On
+// the lot's page operators also get the corrections, which nobody else loads.
 
+import { importModule } from '../../connection/modules.js';
 import { element } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { hasBids, isOpen } from '../../state/auction.js';
@@ -7,28 +9,50 @@ import { isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 
 export class LotActions {
+  #model;
   #identity;
+  #auction = null;
+  #corrections = null;
+  #isLoading = false;
   #edit = element('a', { className: 'button button-quiet', textContent: texts.selling.edit });
   #again = element('a', { className: 'button button-quiet', textContent: texts.selling.again });
 
   // model: with the identity.
-  constructor({ identity }) {
-    this.#identity = identity;
+  constructor(model) {
+    this.#model = model;
+    this.#identity = model.identity;
     this.root = element('div', { className: 'lot-actions' }, this.#edit, this.#again);
   }
 
   draw(auction) {
-    const isOwn = this.#identity.maySell && this.#identity.mayClose(auction);
+    this.#auction = auction;
+    const { isOperator, maySell } = this.#identity;
+    const isOwn = isOperator || (maySell && this.#identity.sells(auction));
+    const corrects = isOperator && this.root.closest('.auction-page') !== null;
+    if (corrects && this.#corrections === null) this.#loadCorrections();
+    this.#corrections?.draw(auction);
     this.#edit.hidden = !isOwn || !isEditable(auction);
     this.#again.hidden = !isOwn || isOpen(auction);
     this.#edit.href = hashOf(['sell'], { edit: auction.id });
     this.#again.href = hashOf(['sell'], { again: auction.id });
-    this.root.hidden = this.#edit.hidden && this.#again.hidden;
+    this.root.hidden = this.#edit.hidden && this.#again.hidden && !corrects;
+  }
+
+  // After a failure the next draw tries again.
+  async #loadCorrections() {
+    if (this.#isLoading) return;
+    this.#isLoading = true;
+    const module = await importModule('views/corrections/lot_corrections.js');
+    this.#isLoading = false;
+    if (module === null) return;
+    this.#corrections = new module.LotCorrections(this.#model);
+    this.root.append(...this.#corrections.nodes);
+    this.#corrections.draw(this.#auction);
   }
 }
 
 // An open sealed lot is never editable: the server's answer would reveal whether it has bids.
-function isEditable(auction) {
-  if (!isOpen(auction) || hasBids(auction)) return false;
+export function isEditable(auction) {
+  if (!isOpen(auction) || hasBids(auction) || auction.bid_count > 0) return false;
   return isScheduled(auction) || !isSealed(auction);
 }

@@ -3,13 +3,13 @@
 
 import { readLeanAuction } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
-import { createAuction, editAuction } from '../../connection/writes.js';
+import { createLot, editLot, readReserve } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatFullTime, formatMoney, formatRelative } from '../../format/locale.js';
 import { bytesOf, shortened } from '../../format/text.js';
 import {
-  CATEGORY_BYTES, DESCRIPTION_BYTES, DURATION_MAX_SECONDS, NAME_BYTES,
+  CATEGORY_BYTES, DESCRIPTION_BYTES, DURATION_MAX_SECONDS, LOT_NUMBER, NAME_BYTES,
 } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { element, newId, setText } from '../../parts/element.js';
@@ -22,7 +22,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
 import { LotPreview } from './lot_preview.js';
 import { ImageField } from './image_field.js';
-import { RuleOptions, ruleValues } from './rule_options.js';
+import { OF_SALE, RuleOptions, ruleValues } from './rule_options.js';
 
 const DRAFT = 'gavel.draft';
 const DAYS = 7; // until the end, unless the seller chooses another one
@@ -30,7 +30,7 @@ const NAME_SHOWN = 80;
 // These differ from lot to lot. The others stay for the next one.
 const OF_ONE_LOT = [
   'name', 'description', 'starting_bid', 'reserve', 'buy_now_price', 'estimate_low',
-  'estimate_high', 'donor',
+  'estimate_high', 'donor', 'lot_number',
 ];
 
 export class LotForm {
@@ -39,6 +39,11 @@ export class LotForm {
   #isFilling = false; // true while the form changes its own values
   #isWaiting = false; // for images, before the lot can be sent
   #before = {}; // the values of the lot that is edited
+  #chosenSale = null; // for a new lot
+  #editedSale = null; // of the lot that is edited
+  #number = new Field(texts.selling.lotNumber, element('input', {
+    name: 'lot_number', autocomplete: 'off', maxLength: 16,
+  }));
   #images = new ImageField();
   #name = new Field(texts.selling.name, element('input', { name: 'name', autocomplete: 'off' }));
   #category;
@@ -67,8 +72,8 @@ export class LotForm {
     this.#category = new Field(texts.selling.category, category);
     category.addEventListener('focus', () => this.#suggestCategories());
     this.#form = element('form', { id: 'create-form', noValidate: true, autocomplete: 'off' },
-      this.#images.root, this.#name.root, this.#category.root, this.#categories,
-      this.#description.root,
+      this.#images.root, this.#name.root, this.#number.root, this.#category.root,
+      this.#categories, this.#description.root,
       element('div', { className: 'field-row' }, this.#start.root, this.#end.root),
       ...this.#catalogue.nodes, this.#options.root,
       element('div', { className: 'form-end' }, this.#button, statusLine(), this.#link));
@@ -91,6 +96,18 @@ export class LotForm {
     this.#update();
   }
 
+  // sale: that of the next new lot, or null.
+  set sale(sale) {
+    if (sale?.id === this.#chosenSale?.id && sale?.currency === this.#chosenSale?.currency
+      && JSON.stringify(sale?.defaults) === JSON.stringify(this.#chosenSale?.defaults)) return;
+    this.#chosenSale = sale;
+    if (this.#purpose === null || this.#purpose.kind === 'edit') return;
+    this.#options.sale = sale;
+    this.#put({});
+  }
+
+  get #sale() { return this.#purpose?.kind === 'edit' ? this.#editedSale : this.#chosenSale; }
+
   // edit and again: the id of a lot, or null.
   async open({ edit, again }) {
     const purpose = { kind: 'new', id: null };
@@ -99,7 +116,7 @@ export class LotForm {
     if (purpose.kind === this.#purpose?.kind && purpose.id === this.#purpose.id) return;
     this.#purpose = purpose;
     setText(this.#button, purpose.kind === 'edit' ? texts.selling.save : texts.selling.create);
-    this.#options.root.hidden = purpose.kind === 'edit';
+    this.#options.purpose = purpose.kind === 'edit' ? 'edit' : 'lot';
     this.#link.hidden = true;
     this.#status.show('');
     this.#form.inert = purpose.id !== null;
@@ -115,9 +132,13 @@ export class LotForm {
     this.#status.show(texts.selling.loading, 'waiting');
     try {
       const raw = await readLeanAuction(purpose.id);
+      const reserve = purpose.kind === 'edit' ? await readReserve(purpose.id) : null;
       if (this.#purpose !== purpose) return;
-      const { images = [] } = raw;
-      this.#before = { ...valuesOf(raw, purpose.kind), images: JSON.stringify(images) };
+      const { images = [], sale_id: id, currency } = raw;
+      this.#editedSale = id === undefined ? null : { id, currency, defaults: {} };
+      this.#before = {
+        ...valuesOf({ ...raw, reserve }, purpose.kind), images: JSON.stringify(images),
+      };
       this.#fill(this.#before, images);
       this.#status.show('');
       this.#form.inert = false;
@@ -146,6 +167,10 @@ export class LotForm {
     const isOfLot = draft !== null && draft.id === this.#purpose.id;
     this.#isFilling = true;
     this.#form.reset();
+    this.#options.sale = this.#sale;
+    if (isOfLot && draft.sale !== this.#sale?.id) {
+      for (const name of [...OF_SALE, 'closes_at', 'lot_number']) delete draft.values[name];
+    }
     this.#put(isOfLot ? draft.values : values);
     this.#images.images = isOfLot ? draft.images : images;
     this.#isFilling = false;
@@ -159,9 +184,11 @@ export class LotForm {
     }
     const now = this.#model.clock.now();
     const hasPassed = this.#end.value !== '' && !(readLocalTime(this.#end.value).at > now);
-    if (values.closes_at === undefined || hasPassed) {
-      this.#end.control.value = localTimeOf(eveningAfter(now, DAYS));
+    if (values.closes_at === undefined || (hasPassed && this.#purpose.kind !== 'edit')) {
+      this.#end.control.value = this.#sale === null ? localTimeOf(eveningAfter(now, DAYS)) : '';
     }
+    this.#number.root.hidden = this.#sale === null;
+    this.#number.setHint(this.#purpose.kind === 'edit' ? '' : texts.selling.lotNumberHint);
     this.#options.root.dispatchEvent(new Event('input')); // shows the fields that exist now
     this.#update();
   }
@@ -173,7 +200,8 @@ export class LotForm {
   #saveDraft() {
     if (this.#isFilling || this.#purpose === null || this.#form.inert) return;
     saveText(this.#draftKey, JSON.stringify({
-      id: this.#purpose.id, values: this.#values, images: this.#images.images,
+      id: this.#purpose.id, sale: this.#sale?.id, values: this.#values,
+      images: this.#images.images,
     }));
   }
 
@@ -181,9 +209,10 @@ export class LotForm {
 
   #update() {
     const { at, note } = readLocalTime(this.#end.value);
-    this.#options.hasEnd = at !== undefined;
+    this.#options.hasEnd = at !== undefined || this.#sale !== null;
+    const noEnd = this.#sale === null ? texts.selling.noEnd : texts.selling.endsWithSale;
     this.#end.setHint(note ?? (at === undefined
-      ? texts.selling.noEnd : formatRelative(at - this.#model.clock.now())));
+      ? noEnd : formatRelative(at - this.#model.clock.now())));
     this.#start.control.placeholder = formatMoney(0, this.#options.currency);
     this.#start.setHint(this.#purpose?.kind === 'edit' ? '' : this.#options.startInWords);
     this.#preview.draw({
@@ -226,7 +255,7 @@ export class LotForm {
     const isEdit = this.#purpose.kind === 'edit';
     const { images } = this.#images;
     this.#status.follow((onRetry) => (isEdit ? this.#save(fields, images, onRetry)
-      : createAuction(images.length > 0 ? { ...fields, images } : fields, onRetry)
+      : createLot(images.length > 0 ? { ...fields, images } : fields, onRetry)
     ), ({ auction }) => (isEdit ? this.#saved() : this.#created(auction, fields.name)));
   }
 
@@ -236,7 +265,7 @@ export class LotForm {
     const changed = Object.entries({ ...fields, images })
       .filter(([name]) => now[name] !== this.#before[name]);
     return changed.length === 0 ? {}
-      : editAuction(this.#purpose.id, Object.fromEntries(changed), onRetry);
+      : editLot(this.#purpose.id, Object.fromEntries(changed), onRetry);
   }
 
   #saved() {
@@ -255,6 +284,10 @@ export class LotForm {
     this.#fill(Object.fromEntries(kept), []);
     this.#link.focus(); // beside the message
     const shown = shortened(name, NAME_SHOWN);
+    if (auction.sale_id !== undefined) {
+      this.#model.sales.refresh();
+      return texts.selling.isInSale(shown, auction.lot_number);
+    }
     return auction.state === 'SCHEDULED'
       ? texts.selling.willOpen(shown, formatFullTime(auction.opens_at))
       : texts.selling.isOpen(shown);
@@ -268,21 +301,25 @@ export class LotForm {
     const description = this.#description.value;
     const start = this.#start.read({ currency });
     const { at, problem } = this.#readEnd();
+    const number = this.#sale === null ? '' : this.#number.value.trim();
     const right = [
       this.#images.check(),
+      this.#number.showProblem(number === '' || LOT_NUMBER.test(number)
+        ? null : texts.selling.lotNumberWanted),
       this.#name.showProblem(name === '' ? texts.selling.nameWanted : tooLong(name, NAME_BYTES)),
       this.#category.showProblem(tooLong(category, CATEGORY_BYTES)),
       this.#description.showProblem(tooLong(description, DESCRIPTION_BYTES)),
       start !== undefined,
       this.#end.showProblem(problem),
     ].every(Boolean);
-    const rules = this.#purpose.kind === 'edit' ? {} : this.#options.read();
+    const rules = this.#options.read();
     const catalogue = this.#catalogue.read(currency);
     if (!right || rules === null || catalogue === null) return null;
     const fields = { name, description, starting_bid: start, ...rules };
     for (const [field, value] of Object.entries(catalogue)) {
       if (value !== null || this.#purpose.kind === 'edit') fields[field] = value;
     }
+    if (number !== '') fields.lot_number = number;
     if (category !== '' || this.#purpose.kind === 'edit') fields.category = category;
     if (at !== null || this.#purpose.kind === 'edit') fields.closes_at = at;
     return fields;
@@ -294,6 +331,8 @@ export class LotForm {
     const now = this.#model.clock.now();
     const { at, problem = null } = readLocalTime(this.#end.value);
     if (problem !== null) return { problem };
+    // The end of a paused lot can be in the past.
+    if (this.#purpose.kind === 'edit' && value === this.#before.closes_at) return { at, problem };
     if (at <= now) return { problem: texts.selling.endPassed };
     if (at <= (this.#options.opensAt ?? 0)) return { problem: texts.selling.endBeforeOpening };
     return { at, problem: at - now > DURATION_MAX_SECONDS ? texts.selling.endTooLate : null };
@@ -313,6 +352,9 @@ function valuesOf(raw, kind) {
   };
   if (kind === 'edit') {
     values.closes_at = raw.closing_time === 0 ? '' : localTimeOf(raw.closing_time);
+    values.lot_number = raw.lot_number ?? '';
+    values.seller = raw.seller ?? '';
+    values.reserve = raw.reserve === null ? '' : formatForField(raw.reserve, raw.currency ?? null);
   }
   return values;
 }

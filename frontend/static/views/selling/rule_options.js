@@ -6,6 +6,7 @@ import { readLocalTime } from '../../format/dates.js';
 import { decimalsOf, formatRelative, formatWhole } from '../../format/locale.js';
 import { SOFT_CLOSE_MAX_MINUTES, SOFT_CLOSE_MAX_TIMES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { check, select, textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -29,7 +30,25 @@ const STEPS_WITHOUT_DECIMALS = [
   { below: 100_000, step: 1_000 }, { below: 250_000, step: 2_500 }, { below: 500_000, step: 5_000 },
   { step: 10_000 },
 ];
+// In a sale people bid aloud and on paper, too, so the usual steps are whole amounts.
+const WHOLE_STEPS = [
+  { below: 20, step: 1 }, { below: 50, step: 2 }, { below: 200, step: 5 }, { below: 500, step: 10 },
+  { below: 1_000, step: 25 }, { below: 5_000, step: 50 }, { step: 100 },
+];
 const EXTENSION_MINUTES = 2;
+const USUAL_RULES = {
+  proxy: true, increments: 'ebay', soft_close: { extension_seconds: EXTENSION_MINUTES * 60 },
+};
+
+// The values with which a lot declines the defaults of its sale.
+export const RULES_OFF = {
+  format: 'english', proxy: false, increments: 'none', soft_close: null, retractions: false,
+};
+// The controls for the defaults of a sale.
+export const OF_SALE = [
+  'format', 'proxy', 'steps', 'step', 'steps_table', 'soft_minutes', 'soft_times', 'hard_end',
+  'retractions', 'buy_now_policy',
+];
 
 const OF_FORMAT = {
   english: ['proxy', 'steps', 'step', 'table', 'soft', 'softTimes', 'hardEnd', 'reserve', 'buyNow',
@@ -43,6 +62,10 @@ export class RuleOptions {
   #identity;
   #clock;
   #houseCurrency = null;
+  #purpose = 'lot';
+  #sale = null;
+  #saleCurrency = null;
+  #saleValues = '';
   #hasEnd = true;
   #summary = element('p', { className: 'rules-summary' });
   #details;
@@ -94,16 +117,71 @@ export class RuleOptions {
 
   // Only operators sell for others.
   draw() {
-    this.#shared.seller.root.hidden = !this.#identity.isOperator;
+    this.#shared.seller.root.hidden = !this.#identity.isOperator || this.#purpose === 'defaults';
+  }
+
+  // 'lot' for a new lot, 'edit' for the few rules that can change later, 'defaults' for a sale.
+  set purpose(purpose) {
+    this.#purpose = purpose;
+    if (purpose === 'defaults') this.#format.control.querySelector('[value="dutch"]').remove();
+    if (purpose === 'edit') this.#details.open = true;
+    this.draw();
+    this.#show();
+  }
+
+  // Fills in the defaults of the sale, or with null the usual rules.
+  set sale(sale) {
+    this.#sale = sale;
+    this.#saleCurrency = sale?.currency ?? null;
+    const values = ruleValues({ ...sale?.defaults ?? USUAL_RULES, currency: this.#saleCurrency });
+    for (const control of this.#saleControls) {
+      if (control.type === 'checkbox') control.checked = values[control.name];
+      else control.value = values[control.name] ?? '';
+    }
+    this.#saleValues = this.#ruleValues;
+    this.#shared.seller.setHint(sale === null
+      ? texts.selling.sellerHint : texts.selling.consignorHint);
+    this.#show();
+  }
+
+  // For the defaults of a sale whose currency is being entered.
+  set saleCurrency(code) {
+    this.#saleCurrency = code;
+  }
+
+  get differsFromSale() { return this.#ruleValues !== this.#saleValues; }
+
+  get #saleControls() { return OF_SALE.map((name) => this.root.querySelector(`[name="${name}"]`)); }
+
+  get #ruleValues() {
+    return JSON.stringify(this.#saleControls.map(({ checked, value }) => [checked, value]));
   }
 
   // Returns the request's fields, or null after showing the problems.
   read() {
     const format = this.#format.value;
     const fields = {};
-    const right = [this.#readShared(fields), this.#readOfFormat(format, fields)].every(Boolean);
-    if (!right) this.#details.open = true;
-    return right ? fields : null;
+    const right = [
+      this.#purpose === 'defaults' || this.#readShared(fields),
+      this.#purpose === 'edit' ? this.#readAmount('reserve', 'reserve', fields, { optional: true })
+        : this.#readOfFormat(format, fields),
+    ].every(Boolean);
+    if (!right) {
+      this.#details.open = true;
+      return null;
+    }
+    if (this.#purpose === 'edit') return { reserve: null, seller: null, ...fields };
+    return this.#purpose === 'lot' && this.#sale !== null ? this.#inSale(fields) : fields;
+  }
+
+  // The sale gives a lot the rules that its request does not name.
+  #inSale(fields) {
+    const own = { ...fields, sale_id: this.#sale.id };
+    for (const [rule, off] of Object.entries(RULES_OFF)) {
+      if (!this.differsFromSale) delete own[rule];
+      else if (rule in this.#sale.defaults) own[rule] ??= off;
+    }
+    return own;
   }
 
   // code: null if the house has chosen none. Lots then have the server's default.
@@ -114,6 +192,7 @@ export class RuleOptions {
 
   // Null for the default.
   get currency() {
+    if (this.#saleCurrency !== null) return this.#saleCurrency;
     const code = this.#shared.currency.value.trim().toUpperCase();
     return /^[A-Z]{3}$/.test(code) ? code : this.#houseCurrency;
   }
@@ -127,7 +206,7 @@ export class RuleOptions {
 
   // When the auction opens, in Unix seconds; null if at once.
   get opensAt() {
-    return readLocalTime(this.#shared.opens.value).at ?? null;
+    return this.#sale === null ? readLocalTime(this.#shared.opens.value).at ?? null : null;
   }
 
   // The meaning of the starting bid in this format.
@@ -140,14 +219,23 @@ export class RuleOptions {
 
   #show() {
     const shown = new Set(OF_FORMAT[this.#format.value]);
-    const { proxy, steps, buyNow, soft, hardEnd } = this.#ofFormat;
+    const { proxy, steps, buyNow, hardEnd } = this.#ofFormat;
     if (!this.#hasEnd) shown.delete('soft');
     if (steps.value !== 'fixed') shown.delete('step');
     if (steps.value !== 'table') shown.delete('table');
-    if (buyNow.value.trim() === '') shown.delete('policy');
+    if (this.#purpose === 'defaults') {
+      for (const name of ['reserve', 'buyNow', 'hardEnd']) shown.delete(name);
+    } else if (buyNow.value.trim() === '') shown.delete('policy');
     if (!this.#extends) for (const name of ['softTimes', 'hardEnd']) shown.delete(name);
-    for (const [name, { root }] of Object.entries(this.#ofFormat)) root.hidden = !shown.has(name);
-    const { opens } = this.#shared;
+    const isEdit = this.#purpose === 'edit';
+    for (const [name, { root }] of Object.entries(this.#ofFormat)) {
+      root.hidden = !shown.has(name) || (isEdit && name !== 'reserve');
+    }
+    const { opens, currency } = this.#shared;
+    currency.root.hidden = this.#isOfSale;
+    opens.root.hidden = this.#isOfSale || isEdit;
+    this.#format.root.hidden = isEdit;
+    this.#summary.hidden = isEdit;
     const { at, note } = readLocalTime(opens.value);
     opens.setHint(note ?? (at === undefined
       ? texts.selling.opensHint : formatRelative(at - this.#clock.now())));
@@ -158,6 +246,8 @@ export class RuleOptions {
     setText(this.#summary, sentences.map((sentence) => `${sentence}.`).join(' '));
   }
 
+  get #isOfSale() { return this.#sale !== null || this.#purpose === 'defaults'; }
+
   get #extends() {
     return this.#hasEnd && this.#ofFormat.soft.value.trim() !== '';
   }
@@ -167,11 +257,11 @@ export class RuleOptions {
     const sellsForOther = this.#identity.isOperator && seller.value.trim() !== '';
     if (sellsForOther) fields.seller = this.#identity.readBidder(seller.value);
     const isCode = /^([a-z]{3})?$/i.test(currency.value.trim());
-    if (this.currency !== null) fields.currency = this.currency;
+    if (this.currency !== null && !this.#isOfSale) fields.currency = this.currency;
     return [
       seller.showProblem(fields.seller === null ? texts.selling.sellerWanted : null),
-      currency.showProblem(isCode ? null : texts.selling.currencyWanted),
-      readTime(opens, 'opens_at', fields),
+      currency.showProblem(isCode || this.#isOfSale ? null : texts.selling.currencyWanted),
+      opens.root.hidden || readTime(opens, 'opens_at', fields),
     ].every(Boolean);
   }
 
@@ -188,7 +278,8 @@ export class RuleOptions {
     if (proxy.control.checked) fields.proxy = true;
     if (retractions.control.checked) fields.retractions = true;
     if (steps.value === 'usual') {
-      fields.increments = decimalsOf(this.currency) === 0 ? STEPS_WITHOUT_DECIMALS : 'ebay';
+      const usual = this.#isOfSale ? WHOLE_STEPS : 'ebay';
+      fields.increments = decimalsOf(this.currency) === 0 ? STEPS_WITHOUT_DECIMALS : usual;
     }
     const right = [
       this.#readAmount('buyNow', 'buy_now_price', fields, { optional: true }),
@@ -196,8 +287,10 @@ export class RuleOptions {
       steps.value !== 'table' || this.#readTable(fields),
       this.#readSoftClose(fields),
     ];
-    if (buyNow.value.trim() !== '') fields.buy_now_policy = policy.value;
-    const stepless = fields.proxy && steps.value === 'none' && fields.currency === undefined;
+    const hasPolicy = this.#purpose === 'defaults'
+      ? policy.value === 'always' : buyNow.value.trim() !== '';
+    if (hasPolicy) fields.buy_now_policy = policy.value;
+    const stepless = fields.proxy && steps.value === 'none' && this.currency === null;
     right.push(steps.showProblem(stepless ? texts.selling.stepsWanted : null));
     return right.every(Boolean);
   }
@@ -272,21 +365,6 @@ function readTime(field, name, fields) {
   return field.showProblem(problem);
 }
 
-function textInput(name, properties = {}) {
-  return element('input', { name, autocomplete: 'off', ...properties });
-}
-
-function select(name, choices) {
-  return element('select', { name }, ...Object.entries(choices).map(([value, textContent]) => (
-    element('option', { value, textContent }))));
-}
-
-// A checkbox with the interface of a Field.
-function check(name, words, defaultChecked = false) {
-  const control = element('input', { type: 'checkbox', name, defaultChecked });
-  return { control, root: element('label', { className: 'check' }, control, words) };
-}
-
 // The values of the form's fields for another lot with the rules of `raw`, an auction of the
 // server. Without times and the reserve, which belong to one sale.
 export function ruleValues(raw) {
@@ -301,7 +379,8 @@ export function ruleValues(raw) {
     buy_now_price: amount(raw.buy_now_price),
     buy_now_policy: raw.buy_now_policy ?? 'until_first_bid',
     soft_minutes: soft ? String(soft.extension_seconds / 60) : '',
-    soft_times: soft && soft.max_times < SOFT_CLOSE_MAX_TIMES ? String(soft.max_times) : '',
+    soft_times: soft?.max_times > 0 && soft.max_times < SOFT_CLOSE_MAX_TIMES
+      ? String(soft.max_times) : '',
     floor: amount(dutch?.floor),
     fall: amount(dutch?.step),
     interval: String(dutch?.interval_seconds ?? 60),
@@ -312,7 +391,8 @@ function stepValues(increments, currency, amount) {
   if (increments === null || increments === 'none') return { steps: 'none' };
   if (increments === 'ebay') return { steps: 'usual' };
   if (Number.isFinite(increments)) return { steps: 'fixed', step: amount(increments) };
-  if (JSON.stringify(increments) === JSON.stringify(STEPS_WITHOUT_DECIMALS)) {
+  const rowsOf = (table) => table.map(({ below, step }) => [below, step]).join();
+  if ([STEPS_WITHOUT_DECIMALS, WHOLE_STEPS].map(rowsOf).includes(rowsOf(increments))) {
     return { steps: 'usual' };
   }
   const lines = increments.map(({ step, below }) => (

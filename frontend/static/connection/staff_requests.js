@@ -1,0 +1,131 @@
+// The staff's requests about sales and lots. Each throws a RequestError, whose message explains the
+// refusals that only these requests get.
+
+import { texts } from '../texts/staff_texts.js';
+import { read, RequestError } from './requests.js';
+import { auctionPath, salePath, write } from './writes.js';
+
+/** @typedef {Record<string, any>} Fields */
+
+/** @type {Record<string, string>} */
+const REFUSALS = {
+  sale_state: texts.staff.wrongState,
+  sale_has_bids: texts.staff.hasBids,
+  lot_number_taken: texts.staff.numberTaken,
+  nothing_to_void: texts.correcting.nothingToVoid,
+  sealed: texts.correcting.sealed,
+  below_price: texts.correcting.belowPrice,
+  reserve_not_met: texts.correcting.reserveNotMet,
+  over_limit: texts.correcting.overLimit,
+  seller_bids: texts.correcting.sellerBids,
+  not_sold: texts.correcting.notSold,
+  reserve_rises: texts.correcting.reserveRises,
+  not_own_entry: texts.correcting.notOwnEntry,
+};
+
+/**
+ * @param {string} method
+ * @param {string} path
+ * @param {Fields | null} fields
+ * @param {() => void} onRetry
+ * @param {any} [key] an idempotency key, if the caller may repeat the request later
+ * @returns {Promise<any>} the answer
+ */
+async function send(method, path, fields, onRetry, key = null) {
+  try {
+    return (await write(method, path, fields, onRetry, key)).answer;
+  } catch (error) {
+    if (error instanceof RequestError && Object.hasOwn(REFUSALS, error.code)) {
+      error.message = REFUSALS[error.code];
+    }
+    throw error;
+  }
+}
+
+/**
+ * @param {Fields} fields
+ * @param {() => void} onRetry
+ * @param {string} [key]
+ */
+export async function createSale(fields, onRetry, key) {
+  return (await send('POST', 'api/sales', fields, onRetry, key)).sale;
+}
+
+/**
+ * @param {string} id
+ * @param {Fields} fields those that change
+ * @param {() => void} onRetry
+ */
+export async function editSale(id, fields, onRetry) {
+  return (await send('PATCH', salePath(id), fields, onRetry)).sale;
+}
+
+/**
+ * @param {string} id
+ * @param {string} action open, pause, resume or close
+ * @param {() => void} onRetry
+ */
+export function switchSale(id, action, onRetry) {
+  return send('POST', `${salePath(id)}/${action}`, {}, onRetry);
+}
+
+/**
+ * @param {string} id
+ * @param {() => void} onRetry
+ */
+export function discardSale(id, onRetry) {
+  return send('DELETE', salePath(id), null, onRetry);
+}
+
+/**
+ * @param {Fields} fields
+ * @param {() => void} onRetry
+ * @param {string} [key]
+ */
+export function createLot(fields, onRetry, key) {
+  return send('POST', 'api/auctions', fields, onRetry, key);
+}
+
+/**
+ * Possible until the first bid.
+ * @param {string} id
+ * @param {Fields} fields those that change
+ * @param {() => void} onRetry
+ */
+export function editLot(id, fields, onRetry) {
+  return send('PATCH', auctionPath(id), fields, onRetry);
+}
+
+/**
+ * An exact bid for a guest. Returns the auction.
+ * @param {string} id
+ * @param {{bidder: string, amount: number}} bid
+ * @param {() => void} onRetry
+ */
+export async function enterBid(id, bid, onRetry) {
+  return (await send('POST', `${auctionPath(id)}/bid`, bid, onRetry)).auction;
+}
+
+/**
+ * Returns the auction.
+ * @param {string} id
+ * @param {Fields} correction its kind, reason and fields
+ * @param {() => void} onRetry
+ */
+export async function correct(id, correction, onRetry) {
+  return (await send('POST', `${auctionPath(id)}/corrections`, correction, onRetry)).auction;
+}
+
+/**
+ * Null for a lot without a reserve, and if the user may not read it.
+ * @param {string} id
+ * @returns {Promise<number | null>}
+ */
+export async function readReserve(id) {
+  try {
+    return (await read(`${auctionPath(id)}/reserve`)).reserve ?? null;
+  } catch (error) {
+    if (error instanceof RequestError && [401, 403, 404].includes(error.status)) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,74 @@
+// Small controls of the staff's forms.
+
+import { readLocalTime } from '../format/dates.js';
+import { texts } from '../texts/staff_texts.js';
+import { element } from './element.js';
+import { Field } from './field.js';
+
+/**
+ * @param {string} textContent
+ * @param {() => unknown} onClick
+ * @returns {HTMLButtonElement}
+ */
+export function button(textContent, onClick, className = 'button') {
+  const node = element('button', { className, type: 'button', textContent });
+  node.addEventListener('click', onClick);
+  return node;
+}
+
+/**
+ * @param {string} name
+ * @param {object} properties
+ */
+export function textInput(name, properties = {}) {
+  return element('input', { name, autocomplete: 'off', ...properties });
+}
+
+/**
+ * @param {string} name
+ * @param {Record<string, string>} choices their words, by value
+ */
+export function select(name, choices) {
+  return element('select', { name }, ...Object.entries(choices).map(([value, textContent]) => (
+    element('option', { value, textContent }))));
+}
+
+/**
+ * A checkbox with the interface of a Field.
+ * @param {string} name
+ * @param {string} words
+ * @returns {{control: HTMLInputElement, root: HTMLElement}}
+ */
+export function check(name, words, defaultChecked = false) {
+  const control = element('input', { type: 'checkbox', name, defaultChecked });
+  return { control, root: element('label', { className: 'check' }, control, words) };
+}
+
+/** A day and a time in the future, in the time zone of the device. */
+export class TimeField extends Field {
+  /**
+   * @param {string} label
+   * @param {string} name
+   */
+  constructor(label, name, hint = '') {
+    super(label, textInput(name, { type: 'datetime-local' }), hint);
+    this.control.addEventListener('input', () => {
+      this.setHint(readLocalTime(this.value).note ?? hint);
+    });
+  }
+
+  /**
+   * Returns null for an empty field, and undefined after showing a problem.
+   * @param {number} now
+   * @returns {number | null | undefined}
+   */
+  read(now, { required = false } = {}) {
+    if (this.value === '' && !this.control.validity.badInput && !required) {
+      this.clear();
+      return null;
+    }
+    const { at, problem = null } = /** @type {any} */ (readLocalTime(this.value));
+    const isRight = this.showProblem(problem ?? (at <= now ? texts.selling.endPassed : null));
+    return isRight ? at : undefined;
+  }
+}

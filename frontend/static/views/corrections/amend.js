@@ -1,0 +1,76 @@
+// The dialog that changes the texts, pictures, end and reserve of a lot after its first bid.
+
+import { RequestError } from '../../connection/requests.js';
+import { correct, readReserve } from '../../connection/staff_requests.js';
+import { formatForField } from '../../format/amounts.js';
+import { localTimeOf } from '../../format/dates.js';
+import { bytesOf } from '../../format/text.js';
+import { CATEGORY_BYTES, DESCRIPTION_BYTES, NAME_BYTES } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { textInput, TimeField } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { isOpen } from '../../state/auction.js';
+import { texts } from '../../texts/staff_texts.js';
+import { ImageField } from '../selling/image_field.js';
+import { loadStyle } from '../views.js';
+import { reasonField } from './reason_field.js';
+
+/** @type {import('./lot_corrections.js').Ask} */
+export async function askToAmend(lot, raw, { clock }) {
+  const { currency } = lot;
+  const [secret] = await Promise.all([readReserve(lot.id), loadStyle('forms.css')]);
+  /** @type {[Field, number][]} each with its most bytes */
+  const words = [
+    [new Field(texts.selling.name, textInput('name', { value: lot.name })), NAME_BYTES],
+    [new Field(texts.selling.category, textInput('category', { value: lot.category })),
+      CATEGORY_BYTES],
+    [new Field(texts.selling.description, element('textarea', {
+      name: 'description', rows: 3, value: lot.description,
+    })), DESCRIPTION_BYTES],
+  ];
+  const end = new TimeField(texts.selling.end, 'closes_at');
+  end.control.value = lot.closing_time > 0 ? localTimeOf(lot.closing_time) : '';
+  end.root.hidden = !isOpen(lot);
+  const reserve = new AmountField(texts.selling.reserve, {
+    name: 'reserve', value: secret === null ? '' : formatForField(secret, currency),
+  }, texts.correcting.reserveRises);
+  reserve.root.hidden = !isOpen(lot) || secret === null;
+  const images = new ImageField();
+  images.images = lot.images;
+  const reason = reasonField('typing_error');
+  const all = [...words.map(([field]) => field), end, reserve];
+  const before = new Map(all.map((field) => [field, field.value]));
+  const hasChanged = (/** @type {Field} */ field) => field.value !== before.get(field);
+
+  return askAndSend({
+    title: texts.correcting.amend, action: texts.selling.save,
+    content: [texts.correcting.amendHint, ...all.map(({ root }) => root), images.root, reason.root],
+    read: () => {
+      /** @type {Record<string, any>} undefined for a wrong entry */
+      const fields = {};
+      for (const [field, most] of words.filter(([changed]) => hasChanged(changed))) {
+        const { name } = field.control;
+        const text = field.value.trim();
+        const tooLong = bytesOf(text).length > most ? texts.selling.tooLong : null;
+        const problem = name === 'name' && text === '' ? texts.selling.nameWanted : tooLong;
+        fields[name] = field.showProblem(problem) ? text : undefined;
+      }
+      if (hasChanged(end)) fields.closes_at = end.read(clock.now(), { required: true });
+      if (hasChanged(reserve)) {
+        fields.reserve = reserve.value.trim() === '' ? null : reserve.read({ currency });
+      }
+      return images.check() && !Object.values(fields).includes(undefined) ? fields : null;
+    },
+    send: async (fields, onRetry) => {
+      await images.ready();
+      if (!images.check()) return null;
+      if (JSON.stringify(images.images) !== JSON.stringify(lot.images)) {
+        fields.images = images.images;
+      }
+      if (Object.keys(fields).length === 0) throw new RequestError(texts.correcting.unchanged, 400);
+      return correct(lot.id, { kind: 'amend', reason: reason.value, ...fields }, onRetry);
+    },
+  });
+}

@@ -1,0 +1,61 @@
+// The bids of a suspended account still count, and its maximums go on bidding. This offers to void
+// them, with one correction for each lot.
+
+import { read, RequestError } from '../../connection/requests.js';
+import { correct } from '../../connection/staff_requests.js';
+import { formatWhole } from '../../format/locale.js';
+import { LOTS_WITH_BIDS_A_REQUEST, REQUEST_TIMEOUT_MS } from '../../limits.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { texts } from '../../texts/staff_texts.js';
+import { reasonField } from './reason_field.js';
+
+// The lot has ended meanwhile, or the bids were voided before.
+const NOTHING_LEFT = ['nothing_to_void', 'not_open'];
+
+/**
+ * Resolves with the result in words, or with null if there are no bids or the user keeps them.
+ * @param {string} bidder as in "#42"
+ * @param {string} name
+ * @returns {Promise<string | null>}
+ */
+export async function offerToVoidBids(bidder, name) {
+  const ids = await openLotsOf(bidder);
+  if (ids.length === 0) return null;
+  const reason = reasonField('misconduct');
+  let voided = 0;
+  return askAndSend({
+    title: texts.correcting.openBidsTitle(name), action: texts.correcting.voidIt, danger: true,
+    content: [texts.correcting.openBids(ids.length, formatWhole(ids.length)), reason.root],
+    send: async (_, onRetry) => {
+      const correction = { kind: 'void_bid', reason: reason.value, bidder, all: true };
+      for (const id of ids) {
+        try {
+          await correct(id, correction, onRetry);
+          voided += 1;
+        } catch (error) {
+          if (!(error instanceof RequestError) || !NOTHING_LEFT.includes(error.code)) throw error;
+        }
+      }
+      return texts.correcting.voided(voided, formatWhole(voided));
+    },
+  });
+}
+
+/**
+ * Also lots that the bidder does not lead, since the leader's bid may be voided later.
+ * @param {string} bidder
+ * @returns {Promise<string[]>}
+ */
+async function openLotsOf(bidder) {
+  const ids = [];
+  const query = new URLSearchParams({ status: 'OPEN', limit: String(LOTS_WITH_BIDS_A_REQUEST) });
+  for (;;) {
+    const { auctions = [], next = null } = await read(`api/auctions?${query}`,
+      /** @type {any} */ ({ timeoutMs: REQUEST_TIMEOUT_MS }));
+    for (const { id, bids = [] } of auctions) {
+      if (bids.some((/** @type {any} */ bid) => bid.bidder === bidder)) ids.push(id);
+    }
+    if (next === null) return ids;
+    query.set('after', next);
+  }
+}

@@ -1,0 +1,13 @@
+// The reason of a correction. It is a code, since the log cannot forget free text.
+
+import { select } from '../../parts/controls.js';
+import { REASON_WORDS } from '../../parts/correction_words.js';
+import { Field } from '../../parts/field.js';
+import { texts } from '../../texts/staff_texts.js';
+
+/** @param {string} first the likeliest reason */
+export function reasonField(first, hint = texts.correcting.isPublic) {
+  const field = new Field(texts.operators.reason, select('reason', REASON_WORDS), hint);
+  field.control.value = first;
+  return field;
+}

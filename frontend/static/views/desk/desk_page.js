@@ -1,0 +1,194 @@
+// The desk enters bids, paper sheets and the hammer, by keyboard alone: lot, bidder, amount, Enter.
+
+import { formatMoney } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
+import { DESK_ENTRIES_SHOWN, SALE_NAME_SHOWN, UNDO_SECONDS } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { button, select, textInput } from '../../parts/controls.js';
+import { element, timeElement } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { dataText } from '../../parts/table.js';
+import { displayName } from '../../state/account_names.js';
+import { hasBids, isOpen, lotNumberOf } from '../../state/auction.js';
+import { isPaused, isScheduled } from '../../state/rules.js';
+import { texts } from '../../texts/staff_texts.js';
+import { stateOf } from '../auction/auction_card.js';
+import { isSold, resultWords } from '../corrections/lot_corrections.js';
+import { OperatorsHead } from '../operators/operators_head.js';
+import { lotsOf, RUNNING, SaleField } from '../sales/sale_field.js';
+import { enter } from './entries.js';
+import { GuestField, guestWords } from './guest_field.js';
+
+/** @typedef {import('../sales/sale_field.js').Lot} Lot */
+
+/** @type {Record<string, string>} */
+const HINTS = {
+  bid: texts.desk.bidHint, paper: texts.desk.paperHint, hammer: texts.desk.hammerHint,
+};
+
+export class DeskPage {
+  title = texts.desk.title;
+  #model;
+  #head;
+  #sale;
+  #kind = new Field(texts.desk.kind, select('kind', {
+    bid: texts.desk.bid, paper: texts.desk.paper, hammer: texts.desk.hammer,
+  }));
+  #lot = new Field(texts.operators.lot, textInput('lot', { maxLength: 20 }));
+  #guest = new GuestField();
+  #amount = new AmountField(texts.operators.amount, { name: 'amount' });
+  #undo = button(texts.desk.undo, () => this.#takeBack());
+  /** @type {{undo: import('./entries.js').Entered['undo'], until: number}} */
+  #last = { undo: null, until: 0 };
+  #entries = element('ol', { className: 'desk-entries' });
+  #form;
+  #status;
+
+  /** @param {import('../sales/sale_field.js').Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#head = new OperatorsHead('desk', texts.desk.title, model.identity);
+    this.#sale = new SaleField(model, [...RUNNING, 'CLOSED', 'PREVIEW'], () => this.draw());
+    const fields = [this.#lot, this.#guest, this.#amount];
+    this.#form = element('form', { id: 'desk-form', noValidate: true },
+      element('div', { className: 'desk-fields' }, ...fields.map(({ root }) => root)),
+      element('div', { className: 'sale-actions' },
+        element('button', { className: 'button button-primary', textContent: texts.desk.enter }),
+        this.#undo, statusLine()));
+    this.#status = new FormStatus(this.#form);
+    this.#entries.setAttribute('aria-label', texts.desk.entries);
+    this.root = element('div', { className: 'view sheet' }, this.#head.root,
+      element('div', { className: 'filters' }, this.#sale.root, this.#kind.root),
+      this.#form, this.#entries);
+
+    for (const [i, { control }] of fields.slice(0, -1).entries()) {
+      control.enterKeyHint = 'next';
+      control.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
+        if (event.key !== 'Enter' || event.isComposing) return;
+        event.preventDefault();
+        goTo(fields[i + 1]);
+      });
+    }
+    for (const { control } of [this.#kind, this.#lot]) {
+      control.addEventListener('input', () => this.draw());
+    }
+    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      this.#status.follow((/** @type {() => void} */ onRetry) => this.#submit(onRetry),
+        (/** @type {string} */ words) => words);
+    });
+    this.tick();
+  }
+
+  /** @param {{query: URLSearchParams}} address */
+  open({ query }) {
+    this.#sale.open(query);
+    // After the heading of a new view has got the focus.
+    queueMicrotask(() => this.#lot.control.focus({ preventScroll: true }));
+  }
+
+  close() {}
+
+  tick() {
+    this.#undo.hidden = this.#last.undo === null || this.#model.clock.now() > this.#last.until;
+  }
+
+  draw() {
+    this.#head.draw();
+    this.#sale.draw();
+    this.#kind.setHint(HINTS[this.#kind.value]);
+    const lot = this.#found;
+    const none = this.#lot.value.trim() === '' ? texts.desk.lotHint : texts.desk.noLot;
+    this.#lot.setHint(lot === undefined ? none
+      : `${shortened(lot.name, SALE_NAME_SHOWN)}. ${standingOf(lot)}`);
+    const least = this.#kind.value === 'bid' && lot !== undefined && isOpen(lot)
+      ? lot.rules?.min_next_bid : null;
+    this.#amount.setHint(least ? texts.bid.atLeast(formatMoney(least, lot?.currency)) : '');
+  }
+
+  get #found() {
+    const number = this.#lot.value.trim().replace(/^#/, '').toLowerCase();
+    return lotsOf(this.#model, this.#sale.id)
+      .find((lot) => number !== '' && lotNumberOf(lot).toLowerCase() === number);
+  }
+
+  /**
+   * Resolves with the result in words.
+   * @param {() => void} onRetry
+   */
+  async #submit(onRetry) {
+    const kind = this.#kind.value;
+    const lot = this.#found;
+    if (!this.#lot.showProblem(problemOf(lot, kind)) || lot === undefined) return goTo(this.#lot);
+    const amount = this.#amount.read({ currency: lot.currency });
+    if (amount === undefined) return goTo(this.#amount);
+    // Keys that are pressed before the answer must not change this entry.
+    const controls = [this.#lot, this.#guest, this.#amount].map(({ control }) => control);
+    for (const control of controls) control.readOnly = true;
+    try {
+      const guest = await this.#guest.check();
+      if (guest === null) return goTo(this.#guest);
+      goTo(this.#amount);
+      const entered = await enter({
+        kind, lot, bidder: `#${guest.number}`, name: guestWords(guest), amount,
+      }, onRetry);
+      if (entered === null) return goTo(this.#amount);
+      this.#form.reset();
+      // The next bid is often for the same lot.
+      if (kind === 'bid') this.#lot.control.value = lotNumberOf(lot);
+      this.#guest.draw();
+      return this.#note(entered);
+    } finally {
+      for (const control of controls) control.readOnly = false;
+    }
+  }
+
+  #takeBack() {
+    const { undo } = this.#last;
+    this.#status.follow(undo, (/** @type {string} */ words) => this.#note({ words, undo: null }));
+  }
+
+  /** @param {import('./entries.js').Entered} entered */
+  #note({ words, undo }) {
+    const now = this.#model.clock.now();
+    this.#last = { undo, until: now + UNDO_SECONDS };
+    this.#entries.prepend(element('li', {}, timeElement(now), dataText(words)));
+    this.#entries.children[DESK_ENTRIES_SHOWN]?.remove();
+    goTo(this.#lot);
+    this.tick();
+    this.draw();
+    return words;
+  }
+}
+
+/**
+ * The next key replaces the field's text. Returns the empty status.
+ * @param {Field} field
+ */
+function goTo({ control }) {
+  control.focus();
+  control.select();
+  return '';
+}
+
+/** @param {Lot} lot */
+function standingOf(lot) {
+  if (isSold(lot)) return resultWords(lot);
+  if (!isOpen(lot) || !hasBids(lot)) return `${stateOf(lot)}.`;
+  return texts.desk.leader(
+    displayName(lot.highest_bidder), formatMoney(lot.current_bid, lot.currency));
+}
+
+/**
+ * @param {Lot | undefined} lot
+ * @param {string} kind
+ */
+function problemOf(lot, kind) {
+  if (lot === undefined) return texts.desk.lotWanted;
+  if (lot.cancelled) return texts.rules.cancelled;
+  if (isScheduled(lot)) return texts.desk.notOpen;
+  if (kind !== 'bid') return null;
+  if (isPaused(lot)) return texts.desk.paused;
+  return isOpen(lot) ? null : texts.desk.over;
+}

@@ -1,0 +1,147 @@
+// Copies a sale: creates another one, and then its lots. All idempotency keys follow from one that
+// the browser stores, so that a copy that was interrupted continues and creates nothing twice.
+
+import { readAuctions, readSale } from '../../connection/reads.js';
+import { RequestError } from '../../connection/requests.js';
+import { createLot, createSale, readReserve } from '../../connection/staff_requests.js';
+import { formatWhole } from '../../format/locale.js';
+import { bytesOf, toHex } from '../../format/text.js';
+import { AUCTIONS_PER_PAGE, KEYS_VALID_SECONDS, SALE_NAME_BYTES } from '../../limits.js';
+import { check, select, textInput, TimeField } from '../../parts/controls.js';
+import { Field } from '../../parts/field.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { hasBids, isOpen, readAuction } from '../../state/auction.js';
+import { loadJson, saveText } from '../../state/storage.js';
+import { texts } from '../../texts/staff_texts.js';
+import { RULES_OFF } from '../selling/rule_options.js';
+import { noteRehearsal } from './next_steps.js';
+
+/** @typedef {import('./sale_field.js').Sale} Sale */
+/** @typedef {{name: string, which: string, end: string, rehearsal: boolean}} Entries */
+
+const UNFINISHED = 'gavel.copy';
+const OF_SALE = ['currency', 'time_zone', 'interval_seconds', 'listed', 'defaults', 'terms'];
+const OF_LOT = [
+  'name', 'description', 'category', 'images', 'starting_bid', 'estimate_low', 'estimate_high',
+  'donor', 'seller', 'format', 'increments', 'proxy', 'retractions', 'soft_close', 'dutch',
+  'buy_now_price', 'buy_now_policy',
+];
+const KEY_WITH_OTHER_CONTENT = 422; // the lot was copied, and its original has changed since
+const TOO_OFTEN = 429;
+
+/**
+ * Resolves with { sale, refused }, or with null if the user cancels. refused: a sentence for each
+ * lot that is not in the copy.
+ * @param {import('./sale_field.js').Model} model
+ * @param {Sale} source
+ * @param {boolean} isRehearsal
+ */
+export function askToCopy({ clock }, source, isRehearsal) {
+  const stored = loadJson(UNFINISHED);
+  let unfinished = stored?.source === source.id && clock.now() - stored.since < KEYS_VALID_SECONDS
+    ? stored : null;
+  /** @type {Entries} */
+  const first = unfinished?.entries
+    ?? { name: source.name, which: 'all', end: '', rehearsal: isRehearsal };
+  const name = new Field(texts.staff.name, textInput('name', { value: first.name }));
+  const which = new Field(texts.operators.lots, select('which', {
+    all: texts.staff.allLots, unsold: texts.staff.unsoldLots,
+  }), texts.staff.whichHint);
+  which.control.value = first.which;
+  which.root.hidden = source.state === 'PREVIEW';
+  const end = new TimeField(texts.staff.closes, 'closes_at', texts.staff.closesHint);
+  end.control.value = first.end;
+  const rehearsal = check('rehearsal', texts.staff.rehearsal, first.rehearsal);
+  return askAndSend({
+    title: isRehearsal ? texts.staff.rehearse : texts.staff.copyTitle, action: texts.staff.makeCopy,
+    content: [unfinished === null ? texts.staff.copyHint : texts.staff.copyUnfinished,
+      name.root, which.root, end.root, rehearsal.root],
+    read: () => {
+      const text = name.value.trim();
+      const tooLong = bytesOf(text).length > SALE_NAME_BYTES ? texts.selling.tooLong : null;
+      const isName = name.showProblem(text === '' ? texts.staff.nameWanted : tooLong);
+      const closes = end.read(clock.now());
+      return !isName || closes === undefined ? null : { closes, entries: {
+        name: text, which: which.value, end: end.value, rehearsal: rehearsal.control.checked,
+      } };
+    },
+    send: async ({ entries, closes }, onRetry, status) => {
+      if (JSON.stringify(entries) !== JSON.stringify(unfinished?.entries)) {
+        const key = `copy-${toHex(crypto.getRandomValues(new Uint8Array(16)))}`;
+        unfinished = { source: source.id, entries, key, since: clock.now() };
+        saveText(UNFINISHED, JSON.stringify(unfinished));
+      }
+      const { key } = unfinished;
+      const original = await readSale(source.id);
+      const lots = await lotsToCopy(source.id, entries.which);
+      const sale = await createSale({
+        ...membersOf(original, OF_SALE), ...membersOf({ closes_at: closes }, ['closes_at']),
+        name: entries.name, rehearsal: entries.rehearsal,
+      }, onRetry, key);
+      const refused = [];
+      for (const [i, lot] of lots.entries()) {
+        status.show(texts.staff.copying(formatWhole(i + 1), formatWhole(lots.length)), 'waiting');
+        try {
+          await createLot(await fieldsOf(lot, sale, entries.which), onRetry, `${key}-${lot.id}`);
+        } catch (error) {
+          const isOfLot = error instanceof RequestError && !error.isTemporary
+            && error.status !== TOO_OFTEN;
+          if (!isOfLot) throw error;
+          if (error.status !== KEY_WITH_OTHER_CONTENT) {
+            refused.push(`${texts.lot.number(lot.lot_number)}: ${error.message}`);
+          }
+        }
+      }
+      saveText(UNFINISHED, 'null');
+      if (entries.rehearsal) noteRehearsal(source.id);
+      return { sale, refused };
+    },
+  });
+}
+
+/**
+ * The server's auctions in the order of the catalogue, without withdrawn ones.
+ * @param {any} saleId
+ * @param {string} which
+ */
+async function lotsToCopy(saleId, which) {
+  const lots = [];
+  let after = null;
+  do {
+    const page = await readAuctions({ saleId, after, limit: AUCTIONS_PER_PAGE });
+    lots.push(...page.auctions);
+    after = page.next;
+  } while (after !== null);
+  return lots.filter((raw) => {
+    const lot = readAuction(raw, undefined);
+    const isUnsold = !isOpen(lot) && (!hasBids(lot) || lot.rules?.outcome === 'UNSOLD');
+    return !lot.cancelled && (which === 'all' || isUnsold);
+  });
+}
+
+/**
+ * A copy of all lots keeps their numbers, since they may be printed. Unsold lots begin with 1.
+ * @param {Record<string, any>} lot
+ * @param {Sale} sale
+ * @param {string} which
+ */
+async function fieldsOf(lot, sale, which) {
+  const fields = {
+    ...Object.fromEntries(Object.entries(RULES_OFF).filter(([rule]) => rule in sale.defaults)),
+    ...membersOf({ ...lot, reserve: await readReserve(lot.id) }, [...OF_LOT, 'reserve']),
+  };
+  if (fields.soft_close) fields.soft_close = { ...fields.soft_close, hard_end: null };
+  if (fields.buy_now_price === undefined) delete fields.buy_now_policy;
+  if (which === 'all') fields.lot_number = lot.lot_number;
+  return { ...fields, sale_id: sale.id };
+}
+
+/**
+ * Those that have a value.
+ * @param {Record<string, any>} object
+ * @param {string[]} names
+ */
+function membersOf(object, names) {
+  return Object.fromEntries(names.filter((name) => (object[name] ?? '') !== '')
+    .map((name) => [name, object[name]]));
+}

@@ -1,0 +1,114 @@
+// Changes many lots at once, with one request for each.
+
+import { RequestError } from '../../connection/requests.js';
+import { correct, editLot } from '../../connection/staff_requests.js';
+import { changeAuction } from '../../connection/writes.js';
+import { formatWhole } from '../../format/locale.js';
+import { bytesOf } from '../../format/text.js';
+import { CATEGORY_BYTES, REFUSALS_SHOWN } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { select, textInput, TimeField } from '../../parts/controls.js';
+import { Field } from '../../parts/field.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { texts } from '../../texts/staff_texts.js';
+import { reasonField } from '../corrections/reason_field.js';
+import { isEditable } from '../selling/lot_actions.js';
+
+/** @typedef {import('./sale_field.js').Lot} Lot */
+/** @typedef {import('./sale_field.js').Model} Model */
+/** @typedef {{words: string, refused: string[]}} Result with the ids of the unchanged lots */
+
+// A correction can change these after the first bid.
+const AMENDABLE = ['category', 'reserve', 'closes_at'];
+
+/**
+ * @param {Model} model
+ * @param {Lot[]} lots
+ * @returns {Promise<Result | null>} null if the user cancels
+ */
+export function askToChange({ clock, identity }, lots) {
+  const [{ currency }] = lots;
+  const category = new Field(texts.selling.category, textInput('category'));
+  const start = new AmountField(texts.selling.start, { name: 'starting_bid' });
+  const reserve = new AmountField(texts.selling.reserve, { name: 'reserve' });
+  const end = new TimeField(texts.selling.end, 'closes_at');
+  const seller = new Field(texts.selling.seller, textInput('seller', { maxLength: 20 }));
+  /** @type {Record<string, [Field, () => any]>} read() returns undefined for a wrong entry */
+  const members = {
+    category: [category, () => {
+      const text = category.value.trim();
+      const fits = bytesOf(text).length <= CATEGORY_BYTES;
+      return category.showProblem(fits ? null : texts.selling.tooLong) ? text : undefined;
+    }],
+    starting_bid: [start, () => start.read({ currency })],
+    reserve: [reserve, () => (reserve.value.trim() === '' ? null : reserve.read({ currency }))],
+    closes_at: [end, () => end.read(clock.now(), { required: true })],
+    seller: [seller, () => {
+      const account = identity.readBidder(seller.value);
+      const isRight = account !== null || seller.value.trim() === '';
+      return seller.showProblem(isRight ? null : texts.selling.sellerWanted) ? account : undefined;
+    }],
+  };
+  const what = new Field(texts.staff.what, select('what', {
+    category: texts.selling.category, starting_bid: texts.selling.start,
+    reserve: texts.staff.reserve, closes_at: texts.selling.end, seller: texts.account.seller,
+  }));
+  const reason = reasonField('typing_error', texts.staff.amendHint);
+  const show = () => {
+    for (const [name, [{ root }]] of Object.entries(members)) root.hidden = name !== what.value;
+    reason.root.hidden = lots.every(isEditable) || !AMENDABLE.includes(what.value);
+  };
+  what.control.addEventListener('input', show);
+  show();
+  return askAndSend({
+    title: texts.staff.changeTitle(lots.length, formatWhole(lots.length)),
+    action: texts.staff.change,
+    content: [what.root, ...Object.values(members).map(([{ root }]) => root), reason.root],
+    read: () => {
+      const value = members[what.value][1]();
+      return value === undefined ? null : { [what.value]: value };
+    },
+    send: (fields, onRetry, status) => {
+      const amends = !reason.root.hidden;
+      const amendment = { kind: 'amend', reason: reason.value, ...fields };
+      return forEach(lots, status, (lot) => (amends && !isEditable(lot)
+        ? correct(lot.id, amendment, onRetry) : editLot(lot.id, fields, onRetry)));
+    },
+  });
+}
+
+/** @type {typeof askToChange} */
+export function askToWithdraw(model, lots) {
+  return askAndSend({
+    title: texts.staff.withdrawTitle(lots.length, formatWhole(lots.length)),
+    action: texts.staff.withdraw, danger: true, content: [texts.staff.withdrawWarning],
+    send: (_, onRetry, status) => (
+      forEach(lots, status, ({ id }) => changeAuction(id, 'cancel', {}, onRetry))),
+  });
+}
+
+/**
+ * Continues after a refusal, and stops when the server cannot be reached.
+ * @param {Lot[]} lots
+ * @param {import('../../parts/form_status.js').FormStatus} status
+ * @param {(lot: Lot) => Promise<unknown>} change
+ * @returns {Promise<Result>}
+ */
+async function forEach(lots, status, change) {
+  const left = new Set(lots.map(({ id }) => id));
+  const reasons = [];
+  const count = () => (
+    texts.staff.changed(formatWhole(lots.length - left.size), formatWhole(lots.length)));
+  for (const lot of lots) {
+    try {
+      await change(lot);
+      left.delete(lot.id);
+      status.show(count(), 'waiting');
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      reasons.push(`${texts.lot.number(lot.lot_number)}: ${error.message}`);
+      if (error.isTemporary) break;
+    }
+  }
+  return { words: [count(), ...reasons.slice(0, REFUSALS_SHOWN)].join(' '), refused: [...left] };
+}

@@ -1,0 +1,176 @@
+// The lots of a sale in a table, in which operators sort, find and select them.
+
+import { formatMoney, formatTime, formatWhole } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
+import { TABLE_LOTS, TEXT_SHOWN } from '../../limits.js';
+import { button, check, select, textInput } from '../../parts/controls.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { showStatus, statusLine } from '../../parts/form_status.js';
+import { hashOf } from '../../parts/router.js';
+import { dataText, Table } from '../../parts/table.js';
+import { displayName } from '../../state/account_names.js';
+import { hasBids, isOpen } from '../../state/auction.js';
+import { byCatalogue, matcher } from '../../state/list_order.js';
+import { isPaused } from '../../state/rules.js';
+import { texts } from '../../texts/staff_texts.js';
+import { language } from '../../texts/texts.js';
+import { stateOf } from '../auction/auction_card.js';
+import { askToChange, askToWithdraw } from './lot_changes.js';
+import { lotsOf } from './sale_field.js';
+
+/** @typedef {import('./sale_field.js').Lot} Lot */
+
+const collator = new Intl.Collator(language, { numeric: true });
+
+/** @type {Record<string, [string, (a: Lot, b: Lot) => number]>} */
+const SORTS = {
+  number: [texts.staff.number, () => 0],
+  name: [texts.selling.name, (a, b) => collator.compare(a.name, b.name)],
+  category: [texts.selling.category, (a, b) => collator.compare(a.category, b.category)],
+  start: [texts.selling.start, (a, b) => a.starting_bid - b.starting_bid],
+  price: [texts.list.price, (a, b) => priceOf(b) - priceOf(a)],
+  bids: [texts.staff.fewestBids, (a, b) => a.bid_count - b.bid_count],
+  end: [texts.selling.end, (a, b) => a.closing_time - b.closing_time],
+};
+
+export class LotTable {
+  #model;
+  #saleId = '';
+  /** @type {Lot[]} */
+  #all = [];
+  /** @type {Lot[]} those that the search finds, in order */
+  #found = [];
+  /** @type {Set<string>} */
+  #selected = new Set();
+  #most = TABLE_LOTS;
+  /** @type {Map<string, {drawn: string, row: HTMLElement, box: HTMLInputElement}>} by id */
+  #rows = new Map();
+  /** @type {HTMLElement[]} */
+  #shown = [];
+  #search = new Field(texts.list.search, textInput('search', { type: 'search' }));
+  #sort = new Field(texts.list.sort, select('sort',
+    Object.fromEntries(Object.entries(SORTS).map(([name, [words]]) => [name, words]))));
+  #selectAll = check('all', texts.staff.selectAll);
+  #count = element('span', { className: 'summary-note' });
+  #buttons = [
+    button(texts.staff.change, () => this.#change(askToChange)),
+    button(texts.staff.withdraw, () => this.#change(askToWithdraw)),
+  ];
+  #status = statusLine();
+  #table = new Table(texts.operators.lots, [
+    { name: texts.operators.lot, isHeader: true }, { name: texts.settlement.price, isNumber: true },
+    { name: texts.selling.start, isNumber: true }, { name: texts.selling.category },
+    { name: texts.staff.bidder }, { name: texts.selling.end },
+  ], 'lot-table');
+  #more = button(texts.staff.moreLots, () => {
+    this.#most += TABLE_LOTS;
+    this.draw();
+  });
+
+  /** @param {import('./sale_field.js').Model} model */
+  constructor(model) {
+    this.#model = model;
+    for (const { control } of [this.#search, this.#sort]) {
+      control.addEventListener('input', () => this.draw());
+    }
+    this.#selectAll.control.addEventListener('change', () => {
+      const { checked } = this.#selectAll.control;
+      this.#selected = new Set(checked ? this.#found.map(({ id }) => id) : []);
+      this.draw();
+    });
+    this.root = element('section', { className: 'panel' },
+      element('div', { className: 'filters' }, this.#search.root, this.#sort.root),
+      element('div', { className: 'sale-actions' },
+        this.#selectAll.root, this.#count, ...this.#buttons, this.#status),
+      this.#table.root, this.#more);
+  }
+
+  get hasBids() { return this.#all.some((lot) => hasBids(lot) || lot.bid_count > 0); }
+
+  /** @param {string} saleId */
+  open(saleId) {
+    this.#saleId = saleId;
+    this.#selected.clear();
+    this.#rows.clear();
+    this.#most = TABLE_LOTS;
+    this.#search.control.value = '';
+    showStatus(this.#status, '', 'none');
+  }
+
+  draw() {
+    this.#all = lotsOf(this.#model, this.#saleId);
+    this.root.hidden = this.#all.length === 0;
+    const [, compare] = SORTS[this.#sort.value];
+    this.#found = this.#all.filter(matcher(this.#search.value))
+      .sort((a, b) => compare(a, b) || byCatalogue(a, b));
+    const rows = this.#found.slice(0, this.#most).map((lot) => this.#row(lot));
+    if (rows.length !== this.#shown.length || rows.some((row, i) => row !== this.#shown[i])) {
+      this.#shown = rows;
+      this.#table.show(rows);
+    }
+    this.#more.hidden = this.#found.length <= this.#most;
+    const { length } = this.#chosen;
+    setText(this.#count,
+      texts.staff.selected(formatWhole(length), formatWhole(this.#found.length)));
+    for (const node of this.#buttons) node.disabled = length === 0;
+    this.#selectAll.control.checked = length > 0 && length === this.#found.length;
+  }
+
+  /** Lots that the search hides are not changed. */
+  get #chosen() { return this.#found.filter(({ id }) => this.#selected.has(id)); }
+
+  /** @param {Lot} lot */
+  #row(lot) {
+    const { id, lot_number: number, currency } = lot;
+    const cells = [
+      `${number}. ${shortened(lot.name, TEXT_SHOWN)}`,
+      hasBids(lot) ? formatMoney(priceOf(lot), currency) : '–',
+      formatMoney(lot.starting_bid, currency), lot.category || '–',
+      hasBids(lot) ? displayName(lot.highest_bidder) : '–', endOf(lot),
+    ];
+    const drawn = JSON.stringify(cells);
+    let known = this.#rows.get(id);
+    if (known?.drawn !== drawn) {
+      const [title, price, start, category, bidder, end] = cells;
+      const box = element('input', { type: 'checkbox', name: `lot-${id}` });
+      box.setAttribute('aria-label', texts.lot.number(number));
+      box.addEventListener('change', () => {
+        if (box.checked) this.#selected.add(id);
+        else this.#selected.delete(id);
+        this.draw();
+      });
+      const link = element('a', {
+        className: 'data', name: `link-${id}`, href: hashOf(['auctions', id]), textContent: title,
+      });
+      known = { drawn, box, row: this.#table.row([
+        element('div', {}, box, link), price, start, dataText(category), dataText(bidder), end,
+      ]) };
+      this.#rows.set(id, known);
+    }
+    known.box.checked = this.#selected.has(id);
+    return known.row;
+  }
+
+  /** @param {typeof askToChange} ask */
+  async #change(ask) {
+    const result = await ask(this.#model, this.#chosen);
+    if (result === null) return;
+    showStatus(this.#status, result.words, result.refused.length > 0 ? 'refused' : 'done');
+    this.#selected = new Set(result.refused);
+    this.draw();
+    this.#selectAll.control.focus();
+  }
+}
+
+/** @param {Lot} lot */
+function priceOf(lot) {
+  return hasBids(lot) ? lot.rules?.price ?? lot.current_bid : 0;
+}
+
+/** @param {Lot} lot */
+function endOf(lot) {
+  if (!isOpen(lot)) return stateOf(lot);
+  if (isPaused(lot)) return texts.staff.paused;
+  return lot.closing_time > 0 ? formatTime(lot.closing_time) : texts.lot.noEnd;
+}

@@ -1,0 +1,134 @@
+// The choice of the sale that a page of the staff is about. A house without sales does not see it.
+
+import { formatMoney } from '../../format/locale.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { addressIn, hashOf, replaceHash } from '../../parts/router.js';
+import { saleNameOf } from '../../parts/sale_words.js';
+import { texts } from '../../texts/staff_texts.js';
+
+/** @typedef {Record<string, any>} Model the parts that app.js connects */
+/** @typedef {import('../../state/sales.js').Sale} Sale */
+/** @typedef {any} Lot the result of readAuction() */
+
+export const RUNNING = ['OPEN', 'PAUSED'];
+
+export class SaleField extends Field {
+  #sales;
+  #none;
+  #preferred;
+  #onChange;
+  /** @type {string | null} '' for no sale; null until the sales are known */
+  #id = null;
+  /** @type {string | null} the choice of the user or of a link */
+  #wanted = null;
+  #drawn = '';
+  #opened = 0;
+
+  /**
+   * @param {Model} model
+   * @param {string[]} preferred the states of the sales that are offered, the likeliest first
+   * @param {() => void} onChange
+   * @param {string} none the words for no sale
+   */
+  constructor({ sales }, preferred, onChange, none = texts.staff.withoutSale) {
+    super(texts.staff.sale, element('select', { name: 'sale', className: 'data' }));
+    this.#sales = sales;
+    this.#preferred = preferred;
+    this.#onChange = onChange;
+    this.#none = none;
+    this.root.hidden = true;
+    this.control.addEventListener('change', () => {
+      this.#opened += 1;
+      this.#wanted = this.value;
+      const { path, query } = addressIn(location.hash);
+      replaceHash(hashOf(path, { ...Object.fromEntries(query), sale: this.value }));
+      this.#choose(this.value);
+    });
+  }
+
+  /** @returns {Sale | null} */
+  get sale() { return this.#sales.find(this.#id) ?? null; }
+
+  /** @returns {string | null} */
+  get id() { return this.sale?.id ?? null; }
+
+  /**
+   * Chooses the sale of the address, or else the likeliest. The choice then stays, so that nobody
+   * enters something into a sale that has opened meanwhile.
+   * @param {URLSearchParams} query
+   * @param {{keeps?: boolean}} options keeps: the user's last choice comes before the likeliest
+   */
+  async open(query, { keeps = false } = {}) {
+    this.#opened += 1;
+    const opened = this.#opened;
+    this.#wanted = query.get('sale') ?? (keeps ? this.#wanted : null);
+    const wanted = this.#wanted;
+    const choose = () => {
+      const offered = this.#sales.all.filter((/** @type {Sale} */ { state }) => (
+        this.#preferred.includes(state)));
+      const isWanted = wanted === '' || offered.some((/** @type {Sale} */ { id }) => id === wanted);
+      this.#choose(isWanted ? wanted : likeliest(offered, this.#preferred)?.id ?? '');
+    };
+    choose();
+    await this.#sales.refresh();
+    if (opened === this.#opened) choose();
+  }
+
+  draw() {
+    const offered = this.#offered.reverse();
+    const options = [...offered.map((sale) => [sale.id, saleNameOf(sale)]), ['', this.#none]];
+    this.root.hidden = offered.length === 0;
+    const drawn = JSON.stringify(options);
+    if (drawn !== this.#drawn) {
+      this.#drawn = drawn;
+      this.control.replaceChildren(...options.map(([id, words]) => new Option(words, id)));
+    }
+    if (this.#id && this.sale === null) this.#choose(''); // it was discarded
+    else this.control.value = this.#id ?? '';
+  }
+
+  /** @returns {Sale[]} */
+  get #offered() {
+    return this.#sales.all.filter((/** @type {Sale} */ { id, state }) => (
+      this.#preferred.includes(state) || id === this.#id));
+  }
+
+  /** @param {string} id */
+  #choose(id) {
+    const hasChanged = id !== this.#id;
+    this.#id = id;
+    this.draw();
+    if (hasChanged) this.#onChange();
+  }
+}
+
+/**
+ * The newest sale in the first of these states that any sale has.
+ * @param {Sale[]} sales oldest first
+ * @param {string[]} states
+ */
+function likeliest(sales, states) {
+  return states.map((wanted) => sales.findLast(({ state }) => state === wanted)).find(Boolean);
+}
+
+/**
+ * The lots of a sale that the store has. The others are read, and then the page is drawn again.
+ * @param {Model} model
+ * @param {string | null} saleId null for the lots without a sale
+ * @returns {Lot[]}
+ */
+export function lotsOf({ store, backlog }, saleId) {
+  backlog?.need(saleId);
+  return [...store.auctions.values()].filter((lot) => lot.sale_id === saleId);
+}
+
+/**
+ * A limit has no currency. It is written in that of the sale in which guests bid next.
+ * @param {Model} model
+ * @param {number} limit
+ */
+export function limitWords({ sales, house }, limit) {
+  const sale = likeliest(sales.all, [...RUNNING, 'PREVIEW']);
+  return formatMoney(limit, sale?.currency ?? house.currency ?? sales.current?.currency ?? null);
+}

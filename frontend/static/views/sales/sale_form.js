@@ -1,0 +1,197 @@
+// The form that creates a sale, or changes one.
+
+import { readSale } from '../../connection/reads.js';
+import { Refresh } from '../../connection/refresh.js';
+import { createSale, editSale } from '../../connection/staff_requests.js';
+import { localTimeOf, readLocalTime } from '../../format/dates.js';
+import { formatWhole } from '../../format/locale.js';
+import { bytesOf } from '../../format/text.js';
+import { HOUSE_TEXT_BYTES, SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES } from '../../limits.js';
+import { check, select, textInput, TimeField } from '../../parts/controls.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { hashOf } from '../../parts/router.js';
+import { texts } from '../../texts/staff_texts.js';
+import { timeZones } from '../operators/house_choices.js';
+import { OperatorsHead } from '../operators/operators_head.js';
+import { RuleOptions } from '../selling/rule_options.js';
+
+/** @typedef {import('./sale_field.js').Sale & {terms?: string}} Sale */
+
+export class SaleForm {
+  title = texts.staff.newSale;
+  #model;
+  #head;
+  #heading = element('h3');
+  /** @type {string | null} null for a new sale */
+  #id = null;
+  /** @type {Record<string, string | boolean>} the entries before the user's changes */
+  #before = {};
+  #name = new Field(texts.staff.name, textInput('name'));
+  #currency = new Field(texts.staff.currency, textInput('sale_currency', { maxLength: 3 }),
+    texts.selling.currencyHint);
+  #zone = new Field(texts.room.timeZone, select('time_zone', timeZones()), texts.staff.zoneHint);
+  #opens = new TimeField(texts.selling.opens, 'sale_opens_at', texts.staff.opensHint);
+  #closes = new TimeField(texts.staff.closes, 'closes_at', texts.staff.closesHint);
+  #interval = new Field(texts.staff.interval, textInput('interval_seconds', {
+    inputMode: 'numeric', defaultValue: '0',
+  }), texts.staff.intervalHint);
+  #terms = new Field(texts.staff.terms, element('textarea', { name: 'terms', rows: 4 }),
+    texts.staff.termsHint);
+  #listed = check('listed', texts.staff.listed, true);
+  #rehearsal = check('rehearsal', texts.staff.rehearsal);
+  #rules;
+  #button = element('button', { className: 'button button-primary' });
+  #form;
+  #status;
+  #loading = statusLine();
+  #refresh = new Refresh(() => this.#read(),
+    (/** @type {Error} */ error) => showError(this.#loading, error));
+
+  /** @param {import('./sale_field.js').Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#head = new OperatorsHead('sales', texts.staff.title, model.identity);
+    this.#rules = new RuleOptions(/** @type {any} */ (model));
+    this.#rules.purpose = 'defaults';
+    const row = (/** @type {Field[]} */ ...fields) => (
+      element('div', { className: 'field-row' }, ...fields.map(({ root }) => root)));
+    this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
+      this.#heading, this.#name.root, row(this.#currency, this.#zone),
+      row(this.#opens, this.#closes), this.#interval.root, this.#terms.root,
+      element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
+      this.#listed.root, this.#rehearsal.root, this.#button, statusLine());
+    this.#status = new FormStatus(this.#form);
+    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      this.#submit();
+    });
+    this.root = element('div', { className: 'view sheet' },
+      this.#head.root, this.#loading, this.#form);
+  }
+
+  /** @param {{path: string[]}} address */
+  open({ path: [, , id] }) {
+    this.#id = id === 'new' ? null : id;
+    this.title = this.#id === null ? texts.staff.newSale : texts.staff.editTitle;
+    setText(this.#heading, this.title);
+    setText(this.#button, this.#id === null ? texts.staff.create : texts.selling.save);
+    if (this.#id === null) {
+      this.#fill(null);
+      return;
+    }
+    this.#form.hidden = true;
+    showStatus(this.#loading, texts.shell.loading, 'waiting');
+    this.#refresh.open();
+  }
+
+  close() {
+    this.#refresh.close();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#head.draw();
+  }
+
+  async #read() {
+    const id = this.#id;
+    const sale = await readSale(id);
+    if (id === this.#id) this.#fill(sale);
+  }
+
+  /** @param {Sale | null} sale */
+  #fill(sale) {
+    const { house, sales } = this.#model;
+    this.#refresh.close();
+    showStatus(this.#loading, '', 'none');
+    this.#status.show('');
+    this.#form.hidden = false;
+    this.#form.reset();
+    for (const field of [this.#name, this.#currency, this.#opens, this.#closes]) field.clear();
+    this.#currency.control.value = sale?.currency ?? house.currency
+      ?? sales.current?.currency ?? '';
+    const zone = sale?.time_zone ?? house.profile.time_zone
+      ?? (sale === null ? Intl.DateTimeFormat().resolvedOptions().timeZone : 'UTC');
+    this.#zone.control.value = zone;
+    if (this.#zone.value !== zone) this.#zone.control.append(new Option(zone, zone, false, true));
+    if (sale !== null) {
+      this.#name.control.value = sale.name;
+      this.#opens.control.value = sale.opens_at ? localTimeOf(sale.opens_at) : '';
+      this.#closes.control.value = sale.closes_at ? localTimeOf(sale.closes_at) : '';
+      this.#interval.control.value = String(sale.interval_seconds);
+      this.#terms.control.value = sale.terms ?? '';
+      this.#listed.control.checked = sale.listed;
+    }
+    this.#rules.sale = sale;
+    this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
+    this.#opens.control.disabled = sale !== null && sale.state !== 'PREVIEW';
+    this.#rehearsal.root.hidden = sale !== null;
+    this.#before = sale === null ? {} : this.#entries;
+  }
+
+  /** By the members of a request. */
+  get #entries() {
+    return {
+      name: this.#name.value.trim(), currency: this.#currency.value.trim().toUpperCase(),
+      time_zone: this.#zone.value, opens_at: this.#opens.value, closes_at: this.#closes.value,
+      interval_seconds: this.#interval.value, terms: this.#terms.value.trim(),
+      listed: this.#listed.control.checked,
+    };
+  }
+
+  /** Returns what has changed, or null after showing the problems. */
+  #checked() {
+    const entries = this.#entries;
+    const { name, currency, terms } = entries;
+    /** @type {Record<string, any>} */
+    const fields = Object.fromEntries(Object.entries(entries)
+      .filter(([member, value]) => value !== this.#before[member]));
+    const now = this.#model.clock.now();
+    if ('opens_at' in fields) fields.opens_at = this.#opens.read(now);
+    if ('closes_at' in fields) fields.closes_at = this.#closes.read(now);
+    const seconds = Number(entries.interval_seconds);
+    if ('interval_seconds' in fields) fields.interval_seconds = seconds;
+    const isInterval = Number.isSafeInteger(seconds) && seconds >= 0
+      && seconds <= SALE_INTERVAL_MAX_SECONDS;
+    const isReversed = fields.closes_at > 0
+      && fields.closes_at <= (readLocalTime(entries.opens_at).at ?? 0);
+    const tooLong = (/** @type {string} */ text, /** @type {number} */ most) => (
+      bytesOf(text).length > most ? texts.selling.tooLong : null);
+    const isCode = /^[A-Z]{3}$/.test(currency);
+    this.#rules.saleCurrency = isCode ? currency : null;
+    if (this.#id === null || this.#rules.differsFromSale) fields.defaults = this.#rules.read();
+    const isRight = [
+      this.#name.showProblem(name === '' ? texts.staff.nameWanted : tooLong(name, SALE_NAME_BYTES)),
+      this.#currency.showProblem(isCode ? null : texts.selling.currencyWanted),
+      !isReversed || this.#closes.showProblem(texts.staff.endBeforeOpening),
+      this.#interval.showProblem(isInterval ? null
+        : texts.staff.intervalWanted(formatWhole(SALE_INTERVAL_MAX_SECONDS))),
+      this.#terms.showProblem(tooLong(terms, HOUSE_TEXT_BYTES)),
+      fields.defaults !== null, !Object.values(fields).includes(undefined),
+    ].every(Boolean);
+    return isRight ? fields : null;
+  }
+
+  #submit() {
+    const fields = this.#checked();
+    if (fields === null) {
+      this.#form.querySelector('[aria-invalid]')?.focus();
+      return;
+    }
+    const id = this.#id;
+    this.#status.follow(async (/** @type {() => void} */ onRetry) => {
+      let sale = { id };
+      if (id === null) {
+        const given = Object.entries(fields).filter(([, value]) => value !== null);
+        sale = await createSale({
+          ...Object.fromEntries(given), rehearsal: this.#rehearsal.control.checked,
+        }, onRetry);
+      } else if (Object.keys(fields).length > 0) await editSale(id, fields, onRetry);
+      await this.#model.sales.refresh();
+      location.hash = hashOf(['operators', 'sales', sale.id]);
+    }, () => '');
+  }
+}

@@ -1,0 +1,92 @@
+// The operators' first page: what to do next, and all sales.
+
+import { Refresh } from '../../connection/refresh.js';
+import { read } from '../../connection/requests.js';
+import { formatMoney, formatWhole } from '../../format/locale.js';
+import { PEOPLE_SHOWN } from '../../limits.js';
+import { element, setText } from '../../parts/element.js';
+import { hashOf } from '../../parts/router.js';
+import { saleNameOf } from '../../parts/sale_words.js';
+import { Table } from '../../parts/table.js';
+import { texts } from '../../texts/staff_texts.js';
+import { MailHint } from '../operators/mail_hint.js';
+import { OperatorsHead } from '../operators/operators_head.js';
+import { NextSteps } from './next_steps.js';
+import { stateWords } from './state_words.js';
+
+/** @typedef {import('./sale_field.js').Sale} Sale */
+
+export class SalesPage {
+  title = texts.operators.title;
+  #model;
+  #head;
+  #trouble = element('p', { className: 'headline', hidden: true });
+  #mails = new MailHint(() => this.#drawTrouble());
+  #steps = new NextSteps();
+  #hasGuests = false;
+  // Without an answer the step for guests is shown as not done.
+  #refresh = new Refresh(() => this.#read(), () => {});
+  #table = new Table(texts.staff.title, [
+    { name: texts.staff.sale, isHeader: true }, { name: texts.staff.total, isNumber: true },
+    { name: texts.operators.lots, isNumber: true }, { name: texts.operators.state },
+  ]);
+  /** @type {Sale[] | null} */
+  #drawn = null;
+
+  /** @param {import('./sale_field.js').Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#head = new OperatorsHead('sales', texts.operators.title, model.identity);
+    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#trouble,
+      this.#mails.root, this.#steps.root,
+      element('section', { className: 'panel' },
+        element('div', { className: 'panel-head' },
+          element('h3', { textContent: texts.staff.title }),
+          element('a', {
+            className: 'button', href: '#/operators/sales/new', textContent: texts.staff.newSale,
+          })),
+        this.#table.root));
+    model.house.listen(() => this.#steps.draw(model, this.#hasGuests));
+  }
+
+  open() {
+    this.#mails.follow(true);
+    this.#refresh.open();
+  }
+
+  close() {
+    this.#mails.follow(false);
+    this.#refresh.close();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#head.draw();
+    this.#steps.draw(this.#model, this.#hasGuests);
+    const { all } = this.#model.sales;
+    if (all === this.#drawn) return;
+    this.#drawn = all;
+    this.#table.root.hidden = all.length === 0;
+    this.#table.show([...all].reverse().map((sale) => this.#table.row([
+      element('a', {
+        className: 'data', href: hashOf(['operators', 'sales', sale.id]),
+        textContent: saleNameOf(sale),
+      }),
+      formatMoney(sale.total, sale.currency), formatWhole(sale.lot_count), stateWords(sale),
+    ])));
+  }
+
+  #drawTrouble() {
+    const { trouble } = this.#mails;
+    this.#trouble.hidden = trouble === null;
+    setText(this.#trouble, trouble === null ? '' : `${trouble}.`);
+  }
+
+  async #read() {
+    this.#model.sales.refresh();
+    const { accounts = [] } = await read(`api/accounts?limit=${PEOPLE_SHOWN}`);
+    this.#hasGuests = accounts.some((/** @type {any} */ { role }) => role === 'bidder');
+    this.#steps.draw(this.#model, this.#hasGuests);
+  }
+}
