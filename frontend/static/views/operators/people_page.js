@@ -97,8 +97,10 @@ export class PeoplePage {
   get #currency() { return this.#sale.sale?.currency ?? this.#house.currency; }
 
   // The sum in the chosen sale. Without one, a sum for each currency.
-  #usedBy({ commitments = [] }) {
-    const sums = commitments.filter(({ sale_id: id = null }) => id === this.#sale.id)
+  #usedBy(account) {
+    const { commitments = [{ currency: '', committed: account.committed }] } = account;
+    const sums = commitments
+      .filter(({ sale_id: id = null, committed }) => id === this.#sale.id && committed > 0)
       .map(({ committed, currency = this.#currency }) => formatMoney(committed, currency || null));
     return sums.join(' + ') || formatMoney(0, this.#currency);
   }

@@ -111,7 +111,10 @@ export class SettlementPage {
     const { id } = this.#sale;
     const winners = await readSettlement(id);
     if (id !== this.#sale.id) return;
-    this.#winners = winners;
+    // Nobody owes anything for a rehearsal, so its lots are only in its own list.
+    this.#winners = winners.map((winner) => (
+      { ...winner, lots: winner.lots.filter((lot) => id !== null || !lot.rehearsal) }
+    )).filter(({ lots }) => lots.length > 0);
     this.#show();
   }
 

@@ -68,7 +68,7 @@ export class SaleField extends Field {
       const offered = this.#sales.all.filter((/** @type {Sale} */ { state }) => (
         this.#preferred.includes(state)));
       const isWanted = wanted === '' || offered.some((/** @type {Sale} */ { id }) => id === wanted);
-      this.#choose(isWanted ? wanted : likeliest(offered, this.#preferred)?.id ?? '');
+      this.#choose((isWanted ? wanted : likeliest(offered, this.#preferred)?.id) ?? '');
     };
     choose();
     await this.#sales.refresh();
