@@ -613,7 +613,7 @@ export default {
     nothingToVoid: 'Dieser Bieter hat kein gültiges Gebot auf dieses Los.',
     sealed: 'Solange die Gebote verdeckt sind, geht das nicht. Warten Sie das Ende ab.',
     belowPrice: 'Das liegt unter dem Preis des Loses.',
-    reserveNotMet: 'Der Mindestpreis des Loses ist nicht erreicht.',
+    reserveNotMet: 'Die bisherigen Gebote haben den Mindestpreis nicht erreicht.',
     overLimit: 'Das übersteigt das Limit des Bieters.',
     sellerBids: 'Diese Person verkauft das Los.',
     notSold: 'Dieses Los ist nicht verkauft.',

@@ -604,7 +604,7 @@ export default {
     nothingToVoid: 'This bidder has no bid that counts on this lot.',
     sealed: 'While bids are hidden, this is not possible. Wait for the end.',
     belowPrice: 'This is below the lot’s price.',
-    reserveNotMet: 'The lot’s reserve is not met.',
+    reserveNotMet: 'The bids so far have not met the lot’s reserve.',
     overLimit: 'This exceeds the bidder’s limit.',
     sellerBids: 'This person sells the lot.',
     notSold: 'This lot is not sold.',

@@ -28,19 +28,28 @@ export async function award(id, fields, onRetry) {
 }
 
 /**
- * The highest bid of anybody but `winner`, from the public list. An entry with `retracted_by` ends
- * that bidder's bids, and the automatic ones that they had caused.
- * @param {{bidder: string, amount: number, retracted_by?: string}[]} bids oldest first
+ * The highest bid of anybody but `winner`, from the public list, or null.
+ * @param {any} auction of the server, with its bids
  * @param {string} winner
+ * @returns {{bidder: string, amount: number} | null}
  */
-export function nextBid(bids, winner) {
-  /** @type {Map<string, number>} */
-  const highest = new Map();
-  for (const { bidder, amount, retracted_by: retracted } of bids) {
-    if (retracted) highest.delete(retracted);
-    if (bidder !== '') highest.set(bidder, amount);
+export function nextBid({ bids, corrections = [] }, winner) {
+  /** @type {{bidder: string, amount: number}[]} */
+  let counting = [];
+  for (const bid of bids) {
+    const loser = bid.retracted_by;
+    if (loser) {
+      /** @type {{all?: boolean}[]} */
+      const voided = corrections.filter((/** @type {any} */ { kind, bidder }) => (
+        kind === 'void_bid' && bidder === loser));
+      // The list does not show how much a retraction took back, so it counts as everything.
+      const isAll = voided.length === 0 || voided.some(({ all }) => all);
+      const latest = counting.findLast(({ bidder }) => bidder === loser);
+      counting = counting.filter((other) => other.amount <= bid.amount
+        && (isAll ? other.bidder !== loser : other !== latest));
+    }
+    counting.push(bid);
   }
-  highest.delete(winner);
-  const [first] = [...highest].sort(([, a], [, b]) => b - a);
-  return first === undefined ? null : { bidder: first[0], price: first[1] };
+  return counting.filter(({ bidder }) => bidder !== winner && bidder !== '')
+    .sort((a, b) => b.amount - a.amount)[0] ?? null;
 }

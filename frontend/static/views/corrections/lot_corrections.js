@@ -126,7 +126,7 @@ function askToAward(lot, raw, { identity }) {
   const { currency } = lot;
   // After a voided result the last bid is that of the earlier winner.
   const passedOver = lot.isVoided ? raw.bids.at(-1)?.bidder : lot.highest_bidder;
-  const proposed = nextBid(raw.bids, isSold(lot) || lot.isVoided ? passedOver : '');
+  const proposed = nextBid(raw, isSold(lot) || lot.isVoided ? passedOver : '');
   const bidder = new Field(texts.staff.bidder, textInput('bidder', {
     maxLength: BIDDER_BYTES, value: proposed?.bidder ?? '',
   }));
@@ -137,7 +137,7 @@ function askToAward(lot, raw, { identity }) {
   bidder.control.addEventListener('input', showName);
   showName();
   const price = new AmountField(texts.settlement.price, {
-    name: 'price', value: proposed === null ? '' : formatForField(proposed.price, currency),
+    name: 'price', value: proposed === null ? '' : formatForField(proposed.amount, currency),
   });
   const reason = reasonField(isOpen(lot) ? 'other' : 'typing_error');
   const hint = isOpen(lot) ? texts.correcting.awardEnds : texts.correcting.awardProposed;
