@@ -61,7 +61,7 @@ async function finish({ dialog }, name) {
   await expectCount(dialog, 0);
 }
 
-async function switchSale(dashboard, name) {
+async function pressAndConfirm(dashboard, name) {
   await press(dashboard.page, name);
   await finish(dashboard, name);
 }
@@ -97,11 +97,11 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await importCatalogue(dashboard);
   const [trial] = await sales();
   await dashboard.go(`#/operators/sales/${trial.id}`);
-  await switchSale(dashboard, 'Open the sale');
+  await pressAndConfirm(dashboard, 'Open the sale');
   await ann.placeBid((await lotsOf(trial))[0].id, 590);
-  await switchSale(dashboard, 'Close the sale');
+  await pressAndConfirm(dashboard, 'Close the sale');
   await expectText(facts(dashboard), 'Closed · 3 lots · sold so far: £590.00');
-  await switchSale(dashboard, 'Discard');
+  await pressAndConfirm(dashboard, 'Discard');
   await follow(dashboard, 'New sale');
   assert.deepEqual((await operator.request('GET', '/api/settlement')).winners, []);
 
@@ -157,7 +157,7 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   assert.deepEqual([Boolean(copies[3].proxy), copies[3].seller], [false, `#${operator.number}`]);
   assert.deepEqual(await operator.request('GET', `/api/auctions/${copies[3].id}/reserve`),
     { reserve: 30 });
-  await switchSale(dashboard, 'Discard');
+  await pressAndConfirm(dashboard, 'Discard');
   await expectText(next, 'Open the sale');
 }, { timeout: 120_000 });
 
@@ -166,7 +166,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     const { page, dialog } = dashboard;
     await signIn(dashboard, 'operator');
     await follow(dashboard, 'Spring');
-    await switchSale(dashboard, 'Open the sale');
+    await pressAndConfirm(dashboard, 'Open the sale');
     const [spring] = await sales();
     await bidUpTo(bob, (await lotsOf(spring))[1], 45);
     await press(page, 'Pause');
@@ -282,9 +282,16 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await expectText(dashboard.statusOf(dialog), 'Suspended. The bids on 1 lot are void.');
   await finish(dashboard, 'Close');
 
+  const bike = await operator.createAuction({
+    name: 'Bike', starting_bid: 50, buy_now_price: 200, sale_id: spring.id,
+  });
+  await bob.request('POST', `/api/auctions/${bike.id}/buy_now`, {});
+  await correct(bike, 'Void the result');
+  await finish(dashboard, 'Void');
+
   await bidUpTo(ann, lamp, 90);
   await dashboard.go(`#/operators/sales/${spring.id}`);
-  await switchSale(dashboard, 'Close the sale');
+  await pressAndConfirm(dashboard, 'Close the sale');
   await expectText(facts(dashboard), /^Closed.*£150\.00$/);
 
   await correct(vase, 'Void the result');
@@ -297,12 +304,22 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await expectText(dialog.last(), /below the lot’s price/);
   await finish(dashboard, 'Award anyway');
 
+  await dashboard.go('#/operators/desk');
+  await field(page, 'What you enter').selectOption('paper');
+  const desk = page.locator('#desk-form');
+  for (const [label, text] of [['Lot', '1'], ['Bidder', 'Pat'], ['Amount', '80']]) {
+    await desk.getByLabel(label).fill(text);
+  }
+  await press(desk, 'Enter');
+  await finish(dashboard, 'Yes, enter it');
+  await expectText(dashboard.statusOf(desk), /Sold to Pat #\d+ for £80\.00/);
+
   await dashboard.go('#/operators/settlement');
   await shown(page.getByRole('row', { name: /Lamp/ })).getByRole('button').click();
   await dialog.getByLabel('Price').fill('90');
   await finish(dashboard, 'Offer it');
   await ann.request('POST', `/api/auctions/${lamp.id}/offer/accept`, {});
-  await expectText(shown(page.locator('.headline')), '3 winners owe £210.00.');
+  await expectText(shown(page.locator('.headline')), '3 winners owe £215.00.');
 });
 
 scenario('the second sale begins with no total, lot 1 and whole limits', async (dashboard) => {
@@ -315,11 +332,14 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await dialog.getByLabel('Lots').selectOption('unsold');
   await dialog.getByLabel('First lot ends').fill(await dashboard.localTimeIn(MONTH_SECONDS));
   await finish(dashboard, 'Make the copy');
-  await expectText(rows(dashboard).getByRole('link'), '1. Vase');
+  await expectText(rows(dashboard).getByRole('link'), '1. Vase\n2. Bike');
+  await field(page, 'Lot 2').check();
+  await pressAndConfirm(dashboard, 'Withdraw');
+  await expectText(rows(dashboard).last(), /Cancelled/);
   await follow(dashboard, 'Edit the sale');
   await field(page, 'Seconds between').fill('0');
   await press(page, 'Save');
-  await switchSale(dashboard, 'Open the sale');
+  await pressAndConfirm(dashboard, 'Open the sale');
   await page.getByRole('main').getByRole('link', { name: 'Projector' }).click();
   await expectText(screen, /Summer.*Vase\s+Lot 1/s);
   assert.doesNotMatch(await screen.innerText(), /raised|Hamper/);
@@ -343,7 +363,7 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await expectText(used, /£600\.00\s+£90\.00$/);
   await follow(dashboard, 'Payment');
   await expectText(shown(page.locator('.headline')), 'One winner owes £600.00.');
-  assert.deepEqual((await sales()).map(({ total }) => total), [210, 600]);
+  assert.deepEqual((await sales()).map(({ total }) => total), [215, 600]);
 
   const counts = [];
   for (const { id } of [...await lotsOf(spring), (await lotsOf(summer))[0]]) {
@@ -353,5 +373,5 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
     const report = execFileSync(EXECUTABLE, ['verify', file], { encoding: 'utf8' });
     counts.push(report.split('\n').filter((line) => /corrected/.test(line)).length);
   }
-  assert.deepEqual(counts, [1, 5, 0, 4, 0]);
+  assert.deepEqual(counts, [2, 5, 0, 4, 1, 0]);
 });

@@ -159,10 +159,13 @@ scenario('a lot can be changed until its first bid', async (dashboard, gavel) =>
     await form.getByLabel('Title').inputValue(), 'Old lmap'));
   await form.getByLabel('Title').fill('Old lamp');
   await form.getByLabel('Starting bid').fill('40');
+  await form.getByLabel('Currency').fill('eur');
+  await form.getByLabel('Reserve').fill('90');
   await button(form, 'Save').click();
   await dashboard.page.getByRole('heading', { level: 2, name: 'Old lamp' }).waitFor();
   const lot = await gavel.auction(id);
   assert.deepEqual([lot.name, lot.starting_bid, lot.closing_time], ['Old lamp', 40, end]);
+  assert.deepEqual([lot.currency, lot.reserve_met], ['EUR', false]);
 
   await dashboard.go(`#/sell?edit=${id}`);
   await eventually(async () => assert.equal(

@@ -214,7 +214,7 @@ export default {
     printAll: 'Alle drucken',
     csv: 'CSV herunterladen',
     remind: 'Erinnern',
-    remindTitle: 'Alle erinnern, die noch nicht bezahlt haben?',
+    remindTitle: 'Alle erinnern, die in einer Auktion nicht bezahlt haben?',
     remindHint: 'Wer eine E-Mail-Adresse angegeben hat, bekommt die Summe und einen Link zu den '
       + 'Käufen.',
     unsold: 'Nicht verkauft',

@@ -213,7 +213,7 @@ export default {
     printAll: 'Print all',
     csv: 'Download CSV',
     remind: 'Send reminders',
-    remindTitle: 'Remind all who have not paid?',
+    remindTitle: 'Remind all who have not paid, in any sale?',
     remindHint: 'Winners with an e-mail address get the sum and a link to their purchases.',
     unsold: 'Not sold',
     next: 'Next bidder',

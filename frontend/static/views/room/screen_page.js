@@ -105,7 +105,7 @@ export class ScreenPage {
     this.#last.draw(last.length === 1 ? last[0] : null, now);
     setData(this.root, 'kind', last.length === 1 ? 'last' : 'lots');
     const listed = last.length > 1 ? last : this.#listed;
-    // With n columns a row is an n-th as wide and as high.
+    // With n columns a row can be an n-th as wide and as high.
     const columns = last.length > 1
       ? Math.min(SCREEN_COLUMNS, Math.ceil(Math.sqrt(last.length / SCREEN_LOTS))) : 1;
     const most = SCREEN_LOTS * columns ** 2;
@@ -114,6 +114,7 @@ export class ScreenPage {
     const pages = Math.ceil(listed.length / most);
     const page = pages === 0 ? 0 : Math.floor(now / SCREEN_PAGE_SECONDS) % pages;
     const shown = listed.slice(page * most, (page + 1) * most);
+    this.#list.style.setProperty('--rows', String(Math.ceil(shown.length / columns)));
     while (this.#rows.length < shown.length) {
       this.#rows.push(new ScreenRow());
       this.#list.append(this.#rows.at(-1).root);

@@ -1,6 +1,6 @@
 // What an organiser does before a sale, in order. The first step that is not done has the button.
 
-import { element } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -19,9 +19,9 @@ export function noteRehearsal(saleId) {
 
 export class NextSteps {
   #list = element('ol', { className: 'next-steps' });
+  #heading = element('h3', { className: 'data' });
   #drawn = '';
-  root = element('section', { className: 'panel', hidden: true },
-    element('h3', { textContent: texts.staff.next }), this.#list);
+  root = element('section', { className: 'panel', hidden: true }, this.#heading, this.#list);
 
   /**
    * @param {import('./sale_field.js').Model} model
@@ -33,6 +33,8 @@ export class NextSteps {
     const sale = all.find(({ state, rehearsal }) => state === 'PREVIEW' && !rehearsal);
     const isRunning = all.some(({ state, rehearsal }) => RUNNING.includes(state) && !rehearsal);
     this.root.hidden = !sales.loaded || (isRunning && sale === undefined);
+    setText(this.#heading,
+      sale === undefined ? texts.staff.next : `${texts.staff.next}: ${sale.name}`);
     const rehearsal = all.find((other) => other.rehearsal);
     /** @type {Step[]} */
     const steps = [

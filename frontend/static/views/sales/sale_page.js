@@ -100,6 +100,9 @@ export class SalePage {
       texts.staff.soldFor(formatMoney(sale.total, sale.currency)),
     ].join(' · '));
     this.#unlisted.hidden = sale.listed;
+    for (const link of this.#links.querySelectorAll('[href^="#/sell"]')) {
+      link.hidden = sale.state === 'CLOSED';
+    }
     this.#lots.draw();
     const { activeElement } = document;
     for (const [node, isPossible] of this.#actions) node.hidden = !isPossible(sale);
