@@ -9,9 +9,8 @@ import { DashboardPage, launchBrowser } from './dashboard_page.mjs';
 import { eventually, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 
-const LAPTOP = { width: 1000, height: 680 };
+const LAPTOP = { width: 1000, height: 780 };
 const PHONE = { width: 390, height: 760 };
-const PICTURE = new URL('../../evaluation/catalogue/cuckoo-clock-480.webp', import.meta.url);
 const LOT = 'Celadon baluster vase';
 
 async function save({ page }, name) {
@@ -39,8 +38,32 @@ try {
   const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Operator');
   const { token } = await operator.request('POST', '/api/tokens', {});
   await fillCatalogue(gavel.gatewayUrl, { pictured: true, token });
-  const { auctions } = await operator.request('GET', '/api/auctions');
+  const catalogue = (await operator.request('GET', '/api/auctions')).auctions;
+  await operator.request('PUT', '/api/house', { name: 'Hill School', currency: 'GBP' });
+  const { sale } = await operator.request('POST', '/api/sales', {
+    name: 'Spring evening', currency: 'GBP', closes_at: Date.now() / 1_000 + 7_200,
+    interval_seconds: 60, defaults: { proxy: true, increments: 5 },
+  });
+  const auctions = [];
+  for (const { name, description, category, images, starting_bid: start } of catalogue) {
+    auctions.push(await operator.createAuction({
+      name, description, category, images, starting_bid: Math.ceil(start), sale_id: sale.id,
+    }));
+  }
   const lot = auctions.find(({ name }) => name === LOT);
+
+  const desk = await join(gavel.makeSignInLink(), 'Desk', LAPTOP);
+  await expectText(desk.page.locator('.next-steps'), /lots\s+Done/);
+  await save(desk, 'steps');
+
+  await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+  const bidders = [await operator.invite('Ann', 50_000), await operator.invite('Ben', 50_000)];
+  for (const [i, { id, starting_bid: start }] of auctions.entries()) {
+    await bidders[i % 2].placeBid(id, start + 10);
+  }
+  await desk.go(`#/operators/sales/${sale.id}`);
+  await expectText(desk.page.locator('.lot-table'), /Ann #.*Ben #/s);
+  await save(desk, 'sale');
 
   const [card] = await operator.makeCards(1, 5_000);
   const guest = await join(card.link, 'Guest', PHONE);
@@ -48,24 +71,18 @@ try {
   await expectText(guest.page.locator('h2:visible'), LOT);
   await save(guest, 'bidding');
 
-  const desk = await join(gavel.makeSignInLink(), 'Desk', LAPTOP);
-  await desk.go('#/sell');
-  await desk.page.getByRole('textbox', { name: 'Title' }).fill('Cuckoo clock');
-  await desk.createForm.getByLabel('Choose pictures').setInputFiles(fileURLToPath(PICTURE));
-  await desk.page.locator('.card img:visible').first().waitFor();
-  await desk.page.getByRole('textbox', { name: 'Starting bid' }).fill('40');
-  await desk.page.evaluate(() => globalThis.scrollTo(0, 0));
-  await save(desk, 'selling');
-
-  await desk.go('#/operators/cards');
-  await desk.page.getByRole('textbox', { name: 'Number of cards' }).fill('40');
-  await desk.page.getByRole('textbox', { name: 'Limit' }).fill('500');
-  await save(desk, 'cards');
+  await desk.go('#/operators/desk');
+  const form = desk.page.locator('#desk-form');
+  await form.getByLabel('Lot').fill(lot.lot_number);
+  await form.getByLabel('Bidder').fill(String(card.number));
+  await form.getByLabel('Amount').fill(String(lot.starting_bid + 20));
+  await expectText(form, /Guest #/);
+  await save(desk, 'desk');
 
   for (const { id } of auctions.filter(({ name }) => /cuckoo clock|rocking horse/.test(name))) {
     await operator.request('POST', `/api/auctions/${id}/close`, {});
   }
-  await desk.page.getByRole('link', { name: 'Payment' }).click();
+  await desk.page.getByRole('link', { name: 'Payment', exact: true }).click();
   await desk.page.getByRole('button', { name: 'Mark as paid' }).first().waitFor();
   await expectText(desk.page.getByRole('main'), /\p{L} #\d+\s+Owes/u); // the names have arrived
   await save(desk, 'payment');
