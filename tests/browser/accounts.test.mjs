@@ -427,7 +427,8 @@ scenario('cards are printed alone, ten on a page, and their codes lead to the li
     const cards = page.getByRole('list', { name: 'Cards' }).getByRole('listitem');
     await expectCount(cards, 12);
     assert.deepEqual(await faultsOn(page), []);
-    await expectText(cards.first(), /^#\d+\s+Scan the code, .*\$250\.00\.\s+http:\S+\/#\/in\/\S+$/);
+    await expectText(cards.first(),
+      /^#\d+\s+Scan the code, .*\$250\.00\. Scan it by [^\n]+\.\s+http:\S+\/#\/in\/\S+$/);
     const link = await cards.first().locator('.guest-card-link').innerText();
 
     await page.emulateMedia({ media: 'print' });

@@ -74,7 +74,7 @@ async function useDashboard(dashboard, { gavel, outside }) {
   await dashboard.join('Olga');
   await page.reload();
   await expectText(page.locator('#account'), /^Olga\s+#\d+$/);
-  await dashboard.go('#/operators'); // loads a further module and style sheet
+  await dashboard.go('#/operators/status'); // loads a further module and style sheet
   await expectText(dashboard.metric('Connection'), 'Live');
   assert.deepEqual(outside, []);
   // Other servers on this host have other data.

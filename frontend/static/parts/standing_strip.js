@@ -16,13 +16,16 @@ export class StandingStrip {
     this.root = element('p', { className: 'standing data' });
   }
 
-  // most: the user's highest offer, or null if it is unknown.
-  draw(auction, most = null) {
+  // most: the user's highest offer, or null if it is unknown. isVoided: the house has voided a bid
+  // of the user.
+  draw(auction, most = null, isVoided = false) {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null;
     if (standing === null) return;
     setData(this.root, 'standing', standing);
-    setText(this.root, sentenceFor(standing, auction, most));
+    const isAlone = standing === 'outbid' && auction.highest_bidder === '';
+    setText(this.root,
+      isVoided && isAlone ? texts.lot.ownVoided : sentenceFor(standing, auction, most));
   }
 }
 

@@ -36,8 +36,9 @@ export class Identity {
   }
 
   // { number, name, role, limit, commitments, for_bidding }, or null without a sign-in.
-  // commitments: [{ sale_id, currency, committed }], with one of the first two. for_bidding:
-  // a member of the staff has a bidder's rights in this session.
+  // commitments: [{ sale_id, currency, committed }], with at most one of the first two; a sum with
+  // neither counts for each currency. for_bidding: a member of the staff has a bidder's rights in
+  // this session.
   get account() { return this.#me.account; }
 
   // The ways to sign in that the server has: link, passkey, email, provider.
@@ -82,9 +83,10 @@ export class Identity {
   // The limit applies in each sale separately, and to lots without a sale in each currency.
   // where: a lot, or its sale_id and currency.
   committedFor({ sale_id: saleId, currency }) {
-    const isThere = (sum) => (
-      sum.sale_id === saleId && (saleId !== null || sum.currency === currency));
-    return this.account?.commitments.find(isThere)?.committed ?? 0;
+    const isThere = (sum) => (sum.sale_id ?? null) === saleId
+      && (sum.currency === undefined || sum.currency === (currency ?? ''));
+    return (this.account?.commitments ?? []).filter(isThere)
+      .reduce((total, { committed }) => total + committed, 0);
   }
 
   // The amount that the account may still spend there; null for any amount.
@@ -97,8 +99,8 @@ export class Identity {
   // without one; then the currency is the house's, unless the user has only bid in others.
   limitScope(sale, houseCurrency) {
     if (sale !== null) return { sale_id: sale.id, currency: sale.currency };
-    const used = (this.account?.commitments ?? []).filter((sum) => sum.sale_id === null)
-      .map(({ currency }) => currency);
+    const used = (this.account?.commitments ?? []).filter((sum) => sum.currency !== undefined)
+      .map(({ currency }) => currency || null);
     const isUsual = used.length === 0 || used.includes(houseCurrency);
     return { sale_id: null, currency: isUsual ? houseCurrency : used[0] };
   }
@@ -178,13 +180,17 @@ function readMe(raw) {
     account: account === null ? null : {
       number: account.number, name: account.name ?? '', role: account.role,
       limit: amount(account.limit),
-      commitments: (Array.isArray(account.commitments) ? account.commitments : []).map((sum) => ({
-        sale_id: sum.sale_id ?? null, currency: sum.currency || null,
-        committed: amount(sum.committed) ?? 0,
-      })),
+      commitments: commitmentsOf(account),
       for_bidding: account.for_bidding === true,
     },
   };
+}
+
+// The server leaves the list out if the account has only bid on lots without a sale and a currency.
+function commitmentsOf({ commitments, committed }) {
+  const sums = Array.isArray(commitments) ? commitments : [{ currency: '', committed }];
+  return sums.filter((sum) => sum?.committed > 0)
+    .map((sum) => ({ sale_id: sum.sale_id, currency: sum.currency, committed: sum.committed }));
 }
 
 function readCreated() {

@@ -10,7 +10,7 @@ import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
-import { isOpen } from '../../state/auction.js';
+import { isOpen, voidedAt } from '../../state/auction.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
 import { NO_SALE } from '../../state/sales.js';
@@ -192,7 +192,8 @@ class Parts {
     setText(this.#donor, auction.donor === '' ? '' : texts.lot.donor(auction.donor));
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
-    this.#standing.draw(auction, this.#highestOffer(auction));
+    this.#standing.draw(auction, this.#highestOffer(auction),
+      voidedAt(auction, this.#model.identity) > 0);
     this.#price.draw(auction);
     this.#time.draw(auction);
     this.#bidForm.draw(auction);

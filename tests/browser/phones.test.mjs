@@ -1,0 +1,111 @@
+// A guest's phone: a small screen, large text and an old browser.
+
+import assert from 'node:assert/strict';
+
+import { Account } from './account.mjs';
+import { faultsOn } from './axe.mjs';
+import { eventually, expectCount, expectText } from './expect.mjs';
+import { scenarios } from './scenarios.mjs';
+
+const { scenario } = scenarios();
+const viewport = { width: 390, height: 664 };
+const HOUSE = 'Friends of St Bartholomew’s Primary School, Little Wick';
+
+// The number of these nodes that are on the screen from top to bottom, with nothing above them.
+function countInSight(locator) {
+  return locator.evaluateAll((nodes) => nodes.filter((node) => {
+    const { top, bottom, left, width } = node.getBoundingClientRect();
+    return [top + 2, bottom - 2].every((y) => (
+      node.contains(document.elementFromPoint(left + width / 2, y))));
+  }).length);
+}
+
+// Fails for text that is cut, and for a control below 24 px that is not part of a sentence.
+async function expectWhole(dashboard, view) {
+  await dashboard.expectToFit(view);
+  assert.deepEqual(await dashboard.page.evaluate(() => (
+    [...document.querySelectorAll('body *')].filter((node) => {
+      const { width, height } = node.getBoundingClientRect();
+      const style = getComputedStyle(node);
+      if (width <= 1 || style.clipPath !== 'none') return false;
+      const isControl = node.matches('a, button, input, select, summary');
+      if (isControl && style.display !== 'inline' && Math.min(width, height) < 24) return true;
+      return style.overflow === 'hidden' && (node.scrollWidth > node.clientWidth + 1
+        || node.scrollHeight > node.clientHeight + parseFloat(style.fontSize) / 3);
+    }).map((node) => node.outerHTML.slice(0, 120)))), [], view);
+}
+
+scenario('a phone shows four lots, one filled button and each refusal, also on iOS 15.4',
+  async (dashboard, gavel) => {
+    const { page } = dashboard;
+    const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+    await operator.request('PUT', '/api/house', { name: HOUSE });
+    const { sale } = await operator.request('POST', '/api/sales', {
+      name: 'Spring fair', currency: 'GBP', closes_at: Date.now() / 1_000 + 7_200,
+    });
+    const ids = [];
+    for (const name of ['A weekend in a cottage by the sea', 'Quilt', 'Lamp', 'Cake', 'Vase']) {
+      ids.push((await operator.createAuction({
+        name, starting_bid: 1_000, sale_id: sale.id, category: 'Gifts', donor: 'The Millers',
+      })).id);
+    }
+    await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+    await page.reload();
+    await dashboard.bidAs('mira');
+    await expectText(page.locator('#house'), HOUSE);
+    await eventually(async () => assert.ok(await countInSight(dashboard.cards) >= 4));
+    await expectCount(page.locator('.lot-image:visible'), 0);
+    await expectWhole(dashboard, 'list');
+
+    for (const id of ids.slice(1)) await gavel.placeBid(id, 'mira', 1_001);
+    await dashboard.bid(dashboard.cards.first(), 'mira', '3');
+    await expectText(dashboard.bidStatus, /^Too low/);
+    assert.equal(await countInSight(dashboard.bidStatus), 1);
+    await expectCount(page.locator('.button-primary:visible'), 1);
+    await page.evaluate(() => Object.defineProperty(document, 'hidden', { value: true }));
+    for (const id of ids.slice(1)) await gavel.placeBid(id, 'rob', 1_002);
+    await expectText(page.locator('.notice'), /^Outbid: 4 lots\s+Vase, Cake, Lamp, Quilt\s+×$/);
+    assert.equal(await countInSight(dashboard.bidButtons), await dashboard.bidButtons.count());
+    await expectWhole(dashboard, 'lot');
+    assert.deepEqual(await faultsOn(page), []);
+    await dashboard.typeBid('1500');
+    await expectText(dashboard.standing, 'You lead at £1,500.');
+    await dashboard.notices.getByRole('link').click();
+    await expectCount(dashboard.cards, 4);
+
+    // The browser's setting, which media queries follow, too.
+    const session = await page.context().newCDPSession(page);
+    await session.send('Page.setFontSizes', { fontSizes: { standard: 32 } });
+    await page.waitForFunction(() => getComputedStyle(document.body).fontSize === '32px');
+    for (const [view, ready] of [
+      ['mine', '.card'], ['auctions', '.sale-head'], [`auctions/${ids[0]}`, '.bid-bidder'],
+    ]) {
+      await dashboard.go(`#/${view}`);
+      await page.locator(ready).first().waitFor();
+      await expectWhole(dashboard, `${view} with large text`);
+    }
+  }, {
+    viewport,
+    newContext: true,
+    beforeLoad: (page) => page.addInitScript(() => {
+      delete AbortSignal.timeout;
+      delete AbortSignal.any;
+      delete Element.prototype.checkVisibility;
+      delete Array.prototype.toSorted;
+      delete HTMLFormElement.prototype.requestSubmit;
+      // As on Android.
+      window.Notification = Object.assign(function Notification() {
+        throw new TypeError('Illegal constructor');
+      }, { permission: 'granted' });
+    }),
+  });
+
+scenario('an older browser gets a message in place of the page', async (dashboard) => {
+  await expectText(dashboard.page.locator('body'), /^This browser is too old .* Safari 15\.4.*$/);
+  await dashboard.expectToFit('old browser');
+}, {
+  viewport,
+  live: false,
+  newContext: true,
+  beforeLoad: (page) => page.addInitScript(() => { delete window.HTMLDialogElement; }),
+});
