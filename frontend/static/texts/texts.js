@@ -5,35 +5,10 @@
 // numbers. Modules write the whole path, as in texts.bid.lead(price), so that a test finds each
 // use. Nodes of index.html name their text in data-text, data-label or data-placeholder.
 
-const KEY = 'gavel.language'; // one choice for all servers of this host
-export const LANGUAGES = { en: 'English', de: 'Deutsch' };
+import { language, textsModule } from './language.js';
 
-// A key of LANGUAGES: the user's choice, or the first known language of the browser. Unit tests run
-// without a browser, in English.
-export const language = [chosenLanguage(), ...(globalThis.navigator?.languages ?? [])]
-  .map((tag) => tag?.split('-')[0].toLowerCase())
-  .find((tag) => Object.hasOwn(LANGUAGES, tag)) ?? 'en';
-
-// Only this language is loaded.
-export const { default: texts } = await import(`./${language}.js`);
-
-// Loads the page again, since dates and numbers change, too.
-export function chooseLanguage(chosen) {
-  try {
-    localStorage.setItem(KEY, chosen);
-  } catch {
-    return; // without storage the browser's language stays
-  }
-  location.reload();
-}
-
-function chosenLanguage() {
-  try {
-    return localStorage.getItem(KEY);
-  } catch {
-    return null;
-  }
-}
+export { chooseLanguage, language, LANGUAGES } from './language.js';
+export const { default: texts } = await textsModule;
 
 // Writes the texts of the nodes in index.html.
 export function fillTexts(page) {
