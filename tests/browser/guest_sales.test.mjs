@@ -16,7 +16,9 @@ import { leanAuction, replayed, scenarios, streamEvent } from './scenarios.mjs';
 let operator;
 const { scenario } = scenarios({
   launch: async () => {
-    const gavel = await GavelProcess.launch({ environment: { ACCESS: 'accounts' } });
+    const gavel = await GavelProcess.launch({
+      environment: { ACCESS: 'accounts', RATE_LIMIT_BURST: '1000' },
+    });
     operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
     return gavel;
   },

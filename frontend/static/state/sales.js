@@ -123,7 +123,8 @@ export class Sales {
 
   /** @param {number} milliseconds */
   #refreshIn(milliseconds) {
-    this.#timer ??= setTimeout(() => {
+    if (this.#timer !== null) return;
+    this.#timer = setTimeout(() => {
       this.#timer = null;
       this.refresh();
     }, milliseconds);
