@@ -9,6 +9,11 @@ export const REQUEST_RETRY_FIRST_MS = 300;
 export const REQUEST_RETRY_MAX_MS = 5_000;
 export const UNANSWERED_KEPT = 100;
 export const REFRESH_RETRY_MS = 3_000;
+// The lots of a sale change together, and one request for the sales follows all of them.
+export const SALES_DELAY_MS = 250;
+export const SEARCH_DELAY_MS = 200;
+export const SEARCH_RESULTS = 200;
+export const SEARCH_CHARACTERS = 60;
 
 // ---- Accounts --------------------------------------------------------------------
 export const ACCOUNT_DELAY_MS = 250;
@@ -53,6 +58,8 @@ export const CLOCK_JUMP_MS = 500;
 
 // ---- Stored data -----------------------------------------------------------------
 export const AUCTIONS_KEPT = 20_000;
+// In addition, for the sales that the user opens.
+export const SALE_LOTS_KEPT = 20_000;
 export const AUCTIONS_PER_PAGE = 1_000;
 export const EVENTS_KEPT = 200;
 export const MINE_KEPT = 2_000;
@@ -158,3 +165,20 @@ export const CODES_A_REQUEST = 100;
 export const MARKS_A_REQUEST = 1_000;
 export const LABELS_AT_ONCE = 1_000;
 export const BID_SHEET_LINES = 20;
+
+// ---- Sales, for the staff --------------------------------------------------------
+export const SALE_NAME_BYTES = 200;
+export const SALE_NAME_SHOWN = 80;
+export const SALE_INTERVAL_MAX_SECONDS = 86_400;
+export const LOT_NUMBER = /^[A-Za-z0-9.-]{1,16}$/;
+// How long the server knows an idempotency key, and how long a card works.
+export const KEYS_VALID_SECONDS = 86_400;
+export const CARD_DAYS = 30;
+export const TABLE_LOTS = 200;
+export const REFUSALS_SHOWN = 5;
+export const LOTS_WITH_BIDS_A_REQUEST = 200;
+export const GUESTS_SUGGESTED = 4;
+export const DESK_ENTRIES_SHOWN = 20;
+export const UNDO_SECONDS = 60;
+// For lots that end together; also in screen.css.
+export const SCREEN_COLUMNS = 3;

@@ -59,7 +59,9 @@ export class BidsPanel {
 
   #drawRows() {
     const { bids } = this.#list;
-    const { currency } = this.#auction;
+    const { currency, corrections } = this.#auction;
+    // In the list of bids a correction looks like a retraction.
+    const voided = new Set(corrections.map(({ bid_number: number }) => bids[number]));
     const isFolded = ({ automatic }, i) => automatic && i < bids.length - 1;
     const count = bids.filter(isFolded).length;
     this.#fold.hidden = count === 0;
@@ -67,7 +69,7 @@ export class BidsPanel {
       ? texts.lot.hideAutomatic : texts.lot.showAutomatic(count, formatWhole(count)));
     this.#rows.root.hidden = bids.length === 0;
     this.#rows.draw(bids.filter((bid, i) => this.#showsAutomatic || !isFolded(bid, i))
-      .map((bid) => ({ ...bid, currency })).reverse());
+      .map((bid) => ({ ...bid, currency, isVoided: voided.has(bid) })).reverse());
   }
 
   tick() {
@@ -87,7 +89,8 @@ function bidRow(bid) {
       textContent: formatMoney(bid.amount, bid.currency) }));
 }
 
-function bidderCell({ bidder, automatic, retracted_by: retractedBy }) {
+function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoided }) {
+  if (isVoided) return [texts.lot.voided(nameOf(retractedBy))];
   if (retractedBy !== '') {
     return [bidder === '' ? texts.lot.retractedAll(nameOf(retractedBy))
       : texts.lot.retracted(nameOf(retractedBy), nameOf(bidder))];

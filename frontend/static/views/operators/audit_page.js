@@ -11,7 +11,7 @@ import { Field } from '../../parts/field.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
-import { texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
 import { OperatorsHead } from './operators_head.js';
 
 const KINDS = { '': texts.operators.everything, refused: texts.operators.refusals };
@@ -39,6 +39,13 @@ const ACTIONS = [
   [/^POST \/api\/auctions\/(\d+)\/cancel$/, texts.operators.didCancel],
   [/^POST \/api\/auctions\/(\d+)\/retract$/, texts.operators.didRetract],
   [/^POST \/api\/auctions\/(\d+)\/offer$/, texts.operators.didOffer],
+  [/^POST \/api\/auctions\/(\d+)\/corrections$/, texts.operators.didCorrect],
+  [/^POST \/api\/sales$/, texts.operators.didCreateSale],
+  [/^PATCH \/api\/sales\/(\d+)$/, texts.operators.didChangeSale],
+  [/^DELETE \/api\/sales\/(\d+)$/, texts.operators.didDiscardSale],
+  [/^POST \/api\/sales\/(\d+)\/(?:open|resume)$/, texts.operators.didOpenSale],
+  [/^POST \/api\/sales\/(\d+)\/pause$/, texts.operators.didPauseSale],
+  [/^POST \/api\/sales\/(\d+)\/close$/, texts.operators.didCloseSale],
   [/^POST \/api\/settlement$/, texts.receipts.actSettled],
   [/^POST \/api\/settlement\/reminders$/, texts.settlement.remind],
   [/^POST \/api\/outbox\/retry$/, texts.operators.didRetryMails],

@@ -2,7 +2,8 @@
 
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
-import { LANGUAGES, texts } from '../../texts/texts.js';
+import { texts } from '../../texts/staff_texts.js';
+import { LANGUAGES } from '../../texts/texts.js';
 
 export class HouseChoices {
   // The first option of each is what the server does without the field.
@@ -56,7 +57,7 @@ function choice(name, label, hint, options) {
 }
 
 /** @returns {Record<string, string>} UTC, the browser's zone, and then all others */
-function timeZones() {
+export function timeZones() {
   const own = Intl.DateTimeFormat().resolvedOptions().timeZone;
   return Object.fromEntries(['UTC', own, ...Intl.supportedValuesOf('timeZone')].map(
     (zone) => [zone, zone === own ? texts.room.ownZone(zone) : zone]));

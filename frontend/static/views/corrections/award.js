@@ -1,0 +1,55 @@
+// Awards a lot to a bidder. The server refuses some awards at first, and then the user decides.
+
+import { RequestError } from '../../connection/requests.js';
+import { correct } from '../../connection/staff_requests.js';
+import { confirm } from '../../parts/confirmation.js';
+import { element } from '../../parts/element.js';
+import { texts } from '../../texts/staff_texts.js';
+
+const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];
+
+/**
+ * Returns the auction, or null if the user does not insist.
+ * @param {string} id
+ * @param {{bidder: string, price: number, reason: string}} fields
+ * @param {() => void} onRetry
+ */
+export async function award(id, fields, onRetry) {
+  try {
+    return await correct(id, { kind: 'award', ...fields }, onRetry);
+  } catch (error) {
+    if (!(error instanceof RequestError) || !NEED_FORCE.includes(error.code)) throw error;
+    const insists = await confirm({
+      title: texts.correcting.forceTitle, action: texts.correcting.force, danger: true,
+      body: element('p', { textContent: `${error.message} ${texts.correcting.forceHint}` }),
+    });
+    return insists ? correct(id, { kind: 'award', ...fields, force: true }, onRetry) : null;
+  }
+}
+
+/**
+ * The highest bid of anybody but `winner`, from the public list, or null.
+ * @param {any} auction of the server, with its bids
+ * @param {string} winner
+ * @returns {{bidder: string, amount: number} | null}
+ */
+export function nextBid({ bids, corrections = [] }, winner) {
+  /** @type {{bidder: string, amount: number}[]} */
+  let counting = [];
+  for (const bid of bids) {
+    const loser = bid.retracted_by;
+    if (loser) {
+      /** @type {{all?: boolean}[]} */
+      const voided = corrections.filter((/** @type {any} */ { kind, bidder }) => (
+        kind === 'void_bid' && bidder === loser));
+      // The list does not show how much a retraction took back, so it counts as everything.
+      const isAll = voided.length === 0 || voided.some(({ all }) => all);
+      const latest = counting.findLast(({ bidder }) => bidder === loser);
+      counting = counting.filter((other) => other.amount <= bid.amount
+        && (isAll ? other.bidder !== loser : other !== latest));
+    }
+    counting.push(bid);
+  }
+  return counting.filter(({ bidder }) => bidder !== winner && bidder !== '')
+    .sort((a, b) => b.amount - a.amount)[0] ?? null;
+}
