@@ -169,7 +169,7 @@ export const BID_SHEET_LINES = 20;
 // ---- Sales, for the staff --------------------------------------------------------
 export const SALE_NAME_BYTES = 200;
 export const SALE_NAME_SHOWN = 80;
-export const SALE_INTERVAL_MAX_SECONDS = 86_400;
+export const SALE_INTERVAL_MAX_SECONDS = 3_600;
 export const LOT_NUMBER = /^[A-Za-z0-9.-]{1,16}$/;
 // How long the server knows an idempotency key, and how long a card works.
 export const KEYS_VALID_SECONDS = 86_400;

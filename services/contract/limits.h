@@ -256,6 +256,8 @@ inline constexpr std::int64_t people_wait_ms = 3'000;       // for records of ot
 inline constexpr std::size_t people_indexed_at_once = 500;  // in a turn of the loop
 
 // ---- Accounts, at the gateway ---------------------------------------------------------------
+inline constexpr std::int64_t device_link_seconds = 600;
+inline constexpr std::size_t max_device_state_bytes = 1'500;  // in its QR code; more: 400
 inline constexpr std::int64_t link_seconds = 3'600;             // unless a request has expires_at
 inline constexpr std::int64_t token_seconds = 90 * 24 * 3'600;  // likewise
 inline constexpr std::size_t account_page = 100;                // the page size without ?limit=

@@ -6,6 +6,7 @@
 
 #include "common/base/json.h"
 #include "common/http/static_files.h"
+#include "services/contract/limits.h"
 
 namespace gavel::demo {
 
@@ -87,6 +88,14 @@ class Filler {
     std::size_t bids_ = 0;
 };
 
+// A rehearsal, so that the house can discard it. Returns its id.
+std::string open_sale(const GatewayClient& gateway, const Options& options, const std::string& key) {
+    const json sale{{"name", options.language == "de" ? "Musterauktion" : "Sample sale"}, {"currency", "USD"}, {"rehearsal", true}};
+    std::string id = gateway.call("POST", "/api/sales", json_text(sale), key).at("sale").at("id");
+    gateway.call("POST", "/api/sales/" + id + "/open", "{}", key);
+    return id;
+}
+
 }  // namespace
 
 std::string fill(const GatewayClient& gateway, const Options& options) {
@@ -99,8 +108,13 @@ std::string fill(const GatewayClient& gateway, const Options& options) {
     const json lots = parse_json(file("lots.json"));
     const std::size_t count = options.count == 0 ? lots.size() : options.count;
     Filler filler(gateway);
+    std::string sale;
     for (std::size_t position = 0; position < count; ++position) {
+        if (position % limits::max_sale_lots == 0) {
+            sale = open_sale(gateway, options, "demo-" + std::to_string(position));
+        }
         json lot = lots.at(position % lots.size());
+        lot["sale_id"] = sale;
         if (options.language == "de") lot.update(json(lot.at("german")));
         filler.create(std::move(lot), "demo-" + std::to_string(position));
     }

@@ -81,6 +81,9 @@ constexpr std::array routes = {
     Route{"notifier_service", "POST", "/webhooks/{}/secret"},
     Route{"notifier_service", "GET", "/webhooks/{}/deliveries"},
     Route{"notifier_service", "POST", "/webhooks/{}/retry"},
+    Route{"gateway", "POST", "/api/sales"},
+    Route{"gateway", "PATCH", "/api/auctions/{}"},
+    Route{"gateway", "POST", "/api/auctions/{}/corrections"},
 };
 
 enum Asked : std::uint8_t {
@@ -138,6 +141,7 @@ class Session {
                 check_outcome(auction);
                 continue;
             }
+            if (auction.contains("corrections")) continue;
             double price = auction.at("starting_bid");
             for (const auto& bid : auction.at("bids")) {
                 require(bid.at("amount") > price, "of two bids the later one is higher");

@@ -164,6 +164,8 @@ class Rehearsal {
         if (key == "PATCH /api/auctions/<auction_id>") return with({{"name", "Old lamp"}});
         if (key == of_lot + "bid") return with(bid);
         if (key == of_lot + "bids/bulk") return with({{"bids", json::array({bid})}});
+        if (key == "POST /api/sign_in/check") return with({{"link", "unknown"}}, 410);
+        if (key.ends_with("_link")) return with(nothing, who.kind.secret == Kind::cookie ? 0 : 403);
         if (key == "POST /api/sales") return with({{"name", "Gala"}, {"currency", "EUR"}});
         if (key == "PATCH /api/sales/<sale_id>") return with({{"name", "Spring gala"}});
         if (key.ends_with("/terms/accept")) return with(named);

@@ -26,6 +26,8 @@ class Demo(SystemTest):
 
     def assert_catalogue(self, gavel, name_of=lambda bidder: bidder):
         auctions = gavel.auctions()
+        [sale] = gavel.call("GET", "/api/sales").json["sales"]
+        self.assertEqual((sale["state"], sale["rehearsal"], sale["lot_count"]), ("OPEN", True, 30))
         self.assertEqual(
             [(one["name"], one["category"],
               [[name_of(bid["bidder"]), bid["amount"]] for bid in one["bids"]])

@@ -103,7 +103,8 @@ class OpenAPI(SystemTest):
                         [self.operator] = people(self.gavel, 1, "operator")  # one of them signs out
                         answer = self.ask(method, path, example["value"])
                         # The examples name a used link, and lots that do not exist here.
-                        expected = {"/api/sign_in": 410, "/api/settlement": 404}.get(path)
+                        expected = {"/api/sign_in": 410, "/api/sign_in/check": 410,
+                                    "/api/settlement": 404}.get(path)
                         self.assertTrue(answer.status < 400 or answer.status == expected,
                                         str(answer))
 
@@ -333,6 +334,11 @@ class OpenAPI(SystemTest):
         self.walk("GET", "/api/outbox", 200)
 
     def walk_accounts(self) -> None:
+        link = self.walk("POST", "/api/me/device_link", 201, {"state": "a"}).json["link"]
+        secret = {"link": link.split("/")[-1].split("?")[0]}
+        self.walk("POST", "/api/sign_in/check", 204, secret)
+        self.walk("POST", "/api/me/recovery_link", 201, {})
+        self.walk("POST", "/api/sign_in/check", 410, secret)
         accounts, account = "/api/accounts", "/api/accounts/{account}"
         ann, bob = (str(made["number"]) for made in
                     self.walk("POST", accounts, 201, {"count": 2, "limit": 100}).json["accounts"])

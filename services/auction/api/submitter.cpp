@@ -111,8 +111,9 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     const Auction* const auction = house_.live().find(auction_of(action));
     const AccessMode mode =
         auction != nullptr && auction->needs_account ? AccessMode::accounts : mode_;
-    const bool is_proved =
-        name_check_ && !changes_sale(action, auction) && mode == AccessMode::open && name_check_(request, caller, action, auction);
+    const bool is_proved = name_check_ && !changes_sale(action, auction) &&
+                           mode == AccessMode::open &&
+                           name_check_(request, caller, action, auction);
     authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book.accounts(),
               auction);
     complete_action(action, mode, house_);

@@ -119,7 +119,8 @@ RulesEngine::Decision RulesEngine::retract(const std::string& bidder) {
     offers = std::move(retraction.left);
     const std::string leader = auction_.highest_bidder();
     const RisingPrice rising(rules(), auction_.starting_bid);
-    replace_lead(auction_.corrections.empty() ? rising.replay(offers) : rising.replay_all(offers), bidder);
+    replace_lead(auction_.corrections.empty() ? rising.replay(offers) : rising.replay_all(offers),
+                 bidder);
     if (rules().new_leaders_extend && auction_.highest_bidder() != leader) extend();
     return {OutcomeCode::accepted};
 }

@@ -69,8 +69,8 @@ class RisingPrice {
     // remaining offers alone would have led to. REQUIRES: each of them was accepted once.
     Lead replay(const std::vector<Offer>& offers) const;
 
-    // The same after a correction. An offer also counts if it is now less than a step above the price
-    // before it, which a lower reserve can cause.
+    // The same after a correction. An offer also counts if it is now less than a step above the
+    // price before it, which a lower reserve can cause.
     Lead replay_all(const std::vector<Offer>& offers) const;
 
     // A maximum that reaches the reserve raises the price to it.

@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/url.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/account_requests.h"
 #include "services/gateway/accounts/credentials.h"
@@ -29,13 +30,18 @@ std::string id_of(const Digest& credential) {
     return to_hex(bytes_of(credential)).substr(0, id_digits);
 }
 
+// A token must not become a session.
+AccountNumber browser_account(const CallerAccount& caller) {
+    if (!caller.has_token && caller.number != house_account) return caller.number;
+    throw HTTPError(403, "only a browser that is signed in can make this link");
+}
+
 }  // namespace
 
 // ---- Links and tokens --------------------------------------------------------------------------
 
 void CredentialsAPI::create_link(const JSONRequest& request, const Responder& respond) {
     const json& object = request.object();
-    const std::string secret = new_secret(parts_.host);
     const std::int64_t now_us = parts_.host.wall_clock_us();
     const std::int64_t lifetime_s =
         read_lifetime(object, now_us, limits::link_seconds, limits::max_link_seconds);
@@ -45,9 +51,42 @@ void CredentialsAPI::create_link(const JSONRequest& request, const Responder& re
         throw bad_request("a link to an account has no role, limit or uses of its own");
     }
     if (!creates_accounts) credential["replaces_links"] = true;
+    send_link(request, std::move(credential), lifetime_s, "", respond);
+}
+
+// The state is for the page on the other device. It is in the link's fragment, and stored nowhere.
+AfterCheck CredentialsAPI::create_device_link(const JSONRequest& request) {
+    const json state = request.object().value("state", json(""));
+    const std::string query = state.is_string() ? percent_encode(state.get<std::string>()) : "";
+    if (!state.is_string() || query.size() > limits::max_device_state_bytes) {
+        throw bad_request("state must be a text of at most " + std::to_string(limits::max_device_state_bytes) + " bytes in a URL");
+    }
+    return [this, request, query](const auto& caller, const Responder& answer) {
+        send_link(request, {{"account", browser_account(*caller)}}, limits::device_link_seconds, "?device=" + query, answer);
+    };
+}
+
+AfterCheck CredentialsAPI::create_recovery_link(const JSONRequest& request) {
+    return [this, request](const auto& caller, const Responder& answer) {
+        send_link(request, {{"account", browser_account(*caller)}, {"replaces_links", true}}, limits::max_token_seconds, "?recovery=1", answer);
+    };
+}
+
+void CredentialsAPI::check_link(const JSONRequest& request, const Responder& respond) {
+    const json link = request.object().value("link", json());
+    if (!link.is_string()) throw bad_request("link is required");
+    const json hashed{{"link", sha256_text(link.get<std::string>())}};
+    ServiceRequest asked = by_house("POST", "/links/check", json_text(hashed));
+    asked.idempotent = true;
+    pass_on(parts_.auctions, auction_service_name, std::move(asked), respond);
+}
+
+void CredentialsAPI::send_link(const JSONRequest& request, json credential, std::int64_t lifetime_s, const std::string& query, const Responder& respond) {
+    const std::string secret = new_secret(parts_.host);
+    const std::int64_t now_us = parts_.host.wall_clock_us();
     credential.update(
         {{"sha256", sha256_text(secret)}, {"kind", "link"}, {"lifetime_s", lifetime_s}});
-    const auto finish = [link = link_with(secret, parts_.public_url),
+    const auto finish = [link = link_with(secret, parts_.public_url) + query,
                          expires_at = now_us / 1'000'000 + lifetime_s](const json& made,
                                                                        const Responder& answer) {
         answer(JSONResponse(201, {{"id", made.at("id")},

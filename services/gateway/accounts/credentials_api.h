@@ -30,6 +30,11 @@ class CredentialsAPI {
     void list_links(const JSONRequest& request, const Responder& respond);
     void create_link(const JSONRequest& request, const Responder& respond);
     void delete_link(const JSONRequest& request, const Responder& respond);
+    // Whether a link that was not mailed still works. Does not use it.
+    void check_link(const JSONRequest& request, const Responder& respond);
+    // Links to the caller's own account: for a second device, and for an operator to print.
+    AfterCheck create_device_link(const JSONRequest& request);
+    AfterCheck create_recovery_link(const JSONRequest& request);
 
     void list_tokens(const JSONRequest& request, const Responder& respond);
     AfterCheck create_token(const JSONRequest& request);
@@ -42,6 +47,8 @@ class CredentialsAPI {
     void sign_account_out(const JSONRequest& request, const Responder& respond);
 
   private:
+    // `credential` lacks its secret; `query` follows the secret in the link.
+    void send_link(const JSONRequest& request, nlohmann::json credential, std::int64_t lifetime_s, const std::string& query, const Responder& respond);
     void revoke(const JSONRequest& request, std::string_view credential_id,
                 const Responder& respond);
 

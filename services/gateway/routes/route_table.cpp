@@ -140,6 +140,7 @@ std::vector<Route> rest_routes(const APIs& api) {
         // Signing in and out. The link, passkey or key in the request is the proof.
         {"GET", "/api/me", anybody, api.accounts, &AccountsAPI::describe_caller},
         {"POST", "/api/sign_in", anybody, api.accounts, &AccountsAPI::sign_in},
+        {"POST", "/api/sign_in/check", anybody, api.credentials, &CredentialsAPI::check_link},
         {"GET", "/api/sign_in/provider", anybody, api.accounts, &AccountsAPI::begin_with_provider},
         {"GET", "/api/sign_in/provider/callback", anybody, api.accounts,
          &AccountsAPI::return_from_provider},
@@ -158,6 +159,8 @@ std::vector<Route> rest_routes(const APIs& api) {
         {"POST", "/api/links", by_log(desk), api.credentials, &CredentialsAPI::create_link},
         {"DELETE", "/api/links/<link_id>", by_log(any_account), api.credentials,
          &CredentialsAPI::delete_link},
+        {"POST", "/api/me/device_link", active_accounts, api.credentials, &CredentialsAPI::create_device_link},
+        {"POST", "/api/me/recovery_link", operators, api.credentials, &CredentialsAPI::create_recovery_link},
         {"GET", "/api/tokens", by_log(active_accounts), api.credentials,
          &CredentialsAPI::list_tokens},
         {"POST", "/api/tokens", active_accounts, api.credentials, &CredentialsAPI::create_token},

@@ -141,6 +141,7 @@ class AccountsHandler : public JSONRequestHandler {
         route("GET", "/credentials", &AccountsHandler::list_credentials);
         route("POST", "/credentials", &AccountsHandler::add_credential);
         route("DELETE", "/credentials/<id>", &AccountsHandler::revoke_credential);
+        route("POST", "/links/check", &AccountsHandler::check_link);
         route("POST", "/links/redeem", &AccountsHandler::redeem_link);
     }
 
@@ -437,8 +438,9 @@ class AccountsHandler : public JSONRequestHandler {
             add.uses =
                 static_cast<std::uint32_t>(read_count(object, "uses", limits::max_link_uses, 1));
         }
+        const bool is_recovery = caller.role == Role::manager && add.account == caller.number && add.account != house_account && object.contains("lifetime_s");
         add.lifetime_us = read_lifetime_us(
-            object, is_link ? limits::max_link_seconds : limits::max_token_seconds);
+            object, is_link && !is_recovery ? limits::max_link_seconds : limits::max_token_seconds);
         if (house_.rules_version() >= Command::rules_with_people) {
             add.replaces_links = is_link && add.account != house_account &&
                                  object.value("replaces_links", json()) == true;
@@ -469,6 +471,13 @@ class AccountsHandler : public JSONRequestHandler {
         check(request);
         submitter_.submit(request, RevokeCredentials{number_in_path(request)},
                           on_success([](const Outcome&) { return no_content(); }), respond);
+    }
+
+    Response check_link(const JSONRequest& request) {
+        check(request);
+        const Credential* const link = accounts().find(digest_member(request.object(), "link"), house_.clock().now_us());
+        if (link != nullptr && link->kind == CredentialKind::link) return no_content();
+        return JSONResponse::error({410, "link_used"}, used_link_message);
     }
 
     void redeem_link(const JSONRequest& request, const Responder& respond) {
