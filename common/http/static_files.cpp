@@ -16,7 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string content_type_of(const fs::path& file) {
-    static constexpr std::array<std::pair<std::string_view, std::string_view>, 11> types{{
+    static constexpr std::array<std::pair<std::string_view, std::string_view>, 12> types{{
         {".html", "text/html; charset=utf-8"},
         {".css", "text/css; charset=utf-8"},
         {".js", "text/javascript; charset=utf-8"},
@@ -27,6 +27,7 @@ std::string content_type_of(const fs::path& file) {
         {".svg", "image/svg+xml"},
         {".png", "image/png"},
         {".ico", "image/x-icon"},
+        {".webmanifest", "application/manifest+json"},
         {".woff2", "font/woff2"},
     }};
     const std::string ending = file.extension().string();

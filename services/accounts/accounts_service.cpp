@@ -66,7 +66,9 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
                      : nullptr),
       sign_in_({host, disk_, directory_, older_, links_, mails_.get(), options.public_url,
                 options.secrets.front(), std::move(options.provider)}),
-      deliveries_({host, directory_, links_, mailer_.get(), options.public_url}),
+      pushes_({host, directory_, options.secrets.front(), options.public_url,
+               options.allow_private_endpoints}),
+      deliveries_({host, directory_, links_, pushes_, mailer_.get(), options.public_url}),
       audit_copier_(options.other_machines
                         ? std::make_unique<AuditCopier>(host.loop(), disk_, options.other_machines)
                         : nullptr) {
@@ -161,9 +163,11 @@ void AccountsService::read_ways_of_first_machine() {
 }
 
 void AccountsService::handle_unmatched(const JSONRequest& request, const Responder& respond) const {
-    if (request.path().starts_with("/mails") || request.path() == "/messages") {
+    if (request.path().starts_with("/mails") || request.path() == "/messages" ||
+        request.path() == "/pushes") {
         return deliveries_.handle(request, respond);
     }
+    if (request.path().starts_with("/push")) return pushes_.handle(request, respond);
     sign_in_.handle(request, respond);
 }
 

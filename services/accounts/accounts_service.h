@@ -43,6 +43,7 @@ class AccountsService : public JSONRequestHandler {
         // that need its people, or a mail server or provider that only its settings name.
         ServiceClient* first_machine = nullptr;
         AuditCopier::Machines other_machines = nullptr;
+        bool allow_private_endpoints = false;  // of Web Push
     };
 
     // Opens the file. Throws a StorageError that says what to do when that is impossible.
@@ -91,6 +92,7 @@ class AccountsService : public JSONRequestHandler {
     const std::unique_ptr<Mailer> mailer_;       // null without a mail server
     const std::unique_ptr<AwaitedMails> mails_;  // likewise
     SignInHandler sign_in_;
+    PushHandler pushes_;
     DeliveryHandler deliveries_;
     const std::unique_ptr<AuditCopier> audit_copier_;          // null without other machines
     nlohmann::json borrowed_ways_ = nlohmann::json::object();  // those of the first machine

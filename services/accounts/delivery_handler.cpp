@@ -29,6 +29,8 @@ Response delivery_answer(const MailOutcome& outcome, const Mailer& mailer) {
                               {"pause_us", mailer.pause_left_us()}});
 }
 
+constexpr std::int64_t push_lifetime_seconds = 6 * 3'600;
+
 // An accepted offer of the lot has replaced the result of the bids.
 Money price_in(const json& auction) {
     const json settlement = auction.value("settlement", json::object());
@@ -65,10 +67,11 @@ std::string read_language(const json& object) {
     return is_mail_language(language) ? language : "";
 }
 
-// A mail on its way.
+// A mail or a push message on its way.
 struct DeliveryHandler::Draft {
     Responder respond;
     std::string id;
+    bool is_push = false;
     Notice::Kind kind = Notice::Kind::won;
     std::map<std::uint64_t, Money> amounts = {};  // by auction: that of its last notice
     Holder holder = {};
@@ -103,6 +106,7 @@ struct DeliveryHandler::Draft {
 DeliveryHandler::DeliveryHandler(Parts parts)
     : JSONRequestHandler("accounts_service"), parts_(std::move(parts)) {
     route("POST", "/mails", &DeliveryHandler::deliver);
+    route("POST", "/pushes", &DeliveryHandler::deliver);
     route("GET", "/mails/server", &DeliveryHandler::describe_server);
     route("POST", "/mails/test", &DeliveryHandler::send_test);
     route("POST", "/mails/reminders", &DeliveryHandler::remind);
@@ -143,11 +147,12 @@ Mailer& DeliveryHandler::mailer() const {
 // ---- Mails about lots --------------------------------------------------------------------------
 
 void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respond) {
-    if (mailer().pause_left_us() > 0) {
+    const bool is_push = request.path() == "/pushes";
+    if (!is_push && mailer().pause_left_us() > 0) {
         return respond(delivery_answer({MailResult::failed, mailer().trouble()}, mailer()));
     }
     const json& object = request.object();
-    const auto draft = std::make_shared<Draft>(Draft{respond, text_member(object, "id")});
+    const auto draft = std::make_shared<Draft>(Draft{respond, text_member(object, "id"), is_push});
     AccountNumber account = house_account;
     try {
         account = object.at("account");
@@ -164,7 +169,8 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
     });
     draft->respond = unless_unknown;
     parts_.directory.read(account, unless_unknown, [this, draft](const Holder& holder) {
-        if (holder.address_for_messages().empty()) {
+        if (draft->is_push ? !PushHandler::has_browsers(holder)
+                           : holder.address_for_messages().empty()) {
             return draft->respond(delivery_answer("skipped", "the account gets no mails"));
         }
         draft->holder = holder;
@@ -211,11 +217,22 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
     parts_.directory.ask(
         "GET", "/house", nullptr, draft->respond, [this, draft](const json& profile) {
             const Holder& holder = draft->holder;
+            std::vector<MailedLot> lots;
+            for (const auto& [id, lot] : draft->lots) lots.push_back(lot);
+            if (draft->is_push) {
+                // A newer message about the lot replaces one that the phone has not fetched.
+                const std::string topic =
+                    lots.size() == 1 ? std::to_string(lots.front().auction_id) : draft->id;
+                const auto message_in = [&](const std::string& language) {
+                    return PushMessage{
+                        push_text({parts_.public_url, profile, language}, draft->kind, lots),
+                        sha256_text(topic).substr(0, 32), push_lifetime_seconds};
+                };
+                return parts_.pushes.send(holder, message_in, draft->respond);
+            }
             const MailedLink link{MailedLink::Use::message,
                                   parts_.host.wall_clock_us() + limits::message_link_us,
                                   holder.account, holder.revocations, holder.generation};
-            std::vector<MailedLot> lots;
-            for (const auto& [id, lot] : draft->lots) lots.push_back(lot);
             Mail mail = lots_mail({parts_.public_url, profile, holder.text("language")},
                                   draft->kind, lots, link.secret(parts_.links), holder.text("key"));
             mail.to = holder.address_for_messages();

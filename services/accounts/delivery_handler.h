@@ -10,19 +10,21 @@
 #include "services/accounts/directory.h"
 #include "services/accounts/mailed_link.h"
 #include "services/accounts/mails.h"
+#include "services/accounts/push_handler.h"
 
 namespace gavel::accounts {
 
-// The mail transport of the notifier's outbox, and the operators' routes about mails (README.md).
-// The outbox knows only account numbers. Address, language and the state of each lot are read when
-// a mail is sent, so a mail says nothing that is no longer true. Loop thread only; borrows all
-// parts.
+// The transports of the notifier's outbox, mail and Web Push, and the operators' routes about mails
+// (README.md). The outbox knows only account numbers. Address, language and the state of each lot
+// are read when a mail is sent, so a mail says nothing that is no longer true. Loop thread only;
+// borrows all parts.
 class DeliveryHandler : public JSONRequestHandler {
   public:
     struct Parts {
         Host& host;
         Directory& directory;
         const Sealer& links;
+        PushHandler& pushes;
         Mailer* mailer = nullptr;  // null: there is no mail server
         std::string public_url = {};
     };

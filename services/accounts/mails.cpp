@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "common/base/currency.h"
+#include "common/base/json.h"
 #include "common/zones/time_zone.h"
 #include "services/contract/input.h"
+#include "services/contract/limits.h"
 #include "services/contract/names.h"
 
 namespace gavel::accounts {
@@ -216,6 +218,25 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
         {"List-Unsubscribe", "<" + head.public_url + "/api/unsubscribe/" + unsubscribe_key + ">"},
         {"List-Unsubscribe-Post", "List-Unsubscribe=One-Click"}};
     return mail;
+}
+
+std::string push_text(const Letterhead& head, Kind kind, std::vector<MailedLot> lots) {
+    std::string body;
+    for (std::size_t i = 0; i < std::min(lots.size(), limits::max_pushed_lots); ++i) {
+        std::string& name = lots[i].name = title_of(lots[i]);
+        if (name.size() > limits::max_pushed_title_bytes) {
+            std::size_t end = limits::max_pushed_title_bytes;
+            while ((name[end] & 0xc0) == 0x80) --end;  // within a character of UTF-8
+            name = name.substr(0, end) + "…";
+        }
+        body += (i == 0 ? "" : "\n") + sentence_about(head, kind, lots[i]);
+    }
+    const std::string path = kind == Kind::offered ? "mine/purchases"
+                             : lots.size() > 1
+                                 ? "mine"
+                                 : "auctions/" + std::to_string(lots.front().auction_id);
+    return json_text(
+        nlohmann::json{{"title", subject_about(head, kind, lots)}, {"body", body}, {"path", path}});
 }
 
 }  // namespace gavel::accounts

@@ -50,4 +50,8 @@ struct MailedLot {
 Mail lots_mail(const Letterhead& head, Notice::Kind kind, const std::vector<MailedLot>& lots,
                const std::string& link_secret, const std::string& unsubscribe_key);
 
+// The same for a notification on a phone, as JSON: {title, body, path}. It names only the first
+// lots.
+std::string push_text(const Letterhead& head, Notice::Kind kind, std::vector<MailedLot> lots);
+
 }  // namespace gavel::accounts

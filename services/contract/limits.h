@@ -257,7 +257,7 @@ inline constexpr std::size_t people_indexed_at_once = 500;  // in a turn of the 
 
 // ---- Accounts, at the gateway ---------------------------------------------------------------
 inline constexpr std::int64_t device_link_seconds = 600;
-inline constexpr std::size_t max_device_state_bytes = 1'500;  // in its QR code; more: 400
+inline constexpr std::size_t max_device_state_bytes = 1'500;    // in its QR code; more: 400
 inline constexpr std::int64_t link_seconds = 3'600;             // unless a request has expires_at
 inline constexpr std::int64_t token_seconds = 90 * 24 * 3'600;  // likewise
 inline constexpr std::size_t account_page = 100;                // the page size without ?limit=
@@ -298,6 +298,12 @@ inline constexpr std::int64_t extension_pause_us = 10LL * 60 * 1'000'000;
 inline constexpr std::int64_t message_keep_us = 5LL * 86'400 * 1'000'000;  // then it is given up
 // At the first start with a mail server, lots may end this long before the accounts service runs.
 inline constexpr std::int64_t start_spread_us = 10'000'000;
+// Web Push. A further browser of an account replaces the oldest one.
+inline constexpr std::size_t max_push_subscriptions = 5;
+inline constexpr std::int64_t push_time_limit_ms = 5'000;  // of one browser; then it is tried again
+inline constexpr std::size_t max_push_calls = 16;          // accounts at a time; the others wait
+inline constexpr std::size_t max_pushed_title_bytes = 120;    // of a lot; a longer one is cut
+inline constexpr std::size_t max_pushed_lots = 3;             // that a notification names
 inline constexpr std::int64_t mail_call_timeout_ms = 28'000;  // then the attempt has failed
 inline constexpr std::size_t max_queued_recipients = 1'000;   // in one entry of the log
 inline constexpr std::size_t max_message_entries = 1'000;     // within message_keep_us; more: 409

@@ -46,6 +46,8 @@ struct Notice {
 
 // The setting in the log that has the progress of mails. Mails are sent from its entry on.
 inline constexpr const char* mail_outbox_setting = "outbox-mail";
+// The same for Web Push. It exists once a browser has subscribed.
+inline constexpr const char* push_outbox_setting = "outbox-push";
 
 // "won", "outbid", "lost", "unsold", "extended", "offered", "corrected".
 const char* to_string(Notice::Kind kind);

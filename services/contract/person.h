@@ -13,6 +13,7 @@
 //     quiet      true: the person wants no mails about lots
 //     subjects   {"ISSUER SUBJECT": true}, the identities at OpenID Connect providers
 //     passkeys   {ID: {"key": hex, "created_us": …, "challenge_us": …}}
+//     push       {ID: {"endpoint", "p256dh", "auth", "language", "created_us"}}, browsers
 //
 // A change is a JSON merge patch (RFC 7386), so members that a version does not know survive it.
 namespace gavel {

@@ -52,7 +52,7 @@ void MailCourier::wake() {
     if (now_us < paused_until_us_) return wake_at(paused_until_us_);
     looks_again_ = is_looking_;
     // One mail tests a server that has failed.
-    const std::size_t most = trouble_.empty() ? limits::max_calls_of_webhook : 1;
+    const std::size_t most = trouble_.empty() ? parts_.max_calls : 1;
     if (is_looking_ || busy_.size() >= most) return;
     const auto send_all = [this](const std::optional<StorageError>& error,
                                  const MailOutbox::Due& due) {
@@ -83,7 +83,7 @@ void MailCourier::send(const PendingMail& mail) {
         body["notices"].push_back(
             {{"auction_id", item.auction_id}, {"amount_units", item.amount.units}});
     }
-    ServiceRequest request = by_house("POST", "/mails", json_text(body));
+    ServiceRequest request = by_house("POST", parts_.path, json_text(body));
     request.timeout_ms = limits::mail_call_timeout_ms;
     parts_.accounts->send(
         std::move(request),

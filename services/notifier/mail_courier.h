@@ -10,6 +10,7 @@
 #include "common/http/client/service_client.h"
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/lifetime.h"
+#include "services/contract/limits.h"
 #include "services/notifier/mail_outbox.h"
 
 namespace gavel::notifier {
@@ -25,6 +26,8 @@ class MailCourier {
         ServiceClient* accounts = nullptr;  // null: mails wait
         std::function<bool()> may_send;     // of several machines, one does
         std::function<void()> on_progress;  // after each recorded attempt
+        const char* path = "/mails";        // of the accounts service
+        std::size_t max_calls = limits::max_calls_of_webhook;
     };
 
     explicit MailCourier(Parts parts) : parts_(std::move(parts)) {}

@@ -13,7 +13,10 @@
 namespace gavel::notifier {
 
 // Lots may end between the first start with a mail server and the entry that creates the transport.
-MailOutbox::MailOutbox(ViewFile& file, WebhookStore& webhooks) : file_(file), webhooks_(webhooks) {
+MailOutbox::MailOutbox(ViewFile& file, WebhookStore& webhooks, std::int64_t transport)
+    : file_(file), webhooks_(webhooks), transport_(transport) {
+    since_index();
+    if (transport_ != mail_transport) return;
     webhooks_.on_mail_transport = [this](const Webhook& transport) {
         if (transport.created_us == 0) return;
         const auto first = file_.number(
@@ -23,11 +26,13 @@ MailOutbox::MailOutbox(ViewFile& file, WebhookStore& webhooks) : file_(file), we
 }
 
 std::optional<std::uint64_t> MailOutbox::since_index() {
-    return file_.number("SELECT since_idx FROM webhooks WHERE id = ?1 AND off_reason = ''",
-                        mail_transport);
+    const auto index = file_.number(
+        "SELECT since_idx FROM webhooks WHERE id = ?1 AND off_reason = ''", transport_);
+    was_on_ = index.has_value();
+    return index;
 }
 
-// Of the lots that a bidder has lost, only a cancelled one is worth a mail.
+// Of the lots that a bidder has lost, only a cancelled one is worth a message.
 void MailOutbox::enqueue(std::int64_t first_new_notice) {
     using Kind = Notice::Kind;
     constexpr NoticeKinds mailed = bit_of(Kind::won) | bit_of(Kind::outbid) |
@@ -42,7 +47,9 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         " AND (notices.idx > webhooks.done_idx"
         " OR notices.idx IN (SELECT value FROM json_each(webhooks.open_idx)))"
         " WHERE webhooks.id = ?1 AND off_reason = ''",
-        mail_transport, first_new_notice, limits::win_delay_us, limits::message_delay_us, mailed,
+        transport_, first_new_notice, limits::win_delay_us, limits::message_delay_us,
+        transport_ == push_transport ? mailed & ~bit_of(Kind::unpaid) & ~bit_of(Kind::prolonged)
+                                     : mailed,
         static_cast<int>(Kind::lost), reason_of(AuctionStatus::cancelled));
 }
 
@@ -54,7 +61,7 @@ MailOutbox::Due MailOutbox::due(std::int64_t now_us, const std::set<std::string>
         "SELECT deliveries.recipient, kind, due_us FROM deliveries INDEXED BY due_deliveries"
         " JOIN notices ON notices.id = notice_id WHERE webhook_id = ?1 AND state = 0"
         " ORDER BY due_us, notice_id",
-        mail_transport);
+        transport_);
     while (due.mails.size() < count && rows.step()) {
         if (rows.column_int(2) > now_us) {
             due.next_us = rows.column_int(2);
@@ -78,7 +85,7 @@ PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind)
             "notice_id"
             " WHERE webhook_id = ?1 AND deliveries.recipient = ?2 AND deliveries.recipient <> ''"
             " AND state = 0 AND kind = ?3 ORDER BY notice_id LIMIT ?4",
-        mail_transport, recipient, static_cast<int>(kind), limits::max_notices_of_mail);
+        transport_, recipient, static_cast<int>(kind), limits::max_notices_of_mail);
     Hasher ids;
     while (rows.step()) {
         const NoticeRow row(rows, 1);
@@ -103,18 +110,18 @@ void MailOutbox::record(const PendingMail& mail, const MailAttempt& attempt, std
                        now_us < mail.since_us + limits::message_keep_us &&
                        !mutated("mails_get_one_attempt");
     const bool is_done = attempt.result == Result::sent || attempt.result == Result::skipped;
-    if (!waits) webhooks_.mark_changed(mail_transport);
+    if (!waits) webhooks_.mark_changed(transport_);
     file_.write(ViewFile::Durability::not_synced, [&] {
         for (const auto& item : mail.items) {
             if (is_done) {
                 file_.run("DELETE FROM deliveries WHERE webhook_id = ?1 AND notice_id = ?2",
-                          mail_transport, item.notice_id);
+                          transport_, item.notice_id);
                 continue;
             }
             file_.run(
                 "UPDATE deliveries SET state = ?3, attempts = ?4, tried_us = ?5, answer = ?6,"
                 " due_us = max(due_us, ?7) WHERE webhook_id = ?1 AND notice_id = ?2",
-                mail_transport, item.notice_id,
+                transport_, item.notice_id,
                 static_cast<int>(waits ? DeliveryState::pending : DeliveryState::failed), attempts,
                 now_us, attempt.reason, delay_us ? now_us + *delay_us : 0);
         }
@@ -126,7 +133,7 @@ MailOutbox::Counts MailOutbox::counts() {
         "SELECT total(state = 0), total(state = 2), (SELECT time_us FROM notices WHERE id ="
         " (SELECT min(notice_id) FROM deliveries WHERE webhook_id = ?1 AND state = 0))"
         " FROM deliveries WHERE webhook_id = ?1",
-        mail_transport);
+        transport_);
     row.step();
     return {static_cast<std::uint64_t>(row.column_int(0)),
             static_cast<std::uint64_t>(row.column_int(1)), row.column_int(2)};
@@ -142,7 +149,7 @@ nlohmann::json MailOutbox::describe() {
         std::string("SELECT state, attempts, answer, ") + notice_columns +
             " FROM deliveries JOIN notices ON notices.id = notice_id WHERE webhook_id = ?1"
             " ORDER BY answer <> '' DESC, notice_id DESC LIMIT ?2",
-        mail_transport, limits::delivery_page);
+        transport_, limits::delivery_page);
     while (rows.step()) {
         const Notice notice = NoticeRow(rows, 3).notice;
         const std::string reason(rows.column_bytes(2));
@@ -162,10 +169,10 @@ nlohmann::json MailOutbox::describe() {
 
 std::uint64_t MailOutbox::send_again() {
     const std::uint64_t failed = counts().failed;
-    webhooks_.mark_changed(mail_transport);
+    webhooks_.mark_changed(transport_);
     file_.write(ViewFile::Durability::not_synced, [&] {
         file_.run("UPDATE deliveries SET state = 0, attempts = 0, due_us = 0 WHERE webhook_id = ?1",
-                  mail_transport);
+                  transport_);
     });
     return failed;
 }

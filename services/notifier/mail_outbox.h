@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <nlohmann/json_fwd.hpp>
@@ -42,7 +43,8 @@ struct MailAttempt {
 // address. Used by the disk's thread only. Borrows its arguments. Fails as ViewFile does.
 class MailOutbox {
   public:
-    MailOutbox(ViewFile& file, WebhookStore& webhooks);
+    // With push_transport, its "mails" are messages of Web Push.
+    MailOutbox(ViewFile& file, WebhookStore& webhooks, std::int64_t transport = mail_transport);
     MailOutbox(const MailOutbox&) = delete;
     MailOutbox& operator=(const MailOutbox&) = delete;
 
@@ -53,6 +55,8 @@ class MailOutbox {
 
     // The entry of the log after which notices are mailed; nothing if none are.
     std::optional<std::uint64_t> since_index();
+    // At the last call of since_index(). Any thread.
+    bool was_on() const { return was_on_; }
     // Queues the notices with this id and later ones. REQUIRES: within ViewFile::write()
     void enqueue(std::int64_t first_new_notice);
 
@@ -81,6 +85,8 @@ class MailOutbox {
 
     ViewFile& file_;
     WebhookStore& webhooks_;
+    const std::int64_t transport_;
+    std::atomic<bool> was_on_ = false;
     std::deque<Notice> staged_;
 };
 

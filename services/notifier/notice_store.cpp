@@ -310,6 +310,7 @@ void NoticeStore::append(const FeedPage& page) {
         if (newest > before) {
             webhooks_.enqueue(before + 1);
             mails_.enqueue(before + 1);
+            if (pushes_.was_on()) pushes_.enqueue(before + 1);
             delete_old(newest);
         }
         file_.set_reached(page);
@@ -334,17 +335,19 @@ void NoticeStore::forget_from(const std::string& log_id, std::uint64_t index) {
 // In the order of their entries, which the progress of deliveries relies on.
 void NoticeStore::add_notices(const FeedPage& page) {
     const auto mailed_since = mails_.since_index();
+    const auto pushed_since = pushes_.since_index();
     auto message = mails_.staged().begin();
     const auto add_messages_through = [&](std::uint64_t index) {
         for (; message != mails_.staged().end() && message->index <= index; ++message) {
             insert(page, *message);
         }
     };
-    const NoticeKinds for_mails = mailed_since ? bit_of(Notice::Kind::outbid) : 0;
+    const NoticeKinds for_mails = mailed_since || pushed_since ? bit_of(Notice::Kind::outbid) : 0;
     standings_.apply(page, webhooks_.wanted() | for_mails, [&](const Notice& notice) {
         add_messages_through(notice.index);
         const bool is_mailed = mailed_since && notice.index > *mailed_since;
-        if (is_stored(page.log_id, notice, is_mailed)) insert(page, notice);
+        const bool is_pushed = pushed_since && notice.index > *pushed_since;
+        if (is_stored(page.log_id, notice, is_mailed || is_pushed)) insert(page, notice);
         if (is_mailed && notice.kind == Notice::Kind::extended) add_prolonged(page, notice);
     });
     add_messages_through(page.index);

@@ -123,6 +123,7 @@ class NoticeStore : public FeedStore {
     // Used by the same thread.
     WebhookStore& webhooks() { return webhooks_; }
     MailOutbox& mails() { return mails_; }
+    MailOutbox& pushes() { return pushes_; }
 
     Database& database() { return file_.database(); }
 
@@ -141,6 +142,7 @@ class NoticeStore : public FeedStore {
     AuctionStandings standings_;
     WebhookStore webhooks_;
     MailOutbox mails_{file_, webhooks_};
+    MailOutbox pushes_{file_, webhooks_, push_transport};
     std::int64_t deleted_through_ = 0;
     // The last log entry whose notices of the kind outbid were handled.
     std::string outbid_log_id_;

@@ -88,6 +88,7 @@ NotifierService::NotifierService(Host& host, ServiceClient& auctions,
       disk_(host.make_thread("notices", {.max_queued = limits::max_queued_notice_tasks})),
       webhook_disk_(host.loop(), *disk_, store_.webhooks(), trouble_),
       mail_disk_(host.loop(), *disk_, store_.mails(), trouble_),
+      push_disk_(host.loop(), *disk_, store_.pushes(), trouble_),
       view_(host.loop(), *disk_, store_, trouble_),
       messages_(auctions, mail_disk_, view_),
       registry_({host.loop(), auctions, webhook_disk_, messages_}),
@@ -101,6 +102,9 @@ NotifierService::NotifierService(Host& host, ServiceClient& auctions,
            [this] { return may_call_webhooks(); }, [this] { registry_.publish_changes_soon(); }}),
       courier_({host, mail_disk_, options.accounts, [this] { return may_call_webhooks(); },
                 [this] { registry_.publish_changes_soon(); }}),
+      push_courier_({host, push_disk_, options.accounts, [this] { return may_call_webhooks(); },
+                     [this] { registry_.publish_changes_soon(); }, "/pushes",
+                     limits::max_push_calls}),
       reads_{view_,
              {host.loop(), *disk_, "notifier_service", "the notices",
               "the notifier is overloaded, try again"},
@@ -133,6 +137,7 @@ void NotifierService::start() {
 void NotifierService::wake_senders() {
     dispatcher_.wake();
     courier_.wake();
+    if (store_.pushes().was_on()) push_courier_.wake();
 }
 
 // True once this machine has read from the log which notices are delivered. Starts that read when

@@ -85,12 +85,14 @@ class NotifierService : public JSONRequestHandler {
     std::unique_ptr<Executor> disk_;  // after the store, so that its thread ends first
     WebhookDisk webhook_disk_;
     MailDisk mail_disk_;
+    MailDisk push_disk_;
     StoredView view_;
     QueuedMessages messages_;
     WebhookRegistry registry_;
     FeedFollower follower_;
     WebhookDispatcher dispatcher_;
     MailCourier courier_;
+    MailCourier push_courier_;
     const ViewReads reads_;
 };
 

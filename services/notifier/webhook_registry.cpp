@@ -94,14 +94,16 @@ std::vector<Webhook> webhooks_in(const json& settings) {
     std::vector<Webhook> webhooks;
     for (const auto& setting : settings) {
         const std::string name = setting.at("name");
-        const bool is_for_mails = name == mail_outbox_setting;
-        if (!name.starts_with(setting_prefix) && !is_for_mails) continue;
-        // The accounts service creates the setting for mails with `created_us` only.
+        const std::int64_t transport = name == mail_outbox_setting   ? mail_transport
+                                       : name == push_outbox_setting ? push_transport
+                                                                     : 0;
+        if (!name.starts_with(setting_prefix) && transport == 0) continue;
+        // The accounts service creates the setting of a transport with `created_us` at most.
         json value = setting_of({});
         value.erase("done_except_open");
         value.update(parse_json(setting.at("value").get<std::string>()));
         Webhook webhook;
-        webhook.id = is_for_mails ? mail_transport : std::stoll(name.substr(setting_prefix.size()));
+        webhook.id = transport != 0 ? transport : std::stoll(name.substr(setting_prefix.size()));
         webhook.url = value.at("url");
         webhook.secret = value.at("secret");
         webhook.old_secrets = read_old_secrets(value.value("old_secrets", json::array()));
@@ -258,8 +260,9 @@ void WebhookRegistry::replace_copy(const std::string& settings, const Callback& 
 }
 
 void WebhookRegistry::set(std::int64_t id, const std::string& value, When when, Callback callback) {
-    const std::string name = id == mail_transport
-                                 ? mail_outbox_setting
+    const std::string name = id == mail_transport ? mail_outbox_setting
+                             : id == push_transport
+                                 ? push_outbox_setting
                                  : std::string(setting_prefix) + std::to_string(id);
     const json change{{"value", value}, {"when", when == When::is_new ? "new" : "exists"}};
     send(

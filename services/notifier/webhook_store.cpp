@@ -219,7 +219,9 @@ std::vector<Webhook> WebhookStore::list(Pending pending) {
 
 std::vector<Webhook> WebhookStore::with_transports() {
     std::vector<Webhook> all = list(Pending::uncounted);
-    if (auto mails = find(mail_transport, Pending::uncounted)) all.push_back(std::move(*mails));
+    for (const std::int64_t id : {mail_transport, push_transport}) {
+        if (auto transport = find(id, Pending::uncounted)) all.push_back(std::move(*transport));
+    }
     return all;
 }
 

@@ -35,6 +35,7 @@ constexpr NoticeKinds all_kinds() {
 
 // The id of the row that stands for mails (MailOutbox). Those of webhooks are above 0.
 inline constexpr std::int64_t mail_transport = -1;
+inline constexpr std::int64_t push_transport = -2;  // likewise for Web Push
 
 // A URL that an operator has registered to receive notices.
 struct Webhook {

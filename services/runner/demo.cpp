@@ -89,8 +89,11 @@ class Filler {
 };
 
 // A rehearsal, so that the house can discard it. Returns its id.
-std::string open_sale(const GatewayClient& gateway, const Options& options, const std::string& key) {
-    const json sale{{"name", options.language == "de" ? "Musterauktion" : "Sample sale"}, {"currency", "USD"}, {"rehearsal", true}};
+std::string open_sale(const GatewayClient& gateway, const Options& options,
+                      const std::string& key) {
+    const json sale{{"name", options.language == "de" ? "Musterauktion" : "Sample sale"},
+                    {"currency", "USD"},
+                    {"rehearsal", true}};
     std::string id = gateway.call("POST", "/api/sales", json_text(sale), key).at("sale").at("id");
     gateway.call("POST", "/api/sales/" + id + "/open", "{}", key);
     return id;

@@ -229,7 +229,8 @@ void Process::make_accounts_service() {
         .public_url = settings_.public_url,
         .send_mail = settings_.send_mail,
         .provider = settings_.provider,
-        .secrets = {settings_.secrets.cluster, settings_.secrets.other_cluster}};
+        .secrets = {settings_.secrets.cluster, settings_.secrets.other_cluster},
+        .allow_private_endpoints = settings_.webhook_allow_private};
     if (settings_.mail_server && !options.send_mail) {
         options.send_mail = [connection = std::make_shared<MailConnection>(*settings_.mail_server)](
                                 const auto& mail, auto unix_seconds, const auto& cancelled) {

@@ -166,6 +166,9 @@ class Rehearsal {
         if (key == of_lot + "bids/bulk") return with({{"bids", json::array({bid})}});
         if (key == "POST /api/sign_in/check") return with({{"link", "unknown"}}, 410);
         if (key.ends_with("_link")) return with(nothing, who.kind.secret == Kind::cookie ? 0 : 403);
+        if (key.ends_with("/me/push")) {
+            return with(nothing, !has_account ? 403 : route.method == "PUT" ? 400 : 0);
+        }
         if (key == "POST /api/sales") return with({{"name", "Gala"}, {"currency", "EUR"}});
         if (key == "PATCH /api/sales/<sale_id>") return with({{"name", "Spring gala"}});
         if (key.ends_with("/terms/accept")) return with(named);

@@ -334,6 +334,10 @@ class OpenAPI(SystemTest):
         self.walk("GET", "/api/outbox", 200)
 
     def walk_accounts(self) -> None:
+        key = self.walk("GET", "/api/push", 200).json["public_key"]
+        self.walk("PUT", "/api/me/push", 204,
+                  {"endpoint": self.receiver.url, "keys": {"p256dh": key, "auth": "A" * 22}})
+        self.walk("DELETE", "/api/me/push", 204)
         link = self.walk("POST", "/api/me/device_link", 201, {"state": "a"}).json["link"]
         secret = {"link": link.split("/")[-1].split("?")[0]}
         self.walk("POST", "/api/sign_in/check", 204, secret)

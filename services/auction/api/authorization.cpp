@@ -137,8 +137,10 @@ class Authorization {
             throw HTTPError(403, "a token cannot create tokens", account_headers(caller_));
         }
         // A browser adds a device to its own account.
-        const bool is_own = relation_to(add.account) == Relation::self && add.account != house_account;
-        if (is_own && !add.replaces_links && !caller_.has_token) return check(Right::credentials, Relation::self);
+        const bool is_own =
+            relation_to(add.account) == Relation::self && add.account != house_account;
+        if (is_own && !add.replaces_links && !caller_.has_token)
+            return check(Right::credentials, Relation::self);
         check(Right::desk, relation_to(add.account));
         if (add.account == house_account) return check_grant(add.rights.role);
         const Account* const account = accounts_.find(add.account);

@@ -224,8 +224,9 @@ Outcome AuctionBook::amend(Auction& auction, Correction& made, const EditAuction
             return outcome_for(auction, OutcomeCode::ends_too_late);
     }
     if (amendment.reserve) {
-        const auto now = auction.rule_state ? auction.rule_state->rules.reserve : std::nullopt;
-        if (may_have_bids(auction) && *amendment.reserve > now) {
+        const Money now =
+            auction.rule_state ? auction.rule_state->rules.reserve.value_or(Money()) : Money();
+        if (may_have_bids(auction) && amendment.reserve->value_or(Money()) > now) {
             return outcome_for(auction, OutcomeCode::reserve_rises);
         }
         const auto refusal =

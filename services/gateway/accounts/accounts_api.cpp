@@ -601,6 +601,16 @@ void AccountsAPI::read_audit_log(const JSONRequest& request, const Responder& re
             noting_next_page(respond));
 }
 
+AfterCheck AccountsAPI::change_push(const JSONRequest& request) {
+    return [this, request](const auto& caller, const Responder& answer) {
+        if (caller->number == house_account) throw HTTPError(403, "the house has no browsers");
+        pass_on(accounts_service(), accounts_service_name,
+                patient(following(request, request.method(),
+                                  "/push/" + std::to_string(caller->number), request.body())),
+                answer);
+    };
+}
+
 void AccountsAPI::ask_about_mails(const JSONRequest& request, const Responder& respond) {
     ServiceRequest outgoing =
         following(request, request.method(), path_after_api(request), request.body());

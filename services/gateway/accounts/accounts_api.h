@@ -52,7 +52,9 @@ class AccountsAPI {
     AfterCheck delete_account(const JSONRequest& request);
 
     void read_audit_log(const JSONRequest& request, const Responder& respond);
-    // The state of the mail server, and the test mail.
+    // Adds a browser for Web Push to the caller's account, or removes all.
+    AfterCheck change_push(const JSONRequest& request);
+    // The state of the mail server, the test mail, and the key for Web Push.
     void ask_about_mails(const JSONRequest& request, const Responder& respond);
 
     using UseObject = std::function<void(const nlohmann::json&)>;

@@ -59,16 +59,19 @@ AfterCheck CredentialsAPI::create_device_link(const JSONRequest& request) {
     const json state = request.object().value("state", json(""));
     const std::string query = state.is_string() ? percent_encode(state.get<std::string>()) : "";
     if (!state.is_string() || query.size() > limits::max_device_state_bytes) {
-        throw bad_request("state must be a text of at most " + std::to_string(limits::max_device_state_bytes) + " bytes in a URL");
+        throw bad_request("state must be a text of at most " +
+                          std::to_string(limits::max_device_state_bytes) + " bytes in a URL");
     }
     return [this, request, query](const auto& caller, const Responder& answer) {
-        send_link(request, {{"account", browser_account(*caller)}}, limits::device_link_seconds, "?device=" + query, answer);
+        send_link(request, {{"account", browser_account(*caller)}}, limits::device_link_seconds,
+                  "?device=" + query, answer);
     };
 }
 
 AfterCheck CredentialsAPI::create_recovery_link(const JSONRequest& request) {
     return [this, request](const auto& caller, const Responder& answer) {
-        send_link(request, {{"account", browser_account(*caller)}, {"replaces_links", true}}, limits::max_token_seconds, "?recovery=1", answer);
+        send_link(request, {{"account", browser_account(*caller)}, {"replaces_links", true}},
+                  limits::max_token_seconds, "?recovery=1", answer);
     };
 }
 
@@ -81,7 +84,8 @@ void CredentialsAPI::check_link(const JSONRequest& request, const Responder& res
     pass_on(parts_.auctions, auction_service_name, std::move(asked), respond);
 }
 
-void CredentialsAPI::send_link(const JSONRequest& request, json credential, std::int64_t lifetime_s, const std::string& query, const Responder& respond) {
+void CredentialsAPI::send_link(const JSONRequest& request, json credential, std::int64_t lifetime_s,
+                               const std::string& query, const Responder& respond) {
     const std::string secret = new_secret(parts_.host);
     const std::int64_t now_us = parts_.host.wall_clock_us();
     credential.update(

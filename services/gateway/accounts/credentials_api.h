@@ -48,7 +48,8 @@ class CredentialsAPI {
 
   private:
     // `credential` lacks its secret; `query` follows the secret in the link.
-    void send_link(const JSONRequest& request, nlohmann::json credential, std::int64_t lifetime_s, const std::string& query, const Responder& respond);
+    void send_link(const JSONRequest& request, nlohmann::json credential, std::int64_t lifetime_s,
+                   const std::string& query, const Responder& respond);
     void revoke(const JSONRequest& request, std::string_view credential_id,
                 const Responder& respond);
 

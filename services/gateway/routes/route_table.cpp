@@ -129,6 +129,11 @@ std::vector<Route> rest_routes(const APIs& api) {
         {"GET", "/api/mails/server", operators, api.accounts, &AccountsAPI::ask_about_mails},
         {"POST", "/api/mails/test", operators, api.accounts, &AccountsAPI::ask_about_mails},
 
+        // Web Push
+        {"GET", "/api/push", anybody, api.accounts, &AccountsAPI::ask_about_mails},
+        {"PUT", "/api/me/push", active_accounts, api.accounts, &AccountsAPI::change_push},
+        {"DELETE", "/api/me/push", any_account, api.accounts, &AccountsAPI::change_push},
+
         // The house and its servers. Only operators see the log positions of the cluster.
         {"GET", "/api/house", anybody, api.house, &HouseAPI::read_profile},
         {"PUT", "/api/house", operators, api.relay, &RelayAPI::write},
@@ -159,8 +164,10 @@ std::vector<Route> rest_routes(const APIs& api) {
         {"POST", "/api/links", by_log(desk), api.credentials, &CredentialsAPI::create_link},
         {"DELETE", "/api/links/<link_id>", by_log(any_account), api.credentials,
          &CredentialsAPI::delete_link},
-        {"POST", "/api/me/device_link", active_accounts, api.credentials, &CredentialsAPI::create_device_link},
-        {"POST", "/api/me/recovery_link", operators, api.credentials, &CredentialsAPI::create_recovery_link},
+        {"POST", "/api/me/device_link", active_accounts, api.credentials,
+         &CredentialsAPI::create_device_link},
+        {"POST", "/api/me/recovery_link", operators, api.credentials,
+         &CredentialsAPI::create_recovery_link},
         {"GET", "/api/tokens", by_log(active_accounts), api.credentials,
          &CredentialsAPI::list_tokens},
         {"POST", "/api/tokens", active_accounts, api.credentials, &CredentialsAPI::create_token},

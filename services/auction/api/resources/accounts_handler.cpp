@@ -438,7 +438,8 @@ class AccountsHandler : public JSONRequestHandler {
             add.uses =
                 static_cast<std::uint32_t>(read_count(object, "uses", limits::max_link_uses, 1));
         }
-        const bool is_recovery = caller.role == Role::manager && add.account == caller.number && add.account != house_account && object.contains("lifetime_s");
+        const bool is_recovery = caller.role == Role::manager && add.account == caller.number &&
+                                 add.account != house_account && object.contains("lifetime_s");
         add.lifetime_us = read_lifetime_us(
             object, is_link && !is_recovery ? limits::max_link_seconds : limits::max_token_seconds);
         if (house_.rules_version() >= Command::rules_with_people) {
@@ -475,7 +476,8 @@ class AccountsHandler : public JSONRequestHandler {
 
     Response check_link(const JSONRequest& request) {
         check(request);
-        const Credential* const link = accounts().find(digest_member(request.object(), "link"), house_.clock().now_us());
+        const Credential* const link =
+            accounts().find(digest_member(request.object(), "link"), house_.clock().now_us());
         if (link != nullptr && link->kind == CredentialKind::link) return no_content();
         return JSONResponse::error({410, "link_used"}, used_link_message);
     }

@@ -1,0 +1,64 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/web/web_client.h"
+
+// Web Push: the request to a push service (RFC 8030), its encryption (RFC 8291, 8188), and the
+// sender's signature (RFC 8292). The functions throw std::runtime_error if OpenSSL fails.
+namespace gavel {
+
+// A key pair on the curve P-256.
+class PushKey {
+  public:
+    // The same secret gives the same pair.
+    explicit PushKey(std::string_view secret);
+
+    // 65 bytes, uncompressed.
+    const std::string& public_key() const { return public_key_; }
+    // The secret that this key shares with another one (ECDH). Nothing if that is no public key.
+    std::optional<std::string> shared_with(std::string_view other) const;
+    // ES256 (RFC 7518, section 3.4).
+    std::string sign(std::string_view text) const;
+
+  private:
+    std::string private_key_;
+    std::string public_key_;
+};
+
+// What a browser has got from its push service. The keys are bytes.
+struct PushSubscription {
+    static constexpr std::size_t auth_bytes = 16;
+
+    WebURL endpoint;
+    std::string public_key;
+    std::string auth;
+};
+
+struct PushMessage {
+    // Every push service accepts so many.
+    static constexpr std::size_t max_bytes = 3'993;
+
+    std::string text;
+    // The service replaces a waiting message that has the same one. 1 to 32 characters of
+    // base64url.
+    std::string topic;
+    std::int64_t lifetime_seconds = 0;
+};
+
+struct PushSender {
+    const PushKey& key;
+    std::string contact;  // a URL at which the push service can reach its operator
+};
+
+// `random` is 32 new random bytes. Nothing if the subscription's key is invalid.
+// REQUIRES: the text has at most PushMessage::max_bytes
+std::optional<WebRequest> push_request(const PushSubscription& subscription,
+                                       const PushMessage& message, const PushSender& sender,
+                                       std::int64_t unix_seconds, std::string_view random);
+
+}  // namespace gavel

@@ -1,0 +1,203 @@
+#include "services/accounts/push_handler.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "common/base/crypto.h"
+#include "common/base/json.h"
+#include "common/http/json_request.h"
+#include "services/accounts/delivery_handler.h"
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+#include "services/contract/notice.h"
+
+namespace gavel::accounts {
+namespace {
+
+using nlohmann::json;
+
+json browsers_of(const Holder& holder) {
+    return holder.person.value("push", json::object());
+}
+
+std::string key_bytes(const json& stored, const char* name) {
+    std::string text = text_member(stored, name);
+    while (text.ends_with('=')) text.pop_back();
+    return from_base64url(text).value_or("");
+}
+
+// RFC 8030, section 7.3.
+bool is_gone(const WebResponse& response) {
+    return response.status == 404 || response.status == 410;
+}
+
+bool may_work_later(const WebResponse& response) {
+    if (response.failure == WebResponse::Failure::private_address) return false;
+    return response.failure != WebResponse::Failure::none || response.status == 429 ||
+           response.status >= 500;
+}
+
+}  // namespace
+
+PushHandler::PushHandler(Parts parts)
+    : JSONRequestHandler("accounts_service"), parts_(std::move(parts)), key_(parts_.secret) {
+    route("GET", "/push", &PushHandler::describe);
+    route("PUT", "/push/<account>", &PushHandler::subscribe);
+    route("DELETE", "/push/<account>", &PushHandler::unsubscribe);
+}
+
+bool PushHandler::has_browsers(const Holder& holder) {
+    return !browsers_of(holder).empty();
+}
+
+// ---- Subscriptions -----------------------------------------------------------------------------
+
+Response PushHandler::describe(const JSONRequest&) {
+    return JSONResponse(200, {{"public_key", base64url(key_.public_key())}});
+}
+
+// call_web() checks the addresses of the endpoint, at each call.
+PushSubscription PushHandler::read_subscription(const json& stored) const {
+    const std::string endpoint = text_member(stored, "endpoint");
+    if (endpoint.size() > limits::max_webhook_url_bytes) throw bad_request("endpoint is too long");
+    PushSubscription subscription{{}, key_bytes(stored, "p256dh"), key_bytes(stored, "auth")};
+    try {
+        subscription.endpoint = WebURL::parse(endpoint);
+    } catch (const std::invalid_argument& error) {
+        throw bad_request(std::string("endpoint cannot be used: ") + error.what());
+    }
+    if (!subscription.endpoint.https && !parts_.allow_private) {
+        throw bad_request("endpoint must begin with https://");
+    }
+    if (subscription.auth.size() != PushSubscription::auth_bytes ||
+        !key_.shared_with(subscription.public_key)) {
+        throw bad_request("keys must have p256dh and auth, as a browser gives them");
+    }
+    return subscription;
+}
+
+void PushHandler::subscribe(const JSONRequest& request, const Responder& respond) {
+    const json& object = request.object();
+    const json given = object.value("keys", json());
+    const json keys = given.is_object() ? given : json::object();
+    const json stored{{"endpoint", text_member(object, "endpoint")},
+                      {"p256dh", text_member(keys, "p256dh").substr(0, limits::max_name_bytes)},
+                      {"auth", text_member(keys, "auth").substr(0, limits::max_name_bytes)},
+                      {"language", read_language(object)},
+                      {"created_us", parts_.host.wall_clock_us()}};
+    read_subscription(stored);
+    const auto store = [this, stored, respond](const Holder& holder) {
+        const std::string id = sha256_text(text_member(stored, "endpoint")).substr(0, 16);
+        json others = browsers_of(holder);
+        others.erase(id);
+        json patch{{id, stored}};
+        while (others.size() >= limits::max_push_subscriptions) {
+            const auto oldest =
+                std::min_element(others.begin(), others.end(), [](const json& a, const json& b) {
+                    return a.at("created_us") < b.at("created_us");
+                });
+            patch[oldest.key()] = nullptr;
+            others.erase(oldest);
+        }
+        parts_.directory.change(holder.account, {{"patch", {{"push", patch}}}}, respond,
+                                [respond](const Holder&) { respond(no_content()); });
+    };
+    open_outbox(respond, [this, account = account_of(request), store, respond] {
+        parts_.directory.read(account, respond, store);
+    });
+}
+
+void PushHandler::unsubscribe(const JSONRequest& request, const Responder& respond) {
+    parts_.directory.change(account_of(request), {{"patch", {{"push", nullptr}}}}, respond,
+                            [respond](const Holder&) { respond(no_content()); });
+}
+
+// Each subscription asks, since a restore can have taken the outbox away.
+void PushHandler::open_outbox(const Responder& respond, const std::function<void()>& then) {
+    const auto create = [this, respond, then](const json& answer) {
+        const json& all = answer.at("settings");
+        const auto is_outbox = [](const json& one) {
+            return one.at("name") == push_outbox_setting;
+        };
+        if (std::any_of(all.begin(), all.end(), is_outbox)) return then();
+        // Another subscription may have been faster.
+        const Responder unless_there(lifetime_.guard([respond, then](Response refusal) {
+            if (refusal.status == 409) return then();
+            respond(std::move(refusal));
+        }));
+        parts_.directory.ask("PUT", std::string("/settings/") + push_outbox_setting,
+                             {{"value", "{}"}, {"when", "new"}}, unless_there,
+                             [then](const json&) { then(); });
+    };
+    parts_.directory.ask("GET", "/settings?level=linearizable", nullptr, respond, create);
+}
+
+// ---- Messages ----------------------------------------------------------------------------------
+
+PushHandler::Thread* PushHandler::free_thread() {
+    for (const auto& thread : threads_) {
+        if (!thread->is_busy) return thread.get();
+    }
+    if (threads_.size() == limits::max_push_calls) return nullptr;
+    threads_.push_back(std::make_unique<Thread>(Thread{parts_.host.make_thread("push")}));
+    return threads_.back().get();
+}
+
+void PushHandler::send(const Holder& holder, const MessageIn& message_in,
+                       const Responder& respond) {
+    Thread* const thread = free_thread();
+    if (thread == nullptr) throw HTTPError(503, "too many push messages are under way");
+    const json browsers = browsers_of(holder);
+    std::vector<Call> calls;
+    for (const auto& [id, stored] : browsers.items()) {
+        std::optional<WebRequest> request;
+        try {
+            request =
+                push_request(read_subscription(stored), message_in(text_member(stored, "language")),
+                             {key_, parts_.public_url}, parts_.host.wall_clock_us() / 1'000'000,
+                             parts_.host.random_bytes(secret_bytes));
+        } catch (const HTTPError&) {
+            continue;  // the settings no longer allow this endpoint
+        }
+        if (!request) continue;
+        request->time_limit_ms = limits::push_time_limit_ms;
+        request->allow_private = parts_.allow_private;
+        calls.push_back({id, std::move(*request)});
+    }
+    auto done = lifetime_.guard(
+        [this, thread, account = holder.account, respond](const std::vector<Call>& made) {
+            thread->is_busy = false;
+            finish(account, made, respond);
+        });
+    thread->is_busy =
+        thread->executor->submit([&loop = parts_.host.loop(), stopped = stop_.get_token(),
+                                  calls = std::move(calls), done = std::move(done)]() mutable {
+            for (Call& call : calls) call.response = call_web(call.request, stopped);
+            loop.post(
+                [done = std::move(done), calls = std::move(calls)]() mutable { done(calls); });
+        });
+    if (!thread->is_busy) throw HTTPError(503, "too many push messages are under way");
+}
+
+// A repeated message replaces its first copy, in the push service and on the screen.
+void PushHandler::finish(AccountNumber account, const std::vector<Call>& calls,
+                         const Responder& respond) {
+    json gone = json::object();
+    json outcome{{"result", "skipped"}, {"reason", "no browser can be reached"}};
+    for (const Call& call : calls) {
+        const WebResponse& response = call.response;
+        if (is_gone(response)) gone[call.id] = nullptr;
+        if (outcome["result"] == "deferred") continue;
+        if (response.is_success()) outcome = {{"result", "sent"}};
+        if (may_work_later(response))
+            outcome = {{"result", "deferred"}, {"reason", "the push service has failed"}};
+    }
+    const Responder answer(
+        [outcome, respond](const Response&) { respond(JSONResponse(200, outcome)); });
+    if (gone.empty()) return answer({});
+    parts_.directory.change(account, {{"patch", {{"push", gone}}}}, answer,
+                            [answer](const Holder&) { answer({}); });
+}
+
+}  // namespace gavel::accounts
