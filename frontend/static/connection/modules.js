@@ -4,7 +4,11 @@ import { onReconnect } from './stream.js';
 
 const RETRY_MS = 2_000;
 const FAILURES_BEFORE_RELOAD = 2;
+// The modules that import staff_texts.js, directly or not.
+const OF_STAFF = /^views\/(corrections|desk|operators|sales|selling|room\/screen_page)\b/;
 
+/** @type {Promise<unknown> | null} */
+let staffTexts = null;
 let failures = 0;
 /** @type {Map<string, number>} By module: imports that failed although the server had it. */
 const failuresWhileServed = new Map();
@@ -17,6 +21,12 @@ onReconnect(() => { hasReconnected = true; });
  */
 export async function importModule(path) {
   const { href } = new URL(`../${path}`, import.meta.url);
+  if (OF_STAFF.test(path)) {
+    // Safari can fail if two imports of a module with a top-level await overlap (WebKit bug
+    // 242740). After an error here, the import below reports it.
+    staffTexts ??= import('../texts/staff_texts.js').catch(() => { staffTexts = null; });
+    await staffTexts;
+  }
   try {
     // Some browsers remember a failed import and only try again with a new URL.
     return await import(failures === 0 ? href : `${href}?again=${failures}`);
