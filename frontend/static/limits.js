@@ -65,6 +65,8 @@ export const EVENTS_KEPT = 200;
 export const MINE_KEPT = 2_000;
 export const OWN_BIDS_KEPT = 1_000;
 export const RECEIPTS_KEPT = 500;
+// The server allows 1,500, but a longer link makes a finer QR code on a phone's screen.
+export const DEVICE_STATE_BYTES = 1_000;
 export const LATENCIES_KEPT = 500;
 export const RATE_SECONDS = 10;
 
@@ -174,6 +176,10 @@ export const LOT_NUMBER = /^[A-Za-z0-9.-]{1,16}$/;
 // How long the server knows an idempotency key, and how long a card works.
 export const KEYS_VALID_SECONDS = 86_400;
 export const CARD_DAYS = 30;
+// Only a recovery code works for longer.
+export const LINK_MAX_SECONDS = 31 * 86_400;
+// The sign-in form waits this long to learn whether its link still works.
+export const LINK_CHECK_MS = 3_000;
 export const TABLE_LOTS = 200;
 export const REFUSALS_SHOWN = 5;
 export const LOTS_WITH_BIDS_A_REQUEST = 200;

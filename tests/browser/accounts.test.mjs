@@ -27,6 +27,7 @@ const { scenario, withAnother } = scenarios({
 
 const PHONE = { width: 390, height: 844 };
 const USED = 'This link was used or has expired. Ask an operator for a new one.';
+const SPENT = /was used already, or has expired\..*“Show a code”.*at the desk/;
 
 // The parts of the page, as users find them.
 const account = (dashboard) => dashboard.page.locator('#account');
@@ -144,11 +145,62 @@ scenario('a link works once, and only the button uses it', async (dashboard) => 
   await expectCount(dashboard.page.locator('#auctions-title:visible'), 1);
   await withAnother(dashboard, async (other) => {
     await other.go(hash);
+    await expectText(other.page.getByRole('main'), SPENT);
+    await expectCount(other.joinForm, 0);
+    // Without the check the form is shown, and the server refuses it.
+    await other.page.route('**/sign_in/check', (route) => route.abort(), { times: 1 });
+    await other.go(hash);
     await other.joinForm.getByLabel('Your name').fill('Bob');
     await button(other.joinForm, 'Join').click();
     await expectText(other.statusOf(other.joinForm), USED);
   });
 });
+
+scenario('a second device joins by a code, with the name, the watch list and the maximums',
+  async (dashboard) => {
+    const { page } = dashboard;
+    const bike = await operator.createAuction({
+      name: 'Bike', starting_bid: 5, proxy: true, increments: 1,
+    });
+    const kite = await operator.createAuction({ name: 'Kite', starting_bid: 5 });
+    const name = await joinAs(dashboard, 'bidder', 'Dora');
+    await dashboard.go(`#/auctions/${bike.id}`);
+    await dashboard.typeBid('12.5', 'Your maximum');
+    await expectText(dashboard.sale, /your maximum is \$12\.50/);
+    // More marks than fit, of which the oldest is for an open lot.
+    await page.evaluate((first) => {
+      const ids = [first, ...Array.from({ length: 300 }, (_, i) => String(9_000 + i))];
+      localStorage.setItem('gavel.watched', JSON.stringify({ log: null, ids }));
+    }, kite.id);
+    await page.reload();
+    await expectText(dashboard.connection, 'Live');
+    await dashboard.go('#/account');
+    await button(page, 'Show a code').click();
+    await expectText(page.getByRole('main'), /Not all of your watch list/);
+    assert.deepEqual(await faultsOn(page), []);
+    await dashboard.expectToFit();
+    const link = await scan(dashboard, page.locator('.device-code svg'));
+    await withAnother(dashboard, async (other) => {
+      await other.go(new URL(link).hash);
+      await button(other.joinForm, 'Join').click();
+      await expectText(account(other), new RegExp(`^Dora\\s+${name}`));
+      await expectText(other.card('Kite'), /Watching/);
+      assert.doesNotMatch(await placesOf(other.page), /device=/);
+      await other.go(`#/auctions/${bike.id}`);
+      await expectText(other.sale, /your maximum is \$12\.50/);
+
+      const taken = await other.page.evaluate(async () => {
+        const { takeOver } = await import('/state/device_state.js');
+        const ids = [];
+        const watchList = { has: () => false, toggle: (id) => ids.push(id) };
+        for (const state of ['1~<b>', '2~3b_-5-1', '4~5b_1e9-1', `${'6~'.repeat(600)}6`, '', '7']) {
+          takeOver(state, { watchList });
+        }
+        return ids;
+      });
+      assert.deepEqual(taken, ['7']);
+    });
+  }, { contextOptions: { viewport: PHONE, deviceScaleFactor: 2 } });
 
 scenario('strangers see numbers and a way to sign in, accounts see names', async (dashboard) => {
   const { id } = await operator.createAuction({ name: 'Lisbon', starting_bid: 5 });
@@ -478,9 +530,8 @@ scenario('a poster lets many guests join, until it is revoked', async (dashboard
   await expectCount(revoke, 0);
   await withAnother(dashboard, async (other) => {
     await other.go(new URL(link).hash);
-    await other.joinForm.getByLabel('Your name').fill('Cem');
-    await button(other.joinForm, 'Join').click();
-    await expectText(other.statusOf(other.joinForm), USED);
+    await expectText(other.page.getByRole('main'), SPENT);
+    await expectCount(other.joinForm, 0);
   });
 }, { media: { colorScheme: 'dark' } });
 

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 import { Account } from './account.mjs';
@@ -17,7 +18,10 @@ const EXECUTABLE = process.env.GAVEL_BIN
   ?? fileURLToPath(new URL('../../build/release/gavel', import.meta.url));
 const CATALOGUE = 'Lot,Title,Starting bid,Reserve\n1,Hamper,20,\n2,Qiult,40,\n2A,Lamp,10,100\n';
 const MONTH_SECONDS = 30 * 86_400;
+// After an edit the server refuses bids on the lot for this long.
+const EDITED_MS = 5_000;
 
+let editedAt = 0;
 let operator;
 let ann;
 let bob;
@@ -88,6 +92,22 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   const { page, dialog, createForm } = dashboard;
   await signIn(dashboard, 'operator');
   const next = page.locator('[aria-current="step"]');
+  await expectText(next, 'Print a recovery code');
+  await follow(dashboard, 'Print a recovery code');
+  await press(page, 'Make a new code');
+  const sheet = page.locator('.recovery-sheet');
+  await expectText(sheet, /^Hill School.*as operator #\d+\. It works once, until \w.*locked away/s);
+  await expectUsable(dashboard, 'recovery');
+  const { hash } = new URL(await sheet.locator('.guest-card-link').innerText());
+  await page.context().clearCookies();
+  await page.reload();
+  await expectText(page.locator('h2:visible'), 'Sign in');
+  await dashboard.go(hash);
+  await press(dashboard.joinForm, 'Join');
+  await expectText(shown(page.locator('.recovery-used')), /Print a new one/);
+  await press(page, 'Make a new code');
+  await expectText(sheet, /as operator #/);
+  await dashboard.go('#/operators');
   await expectText(next, 'Create the sale');
   await follow(dashboard, 'Create the sale');
   await field(page, 'Name of the sale').fill('Trial');
@@ -188,6 +208,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await dialog.getByRole('textbox', { name: 'Category' }).fill('Gifts');
     await finish(dashboard, 'Change');
     await expectCount(rows(dashboard).filter({ hasText: 'Gifts' }), 3);
+    editedAt = Date.now();
     await expectUsable(dashboard, 'sale');
 
     await follow(dashboard, 'Print labels');
@@ -223,6 +244,7 @@ scenario('the desk enters exact bids and paper sheets by keyboard, and can undo 
     await expectCount(form.locator('[name="lot"]:focus'), 1);
     await type(1);
     await expectText(form, /Hamper\. No bids/);
+    await setTimeout(Math.max(0, editedAt + EDITED_MS - Date.now()));
     await type(paper, 75);
     await expectText(dialog, /Nobody has used card/);
     await type('Pat');
@@ -375,3 +397,41 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   }
   assert.deepEqual(counts, [2, 5, 0, 4, 1, 0]);
 });
+
+scenario('a correction or an undo does not void a bid that the operator has not seen',
+  async (dashboard) => {
+    const { page, dialog } = dashboard;
+    const sale = (await operator.request('POST', '/api/sales', { name: 'Fair', currency: 'GBP' }))
+      .sale.id;
+    const { id } = await operator.createAuction({ name: 'Drum', starting_bid: 5, sale_id: sale });
+    await operator.request('POST', `/api/sales/${sale}/open`, {});
+    const price = async () => (
+      (await operator.request('GET', `/api/auctions/${id}`)).auction.current_bid);
+    await signIn(dashboard, 'operator');
+    await dashboard.go('#/operators/desk');
+    const desk = page.locator('#desk-form');
+    const enter = async (amount) => {
+      for (const [label, text] of [['Lot', '1'], ['Bidder', 'Bob'], ['Amount', amount]]) {
+        await desk.getByLabel(label).fill(text);
+      }
+      await press(desk, 'Enter');
+      await expectText(dashboard.statusOf(desk), new RegExp(`leads at £${amount}\\.00`));
+    };
+    await enter('8');
+    await press(desk, 'Undo');
+    await expectText(dashboard.statusOf(desk), 'Lot 1: The bid is void.');
+    await enter('10');
+    await bob.placeBid(id, 20);
+    await press(desk, 'Undo');
+    await expectText(dashboard.statusOf(desk), /has changed since this entry/);
+
+    await dashboard.go(`#/auctions/${id}`);
+    await press(page, 'Void a bid');
+    await expectText(dialog, /£20\.00/);
+    await bob.placeBid(id, 30);
+    await press(dialog, 'Void');
+    await expectText(dialog, /has changed meanwhile.*£30\.00/s);
+    assert.equal(await price(), 30);
+    await finish(dashboard, 'Void');
+    await eventually(async () => assert.equal(await price(), 20));
+  });

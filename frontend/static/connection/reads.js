@@ -2,7 +2,7 @@
 
 import { HISTORY_EXPORT_PAGE, PEOPLE_A_REQUEST, REQUEST_TIMEOUT_MS } from '../limits.js';
 import { texts } from '../texts/texts.js';
-import { read, RequestError } from './requests.js';
+import { read, readTagged, RequestError } from './requests.js';
 import { winnersIn } from '../state/settlement.js';
 import { auctionPath, salePath } from './writes.js';
 
@@ -11,6 +11,12 @@ const LONG_TIMEOUT = { timeoutMs: REQUEST_TIMEOUT_MS };
 // The auction with all its bids.
 export async function readWholeAuction(id) {
   return expect((await read(auctionPath(id), LONG_TIMEOUT)).auction, 'object');
+}
+
+// Returns { auction, tag }: with all its bids, and the ETag of this state.
+export async function readTaggedAuction(id) {
+  const { answer, tag } = await readTagged(auctionPath(id), LONG_TIMEOUT);
+  return { auction: expect(answer.auction, 'object'), tag };
 }
 
 export async function readLeanAuction(id) {

@@ -66,7 +66,18 @@ export function errorOf(response, answer) {
 }
 
 // Throws a RequestError, with status 404 if the resource does not exist.
-export async function read(path, { timeoutMs = POLL_TIMEOUT_MS, signal } = {}) {
+export async function read(path, options = {}) {
+  return (await readTagged(path, options)).answer;
+}
+
+// The ETag for If-Match, or null. Proxies that compress an answer mark its tag, and the server
+// accepts only its own.
+export function tagOf(response) {
+  return response.headers.get('ETag')?.replace(/^W\/|-(gzip|br|zstd)(?="$)/g, '') ?? null;
+}
+
+// Returns { answer, tag }.
+export async function readTagged(path, { timeoutMs = POLL_TIMEOUT_MS, signal } = {}) {
   let response;
   try {
     response = await request(path, { signal: timeoutSignal(timeoutMs, signal) });
@@ -74,6 +85,6 @@ export async function read(path, { timeoutMs = POLL_TIMEOUT_MS, signal } = {}) {
     throw new RequestError(texts.errors.unreachable);
   }
   const answer = await jsonOf(response);
-  if (response.ok && answer !== null) return answer;
+  if (response.ok && answer !== null) return { answer, tag: tagOf(response) };
   throw errorOf(response, answer);
 }

@@ -1,8 +1,8 @@
 // Signs the user in and out, and keeps the identity up to date. Scripts cannot read the cookie, so
 // the page asks the server for the account behind it.
 
-import { ACCOUNT_DELAY_MS } from '../limits.js';
-import { read, RequestError } from './requests.js';
+import { ACCOUNT_DELAY_MS, LINK_CHECK_MS } from '../limits.js';
+import { read, request, RequestError, timeoutSignal } from './requests.js';
 import { onReconnect } from './stream.js';
 import { onIdentityDoubted, write } from './writes.js';
 
@@ -47,6 +47,14 @@ export function followIdentity({ identity, store }) {
       if (identity.is(auction.highest_bidder)) updateIdentitySoon(identity);
     },
   });
+}
+
+// True only if the server says that the link is used or has expired. Asking does not use it.
+export function isLinkSpent(secret) {
+  return request('api/sign_in/check', {
+    method: 'POST', headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify({ link: secret }), signal: timeoutSignal(LINK_CHECK_MS),
+  }).then(({ status }) => status === 410, () => false);
 }
 
 // The functions below throw a RequestError.

@@ -6,6 +6,7 @@ import { read, RequestError } from './requests.js';
 import { auctionPath, salePath, write } from './writes.js';
 
 /** @typedef {Record<string, any>} Fields */
+/** @typedef {{auction: any, tag: string | null}} Tagged an auction and the ETag of that state */
 
 /** @type {Record<string, string>} */
 const REFUSALS = {
@@ -32,8 +33,26 @@ const REFUSALS = {
  * @returns {Promise<any>} the answer
  */
 async function send(method, path, fields, onRetry, key = null) {
+  return (await explained(write(method, path, fields, onRetry, key))).answer;
+}
+
+/**
+ * @param {string} path
+ * @param {Fields} fields
+ * @param {() => void} onRetry
+ * @param {string | null} ifMatch
+ * @returns {Promise<Tagged>}
+ */
+async function sendToLot(path, fields, onRetry, ifMatch = null) {
+  const headers = ifMatch === null ? {} : { 'If-Match': ifMatch };
+  const { answer, tag } = await explained(write('POST', path, fields, onRetry, null, headers));
+  return { auction: answer.auction, tag };
+}
+
+/** @param {ReturnType<typeof write>} writing */
+async function explained(writing) {
   try {
-    return (await write(method, path, fields, onRetry, key)).answer;
+    return await writing;
   } catch (error) {
     if (error instanceof RequestError && Object.hasOwn(REFUSALS, error.code)) {
       error.message = REFUSALS[error.code];
@@ -97,23 +116,31 @@ export function editLot(id, fields, onRetry) {
 }
 
 /**
- * An exact bid for a guest. Returns the auction.
+ * An exact bid for a guest.
  * @param {string} id
  * @param {{bidder: string, amount: number}} bid
  * @param {() => void} onRetry
  */
-export async function enterBid(id, bid, onRetry) {
-  return (await send('POST', `${auctionPath(id)}/bid`, bid, onRetry)).auction;
+export function enterBid(id, bid, onRetry) {
+  return sendToLot(`${auctionPath(id)}/bid`, bid, onRetry);
 }
 
 /**
- * Returns the auction.
  * @param {string} id
  * @param {Fields} correction its kind, reason and fields
  * @param {() => void} onRetry
+ * @param {string | null} [tag] of the state that the user saw; see isOutdated()
  */
-export async function correct(id, correction, onRetry) {
-  return (await send('POST', `${auctionPath(id)}/corrections`, correction, onRetry)).auction;
+export function correct(id, correction, onRetry, tag = null) {
+  return sendToLot(`${auctionPath(id)}/corrections`, correction, onRetry, tag);
+}
+
+/**
+ * True if a correction was refused because the lot has changed since its tag.
+ * @param {unknown} error
+ */
+export function isOutdated(error) {
+  return error instanceof RequestError && error.status === 412;
 }
 
 /**

@@ -9,7 +9,9 @@ import { toHex } from '../format/text.js';
 import { keepReceipt } from '../state/receipts.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/texts.js';
-import { errorOf, jsonOf, reasonIn, request, RequestError, timeoutSignal } from './requests.js';
+import {
+  errorOf, jsonOf, reasonIn, request, RequestError, tagOf, timeoutSignal,
+} from './requests.js';
 
 // key: an idempotency key, if the caller may repeat the request later.
 export async function createAuction(fields, onRetry, key) {
@@ -80,7 +82,8 @@ export function onIdentityDoubted(listener) {
   identityDoubted = listener;
 }
 
-// fields: null for a request without a body. Returns { answer, receipt }; receipt may be null.
+// fields: null for a request without a body. Returns { answer, receipt, tag }; the last two may be
+// null.
 export async function write(method, path, fields, onRetry = () => {}, ownKey = null, headers = {}) {
   const body = fields === null ? null : JSON.stringify(fields);
   const name = `${method} ${path}\n${body}`;
@@ -94,7 +97,7 @@ export async function write(method, path, fields, onRetry = () => {}, ownKey = n
   if (answer === null) throw errorOf(response, null);
   unansweredKeys.delete(name);
   if (response.ok || Array.isArray(answer.results)) {
-    return { answer, receipt: response.headers.get('Gavel-Receipt') };
+    return { answer, receipt: response.headers.get('Gavel-Receipt'), tag: tagOf(response) };
   }
   if (response.status === UNAUTHORIZED || response.status === FORBIDDEN) identityDoubted();
   throw errorOf(response, answer);

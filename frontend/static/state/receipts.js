@@ -5,6 +5,7 @@ import { texts } from '../texts/texts.js';
 import { loadJson, saveText } from './storage.js';
 
 const KEY = 'gavel.receipts';
+const OFFERS = 'gavel.offers'; // from the user's other devices, without receipts
 const RECEIPT = /index=(\d+), time_us=(\d+), hash="([0-9a-f]{64})"/;
 
 // Parses a Gavel-Receipt header into { index, time, hash }, with the time in Unix seconds. Returns
@@ -32,15 +33,32 @@ export function receipts() {
     .filter(({ hash, auction_id: id }) => hash !== undefined && typeof id === 'string');
 }
 
-// The highest amount or maximum that the bidder has offered for a lot with this browser, after the
-// time `since`; null without one. A lower offer than before has no effect.
+// The highest amount or maximum that the bidder has offered for a lot, as far as this browser
+// knows, after the time `since`; null without one. A lower offer than before has no effect.
 export function highestOffer(auctionId, bidder, since = 0) {
-  const offers = receipts()
-    .filter((receipt) => receipt.act === 'bid' && receipt.auction_id === auctionId
-      && receipt.bidder === bidder && receipt.time > since)
-    .map((receipt) => receipt.max_amount ?? receipt.amount)
-    .filter(Number.isFinite);
-  return offers.length === 0 ? null : Math.max(...offers);
+  const amounts = offersOf(bidder)
+    .filter((offer) => offer.auction_id === auctionId && offer.time > since)
+    .map(({ amount }) => amount);
+  return amounts.length === 0 ? null : Math.max(...amounts);
+}
+
+// Returns [{ auction_id, bidder, amount, time }].
+export function offersOf(bidder) {
+  const own = receipts().filter(({ act }) => act === 'bid')
+    .map((receipt) => ({ ...receipt, amount: receipt.max_amount ?? receipt.amount }));
+  return [...addedOffers(), ...own]
+    .filter((offer) => offer?.bidder === bidder && Number.isFinite(offer.amount));
+}
+
+// offers: from another device, like those of offersOf().
+export function addOffers(offers) {
+  const all = new Map([...addedOffers(), ...offers].map((offer) => [JSON.stringify(offer), offer]));
+  saveText(OFFERS, JSON.stringify([...all.values()].slice(-RECEIPTS_KEPT)));
+}
+
+function addedOffers() {
+  const kept = loadJson(OFFERS);
+  return Array.isArray(kept) ? kept : [];
 }
 
 // The text of a receipt file. The first line is enough to check it against a proof.

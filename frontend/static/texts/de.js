@@ -559,6 +559,30 @@ export default {
       + 'gibt einen neuen aus:',
     goOn: 'Weiter',
     useLink: 'Stattdessen diesen Link verwenden',
+    checking: 'Ihr Code wird geprüft …',
+    cardSpent: 'Diese Karte oder dieser Link wurde schon benutzt oder ist abgelaufen. Wenn Sie '
+      + 'damit auf einem anderen Gerät angemeldet sind, öffnen Sie dort Ihr Konto und wählen Sie '
+      + '„Code anzeigen“. Oder bitten Sie am Empfang um einen neuen Link.',
+
+    otherDevice: 'Weiteres Gerät',
+    otherDeviceHint: 'Ein Code meldet Ihr anderes Gerät an, mit Ihrer Merkliste und Ihren '
+      + 'Maxima. Zeigen Sie ihn niemandem sonst.',
+    showCode: 'Code anzeigen',
+    deviceCode: 'Code für Ihr anderes Gerät',
+    codeReady: 'Scannen Sie den Code, oder öffnen Sie dort den Link. Er gilt einmal und zehn '
+      + 'Minuten lang.',
+    notAllFit: 'Merkliste und Maxima passen nicht ganz hinein; offene Lose gehen vor. Alle '
+      + 'Ihre Gebote gelten weiter.',
+    deviceHint: 'Dieser Knopf meldet Sie mit dem Konto Ihres anderen Geräts an.',
+    deviceSpent: 'Dieser Code wurde schon benutzt oder ist abgelaufen. Lassen Sie auf Ihrem ersten '
+      + 'Gerät einen neuen anzeigen.',
+    recovery: 'Notfallcode',
+    recoveryHint: 'Ein gedruckter Code meldet Sie wieder an, wenn Sie abgemeldet sind. Er gilt '
+      + 'einmal und ein Jahr lang. Ein neuer Code beendet alle früheren Links zu Ihrem Konto.',
+    printRecovery: 'Notfallcode drucken',
+    recoveryJoinHint: 'Dieser Knopf meldet Sie an und verbraucht Ihren Notfallcode.',
+    recoverySpent: 'Dieser Notfallcode wurde schon benutzt, wurde ersetzt oder ist abgelaufen. '
+      + 'Jemand anderes aus der Leitung kann Ihnen einen neuen Link geben.',
 
     usePasskey: 'Mit Passkey anmelden',
     noPasskey: 'Es wurde kein Passkey verwendet.',

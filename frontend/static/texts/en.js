@@ -547,6 +547,28 @@ export default {
       + 'another one:',
     goOn: 'Continue',
     useLink: 'Use this link instead',
+    checking: 'Checking your code…',
+    cardSpent: 'This card or link was used already, or has expired. If you used it on another '
+      + 'device, open your account there and choose “Show a code”. Or ask at the desk for a new '
+      + 'link.',
+
+    otherDevice: 'Another device',
+    otherDeviceHint: 'A code signs your other device in, with your watch list and your maximums. '
+      + 'Show it to nobody else.',
+    showCode: 'Show a code',
+    deviceCode: 'Code for your other device',
+    codeReady: 'Scan the code, or open the link there. It works once, within ten minutes.',
+    notAllFit: 'Not all of your watch list and maximums fit into it; open lots come first. All '
+      + 'your bids still count.',
+    deviceHint: 'This button signs you in with the account of your other device.',
+    deviceSpent: 'This code was used already, or has expired. Show a new one on your first device.',
+    recovery: 'Recovery code',
+    recoveryHint: 'A printed code signs you in again when you are signed out. It works once, '
+      + 'within a year. A new code ends all earlier links to your account.',
+    printRecovery: 'Print a recovery code',
+    recoveryJoinHint: 'This button signs you in, and uses up your recovery code.',
+    recoverySpent: 'This recovery code was used already, was replaced, or has expired. Another '
+      + 'operator can give you a new link.',
 
     usePasskey: 'Sign in with a passkey',
     noPasskey: 'No passkey was used.',

@@ -21,6 +21,7 @@ const DEFERRED = {
   people: { file: 'operators/people_page.js', view: 'PeoplePage', style: 'tables.css' },
   cards: { file: 'operators/cards_page.js', view: 'CardsPage', style: 'cards.css' },
   poster: { file: 'operators/poster_page.js', view: 'PosterPage', style: 'cards.css' },
+  recovery: { file: 'operators/recovery_page.js', view: 'RecoveryPage', style: 'cards.css' },
   audit: { file: 'operators/audit_page.js', view: 'AuditPage', style: 'tables.css' },
   mails: { file: 'operators/mails_page.js', view: 'MailsPage', style: 'tables.css' },
   signIn: { file: 'account/sign_in_page.js', view: 'SignInPage', style: 'account.css' },
@@ -46,6 +47,7 @@ const SECTIONS = [
 ];
 const OPERATORS_VIEWS = [
   'status', 'desk', 'settlement', 'people', 'cards', 'poster', 'labels', 'house', 'mails', 'audit',
+  'recovery',
 ];
 
 // Everybody may open the views and sections that are missing here.
@@ -67,6 +69,7 @@ const RIGHTS = {
   labels: (identity) => identity.isOperator || identity.isOpenMode,
   house: (identity) => identity.isOperator,
   mails: (identity) => identity.isOperator,
+  recovery: (identity) => identity.isOperator,
   audit: (identity) => identity.mayAudit,
   account: (identity) => identity.account !== null,
 };

@@ -374,6 +374,12 @@ export default {
       `${written} ${count === 1 ? 'Karte ist' : 'Karten sind'} bereit zum Drucken.`),
     cardText: 'Code scannen, Namen eingeben und bieten.',
     spendUpTo: (amount) => `Sie können bis zu ${amount} ausgeben.`,
+    makeRecovery: 'Neuen Code erstellen',
+    recoveryReady: 'Der Code ist fertig.',
+    recoveryUsed: 'Sie sind angemeldet, und Ihr Code ist verbraucht. Drucken Sie einen neuen.',
+    recoveryText: (name, day) => `Dieser Code meldet Sie als ${name} an. Er gilt einmal, bis zum `
+      + `${day}.`,
+    recoveryWarning: 'Schließen Sie dieses Blatt weg. Mit ihm kann jeder Ihre Auktionen leiten.',
     printNow: 'Drucken Sie das, bevor Sie die Seite schließen: Die Codes werden nicht noch einmal '
       + 'gezeigt.',
     onlyHere: (url) => 'Diese Codes gelten nur auf dem Computer des Servers. Für Telefone starten '
@@ -603,6 +609,9 @@ export default {
     amend: 'Los berichtigen',
     amendHint: 'Die Seite des Loses zeigt weiterhin auch den früheren Text.',
     unchanged: 'Es wurde nichts geändert.',
+    changed: 'Das Los hat sich inzwischen geändert, daher wurde nichts korrigiert. Prüfen Sie es '
+      + 'noch einmal.',
+    impossible: 'Das Los hat sich geändert, und diese Korrektur ist nicht mehr möglich.',
     openBidsTitle: (name) => `Die offenen Gebote von ${name} streichen?`,
     openBids: (count, written) => (
       `Das Konto ist gesperrt, aber seine Gebote auf `
@@ -653,6 +662,7 @@ export default {
     replaces: 'Diese Eingabe ersetzt das Ergebnis.',
     yes: 'Ja, eintragen',
     undo: 'Rückgängig',
+    changed: 'Das Los hat sich seit dieser Eingabe geändert. Korrigieren Sie es auf seiner Seite.',
     bidUndone: 'Das Gebot ist gestrichen.',
     awardUndone: 'Nicht mehr verkauft. Geben Sie das richtige Ergebnis als Gebotsliste ein.',
     entries: 'Ihre letzten Eingaben',

@@ -370,6 +370,11 @@ export default {
       `${written} ${count === 1 ? 'card is' : 'cards are'} ready to print.`),
     cardText: 'Scan the code, write your name, and bid.',
     spendUpTo: (amount) => `You can spend up to ${amount}.`,
+    makeRecovery: 'Make a new code',
+    recoveryReady: 'The code is ready.',
+    recoveryUsed: 'You are signed in, and your code is used up. Print a new one.',
+    recoveryText: (name, day) => `Scan this to sign in as ${name}. It works once, until ${day}.`,
+    recoveryWarning: 'Keep this sheet locked away. Anybody who has it can run your sales.',
     printNow: 'Print this before you close the page: the codes are not shown again.',
     onlyHere: (url) => 'These codes work only on the server’s own computer. For phones, start '
       + `Gavel with PUBLIC_URL=${url} and make new ones.`,
@@ -594,6 +599,8 @@ export default {
     amend: 'Amend the lot',
     amendHint: 'The lot’s page goes on showing the earlier text.',
     unchanged: 'Nothing was changed.',
+    changed: 'The lot has changed meanwhile, so nothing was corrected. Check it again.',
+    impossible: 'The lot has changed, and this correction is no longer possible.',
     openBidsTitle: (name) => `Void the open bids of ${name}?`,
     openBids: (count, written) => (
       `The account is suspended, but its bids on `
@@ -643,6 +650,7 @@ export default {
     replaces: 'This entry replaces that result.',
     yes: 'Yes, enter it',
     undo: 'Undo',
+    changed: 'The lot has changed since this entry. Correct it on the lot’s page.',
     bidUndone: 'The bid is void.',
     awardUndone: 'Not sold any more. Enter the right result as a bid sheet.',
     entries: 'Your last entries',

@@ -13,6 +13,7 @@ import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 import { ROLE_WORDS } from '../operators/account_fields.js';
 import { CredentialList } from './credential_list.js';
+import { DevicePanel } from './device_panel.js';
 import { OwnSignIn } from './own_sign_in.js';
 import { sessionsPanel } from './session_list.js';
 
@@ -27,6 +28,13 @@ export class AccountPage {
   }), texts.account.nameHint);
   #forBidding = element('p', { className: 'session-hint' }, texts.account.forBidding, ' ',
     element('a', { href: '#/in', textContent: texts.shell.signIn }));
+  #device;
+  #recovery = element('section', { className: 'panel' },
+    element('h3', { textContent: texts.account.recovery }),
+    element('p', { className: 'note', textContent: texts.account.recoveryHint }),
+    element('div', { className: 'join-choices' }, element('a', {
+      className: 'button', href: '#/operators/recovery', textContent: texts.account.printRecovery,
+    })));
   #signIn;
   #sessions;
   #tokens = new Tokens();
@@ -35,6 +43,7 @@ export class AccountPage {
     const { identity } = model;
     this.#model = model;
     this.#identity = identity;
+    this.#device = new DevicePanel(model);
     this.#signIn = new OwnSignIn(identity);
     this.#sessions = sessionsPanel(identity);
     const renaming = formOf(this.#name.root, button(texts.account.save, 'button-primary'));
@@ -47,8 +56,8 @@ export class AccountPage {
         (onRetry) => rename(identity, name, onRetry), () => texts.account.saved, this.#name);
     });
     this.root = element('div', { className: 'view narrow-view' }, this.#heading,
-      this.#forBidding, this.#facts, renaming, this.#signIn.root, this.#sessions.root,
-      this.#tokens.root,
+      this.#forBidding, this.#facts, renaming, this.#device.root, this.#recovery,
+      this.#signIn.root, this.#sessions.root, this.#tokens.root,
       element('section', { className: 'panel' },
         element('h3', { textContent: texts.account.signOut }), this.#signOutForm()));
   }
@@ -65,6 +74,7 @@ export class AccountPage {
     if (account === null) return;
     setText(this.#heading, displayName(`#${account.number}`));
     this.#forBidding.hidden = !account.for_bidding;
+    this.#recovery.hidden = !this.#identity.isOperator;
     this.#tokens.root.hidden = account.for_bidding;
     const facts = [[texts.account.role, ROLE_WORDS[account.role] ?? account.role]];
     if (account.limit === null) facts.push([texts.account.limit, texts.account.noLimit]);
@@ -86,7 +96,10 @@ export class AccountPage {
     ];
   }
 
-  close() {}
+  close() {
+    this.#device.clear();
+  }
+
   tick() {}
 
   #signOutForm() {

@@ -2,10 +2,11 @@
 // user may not open. Mail scanners and link previews open links, too, so only the button uses the
 // link.
 
-import { signIn } from '../../connection/session.js';
+import { isLinkSpent, signIn } from '../../connection/session.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { takeOver } from '../../state/device_state.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 import { SignInWays } from './sign_in_ways.js';
@@ -19,15 +20,31 @@ const FAILURES = new Map([
   ['unavailable', texts.account.providerUnavailable],
 ]);
 
+// Only a card asks for a name.
+const HINTS = {
+  card: texts.account.joinHint, mailed: texts.account.mailedHint,
+  device: texts.account.deviceHint, recovery: texts.account.recoveryJoinHint,
+};
+
+const SPENT = {
+  card: texts.account.cardSpent, device: texts.account.deviceSpent,
+  recovery: texts.account.recoverySpent,
+};
+
 export class SignInPage {
   title = texts.shell.signIn;
+  #model;
   #identity;
   #secret = null; // null without a link
+  #kind = 'card'; // of the link: a key of HINTS
+  #deviceState = '';
+  #check = null; // the promise of isLinkSpent(), until it resolves
+  #isSpent = false;
   #lot = null;
   #replacesPage = false;
   #usesLink = false; // although the user is signed in already
   #heading = element('h2', { className: 'page-title' });
-  #words = element('p', { className: 'data' });
+  #words = element('p', { className: 'data', ariaLive: 'polite' });
   #failure = element('p', { className: 'field-problem', role: 'alert' });
   #form;
   #name = new Field(texts.shell.yourName, element('input', {
@@ -43,7 +60,9 @@ export class SignInPage {
     className: 'button', type: 'button', textContent: texts.account.useLink,
   });
 
-  constructor({ identity }, requestDraw) {
+  constructor(model, requestDraw) {
+    const { identity } = model;
+    this.#model = model;
     this.#identity = identity;
     this.#form = element('form', { className: 'join-form', noValidate: true }, this.#name.root,
       element('button', { className: 'button button-primary', textContent: texts.account.join }),
@@ -76,25 +95,44 @@ export class SignInPage {
       return;
     }
     this.#secret = this.#replacesPage ? null : secret;
+    this.#kind = kindOf(this.#secret, query);
+    this.#deviceState = query.get('device') ?? '';
     this.#usesLink = false;
     this.#name.control.value = this.#identity.chosenName;
     this.#name.clear();
     this.#status.show('');
+    this.#checkLink();
+  }
+
+  async #checkLink() {
+    const check = this.#secret === null || this.#kind === 'mailed'
+      ? null : isLinkSpent(this.#secret);
+    this.#check = check;
+    this.#isSpent = false;
+    this.draw();
+    if (check === null) return;
+    const isSpent = await check;
+    if (this.#check !== check) return;
+    this.#check = null;
+    this.#isSpent = isSpent;
     this.draw();
     this.#name.control.focus();
   }
 
   draw() {
     const { account } = this.#identity;
-    const joins = this.#secret !== null && (account === null || this.#usesLink);
-    this.#form.hidden = !joins;
-    this.#name.root.hidden = this.#isMailed;
+    const hasLink = this.#secret !== null && !this.#isSpent;
+    const joins = hasLink && (account === null || this.#usesLink);
+    this.#form.hidden = !joins || this.#check !== null;
+    this.#name.root.hidden = this.#kind !== 'card';
     this.#ways.draw(!joins && (account === null || account.for_bidding));
-    this.#forGuests.hidden = joins || account !== null || this.#identity.isOpenMode;
-    this.#forOperators.hidden = joins || account !== null;
+    this.#forGuests.hidden = joins || account !== null || this.#identity.isOpenMode
+      || this.#isSpent;
+    this.#forOperators.hidden = joins || account !== null
+      || (this.#isSpent && this.#kind === 'device');
     this.#continue.hidden = joins || account === null;
     this.#continue.href = startOf(account);
-    this.#useLink.hidden = joins || account === null || this.#secret === null;
+    this.#useLink.hidden = joins || account === null || !hasLink;
     setText(this.#heading, joins ? texts.account.welcome : texts.shell.signIn);
     setText(this.#words, this.#explanation(joins, account));
   }
@@ -103,8 +141,9 @@ export class SignInPage {
   tick() {}
 
   #explanation(joins, account) {
-    if (joins) return this.#isMailed ? texts.account.mailedHint : texts.account.joinHint;
+    if (joins) return this.#check === null ? HINTS[this.#kind] : texts.account.checking;
     if (account === null) {
+      if (this.#isSpent) return SPENT[this.#kind];
       if (this.#identity.isOpenMode) return texts.account.openHint;
       return this.#identity.mayRegister ? texts.account.registerHint : texts.account.linkHint;
     }
@@ -114,18 +153,21 @@ export class SignInPage {
     return this.#replacesPage ? `${words} ${texts.account.noRight}` : words;
   }
 
-  get #isMailed() { return this.#secret?.startsWith(MAILED) ?? false; }
-
   #join() {
-    const name = this.#isMailed ? '' : this.#name.value;
-    if (!this.#isMailed && !this.#name.showProblem(nameProblem(name))) {
+    const kind = this.#kind;
+    const state = this.#deviceState;
+    const name = kind === 'card' ? this.#name.value : '';
+    if (kind === 'card' && !this.#name.showProblem(nameProblem(name))) {
       this.#name.control.focus();
       return;
     }
     this.#usesLink = true; // the form stays until the next page opens
     const proof = { link: this.#secret, name };
     this.#status.follow((onRetry) => signIn(this.#identity, proof, onRetry), () => {
-      this.#leave();
+      if (kind === 'device') takeOver(state, this.#model);
+      if (kind === 'recovery' && this.#identity.isOperator) {
+        location.replace('#/operators/recovery?used=1');
+      } else this.#leave();
       return '';
     }, this.#name);
   }
@@ -136,6 +178,11 @@ export class SignInPage {
     else if (this.#lot === 'purchases') location.replace('#/mine/purchases');
     else location.replace(`#/auctions/${encodeURIComponent(this.#lot)}`);
   }
+}
+
+function kindOf(secret, query) {
+  if (secret?.startsWith(MAILED)) return 'mailed';
+  return ['device', 'recovery'].find((name) => query.has(name)) ?? 'card';
 }
 
 // Where a user begins. The server stores the name last; if that fails, the account's page asks

@@ -18,7 +18,7 @@ import { loadStyle } from '../views.js';
 import { reasonField } from './reason_field.js';
 
 /** @type {import('./lot_corrections.js').Ask} */
-export async function askToAmend(lot, raw, { clock }) {
+export async function askToAmend({ lot }, { clock }) {
   const { currency } = lot;
   const [secret] = await Promise.all([readReserve(lot.id), loadStyle('forms.css')]);
   /** @type {[Field, number][]} each with its most bytes */

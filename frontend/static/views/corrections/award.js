@@ -9,21 +9,22 @@ import { texts } from '../../texts/staff_texts.js';
 const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];
 
 /**
- * Returns the auction, or null if the user does not insist.
+ * Returns null if the user does not insist.
  * @param {string} id
  * @param {{bidder: string, price: number, reason: string}} fields
  * @param {() => void} onRetry
+ * @param {string | null} [tag] as for correct()
  */
-export async function award(id, fields, onRetry) {
+export async function award(id, fields, onRetry, tag = null) {
   try {
-    return await correct(id, { kind: 'award', ...fields }, onRetry);
+    return await correct(id, { kind: 'award', ...fields }, onRetry, tag);
   } catch (error) {
     if (!(error instanceof RequestError) || !NEED_FORCE.includes(error.code)) throw error;
     const insists = await confirm({
       title: texts.correcting.forceTitle, action: texts.correcting.force, danger: true,
       body: element('p', { textContent: `${error.message} ${texts.correcting.forceHint}` }),
     });
-    return insists ? correct(id, { kind: 'award', ...fields, force: true }, onRetry) : null;
+    return insists ? correct(id, { kind: 'award', ...fields, force: true }, onRetry, tag) : null;
   }
 }
 

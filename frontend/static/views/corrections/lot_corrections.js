@@ -1,9 +1,9 @@
 // The corrections that operators make on a lot's page. Each dialog begins with the lot as the
-// server has it now.
+// server has it now. If the lot changes meanwhile, a correction of bids or results is asked again.
 
-import { readWholeAuction } from '../../connection/reads.js';
+import { readTaggedAuction } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
-import { correct } from '../../connection/staff_requests.js';
+import { correct, isOutdated } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
@@ -26,7 +26,19 @@ import { reasonField } from './reason_field.js';
 
 /** @typedef {import('../sales/sale_field.js').Lot} Lot */
 /** @typedef {import('../sales/sale_field.js').Model} Model */
-/** @typedef {(lot: Lot, raw: any, model: Model) => Promise<any>} Ask resolves with the auction */
+
+/**
+ * @typedef {object} Shown
+ * @property {Lot} lot
+ * @property {any} raw the lot as the server sent it
+ * @property {string | null} tag its ETag
+ * @property {any} earlier the entries that were refused because the lot had changed, or null
+ */
+
+/**
+ * Resolves with null if the user cancels, and with { outdated: entries } if the lot has changed.
+ * @typedef {(shown: Shown, model: Model) => Promise<any>} Ask
+ */
 
 /** @type {[string, Ask, (lot: Lot) => boolean][]} */
 const KINDS = [
@@ -42,8 +54,8 @@ export class LotCorrections {
   #id = '';
   #isAsking = false;
   #status = statusLine();
-  #buttons = KINDS.map(([words, ask]) => (
-    button(words, () => this.#ask(ask), 'button button-quiet')));
+  #buttons = KINDS.map(([words, ask, isPossible]) => (
+    button(words, () => this.#ask(ask, isPossible), 'button button-quiet')));
   nodes = [...this.#buttons, this.#status];
 
   /** @param {Model} model */
@@ -59,15 +71,24 @@ export class LotCorrections {
     });
   }
 
-  /** @param {Ask} ask */
-  async #ask(ask) {
+  /**
+   * @param {Ask} ask
+   * @param {(lot: Lot) => boolean} isPossible
+   */
+  async #ask(ask, isPossible) {
     if (this.#isAsking) return;
     this.#isAsking = true;
     showStatus(this.#status, '', 'none');
     try {
-      const raw = await readWholeAuction(this.#id);
-      const corrected = await ask(readAuction(raw, undefined), raw, this.#model);
-      if (corrected !== null) showStatus(this.#status, texts.correcting.done, 'done');
+      const id = this.#id;
+      let result = null;
+      do {
+        const { auction: raw, tag } = await readTaggedAuction(id);
+        const lot = readAuction(raw, undefined);
+        if (!isPossible(lot)) throw new RequestError(texts.correcting.impossible, 409);
+        result = await ask({ lot, raw, tag, earlier: result?.outdated ?? null }, this.#model);
+      } while (result?.outdated);
+      if (result !== null) showStatus(this.#status, texts.correcting.done, 'done');
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       showError(this.#status, error);
@@ -99,8 +120,26 @@ function replaced(lot, raw) {
   return isMarked ? [resultWords(lot), texts.correcting.marksGo] : [resultWords(lot)];
 }
 
+/**
+ * @param {any} earlier see Shown
+ * @param {import('../../parts/form_dialog.js').Question} question
+ */
+function askAboutState(earlier, question) {
+  const warning = element('p', {
+    className: 'field-problem', role: 'alert', textContent: texts.correcting.changed,
+  });
+  return askAndSend({
+    ...question,
+    content: earlier === null ? question.content : [warning, ...question.content],
+    send: (entries, onRetry, status) => question.send(entries, onRetry, status).catch((error) => {
+      if (!isOutdated(error)) throw error;
+      return { outdated: entries };
+    }),
+  });
+}
+
 /** @type {Ask} */
-function askToVoidBid(lot, raw) {
+function askToVoidBid({ lot, raw, tag, earlier }) {
   /** @type {Map<string, number>} the latest amount of each bidder, the leader first */
   const latest = new Map([[lot.highest_bidder, lot.current_bid]]);
   for (const { bidder, amount } of [...raw.bids].reverse()) {
@@ -111,22 +150,26 @@ function askToVoidBid(lot, raw) {
     ...[...latest].map(([name, amount]) => new Option(
       `${shortened(displayName(name), TEXT_SHOWN)}: ${formatMoney(amount, lot.currency)}`, name))));
   const all = check('all', texts.correcting.allBids);
-  const reason = reasonField('typing_error');
-  return askAndSend({
+  if (latest.has(earlier?.bidder)) {
+    bidder.control.value = earlier.bidder;
+    all.control.checked = earlier.all;
+  }
+  const reason = reasonField(earlier?.reason ?? 'typing_error');
+  return askAboutState(earlier, {
     title: texts.correcting.voidBid, action: texts.correcting.voidIt, danger: true,
     content: [texts.correcting.voidBidHint, bidder.root, all.root, reason.root],
-    send: (_, onRetry) => correct(lot.id, {
-      kind: 'void_bid', reason: reason.value, bidder: bidder.value, all: all.control.checked,
-    }, onRetry),
+    read: () => ({ reason: reason.value, bidder: bidder.value, all: all.control.checked }),
+    send: (fields, onRetry) => correct(lot.id, { kind: 'void_bid', ...fields }, onRetry, tag),
   });
 }
 
 /** @type {Ask} */
-function askToAward(lot, raw, { identity }) {
+function askToAward({ lot, raw, tag, earlier }, { identity }) {
   const { currency } = lot;
   // After a voided result the last bid is that of the earlier winner.
   const passedOver = lot.isVoided ? raw.bids.at(-1)?.bidder : lot.highest_bidder;
-  const proposed = nextBid(raw, isSold(lot) || lot.isVoided ? passedOver : '');
+  const proposed = earlier !== null ? { bidder: earlier.bidder, amount: earlier.price }
+    : nextBid(raw, isSold(lot) || lot.isVoided ? passedOver : '');
   const bidder = new Field(texts.staff.bidder, textInput('bidder', {
     maxLength: BIDDER_BYTES, value: proposed?.bidder ?? '',
   }));
@@ -139,11 +182,15 @@ function askToAward(lot, raw, { identity }) {
   const price = new AmountField(texts.settlement.price, {
     name: 'price', value: proposed === null ? '' : formatForField(proposed.amount, currency),
   });
-  const reason = reasonField(isOpen(lot) ? 'other' : 'typing_error');
+  const reason = reasonField(earlier?.reason ?? (isOpen(lot) ? 'other' : 'typing_error'));
   const hint = isOpen(lot) ? texts.correcting.awardEnds : texts.correcting.awardProposed;
-  return askAndSend({
+  const hasHint = isOpen(lot) || (proposed !== null && earlier === null);
+  const leader = isOpen(lot) && hasBids(lot) ? [texts.desk.leader(
+    shortened(displayName(lot.highest_bidder), TEXT_SHOWN), formatMoney(lot.current_bid, currency),
+  )] : [];
+  return askAboutState(earlier, {
     title: texts.correcting.award, action: texts.correcting.awardIt,
-    content: [...replaced(lot, raw), ...(isOpen(lot) || proposed !== null ? [hint] : []),
+    content: [...replaced(lot, raw), ...leader, ...(hasHint ? [hint] : []),
       bidder.root, price.root, reason.root],
     read: () => {
       const name = identity.readBidder(bidder.value);
@@ -152,16 +199,17 @@ function askToAward(lot, raw, { identity }) {
       return isName && amount !== undefined
         ? { bidder: name, price: amount, reason: reason.value } : null;
     },
-    send: (fields, onRetry) => award(lot.id, fields, onRetry),
+    send: (fields, onRetry) => award(lot.id, fields, onRetry, tag),
   });
 }
 
 /** @type {Ask} */
-function askToVoidResult(lot, raw) {
-  const reason = reasonField('typing_error');
-  return askAndSend({
+function askToVoidResult({ lot, raw, tag, earlier }) {
+  const reason = reasonField(earlier?.reason ?? 'typing_error');
+  return askAboutState(earlier, {
     title: texts.correcting.voidResult, action: texts.correcting.voidIt, danger: true,
     content: [...replaced(lot, raw), texts.correcting.voidResultHint, reason.root],
-    send: (_, onRetry) => correct(lot.id, { kind: 'void_result', reason: reason.value }, onRetry),
+    read: () => ({ reason: reason.value }),
+    send: (fields, onRetry) => correct(lot.id, { kind: 'void_result', ...fields }, onRetry, tag),
   });
 }

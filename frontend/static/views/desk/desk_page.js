@@ -132,6 +132,7 @@ export class DeskPage {
       goTo(this.#amount);
       const entered = await enter({
         kind, lot, bidder: `#${guest.number}`, name: guestWords(guest), amount,
+        isByOperator: this.#model.identity.isOperator,
       }, onRetry);
       if (entered === null) return goTo(this.#amount);
       this.#form.reset();

@@ -1,7 +1,7 @@
 // Sends what the desk enters, after asking about anything unlikely, and takes it back.
 
 import { RequestError } from '../../connection/requests.js';
-import { correct, enterBid } from '../../connection/staff_requests.js';
+import { correct, enterBid, isOutdated } from '../../connection/staff_requests.js';
 import { formatMoney } from '../../format/locale.js';
 import { FAR_ABOVE } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
@@ -22,6 +22,7 @@ import { isSold, resultWords } from '../corrections/lot_corrections.js';
  * @property {string} bidder as in "#42"
  * @property {string} name of the bidder, with the number
  * @property {number} amount
+ * @property {boolean} isByOperator
  */
 
 /**
@@ -39,14 +40,19 @@ import { isSold, resultWords } from '../corrections/lot_corrections.js';
 export async function enter(entry, onRetry) {
   if (!await isMeant(entry)) return null;
   const { kind, lot, bidder, amount } = entry;
-  const raw = kind === 'bid' ? await bid(entry, onRetry) : await award(lot.id, {
+  const made = kind === 'bid' ? await bid(entry, onRetry) : await award(lot.id, {
     bidder, price: amount, reason: kind === 'paper' ? 'paper_bid' : 'other',
   }, onRetry);
-  if (raw === null) return null;
-  const after = readAuction(raw, lot);
+  if (made === null) return null;
+  const after = readAuction(made.auction, lot);
+  // The server lets a clerk undo only the own entry, but an operator may void anything.
+  const tag = entry.isByOperator ? made.tag : null;
+  const isFinal = (isOpen(after) && isSealed(after)) || (entry.isByOperator && tag === null);
   return {
     words: `${texts.lot.number(lotNumberOf(lot))}: ${outcomeOf(entry, after)}`,
-    undo: isOpen(after) && isSealed(after) ? null : (again) => undo(entry, after, again),
+    undo: isFinal ? null : (again) => undo(entry, after, tag, again).catch((error) => {
+      throw isOutdated(error) ? new RequestError(texts.desk.changed, error.status) : error;
+    }),
   };
 }
 
@@ -101,22 +107,23 @@ function outcomeOf({ bidder, name, amount }, after) {
  * A lot that has ended never opens again. It gets its earlier result back, or none.
  * @param {Entry} entry
  * @param {Lot} after
+ * @param {string | null} tag of `after`, if the lot must not have changed since
  * @param {() => void} onRetry
  */
-async function undo({ lot, bidder }, after, onRetry) {
+async function undo({ lot, bidder }, after, tag, onRetry) {
   const reason = 'typing_error';
   const number = texts.lot.number(lotNumberOf(lot));
   if (isOpen(after)) {
-    await correct(lot.id, { kind: 'void_bid', reason, bidder }, onRetry);
+    await correct(lot.id, { kind: 'void_bid', reason, bidder }, onRetry, tag);
     return `${number}: ${texts.desk.bidUndone}`;
   }
   if (!isSold(lot)) {
-    await correct(lot.id, { kind: 'void_result', reason }, onRetry);
+    await correct(lot.id, { kind: 'void_result', reason }, onRetry, tag);
     return `${number}: ${texts.desk.awardUndone}`;
   }
   await correct(lot.id, {
     kind: 'award', reason, force: true, bidder: lot.highest_bidder,
     price: lot.rules?.price ?? lot.current_bid,
-  }, onRetry);
+  }, onRetry, tag);
   return `${number}: ${resultWords(lot)}`;
 }

@@ -44,6 +44,11 @@ export class PrintPanel {
     setText(this.#words, problemOf(link) ?? this.#hint);
     this.#content.replaceChildren(content);
   }
+
+  clear() {
+    this.root.hidden = true;
+    this.#content.replaceChildren();
+  }
 }
 
 // Returns what is wrong with the links of this server for guests with phones, or null.

@@ -25,9 +25,9 @@ export class NextSteps {
 
   /**
    * @param {import('./sale_field.js').Model} model
-   * @param {boolean} hasGuests
+   * @param {{hasGuests: boolean, hasRecovery: boolean}} known
    */
-  draw({ sales, house }, hasGuests) {
+  draw({ sales, house }, { hasGuests, hasRecovery }) {
     /** @type {Sale[]} */
     const all = sales.all;
     const sale = all.find(({ state, rehearsal }) => state === 'PREVIEW' && !rehearsal);
@@ -40,6 +40,7 @@ export class NextSteps {
     const steps = [
       { words: texts.staff.stepHouse, href: '#/operators/house',
         isDone: house.profile.name !== '' && house.currency !== null },
+      { words: texts.account.printRecovery, href: '#/operators/recovery', isDone: hasRecovery },
       { words: texts.staff.stepSale, isDone: sale !== undefined,
         href: pageOf(sale) ?? '#/operators/sales/new' },
       { words: texts.staff.stepLots, isDone: Boolean(sale?.lot_count),

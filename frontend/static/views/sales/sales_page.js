@@ -3,7 +3,7 @@
 import { Refresh } from '../../connection/refresh.js';
 import { read } from '../../connection/requests.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
-import { PEOPLE_SHOWN } from '../../limits.js';
+import { LINK_MAX_SECONDS, PEOPLE_SHOWN } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { saleNameOf } from '../../parts/sale_words.js';
@@ -23,8 +23,8 @@ export class SalesPage {
   #trouble = element('p', { className: 'headline', hidden: true });
   #mails = new MailHint(() => this.#drawTrouble());
   #steps = new NextSteps();
-  #hasGuests = false;
-  // Without an answer the step for guests is shown as not done.
+  #known = { hasGuests: false, hasRecovery: false };
+  // Without an answer these steps are shown as not done.
   #refresh = new Refresh(() => this.#read(), () => {});
   #table = new Table(texts.staff.title, [
     { name: texts.staff.sale, isHeader: true }, { name: texts.staff.total, isNumber: true },
@@ -46,7 +46,7 @@ export class SalesPage {
             className: 'button', href: '#/operators/sales/new', textContent: texts.staff.newSale,
           })),
         this.#table.root));
-    model.house.listen(() => this.#steps.draw(model, this.#hasGuests));
+    model.house.listen(() => this.#steps.draw(model, this.#known));
   }
 
   open() {
@@ -63,7 +63,7 @@ export class SalesPage {
 
   draw() {
     this.#head.draw();
-    this.#steps.draw(this.#model, this.#hasGuests);
+    this.#steps.draw(this.#model, this.#known);
     const { all } = this.#model.sales;
     if (all === this.#drawn) return;
     this.#drawn = all;
@@ -85,8 +85,14 @@ export class SalesPage {
 
   async #read() {
     this.#model.sales.refresh();
-    const { accounts = [] } = await read(`api/accounts?limit=${PEOPLE_SHOWN}`);
-    this.#hasGuests = accounts.some((/** @type {any} */ { role }) => role === 'bidder');
-    this.#steps.draw(this.#model, this.#hasGuests);
+    const [{ accounts = [] }, { links = [] }] = await Promise.all(
+      [read(`api/accounts?limit=${PEOPLE_SHOWN}`), read('api/links')]);
+    const own = this.#model.identity.account?.number;
+    this.#known = {
+      hasGuests: accounts.some((/** @type {any} */ { role }) => role === 'bidder'),
+      hasRecovery: links.some((/** @type {any} */ link) => (
+        link.account === own && link.expires_at - link.created_at > LINK_MAX_SECONDS)),
+    };
+    this.#steps.draw(this.#model, this.#known);
   }
 }
