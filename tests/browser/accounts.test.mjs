@@ -251,7 +251,11 @@ scenario('a refused bid has a reason beside its field', async (dashboard) => {
   await expectText(account(dashboard), /\$100\.00 left$/);
 
   const path = `/api/accounts/${number.slice(1)}`;
-  await operator.request('PATCH', path, { state: 'suspended' });
+  // The page asks for its account now and then, and would hide the form after the suspension.
+  await dashboard.page.route('**/bid', async (route) => {
+    await operator.request('PATCH', path, { state: 'suspended' });
+    await route.continue();
+  }, { times: 1 });
   await dashboard.typeBid('80');
   await expectText(dashboard.bidStatus,
     'You are no longer signed in. Ask an operator for a new link.');
