@@ -61,9 +61,8 @@ Headers without(const Headers& headers, std::span<const std::string_view> names)
 // code.
 constexpr const char* content_security_policy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; "
-    "connect-src 'self'; manifest-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action "
-    "'none'; "
-    "require-trusted-types-for 'script'; trusted-types service-worker";
+    "connect-src 'self'; manifest-src 'self'; frame-ancestors 'none'; base-uri 'none'; "
+    "form-action 'none'; require-trusted-types-for 'script'; trusted-types service-worker";
 
 // The API, its description and its documentation.
 bool is_answered_by_gateway(std::string_view path) {

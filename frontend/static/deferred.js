@@ -4,6 +4,7 @@
 import { Backlog } from './connection/backlog.js';
 import { NameReader } from './connection/name_reader.js';
 import { followIdentity, updateIdentity } from './connection/session.js';
+import { PushMessages } from './connection/push.js';
 import { readHouse } from './connection/reads.js';
 import { RequestError } from './connection/requests.js';
 import { onReconnect } from './connection/stream.js';
@@ -30,13 +31,15 @@ export class DeferredFeatures {
     new NameReader(identity, () => store.redrawPeople());
     model.rates = new Rates(model.clock, store);
     model.LotActions = LotActions;
-    new NotificationSwitch();
+    const push = new PushMessages(identity);
+    new NotificationSwitch(() => push.update());
     new PriceAnnouncements(model, openId);
     model.backlog = new Backlog(store, standings);
     updateHouse(house);
     onReconnect(() => {
       model.backlog.readAgain();
       sales.refresh();
+      push.update();
       updateHouse(house);
     });
     this.#ownNotices = new OwnNotices(model, new Notices(), openId);

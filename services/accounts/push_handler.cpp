@@ -7,6 +7,7 @@
 #include "common/base/crypto.h"
 #include "common/base/json.h"
 #include "common/http/json_request.h"
+#include "common/logging/logging.h"
 #include "services/accounts/delivery_handler.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -17,8 +18,43 @@ namespace {
 
 using nlohmann::json;
 
+// Ending all sessions of an account, as for a lost phone, also ends its subscriptions.
+std::string sessions_of(const Holder& holder) {
+    return holder.generation + ' ' + std::to_string(holder.revocations);
+}
+
 json browsers_of(const Holder& holder) {
-    return holder.person.value("push", json::object());
+    const json all = holder.person.value("push", json::object());
+    json browsers = json::object();
+    for (const auto& [id, stored] : all.items()) {
+        if (text_member(stored, "sessions") == sessions_of(holder)) browsers[id] = stored;
+    }
+    return browsers;
+}
+
+// Makes room for a browser. Returns null if it is stored already.
+json patch_adding(const Holder& holder, json browser, std::int64_t now_us) {
+    const std::string id = sha256_text(text_member(browser, "endpoint")).substr(0, 16);
+    json kept = browsers_of(holder);
+    browser["sessions"] = sessions_of(holder);
+    if (kept.contains(id)) {
+        browser["created_us"] = kept[id]["created_us"];
+        if (browser == kept[id]) return nullptr;
+    }
+    browser["created_us"] = now_us;
+    kept.erase(id);
+    while (kept.size() >= limits::max_push_subscriptions) {
+        kept.erase(std::min_element(kept.begin(), kept.end(), [](const json& a, const json& b) {
+            return a.at("created_us") < b.at("created_us");
+        }));
+    }
+    const json all = holder.person.value("push", json::object());
+    json patch = json::object();
+    for (const auto& other : all.items()) {
+        if (!kept.contains(other.key())) patch[other.key()] = nullptr;
+    }
+    patch[id] = std::move(browser);
+    return patch;
 }
 
 std::string key_bytes(const json& stored, const char* name) {
@@ -84,22 +120,11 @@ void PushHandler::subscribe(const JSONRequest& request, const Responder& respond
     const json stored{{"endpoint", text_member(object, "endpoint")},
                       {"p256dh", text_member(keys, "p256dh").substr(0, limits::max_name_bytes)},
                       {"auth", text_member(keys, "auth").substr(0, limits::max_name_bytes)},
-                      {"language", read_language(object)},
-                      {"created_us", parts_.host.wall_clock_us()}};
+                      {"language", read_language(object)}};
     read_subscription(stored);
     const auto store = [this, stored, respond](const Holder& holder) {
-        const std::string id = sha256_text(text_member(stored, "endpoint")).substr(0, 16);
-        json others = browsers_of(holder);
-        others.erase(id);
-        json patch{{id, stored}};
-        while (others.size() >= limits::max_push_subscriptions) {
-            const auto oldest =
-                std::min_element(others.begin(), others.end(), [](const json& a, const json& b) {
-                    return a.at("created_us") < b.at("created_us");
-                });
-            patch[oldest.key()] = nullptr;
-            others.erase(oldest);
-        }
+        const json patch = patch_adding(holder, stored, parts_.host.wall_clock_us());
+        if (patch.is_null()) return respond(no_content());
         parts_.directory.change(holder.account, {{"patch", {{"push", patch}}}}, respond,
                                 [respond](const Holder&) { respond(no_content()); });
     };
@@ -188,6 +213,10 @@ void PushHandler::finish(AccountNumber account, const std::vector<Call>& calls,
     for (const Call& call : calls) {
         const WebResponse& response = call.response;
         if (is_gone(response)) gone[call.id] = nullptr;
+        if (response.failure == WebResponse::Failure::private_address) {
+            service_logger("accounts_service")
+                ->warn("a push endpoint of account {} has a private address", account);
+        }
         if (outcome["result"] == "deferred") continue;
         if (response.is_success()) outcome = {{"result", "sent"}};
         if (may_work_later(response))

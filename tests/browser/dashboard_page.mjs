@@ -95,7 +95,9 @@ export class DashboardPage {
       const { pathname } = new URL(message.location().url || this.#origin);
       const ofTheApi = message.text().startsWith("EventSource's response has a MIME type")
         || (pathname.includes('/api/') && message.text().startsWith('Failed to load resource'));
-      if (!ofTheApi) this.problems.push(`console: ${message.text()}`);
+      // A busy machine can draw the first text later than Chromium expects.
+      const isLateFont = /\.woff2 was preloaded .* but not used/.test(message.text());
+      if (!ofTheApi && !isLateFont) this.problems.push(`console: ${message.text()}`);
     });
   }
 

@@ -37,7 +37,8 @@ void check_secured(const RecordedAnswer& answer) {
     for (const char* part :
          {"default-src 'none';", "script-src 'self';", "style-src 'self';", "font-src 'self';",
           "connect-src 'self';", "frame-ancestors 'none';", "base-uri 'none';",
-          "form-action 'none';", "require-trusted-types-for 'script';", "trusted-types service-worker", "manifest-src 'self';"}) {
+          "form-action 'none';", "require-trusted-types-for 'script';",
+          "trusted-types service-worker", "manifest-src 'self';"}) {
         CAPTURE(part);
         CHECK(policy.find(part) != std::string::npos);
     }

@@ -29,6 +29,8 @@ DELIBERATE: list[tuple[str, str, str]] = [
     ("0.1", "Two error texts", r".* json\.error: was '(its bids are hidden|a seller cannot bid)"),
     ("0.1", "Fonts in the content security policy",
      r"frontend .* headers\.content-security-policy: .* font-src 'self'"),
+    ("0.2", "The manifest and the service worker in the content security policy",
+     r"frontend .* headers\.content-security-policy: .* manifest-src 'self'"),
     ("0.2", "Closed leaks",
      r"gateway GET /api/accounts json\.accounts\[\]\.committed: was 70\.0, is 20\.0$"),
 ]

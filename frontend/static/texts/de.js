@@ -689,6 +689,7 @@ export default {
     forbidden: 'Ihr Konto darf das nicht.',
     ownLot: 'Sie verkaufen dieses Los und können deshalb nicht darauf bieten.',
     tooFine: 'Der Betrag hat mehr Nachkommastellen als die Währung.',
+    edited: 'Dieses Los wurde eben geändert. Lesen Sie es noch einmal, und bieten Sie dann.',
     notOpen: 'Auf dieses Los kann jetzt nicht geboten werden.',
     tooLow: 'Das Gebot ist zu niedrig.',
     overLimit: 'Dieses Gebot übersteigt Ihr Limit.',

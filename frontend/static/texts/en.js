@@ -667,6 +667,7 @@ export default {
     forbidden: 'Your account may not do this.',
     ownLot: 'You sell this lot, so you cannot bid on it.',
     tooFine: 'The amount has more decimals than the currency.',
+    edited: 'This lot was changed a moment ago. Read it again, then bid.',
     notOpen: 'Bidding on this lot is not possible now.',
     tooLow: 'The bid is too low.',
     overLimit: 'This bid exceeds your limit.',

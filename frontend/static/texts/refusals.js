@@ -29,6 +29,7 @@ const BY_CODE = {
   too_many_edits: texts.errors.tooManyEdits,
   too_many_images: texts.errors.tooManyImages,
   images_full: texts.errors.imagesFull,
+  edited: texts.errors.edited,
   sale_paused: texts.errors.salePaused,
   terms_not_accepted: texts.errors.termsNotAccepted,
 };

@@ -1,6 +1,7 @@
 // Notices about the user's auctions: on the page, and as notifications of the browser while the
 // page is hidden.
 
+import { showThroughWorker } from '../../connection/push.js';
 import { shortened } from '../../format/text.js';
 import { NOTICE_MS, NOTICES_SHOWN, NOTIFICATION_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
@@ -67,15 +68,16 @@ export class Notices {
     if (!document.hidden || globalThis.Notification?.permission !== 'granted') return;
     if (performance.now() - this.#notifiedAt < NOTIFICATION_MS) return;
     this.#notifiedAt = performance.now();
-    // The browser replaces a notification with the same tag, also from another tab.
+    // It replaces a notification with the same tag, also from another tab or a push message.
     const heading = texts.notices.heading(TITLES[kind], shortened(name, NAME_SHOWN));
+    const path = `auctions/${id}`;
+    const options = { body: words, tag: path, renotify: true, icon: 'favicon.svg', data: path };
     let notification;
     try {
-      notification = new Notification(heading, {
-        body: words, tag: `${kind}-${id}`, icon: 'favicon.svg',
-      });
+      notification = new Notification(heading, options);
     } catch {
-      return; // on Android only a service worker can show one
+      showThroughWorker(heading, options);
+      return;
     }
     notification.addEventListener('click', () => {
       focus();
@@ -140,9 +142,10 @@ export class Notice {
 export class NotificationSwitch {
   #button = document.getElementById('notify');
 
-  constructor() {
+  constructor(onAnswered) {
     this.#button.addEventListener('click', async () => {
       await Notification.requestPermission();
+      onAnswered();
       this.draw();
     });
     this.draw();

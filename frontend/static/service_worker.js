@@ -1,0 +1,34 @@
+// Shows push messages while the page is closed, and opens the page for a tap on one. It handles no
+// requests, so the page always comes from the server.
+
+// TypeScript cannot load the types of workers together with those of pages.
+const worker = /** @type {any} */ (globalThis);
+
+/** @typedef {{waitUntil: (work: Promise<unknown>) => void}} LastingEvent */
+/** @typedef {{title: string, body: string, path: string}} Message */
+
+/** @param {LastingEvent & {data: {json: () => Message}}} event */
+function show(event) {
+  const { title, body, path } = event.data.json();
+  event.waitUntil(worker.registration.showNotification(title, {
+    body, tag: path, renotify: true, icon: 'favicon.svg', data: path,
+  }));
+}
+
+/** @param {string} path the part of the address after "#/" */
+async function openPage(path) {
+  const [tab] = await worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
+  if (tab === undefined) return worker.clients.openWindow(`${worker.registration.scope}#/${path}`);
+  tab.postMessage(path);
+  return tab.focus();
+}
+
+/** @param {LastingEvent & {notification: Notification}} event */
+function follow(event) {
+  event.notification.close();
+  event.waitUntil(openPage(event.notification.data));
+}
+
+worker.addEventListener('install', () => worker.skipWaiting());
+worker.addEventListener('push', show);
+worker.addEventListener('notificationclick', follow);

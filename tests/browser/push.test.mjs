@@ -1,0 +1,216 @@
+// Web Push, with a local push service that decrypts with the library http_ece.
+
+import assert from 'node:assert/strict';
+import { createECDH, createPublicKey, randomBytes, verify } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { after, before, test } from 'node:test';
+import ece from 'http_ece';
+
+import { Account } from './account.mjs';
+import { eventually } from './expect.mjs';
+import { GavelProcess } from './gavel_process.mjs';
+import { scenarios } from './scenarios.mjs';
+
+const { scenario, server } = scenarios({
+  launch: () => GavelProcess.launch({ environment: { WEBHOOK_ALLOW_PRIVATE: '1' } }),
+});
+const phones = new Map(); // by path
+let service;
+
+class Phone {
+  #key = createECDH('prime256v1');
+  #auth = randomBytes(16);
+  statuses = []; // of the next answers
+  messages = []; // { headers, title, body, path }
+
+  constructor() {
+    const path = `/${phones.size}`;
+    phones.set(path, this);
+    this.subscription = {
+      endpoint: `http://127.0.0.1:${service.address().port}${path}`,
+      keys: { p256dh: this.#key.generateKeys('base64url'), auth: this.#auth.toString('base64url') },
+    };
+  }
+
+  receive(headers, body) {
+    const text = ece.decrypt(body, {
+      version: 'aes128gcm', privateKey: this.#key, authSecret: this.#auth,
+    });
+    this.messages.push({ headers, ...JSON.parse(text) });
+    return this.statuses.shift() ?? 201;
+  }
+
+  message(number) {
+    return eventually(() => this.messages[number - 1] ?? assert.fail(`no message ${number}`));
+  }
+}
+
+before(async () => {
+  service = createServer(async (request, response) => {
+    const chunks = [];
+    for await (const chunk of request) chunks.push(chunk);
+    const phone = phones.get(request.url);
+    response.writeHead(phone.receive(request.headers, Buffer.concat(chunks))).end();
+  }).listen(0, '127.0.0.1');
+  await once(service, 'listening');
+});
+
+after(() => service?.close());
+
+// outbid(name) lets Ann lose the lead of a new lot, and returns the lot's id.
+async function house(gavel = server()) {
+  const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+  const [ann, bob] = [await operator.invite('Ann', 1_000), await operator.invite('Bob', 1_000)];
+  const outbid = async (name, bid = (id) => ann.placeBid(id, 2)) => {
+    const { id } = await operator.createAuction({ name, starting_bid: 1, currency: 'EUR' });
+    await bid(id);
+    await bob.placeBid(id, 5);
+    return id;
+  };
+  return { operator, ann, outbid };
+}
+
+async function subscribed(account, language = 'en') {
+  const phone = new Phone();
+  await account.request('PUT', '/api/me/push', { ...phone.subscription, language });
+  return phone;
+}
+
+// Returns the claims of a token that the key has signed (RFC 8292).
+function verifiedClaims(authorization, publicKey) {
+  const [, signed, signature, key] = authorization.match(/^vapid t=(.+)\.([^.]+), ?k=(.+)$/);
+  assert.equal(key, publicKey);
+  const point = Buffer.from(key, 'base64url');
+  const [x, y] = [1, 33].map((from) => point.subarray(from, from + 32).toString('base64url'));
+  const signer = createPublicKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', x, y } });
+  assert.ok(verify('sha256', Buffer.from(signed), { key: signer, dsaEncoding: 'ieee-p1363' },
+    Buffer.from(signature, 'base64url')));
+  return JSON.parse(Buffer.from(signed.split('.')[1], 'base64url'));
+}
+
+test('each phone gets a signed, encrypted message in its language, also after a restart',
+  async () => {
+    const { operator, ann, outbid } = await house();
+    const [english, german] = [await subscribed(ann), await subscribed(ann, 'de')];
+    const { public_key: publicKey } = await ann.request('GET', '/api/push');
+    const id = await outbid('Lamp <b>');
+    const { headers, title, body, path } = await english.message(1);
+    assert.match(title, /Outbid: Lamp <b>/);
+    assert.match(body, /5\.00/);
+    assert.equal(path, `auctions/${id}`);
+    assert.equal(headers['content-encoding'], 'aes128gcm');
+    assert.ok(Number(headers.ttl) > 0);
+    const { aud, exp } = verifiedClaims(headers.authorization, publicKey);
+    assert.equal(aud, new URL(english.subscription.endpoint).origin);
+    assert.ok(exp > Date.now() / 1_000 && exp <= Date.now() / 1_000 + 24 * 3_600);
+    assert.match((await german.message(1)).title, /Überboten: Lamp/);
+    assert.deepEqual((await operator.request('GET', '/api/webhooks')).webhooks, []);
+    assert.doesNotMatch(JSON.stringify(await operator.request('GET', '/api/accounts')), /p256dh/);
+
+    await server().end('SIGKILL');
+    await server().start();
+    const next = await outbid('€'.repeat(60));
+    await eventually(() => assert.equal(english.messages.at(-1).path, `auctions/${next}`));
+    verifiedClaims(english.messages.at(-1).headers.authorization, publicKey);
+  });
+
+test('a failed message is repeated, and a subscription that is gone gets no more', async () => {
+  const { ann, outbid } = await house();
+  const [gone, kept] = [await subscribed(ann), await subscribed(ann)];
+  gone.statuses = [410];
+  kept.statuses = [503];
+  await outbid('Quilt');
+  assert.equal((await kept.message(2)).headers.topic, kept.messages[0].headers.topic);
+  await outbid('Vase');
+  assert.match((await kept.message(3)).title, /Vase/);
+  assert.equal(gone.messages.length, 1);
+});
+
+test('signing out everywhere ends the messages', async () => {
+  const { operator, outbid } = await house();
+  const [{ number, link }] = await operator.makeCards(1);
+  const first = await Account.join(server(), link, 'Cy');
+  const lost = await subscribed(first);
+  await first.request('POST', '/api/sign_out', { everywhere: true });
+  const card = await operator.request('POST', '/api/links', { account: number });
+  const second = await Account.join(server(), card.link, 'Cy');
+  const replacement = await subscribed(second);
+  await outbid('Cake', (id) => second.placeBid(id, 2));
+  await replacement.message(1);
+  assert.deepEqual(lost.messages, []);
+});
+
+test('a subscription needs a browser’s keys, and by default a public HTTPS address', async () => {
+  const { subscription } = new Phone();
+  const { ann } = await house();
+  const p256dh = Buffer.alloc(65, 4).toString('base64url'); // not on the curve
+  for (const keys of [undefined, {}, { ...subscription.keys, p256dh }]) {
+    await assert.rejects(ann.request('PUT', '/api/me/push', { ...subscription, keys }), /p256dh/);
+  }
+  const guarded = await GavelProcess.launch();
+  let connections = 0;
+  const count = () => { connections += 1; };
+  service.on('connection', count);
+  try {
+    const { ann: cy, outbid } = await house(guarded);
+    await assert.rejects(cy.request('PUT', '/api/me/push', subscription), /https/);
+    const endpoint = subscription.endpoint.replace('http:', 'https:');
+    await cy.request('PUT', '/api/me/push', { ...subscription, endpoint });
+    await outbid('Lamp');
+    await eventually(() => assert.match(guarded.output, /push.*private/));
+    assert.equal(connections, 0);
+  } finally {
+    service.off('connection', count);
+    await guarded.dispose();
+  }
+});
+
+// Chromium's own push service is on the Internet, so the test supplies the subscription and hands
+// the decrypted message to the service worker.
+scenario('the page subscribes, its worker shows a message, and signing out ends it',
+  async (dashboard, gavel) => {
+    const { page } = dashboard;
+    const { operator, outbid } = await house();
+    const phone = new Phone();
+    await page.addInitScript((subscription) => {
+      let permission = 'default';
+      Object.defineProperty(Notification, 'permission', { get: () => permission });
+      Notification.requestPermission = async () => { permission = 'granted'; };
+      PushManager.prototype.getSubscription = async () => window.subscription ?? null;
+      PushManager.prototype.subscribe = async () => {
+        window.subscription = {
+          toJSON: () => subscription, unsubscribe: async () => { delete window.subscription; },
+        };
+        return window.subscription;
+      };
+    }, phone.subscription);
+    const [{ link }] = await operator.makeCards(1);
+    await page.goto('about:blank');
+    await page.goto(`${gavel.dashboardUrl.replace(/\/$/, '')}/${new URL(link).hash}`);
+    await dashboard.join('Di');
+    await dashboard.go('#/auctions');
+    const stored = page.waitForResponse('**/api/me/push');
+    await page.getByRole('button', { name: 'Notify me when I am outbid' }).click();
+    assert.equal((await stored).status(), 204);
+
+    const post = (path, body) => page.evaluate(async ([to, json]) => (await fetch(to, {
+      method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(json),
+    })).status, [path, body]);
+    const id = await outbid('Kite', (lot) => post(`api/auctions/${lot}/bid`, { amount: 2 }));
+    const { title, body, path } = await phone.message(1);
+    const [worker] = page.context().serviceWorkers();
+    const shown = await worker.evaluate((data) => new Promise((resolve) => {
+      self.registration.showNotification = async (...values) => resolve(values);
+      self.dispatchEvent(new PushEvent('push', { data }));
+    }), JSON.stringify({ title, body, path }));
+    assert.deepEqual([shown[0], shown[1].body, shown[1].data], [title, body, `auctions/${id}`]);
+    await worker.evaluate((to) => self.openPage(to).catch(() => {}), path); // focus needs a tap
+    await page.waitForURL(`**/#/auctions/${id}`);
+
+    const manifest = await page.locator('link[rel=manifest]').evaluate(({ href }) => href);
+    assert.equal((await (await fetch(manifest)).json()).display, 'standalone');
+    await dashboard.go('#/account');
+    await page.getByRole('button', { name: 'Sign out', exact: true }).click();
+    await page.waitForFunction(() => window.subscription === undefined);
+  }, { newContext: true });
