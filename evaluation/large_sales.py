@@ -4,8 +4,8 @@
     evaluation/large_sales.py build/release/gavel
 
 It starts a server and fills it. Then it compares the requests of a sale's first view with those
-of a sale of 30 lots, searches the large sale, and sends bids on another lot while the large sale
-opens, moves and closes. Exits with 1 if a result is above its limit.
+on a server with only 30 lots, searches the large sale, and sends bids on another lot while the
+large sale opens, moves and closes. Exits with 1 if a result is above its limit.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ import time
 import urllib.parse
 import urllib.request
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Callable
 
@@ -70,10 +71,11 @@ def first_view(url: str, sale: str) -> None:
         next(line for line in stream if line.startswith(b"data:"))
 
 
-def first_view_ratio(url: str, large: str, small: str) -> float:
+def first_view_ratio(url: str, sale: str, small_url: str) -> float:
+    small = new_sale(small_url, 30)
     return statistics.median(
-        milliseconds(lambda: first_view(url, large)) / milliseconds(lambda: first_view(url, small))
-        for _ in range(200))
+        milliseconds(lambda: first_view(url, sale)) /
+        milliseconds(lambda: first_view(small_url, small)) for _ in range(200))
 
 
 def search_p99_ms(url: str, sale: str) -> float:
@@ -92,14 +94,14 @@ def change(url: str, body: dict, method: str) -> None:
     time.sleep(AFTERMATH_S)
 
 
-def measure(url: str, options: argparse.Namespace) -> list[tuple[str, float, float]]:
+def measure(url: str, small_url: str, options: argparse.Namespace) -> list[tuple[str, float, float]]:
     """The name, the result and the limit of each measure."""
     for _ in range(options.sales):
         new_sale(url, options.lots)
-    small, large = new_sale(url, 30), new_sale(url, options.large)
+    large = new_sale(url, options.large)
     read(f"{url}/api/history?limit=1", None)  # waits until the history has all events
     results = [("first view, as a multiple of that with 30 lots",
-                first_view_ratio(url, large, small), 1.5),
+                first_view_ratio(url, large, small_url), 1.5),
                ("search, p99 ms", search_p99_ms(url, large), 20.0)]
     connection, amounts = Connection(url), itertools.count(2)
     lot = connection.post("/api/auctions", {"name": "Measured", "starting_bid": 1})["auction"]["id"]
@@ -107,10 +109,10 @@ def measure(url: str, options: argparse.Namespace) -> list[tuple[str, float, flo
     def bid() -> None:
         connection.post(f"/api/auctions/{lot}/bid", {"bidder": "Ann", "amount": next(amounts)})
 
+    later = {"closes_at": time.time() + 3_600}
+    steps = [("opens", "/open", {}), ("moves", "", later), ("closes", "/close", {})]
     with ProcessPoolExecutor(1) as operator:
-        for name, step, body in (("opens", "/open", {}),
-                                 ("moves", "", {"closes_at": time.time() + 3_600}), ("closes",
-                                                                                     "/close", {})):
+        for name, step, body in steps:
             done = operator.submit(change, f"{url}/api/sales/{large}{step}", body,
                                    "POST" if step else "PATCH")
             results.append((f"slowest bid while it {name}, ms", slowest_ms(bid, done.done), 100.0))
@@ -126,10 +128,15 @@ def main() -> int:
     parser.add_argument("--lots", type=int, default=1_000, help="of each of them (1000)")
     parser.add_argument("--large", type=int, default=10_000, help="lots of the large sale (10000)")
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as folder:
-        with servers.gavel(options.executable, Path(folder),
-                           settings={"ADMIN_TOKEN": ADMIN_TOKEN}) as server:
-            results = measure(server.url, options)
+    with ExitStack() as stack:
+
+        def start() -> str:
+            folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+            settings = {"ADMIN_TOKEN": ADMIN_TOKEN}
+            return stack.enter_context(servers.gavel(options.executable, folder,
+                                                     settings=settings)).url
+
+        results = measure(start(), start(), options)
     print("| measure | result | limit |\n|---|--:|--:|")
     for name, result, limit in results:
         print(f"| {name} | {result:.1f} | {limit:g} |")

@@ -147,13 +147,13 @@ void PushHandler::open_outbox(const Responder& respond, const std::function<void
         };
         if (std::any_of(all.begin(), all.end(), is_outbox)) return then();
         // Another subscription may have been faster.
-        const Responder unless_there(lifetime_.guard([respond, then](Response refusal) {
-            if (refusal.status == 409) return then();
-            respond(std::move(refusal));
+        const Responder created(lifetime_.guard([respond, then](Response result) {
+            if (result.status == 204 || result.status == 409) return then();
+            respond(std::move(result));
         }));
         parts_.directory.ask("PUT", std::string("/settings/") + push_outbox_setting,
-                             {{"value", "{}"}, {"when", "new"}}, unless_there,
-                             [then](const json&) { then(); });
+                             {{"value", "{}"}, {"when", "new"}}, created,
+                             [created](const json&) { created(no_content()); });
     };
     parts_.directory.ask("GET", "/settings?level=linearizable", nullptr, respond, create);
 }

@@ -17,10 +17,10 @@ MailOutbox::MailOutbox(ViewFile& file, WebhookStore& webhooks, std::int64_t tran
     : file_(file), webhooks_(webhooks), transport_(transport) {
     since_index();
     if (transport_ != mail_transport) return;
-    webhooks_.on_mail_transport = [this](const Webhook& transport) {
-        if (transport.created_us == 0) return;
+    webhooks_.on_mail_transport = [this](const Webhook& created) {
+        if (created.created_us == 0) return;
         const auto first = file_.number(
-            "SELECT id FROM notices WHERE time_us >= ?1 ORDER BY id LIMIT 1", transport.created_us);
+            "SELECT id FROM notices WHERE time_us >= ?1 ORDER BY id LIMIT 1", created.created_us);
         if (first) enqueue(static_cast<std::int64_t>(*first));
     };
 }

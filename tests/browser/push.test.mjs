@@ -189,7 +189,7 @@ scenario('the page subscribes, its worker shows a message, and signing out ends 
     await page.goto('about:blank');
     await page.goto(`${gavel.dashboardUrl.replace(/\/$/, '')}/${new URL(link).hash}`);
     await dashboard.join('Di');
-    await dashboard.go('#/auctions');
+    await dashboard.go('#/mine');
     const stored = page.waitForResponse('**/api/me/push');
     await page.getByRole('button', { name: 'Notify me when I am outbid' }).click();
     assert.equal((await stored).status(), 204);
@@ -202,7 +202,7 @@ scenario('the page subscribes, its worker shows a message, and signing out ends 
     const [worker] = page.context().serviceWorkers();
     const shown = await worker.evaluate((data) => new Promise((resolve) => {
       self.registration.showNotification = async (...values) => resolve(values);
-      self.dispatchEvent(new PushEvent('push', { data }));
+      self.dispatchEvent(new self.PushEvent('push', { data }));
     }), JSON.stringify({ title, body, path }));
     assert.deepEqual([shown[0], shown[1].body, shown[1].data], [title, body, `auctions/${id}`]);
     await worker.evaluate((to) => self.openPage(to).catch(() => {}), path); // focus needs a tap
@@ -212,5 +212,6 @@ scenario('the page subscribes, its worker shows a message, and signing out ends 
     assert.equal((await (await fetch(manifest)).json()).display, 'standalone');
     await dashboard.go('#/account');
     await page.getByRole('button', { name: 'Sign out', exact: true }).click();
+    await dashboard.dialog.getByRole('button', { name: 'Sign out' }).click();
     await page.waitForFunction(() => window.subscription === undefined);
   }, { newContext: true });

@@ -127,8 +127,11 @@ std::string StreamWindow::recent_history(std::size_t max_events,
                                          const std::optional<std::uint64_t>& auction_id,
                                          const std::optional<std::uint64_t>& sale_id) const {
     std::vector<const Item*> newest_first;
-    for (auto item = items_.rbegin(); item != items_.rend() && newest_first.size() < max_events;
-         ++item) {
+    // Otherwise each viewer of a quiet sale would search the whole window.
+    const std::size_t searched =
+        sale_id ? std::min(items_.size(), limits::snapshot_events) : items_.size();
+    const auto last = items_.rbegin() + static_cast<std::ptrdiff_t>(searched);
+    for (auto item = items_.rbegin(); item != last && newest_first.size() < max_events; ++item) {
         const bool wanted = (!auction_id || item->auction->id() == *auction_id) &&
                             (!sale_id || item->auction->sale_id() == *sale_id);
         if (wanted && item->change) newest_first.push_back(&*item);
