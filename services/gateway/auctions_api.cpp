@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/bytes.h"
 #include "common/base/json_writer.h"
 #include "common/base/text.h"
 #include "common/http/client/forwarding.h"
@@ -17,6 +18,18 @@
 
 namespace gavel::gateway {
 namespace {
+
+// For lists that do not come from the view, and so have no index.
+Responder tagging_content(Headers known, const Responder& respond) {
+    return Responder([known = std::move(known), respond](Response answer) {
+        if (answer.status != 200) return respond(std::move(answer));
+        const std::string etag = '"' + std::to_string(fnv1a(answer.body)) + '"';
+        if (has_current(known, etag)) answer = not_modified();
+        answer.headers.set("ETag", etag);
+        answer.headers.set("Cache-Control", "no-cache");
+        respond(std::move(answer));
+    });
+}
 
 // Adds the auction's price and closing time to a body that is a JSON object.
 void add_current_price(Response& refusal, const AuctionDocument& auction) {
@@ -106,8 +119,9 @@ AfterCheck AuctionsAPI::correct(const JSONRequest& request) {
 void AuctionsAPI::list(const JSONRequest& request, const Responder& respond) {
     const auto query = AuctionListQuery::read(request);
     if (!has_list(view_, query)) {
-        return query.paged ? relay_.read_page(request, respond)
-                           : relay_.read_linearizable(request, respond);
+        const Responder tagged = tagging_content(known_tags(request), respond);
+        return query.paged ? relay_.read_page(request, tagged)
+                           : relay_.read_linearizable(request, tagged);
     }
     when_current(request, respond, [this, query, known = known_tags(request)] {
         const auto& view = view_;

@@ -105,12 +105,15 @@ class Sales(SystemTest):
         self.lot(sale, "Stuhl", lot_number="12A", category="Möbel")
         first = self.lot(sale, "CAFÉ chair", lot_number="10", description="Red\nwood")
         self.lot(sale, "Cafe sign", lot_number=2)
-        for query, numbers in (("", ["2", "10", "12A"]), ("q=cafe", ["2",
-                                                                     "10"]), ("q=12a", ["12A"]),
-                               ("q=wood+caf%C3%A9", ["10"]), ("category=mobel", ["12A"]),
-                               (f"after={first}", ["12A"]), ("limit=1", ["2"])):
+        for query, numbers in (("", ["2", "10", "12A"]), ("q=cafe", ["2", "10"]),
+                               ("q=12a", ["12A"]), ("q=wood+caf%C3%A9", ["10"]),
+                               ("category=mobel", ["12A"]), (f"after={first}", ["12A"]),
+                               ("limit=1", ["2"])):
             self.assertEqual(self.numbers(f"sale_id={sale}&{query}"), numbers, query)
+        known = {"If-None-Match": self.gavel.call("GET", "/api/auctions?q=cafe").headers["etag"]}
+        self.assertEqual(self.gavel.call("GET", "/api/auctions?q=cafe", None, known).status, 304)
         self.correct(first, "amend", name="Stool")
+        self.ask("GET", "/auctions?q=cafe", headers=known)
         self.assertEqual(self.numbers("q=cafe"), ["1", "2"])
         self.ask("GET", "/auctions?sale_id=5", status=404)
 
