@@ -71,6 +71,19 @@ TEST_CASE("sales: all lots open together at opens_at, and accept no bid before")
     b.check_proofs();
 }
 
+TEST_CASE("sales: a bid that is voided in a pause has the time of the correction") {
+    SaleBook b;
+    const SaleId sale = b.sale();
+    const AuctionId lot = b.done(lot_of(sale));
+    b.done(steer(sale, SaleStep::open));
+    b.done(maximum(lot, "ann", 50));
+    b.done(steer(sale, SaleStep::pause));
+    b.pass(100);
+    b.done(void_bid(lot, "ann"));
+    CHECK(b.at(lot).bids.back().time_us == b.now_us);
+    b.check_proofs();
+}
+
 TEST_CASE("sales: a pause refuses bids, ends no lot, and moves all ends by its length") {
     SaleBook b;
     const SaleId sale = b.sale();

@@ -125,8 +125,7 @@ Outcome AuctionBook::void_bid(Auction& auction, Correction& made) {
     unwatch(auction);
     count(auction, -1);
     if (auction.rule_state) {
-        RulesEngine(auction, rules_time_us(auction, time_us_))
-            .keep_only(std::move(offers), made.bidder);
+        RulesEngine(auction, time_us_).keep_only(std::move(offers), made.bidder);
         const bool is_overtaken = has_led && auction.highest_bidder() != made.bidder;
         if (is_overtaken && has_shown_maximum(auction)) made.affected = auction.highest_bidder();
     } else if (offers.empty()) {
@@ -248,7 +247,7 @@ Outcome AuctionBook::amend(Auction& auction, Correction& made, const EditAuction
     if (amendment.reserve && auction.rule_state && auction.status == AuctionStatus::open) {
         const std::size_t first_new = auction.bids.size();
         unwatch(auction);
-        RulesEngine(auction, rules_time_us(auction, time_us_)).lift_to_reserve();
+        RulesEngine(auction, time_us_).lift_to_reserve();
         watch(auction);
         add_bid_events(auction, first_new);
     }

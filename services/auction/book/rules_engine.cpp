@@ -164,7 +164,7 @@ void RulesEngine::append(const std::string& bidder, Money amount, bool automatic
         rule_state().remarks.push_back(
             {static_cast<std::uint32_t>(auction_.bids.size()), true, ""});
     }
-    auction_.bids.push_back({bidder, amount, auction_.in_log_time(now_us_)});
+    auction_.bids.push_back({bidder, amount, log_us_});
 }
 
 void RulesEngine::extend() {

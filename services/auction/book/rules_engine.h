@@ -21,7 +21,8 @@ class RulesEngine {
     RulesEngine(Auction& auction, std::int64_t log_us, std::int64_t affordable_units = any_amount,
                 std::uint8_t rules_version = Command::current_rules_version)
         : auction_(auction),
-          now_us_(log_us + auction.ahead_us),
+          log_us_(log_us),
+          now_us_((auction.is_paused() ? auction.place->paused_us : log_us) + auction.ahead_us),
           affordable_units_(affordable_units),
           rules_version_(rules_version) {}
 
@@ -56,7 +57,8 @@ class RulesEngine {
     const AuctionRules& rules() const { return auction_.rule_state->rules; }
 
     Auction& auction_;
-    std::int64_t now_us_;  // by the auction's own clock
+    std::int64_t log_us_;
+    std::int64_t now_us_;  // by the auction's own clock, which a pause stops
     std::int64_t affordable_units_;
     std::uint8_t rules_version_;
 };
