@@ -108,8 +108,10 @@ TEST_CASE("an account reads, adds and revokes its own credentials, and no others
     };
     CHECK(add("token", 1, "t", ann) == 201);
     CHECK(add("token", 2, "u", ann) == 403);
-    CHECK(add("link", 1, "v", ann) == 403);
+    CHECK(add("link", 2, "v", ann) == 403);
+    CHECK(add("link", 2, "for a second device", bob) == 201);
     const Headers token{{caller_header, sha256_text("t")}};
+    CHECK(add("link", 1, "v", token) == 403);
     CHECK(add("token", 1, "w", token) == 403);
     const auto list = s.send("GET", "/credentials", "", ann);
     const json credentials = parse_json(list->body())["credentials"];

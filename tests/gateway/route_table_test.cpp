@@ -164,6 +164,8 @@ class Rehearsal {
         if (key == "PATCH /api/auctions/<auction_id>") return with({{"name", "Old lamp"}});
         if (key == of_lot + "bid") return with(bid);
         if (key == of_lot + "bids/bulk") return with({{"bids", json::array({bid})}});
+        const bool owns_nothing = mode_ == AccessMode::open && who.kind.role == Role::seller;
+        if (key.ends_with("/reserve")) return with(nothing, owns_nothing ? 403 : 0);
         if (key == "POST /api/sign_in/check") return with({{"link", "unknown"}}, 410);
         if (key.ends_with("_link")) return with(nothing, who.kind.secret == Kind::cookie ? 0 : 403);
         if (key.ends_with("/me/push")) {
@@ -418,8 +420,9 @@ TEST_CASE("route table: no write is for anybody, unless it has a check of its ow
         if (route.method != "GET" && route.callers.guests == Guests::always)
             open_writes.insert(key_of(route));
     }
-    CHECK(open_writes == std::set<std::string>{"POST /api/sign_in", "POST /api/sign_out",
-                                               "POST /api/unsubscribe/<key>", execute_route,
+    CHECK(open_writes == std::set<std::string>{"POST /api/sign_in", "POST /api/sign_in/check",
+                                               "POST /api/sign_out", "POST /api/unsubscribe/<key>",
+                                               execute_route,
                                                "POST /auction.AuctionGateway/GetHistory"});
 }
 

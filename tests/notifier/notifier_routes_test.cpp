@@ -115,7 +115,7 @@ TEST_CASE("operators add, list and remove webhooks") {
     CHECK(made->body().find(R"("secret":"whsec_)") != std::string::npos);
     CHECK(notifier.get("/webhooks")->body() ==
           R"({"webhooks":[{"id":5000,"url":"https://example.com/","kinds":["won","outbid","lost",)"
-          R"("unsold","extended","offered"],"status":)"
+          R"("unsold","extended","offered","corrected"],"status":)"
           R"("on","created":5.0,"pending":0,"failures":0}]})");
     CHECK(notifier.ask("POST", "/webhooks", R"({"url":"https://10.0.0.1/"})")->status() == 400);
     CHECK(notifier.ask("DELETE", "/webhooks/5000")->status() == 200);
