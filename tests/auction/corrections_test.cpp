@@ -225,6 +225,20 @@ TEST_CASE("offers: the house can name a price, which meets the reserve only if i
     b.check_proofs();
 }
 
+TEST_CASE("offers: a lot with a voided bid is offered for the next bid that stands") {
+    SaleBook b;
+    const AuctionId lot = b.make("Vase", 10, 60);
+    b.done(bid(lot, "ann", 20));
+    b.done(bid(lot, "bob", 30));
+    b.done(bid(lot, "ann", 500));
+    b.done(void_bid(lot, "ann"));
+    b.pass(60);
+    b.done({.action = OfferLot{lot, "ann", 60}});
+    b.done({.action = AnswerLotOffer{lot, "ann", true}});
+    CHECK(result_text(b.at(lot)) == "ann 20");
+    b.check_proofs();
+}
+
 TEST_CASE("edits: reserve, seller and currency change before the first bid, also on a plain lot") {
     SaleBook b;
     const AuctionId lot = b.make("Vase", 10, 60);

@@ -66,7 +66,9 @@ bool names_bidder(const Action& action, const std::string& bidder) {
 
 Receipt append_act(Auction& auction, const JournalAct& act) {
     Journal& journal = auction.journal;
-    const std::string line = act_line(auction, act, ++journal.acts, journal.head);
+    // A line may read the earlier acts, so this one counts only afterwards.
+    const std::string line = act_line(auction, act, journal.acts + 1, journal.head);
+    ++journal.acts;
     journal.head = sha256_of({line});
     const Receipt receipt{act.index, act.time_us, journal.head};
     add_record(auction, act);
