@@ -94,7 +94,8 @@ def change(url: str, body: dict, method: str) -> None:
     time.sleep(AFTERMATH_S)
 
 
-def measure(url: str, small_url: str, options: argparse.Namespace) -> list[tuple[str, float, float]]:
+def measure(url: str, small_url: str,
+            options: argparse.Namespace) -> list[tuple[str, float, float]]:
     """The name, the result and the limit of each measure."""
     for _ in range(options.sales):
         new_sale(url, options.lots)
@@ -110,7 +111,8 @@ def measure(url: str, small_url: str, options: argparse.Namespace) -> list[tuple
         connection.post(f"/api/auctions/{lot}/bid", {"bidder": "Ann", "amount": next(amounts)})
 
     later = {"closes_at": time.time() + 3_600}
-    steps = [("opens", "/open", {}), ("moves", "", later), ("closes", "/close", {})]
+    steps: list[tuple[str, str, dict]] = [("opens", "/open", {}), ("moves", "", later),
+                                          ("closes", "/close", {})]
     with ProcessPoolExecutor(1) as operator:
         for name, step, body in steps:
             done = operator.submit(change, f"{url}/api/sales/{large}{step}", body,

@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
+#include "services/accounts/accounts_store.h"
 #include "services/accounts/delivery_handler.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
