@@ -140,7 +140,7 @@ class Rehearsal {
         fill("<sale_id>", [&] {
             const json sale =
                 done("POST", "/api/sales", {{"name", "Gala"}, {"currency", "EUR"}})["sale"];
-            const std::string id = sale["id"];
+            std::string id = sale["id"];
             if (key.ends_with("/pause") || key.ends_with("/resume"))
                 done("POST", "/api/sales/" + id + "/open", json::object());
             return id;
