@@ -204,14 +204,14 @@ class Secrets(HouseTest):
     def test_others_see_public_prices_in_the_committed_sum(self):
         ann, boss = self.one(limit=1000), self.one("operator")
         self.bid(ann, self.lot(proxy=True, currency="EUR"), max_amount=300)
-        self.bid(ann, self.lot(format="sealed_first_price"), amount=400)
+        self.bid(ann, self.lot(format="sealed_first_price", currency="EUR"), amount=400)
         self.assertEqual(self.me(ann)["committed"], 700)
         seen = [self.ask(boss, "GET", f"/accounts?{query}")["accounts"][0]
                 for query in (f"numbers={ann.number}", f"after={ann.number - 1}")]
         seen.append(self.ask(boss, "PATCH", f"/accounts/{ann.number}", {"limit": 1000})["account"])
         self.assertEqual([row["committed"] for row in seen], [50.01] * 3)
         # Nor does a refusal show them.
-        lot = self.lot()
+        lot = self.lot(currency="EUR")
         refused = self.bid(boss, lot, 409, bidder=ann.name, amount=950)
         self.assertIn("949.99", refused["message"])
         self.bid(ann, lot, 409, amount=301)
