@@ -6,7 +6,7 @@ import { importModule, retryLater } from './connection/modules.js';
 import { Scope } from './connection/scope.js';
 import { localSeconds, serverClock } from './connection/server_clock.js';
 import { UpdateStream } from './connection/stream.js';
-import { CLOCK_FIRST_MS, CLOCK_MEASURED_MS, TICK_MS } from './limits.js';
+import { CLOCK_FIRST_MS, CLOCK_MEASURED_MS, EARLY_NOTICES_KEPT, TICK_MS } from './limits.js';
 import { setText } from './parts/element.js';
 import { addressIn, replaceHash } from './parts/router.js';
 import { House } from './state/house.js';
@@ -44,7 +44,10 @@ const stream = new UpdateStream({
   },
   auction: (auction) => store.putAuction(auction),
   history: (event, id) => store.addEvent(event, id),
-  notice: (text) => deferred?.handleNotice(text),
+  notice: (text) => {
+    if (deferred !== null) deferred.handleNotice(text);
+    else if (earlyNotices.push(text) > EARLY_NOTICES_KEPT) earlyNotices.shift();
+  },
   state: (state) => {
     badge.show(state, stream.lastReceivedAt / 1000);
     requestDraw();
@@ -60,6 +63,7 @@ const list = new AuctionList(model, requestDraw);
 const views = new Views(model, requestDraw, drawEverything, list);
 
 let deferred = null; // null until the first auctions are on the screen
+const earlyNotices = []; // wait for `deferred`
 let deferredRequested = false;
 let redrawAll = false;
 let drawRequested = false;
@@ -102,6 +106,7 @@ function loadDeferred() {
       return;
     }
     deferred = new fetched.DeferredFeatures(model, () => views.auctionId);
+    for (const text of earlyNotices.splice(0)) deferred.handleNotice(text);
     // The snapshot gave an approximate time. Later there is time for an exact measurement.
     setTimeout(measureClock, CLOCK_FIRST_MS);
     drawEverything();

@@ -88,6 +88,8 @@ export const RETURN_MS = 5_000;
 export const TEXT_SHOWN = 300;
 export const NOTICES_SHOWN = 3;
 export const NOTICES_REMEMBERED = 200;
+// Of all users, while the code that shows notices is still loading.
+export const EARLY_NOTICES_KEPT = 1_000;
 export const EXTENDED_SHOWN_SECONDS = 30;
 export const NOTICE_MS = 12_000;
 export const NOTIFICATION_MS = 5_000;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 
-import { expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText } from './expect.mjs';
 import { leanAuction, replayed, scenarios, streamEvent } from './scenarios.mjs';
 
 const { scenario } = scenarios();
@@ -182,3 +182,28 @@ scenario('a notice adds an auction to “My lots” if another browser has bid o
     await dashboard.go('#/mine');
     await expectText(dashboard.card('From elsewhere').locator('.badge-standing'), 'Outbid');
   }, { ...elsewhere, live: false, newContext: true });
+
+const early = replayedLater([]);
+const heldBack = [];
+
+scenario('a notice that arrives while the page is still loading is shown afterwards',
+  async (dashboard, gavel) => {
+    const { id } = await gavel.createAuction({ name: 'While loading', starting_bid: 5 });
+    await gavel.placeBid(id, 'mira', 10);
+    await gavel.placeBid(id, 'rob', 12);
+    early.later = [notice('outbid', { auction_id: id, amount: 12 }),
+      streamEvent('log-8.1', 'auction', leanAuction({ name: 'After the notice' }))];
+    early.ready = true;
+    await expectCount(dashboard.card('After the notice'), 1);
+    early.ready = false;
+    await eventually(() => assert.equal(heldBack.length, 1));
+    await heldBack[0].continue();
+    await expectText(dashboard.notices, /^Outbid: While loading\s+Now \$12\.00 by rob\./);
+  }, {
+    live: false,
+    newContext: true,
+    beforeLoad: async (page) => {
+      await early.beforeLoad(page);
+      await page.route('**/deferred.js', (route) => { heldBack.push(route); });
+    },
+  });

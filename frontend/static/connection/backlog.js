@@ -82,7 +82,14 @@ export class Backlog {
 
   // Loads auctions in which the user takes part and that are missing in the store.
   readMine() {
-    return this.#untilError(() => this.#readMine(this.#round));
+    return this.#untilError(async () => {
+      // A new round stops the reading, but the caller waits for these auctions.
+      let round;
+      do {
+        round = this.#round;
+        await this.#readMine(round);
+      } while (round !== this.#round);
+    });
   }
 
   async #untilError(reading) {
