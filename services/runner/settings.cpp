@@ -4,7 +4,9 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
+#include <iostream>
 #include <map>
 #include <set>
 #include <stdexcept>
@@ -20,6 +22,7 @@
 #include "consensus/table_log/driver/postgres_database.h"
 #include "services/backup/stored_log.h"
 #include "services/contract/limits.h"
+#include "services/runner/settings_file.h"
 
 namespace gavel {
 
@@ -426,58 +429,26 @@ std::string shared_secret(const std::string& path) {
     }
 }
 
-bool is_setting_name(std::string_view text) {
-    return !text.empty() && text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") ==
-                                std::string_view::npos;
-}
-
-// In settings_help, two blanks come before the name of each setting.
-bool is_known(std::string_view name) {
-    const std::string_view help(settings_help);
-    const std::string wanted = "  " + std::string(name);
-    for (auto at = help.find(wanted); at != help.npos; at = help.find(wanted, at + 1)) {
-        const auto end = at + wanted.size();
-        if (end == help.size() || help[end] == ' ' || help[end] == '\n') return true;
-    }
-    return false;
-}
-
-std::string without_quotes(std::string_view text) {
-    const bool is_quoted = text.size() >= 2 && text.front() == text.back() &&
-                           (text.front() == '"' || text.front() == '\'');
-    return std::string(is_quoted ? text.substr(1, text.size() - 2) : text);
-}
-
 // Throws if SETTINGS_FILE does not exist. Without the default file there are no further settings.
 std::map<std::string, std::string> read_settings_file() {
     const char* const chosen = std::getenv("SETTINGS_FILE");
     const std::string path = chosen == nullptr ? default_settings_file : chosen;
-    std::map<std::string, std::string> settings;
     std::ifstream file(path);
     if (!file) {
-        if (chosen == nullptr && errno == ENOENT) return settings;
+        if (chosen == nullptr && errno == ENOENT) return {};
         throw ConfigError("cannot read the settings in " + path + ": " + std::strerror(errno));
     }
-    std::string text;
-    for (int number = 1; std::getline(file, text); ++number) {
-        if (text.ends_with('\r')) text.pop_back();  // of an editor on Windows
-        const auto line = without_outer_blanks(text);
-        if (line.empty() || line.front() == '#') continue;
-        const auto equals = line.find('=');
-        const auto name = without_outer_blanks(line.substr(0, equals));
-        if (equals == std::string_view::npos || !is_setting_name(name)) {
-            throw ConfigError(path + " line " + std::to_string(number) + " must be NAME=VALUE");
-        }
-        // Ignoring ACCES=accounts would let everybody bid.
-        if (!is_known(name)) {
-            throw ConfigError(path + " line " + std::to_string(number) + ": there is no setting " +
-                              without_passwords(std::string(name), {std::string(name)}) +
-                              "; gavel --help lists all");
-        }
-        settings[std::string(name)] = without_quotes(without_outer_blanks(line.substr(equals + 1)));
-    }
+    std::string text(limits::max_settings_file_bytes + 1, '\0');
+    file.read(text.data(), std::ssize(text));
     if (file.bad()) throw ConfigError("cannot read the settings in " + path + ": it is no file");
-    return settings;
+    text.resize(static_cast<std::size_t>(file.gcount()));
+    SettingsFile parsed = parse_settings_file(text, path, [](const std::string& named) {
+        std::error_code unreadable;
+        return std::filesystem::exists(named, unreadable);
+    });
+    // The log has no settings yet.
+    for (const std::string& doubt : parsed.doubts) std::cerr << "gavel: " << doubt << '\n';
+    return std::move(parsed.values);
 }
 
 }  // namespace

@@ -149,7 +149,7 @@ class Settings(CommandLineTest):
         self.assert_refused(run_gavel(environment=environment), "LOG_FORMAT", "yaml")
         self.assert_refused(run_gavel(environment={**environment, "LOG_FORMAT": "text"}),
                             "ACCESS", "nobody")
-        for wrong in ("LOG_LEVEL", "export LOG_LEVEL=info", "=info"):
+        for wrong in ("LOG_LEVEL", "set LOG_LEVEL=info", "=info"):
             file.write_text(f"LOG_LEVEL=info\n{wrong}\n")
             self.assert_refused(run_gavel(environment=environment), f"{file} line 2")
         file.write_bytes(b"LOG_LEVEL=info\r\nACCESS=nobody\r\n")
@@ -158,6 +158,18 @@ class Settings(CommandLineTest):
         self.assert_refused(run_gavel(environment=environment), str(file), "No such file")
         self.assert_refused(run_gavel(environment={**environment, "SETTINGS_FILE": "/tmp"}),
                             "/tmp", "no file")
+
+    def test_a_file_of_settings_may_be_saved_by_any_editor(self):
+        file = self.folder / "gavel.conf"
+        environment = self.settings(SETTINGS_FILE=str(file))
+        for text in (b"\xef\xbb\xbf# Spring sale\r\nACCESS=nobody\r\n",
+                     b"# Spring sale\rACCESS=nobody\r", b"export ACCESS='nobody'",
+                     b"ACCESS=nobody # for now", b'ACCESS="nobody"\t# or "open"'):
+            with self.subTest(text):
+                file.write_bytes(text)
+                self.assert_refused(run_gavel(environment=environment), 'not "nobody"')
+        file.write_bytes("ACCESS=accounts".encode("utf-16"))
+        self.assert_refused(run_gavel(environment=environment), str(file), "UTF-16")
 
     def test_a_file_of_settings_has_only_names_that_the_help_lists(self):
         file = self.folder / "gavel.conf"

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace gavel {
+
+struct SettingsFile {
+    std::map<std::string, std::string> values;
+    // A sentence for each line that may mean something else than its author thinks.
+    std::vector<std::string> doubts;
+};
+
+// Reads lines `NAME=VALUE` as editors and shell scripts have them: with a byte order mark, any line
+// ends, `export`, quotes around the value, and comments, which begin with `#` after a blank.
+//
+// Earlier releases knew no comments after a value. So a secret keeps its `#`, and so does a path
+// that `exists` with it; both are doubts. `path` names the file in messages. Throws ConfigError.
+SettingsFile parse_settings_file(std::string_view text, const std::string& path,
+                                 const std::function<bool(const std::string&)>& exists);
+
+}  // namespace gavel
