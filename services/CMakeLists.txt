@@ -2,13 +2,13 @@ gavel_library(gavel_contract FOLDER contract
   LINKS gavel_http_client gavel_storage PkgConfig::utf8proc)
 
 gavel_library(gavel_auction_rules FOLDER auction/rules LINKS gavel_base)
-gavel_library(gavel_auction_book FOLDER auction/book auction/book/format
+gavel_library(gavel_auction_book FOLDER auction/book auction/book/format auction/book/ledger
   LINKS gavel_auction_rules gavel_contract)
 gavel_library(gavel_auction_proofs FOLDER auction/proofs LINKS gavel_auction_book)
 gavel_library(gavel_auction_house FOLDER auction/house
   LINKS gavel_auction_proofs gavel_log)
 gavel_library(gavel_auction_attachments FOLDER auction/attachments LINKS gavel_auction_house)
-gavel_library(gavel_auction FOLDER auction/api auction/api/resources
+gavel_library(gavel_auction FOLDER auction/api auction/api/invoices auction/api/resources
   LINKS gavel_auction_attachments gavel_zones)
 
 gavel_library(gavel_accounts FOLDER accounts accounts/release_0_2

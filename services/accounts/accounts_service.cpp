@@ -76,6 +76,7 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
     route("GET", "/names", &AccountsService::read_names);
     route("PUT", "/names/<account>", &AccountsService::set_name);
     route("DELETE", "/names/<account>", &AccountsService::erase_name);
+    route("PUT", "/names/<account>/address", &AccountsService::set_address);
     route("POST", "/audit", &AccountsService::add_to_audit_log);
     route("GET", "/audit", &AccountsService::read_audit_log);
     route("GET", "/audit/rows", &AccountsService::send_audit_rows);
@@ -227,6 +228,18 @@ void AccountsService::set_name(const JSONRequest& request, const Responder& resp
                         "your name stays while you sell a lot, may win one or owe for one: ask "
                         "the house to change it");
     });
+}
+
+void AccountsService::set_address(const JSONRequest& request, const Responder& respond) {
+    const json address = request.object().value("address", json());
+    if (!address.is_string() ||
+        address.get_ref<const std::string&>().size() > limits::max_address_bytes) {
+        throw bad_request("address must be a text of at most " +
+                          std::to_string(limits::max_address_bytes) + " bytes");
+    }
+    const json patch{{"address", address.get_ref<const std::string&>().empty() ? json() : address}};
+    directory_.change(account_of(request), {{"patch", patch}}, respond,
+                      [respond](const Holder&) { respond(no_content()); });
 }
 
 void AccountsService::erase_name(const JSONRequest& request, const Responder& respond) {

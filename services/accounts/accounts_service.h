@@ -68,6 +68,7 @@ class AccountsService : public JSONRequestHandler {
     void describe(const JSONRequest& request, const Responder& respond);
     void read_names(const JSONRequest& request, const Responder& respond);
     void set_name(const JSONRequest& request, const Responder& respond);
+    void set_address(const JSONRequest& request, const Responder& respond);
     void erase_name(const JSONRequest& request, const Responder& respond);
     void add_to_audit_log(const JSONRequest& request, const Responder& respond);
     void read_audit_log(const JSONRequest& request, const Responder& respond);

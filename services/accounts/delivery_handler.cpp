@@ -1,6 +1,7 @@
 #include "services/accounts/delivery_handler.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <utility>
 
@@ -76,6 +77,7 @@ struct DeliveryHandler::Draft {
     std::map<std::uint64_t, Money> amounts = {};  // by auction: that of its last notice
     Holder holder = {};
     std::map<std::uint64_t, MailedLot> lots = {};
+    std::vector<json> invoices = {};
 
     // Adds the lot, unless the notice is outdated.
     void add(std::uint64_t auction_id, const json& auction) {
@@ -175,6 +177,7 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
         }
         draft->holder = holder;
         if (draft->kind == Notice::Kind::unpaid) return read_debts(draft, "");
+        if (draft->kind == Notice::Kind::invoice_issued) return read_invoices(draft);
         read_lots(draft);
     });
 }
@@ -191,6 +194,19 @@ void DeliveryHandler::read_lots(const std::shared_ptr<Draft>& draft) {
     }
 }
 
+// The ids of these notices are those of sales.
+void DeliveryHandler::read_invoices(const std::shared_ptr<Draft>& draft) {
+    if (draft->amounts.empty()) return send(draft);
+    const std::uint64_t sale_id = draft->amounts.extract(draft->amounts.begin()).key();
+    const std::string target = "/sales/" + std::to_string(sale_id) + "/invoices/" +
+                               std::to_string(draft->holder.account) + "?level=linearizable";
+    parts_.directory.ask("GET", target, nullptr, draft->respond, [this, draft](const json& answer) {
+        const json& invoice = answer.at("invoice");
+        if (!invoice.at("documents").empty()) draft->invoices.push_back(invoice);
+        read_invoices(draft);
+    });
+}
+
 void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std::string& after) {
     const std::string target = "/settlement?level=linearizable&bidder=" +
                                percent_encode(name_of_account(draft->holder.account)) +
@@ -203,6 +219,9 @@ void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std:
                 const std::uint64_t id = parse_id(text_member(lot, "auction_id")).value_or(0);
                 draft->lots[id] = {id, lot.at("name"), read_money(lot.at("price"), "price"),
                                    text_member(lot, "currency")};
+                if (lot.contains("owed"))
+                    draft->lots[id].owed =
+                        Money{std::llround(lot["owed"].get<double>() * Money::units_per_whole)};
             }
         }
         const std::string next = text_member(page, "next");
@@ -212,7 +231,7 @@ void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std:
 }
 
 void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
-    if (draft->lots.empty())
+    if (draft->lots.empty() && draft->invoices.empty())
         return draft->respond(delivery_answer("skipped", "it is no longer true"));
     parts_.directory.ask(
         "GET", "/house", nullptr, draft->respond, [this, draft](const json& profile) {
@@ -233,8 +252,11 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
             const MailedLink link{MailedLink::Use::message,
                                   parts_.host.wall_clock_us() + limits::message_link_us,
                                   holder.account, holder.revocations, holder.generation};
-            Mail mail = lots_mail({parts_.public_url, profile, holder.text("language")},
-                                  draft->kind, lots, link.secret(parts_.links), holder.text("key"));
+            const Letterhead head(parts_.public_url, profile, holder.text("language"));
+            const std::string secret = link.secret(parts_.links);
+            Mail mail = lots.empty()
+                            ? invoices_mail(head, draft->invoices, secret, holder.text("key"))
+                            : lots_mail(head, draft->kind, lots, secret, holder.text("key"));
             mail.to = holder.address_for_messages();
             mail.id = draft->id;
             mailer().send(std::move(mail),

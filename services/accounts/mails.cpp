@@ -1,5 +1,7 @@
 #include "services/accounts/mails.h"
 
+#include <algorithm>
+#include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -43,7 +45,8 @@ std::string amount_text(const Letterhead& head, Money amount, const std::string&
 std::string total_text(const Letterhead& head, const std::vector<MailedLot>& lots) {
     std::map<std::string, Money> sums;
     for (const MailedLot& lot : lots) {
-        sums[lot.currency.empty() ? head.currency : lot.currency].units += lot.amount.units;
+        sums[lot.currency.empty() ? head.currency : lot.currency].units +=
+            lot.owed.value_or(lot.amount).units;
     }
     std::string text;
     for (const auto& [currency, sum] : sums) {
@@ -114,6 +117,8 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
             return say(head, "The house has corrected " + name + ". ",
                        "Das Haus hat " + name + " berichtigt. ") +
                    standing_text(head, lot, price);
+        case Kind::invoice_issued:
+        case Kind::invoice_paid:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -135,10 +140,92 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::extended:
         case Kind::prolonged: return say(head, "Extended: ", "Verlängert: ") + what;
         case Kind::corrected: return say(head, "Corrected: ", "Berichtigt: ") + what;
+        case Kind::invoice_issued:
+        case Kind::invoice_paid:
         case Kind::lost:
         case Kind::unsold: break;
     }
     return say(head, "Withdrawn: ", "Zurückgezogen: ") + what;
+}
+
+// Ends with a link to `goal` that signs the reader in, and one to unsubscribe.
+Mail linked_mail(const Letterhead& head, std::string subject, std::string text,
+                 const std::string& goal, const std::string& link,
+                 const std::string& unsubscribe_key) {
+    text += say(head,
+                "\nThis link leads to " + goal + " and signs you in. It works once, within a week:",
+                "\nDieser Link führt zu " + goal +
+                    " und meldet Sie an. Er gilt einmal, für eine Woche:") +
+            "\n\n" + head.public_url + "/#/in/" + link + "\n\n" +
+            say(head, "To get no more mails about lots:", "Keine Mails mehr zu Losen:") + "\n\n" +
+            head.public_url + "/#/unsubscribe/" + unsubscribe_key;
+    Mail mail = signed_mail(head, std::move(subject), text);
+    mail.headers = {
+        {"List-Unsubscribe", "<" + head.public_url + "/api/unsubscribe/" + unsubscribe_key + ">"},
+        {"List-Unsubscribe-Post", "List-Unsubscribe=One-Click"}};
+    return mail;
+}
+
+// ---- Invoices ----------------------------------------------------------------------------------
+
+std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,
+                     const nlohmann::json& sum) {
+    const double value = sum;
+    const std::string code = invoice.at("currency");
+    const auto step =
+        static_cast<double>(find_currency(code).value_or(Currency()).smallest_units());
+    constexpr double most_units = 9e18;
+    const double steps = std::round(std::abs(value) * Money::units_per_whole / step);
+    const std::int64_t units = static_cast<std::int64_t>(std::min(steps, most_units / step)) *
+                               static_cast<std::int64_t>(step);
+    return (value < 0 ? "-" : "") + amount_text(head, {units}, code);
+}
+
+std::string line_text(const Letterhead& head, const nlohmann::json& line) {
+    const std::string kind = line.at("kind");
+    if (kind == "hammer") {
+        return say(head, "Lot ", "Los ") + text_member(line, "lot_number") + ", " +
+               normalize_name(line.at("name"));
+    }
+    if (kind == "premium")
+        return say(head, "Premium on lot ", "Aufgeld auf Los ") + text_member(line, "lot_number");
+    if (kind == "donation") return say(head, "Donation", "Spende");
+    if (kind == "shipping") return say(head, "Shipping", "Versand");
+    return kind == "discount" ? say(head, "Discount", "Nachlass") : say(head, "Charge", "Gebühr");
+}
+
+std::string document_title(const Letterhead& head, const nlohmann::json& document) {
+    return (document.at("kind") == "credit_note" ? say(head, "Credit note ", "Rechnungskorrektur ")
+                                                 : say(head, "Invoice ", "Rechnung ")) +
+           json_text(document.at("number"));
+}
+
+std::string invoice_text(const Letterhead& head, const nlohmann::json& invoice) {
+    const nlohmann::json& document = invoice.at("documents").back();
+    std::string text =
+        document_title(head, document) + ", " + text_member(invoice, "sale_name") + ", " +
+        local_time_text(static_cast<std::int64_t>(document.at("issued_at").get<double>()),
+                        head.time_zone, head.is_german ? "%d.%m.%Y" : "%d %b %Y") +
+        "\n\n";
+    const auto add = [&](const std::string& words, const nlohmann::json& sum) {
+        text += words + ": " + sum_text(head, invoice, sum) + '\n';
+    };
+    for (const auto& line : document.at("lines")) add(line_text(head, line), line.at("amount"));
+    for (const auto& rate : document.at("taxes")) {
+        if (rate.at("percent") == 0) continue;
+        std::string percent = json_text(rate.at("percent"));
+        if (head.is_german) std::replace(percent.begin(), percent.end(), '.', ',');
+        add(say(head, "Tax ", "Steuer ") + percent + " %", rate.at("tax"));
+    }
+    add(say(head, "Total", "Summe"), document.at("total"));
+    text += '\n';
+    if (invoice.at("paid") != 0)
+        add(say(head, "Paid in this sale", "In dieser Auktion bezahlt"), invoice.at("paid"));
+    add(say(head, "Open balance", "Offener Betrag"), invoice.at("balance"));
+    if (invoice.at("balance") > 0)
+        text += say(head, "Reference: ", "Verwendungszweck: ") + text_member(invoice, "reference") +
+                '\n';
+    return text;
 }
 
 }  // namespace
@@ -206,18 +293,20 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
     const std::string goal = is_purchase        ? say(head, "your purchases", "Ihren Käufen")
                              : lots.size() == 1 ? say(head, "the lot", "dem Los")
                                                 : say(head, "the first lot", "dem ersten Los");
-    text += say(head,
-                "\nThis link leads to " + goal + " and signs you in. It works once, within a week:",
-                "\nDieser Link führt zu " + goal +
-                    " und meldet Sie an. Er gilt einmal, für eine Woche:") +
-            "\n\n" + head.public_url + "/#/in/" + place + "/" + link_secret + "\n\n" +
-            say(head, "To get no more mails about lots:", "Keine Mails mehr zu Losen:") + "\n\n" +
-            head.public_url + "/#/unsubscribe/" + unsubscribe_key;
-    Mail mail = signed_mail(head, subject_about(head, kind, lots), text);
-    mail.headers = {
-        {"List-Unsubscribe", "<" + head.public_url + "/api/unsubscribe/" + unsubscribe_key + ">"},
-        {"List-Unsubscribe-Post", "List-Unsubscribe=One-Click"}};
-    return mail;
+    return linked_mail(head, subject_about(head, kind, lots), text, goal, place + "/" + link_secret,
+                       unsubscribe_key);
+}
+
+Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
+                   const std::string& link_secret, const std::string& unsubscribe_key) {
+    std::string text;
+    for (const auto& invoice : invoices)
+        text += (text.empty() ? "" : "\n") + invoice_text(head, invoice);
+    return linked_mail(head,
+                       document_title(head, invoices.back().at("documents").back()) +
+                           say(head, " from ", " von ") + head.house,
+                       text, say(head, "all your invoices", "all Ihren Rechnungen"),
+                       "purchases/" + link_secret, unsubscribe_key);
 }
 
 std::string push_text(const Letterhead& head, Kind kind, std::vector<MailedLot> lots) {

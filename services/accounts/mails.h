@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,8 @@ struct MailedLot {
     // After a correction: what the lot is for the reader now.
     enum class Standing : std::uint8_t { trails, leads, leads_again, has_won, owes_nothing };
     Standing standing = Standing::trails;
+    // In a reminder, of a lot in a sale: its share of the invoice's balance.
+    std::optional<Money> owed = {};
 };
 
 // One mail for notices of one kind about one or more lots. It has a link that signs the reader in
@@ -49,6 +52,11 @@ struct MailedLot {
 // REQUIRES: there are lots
 Mail lots_mail(const Letterhead& head, Notice::Kind kind, const std::vector<MailedLot>& lots,
                const std::string& link_secret, const std::string& unsubscribe_key);
+
+// The same for a buyer's invoices, as the API has them. It has the last document of each.
+// REQUIRES: there are invoices, and each has a document
+Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
+                   const std::string& link_secret, const std::string& unsubscribe_key);
 
 // The same for a notification on a phone, as JSON: {title, body, path}. It names only the first
 // lots.

@@ -38,6 +38,7 @@ SignInHandler::SignInHandler(Parts parts)
     route("POST", "/sign_in/provider", &SignInHandler::begin_with_provider);
     route("PUT", "/sign_in/<account>", &SignInHandler::add_identity);
     route("PATCH", "/sign_in/<account>", &SignInHandler::change_account);
+    route("PUT", "/sign_in/<account>/email", &SignInHandler::give_address);
     route("POST", "/unsubscribe/<key>", &SignInHandler::unsubscribe);
 }
 
@@ -79,6 +80,22 @@ void SignInHandler::add_identity(const JSONRequest& request, const Responder& re
     if (!subject.empty()) patch["subjects"][subject] = true;
     parts_.directory.change(account_of(request), {{"patch", patch}}, respond,
                             [respond](const Holder&) { respond(no_content()); });
+}
+
+// From the desk, for a guest without an address. Only its holder can replace one.
+void SignInHandler::give_address(const JSONRequest& request, const Responder& respond) {
+    const auto give = [this, respond, email = read_email(request.object())](const Holder& holder) {
+        const std::string known = holder.text("email");
+        if (email_identity(known) == email_identity(email)) return respond(no_content());
+        if (!known.empty()) {
+            throw HTTPError({409, "has_address"},
+                            "this account has an address, which only its holder can change");
+        }
+        parts_.directory.change(holder.account,
+                                {{"patch", with_address(email, "")}, {"if_record", holder.record}},
+                                respond, [respond](const Holder&) { respond(no_content()); });
+    };
+    parts_.directory.read(account_of(request), respond, give);
 }
 
 void SignInHandler::unsubscribe(const JSONRequest& request, const Responder& respond) {

@@ -55,6 +55,7 @@ class SignInHandler : public JSONRequestHandler {
     void prove(const JSONRequest& request, const Responder& respond);
     void add_identity(const JSONRequest& request, const Responder& respond);
     void change_account(const JSONRequest& request, const Responder& respond);
+    void give_address(const JSONRequest& request, const Responder& respond);
     void unsubscribe(const JSONRequest& request, const Responder& respond);
     void use_passkey(const nlohmann::json& object, const Responder& respond);
     // The members of a person with this address.

@@ -37,6 +37,7 @@ inline constexpr std::size_t max_description_bytes = 10'000;         // a longer
 inline constexpr std::size_t max_category_bytes = 60;                // a longer category: 400
 inline constexpr std::size_t max_donor_bytes = 200;                  // a longer donor: 400
 inline constexpr std::size_t max_images = 8;                         // more images of a lot: 400
+inline constexpr std::size_t max_bulk_auctions = 200;                // more lots in a request: 400
 inline constexpr std::size_t max_bulk_bids = 1'000;                  // more bids in a request: 400
 inline constexpr std::int64_t max_duration_seconds = 3'155'760'000;  // above 100 years: 400
 // The answer to a bulk request contains the auction after each bid, so its size grows with the
@@ -96,6 +97,18 @@ inline constexpr std::int64_t max_lot_offer_seconds = 30 * 24 * 3'600;  // longe
 inline constexpr std::size_t max_settlement_page = 1'000;  // lots; a higher ?limit=: 400
 // The answer as CSV has the lots up to this number, and the header Gavel-Truncated.
 inline constexpr std::size_t max_settlement_csv_lots = 100'000;
+
+// ---- The file of settings ---------------------------------------------------------------------
+inline constexpr std::size_t max_settings_file_bytes = 1024 * 1024;  // a longer one is refused
+
+// ---- Invoices -------------------------------------------------------------------------------
+inline constexpr std::size_t max_fee_tiers = 20;       // more: 400
+inline constexpr std::size_t max_free_lines = 200;     // of a buyer in a sale; a further one: 409
+inline constexpr std::size_t max_payments = 1'000;     // likewise
+inline constexpr std::size_t max_documents = 1'000;    // likewise
+inline constexpr std::size_t max_address_bytes = 500;  // a longer postal address: 400
+inline constexpr std::size_t max_invoiced_title_bytes = 200;   // of a lot; a longer one is cut
+inline constexpr std::size_t parties_published_at_once = 200;  // to PostgreSQL
 
 // ---- Idempotency keys -----------------------------------------------------------------------
 inline constexpr std::size_t max_idempotency_keys = 1'000'000 / table_divisor;  // a new key: 503
@@ -216,7 +229,10 @@ inline constexpr std::int64_t cookie_seconds = 30 * 24 * 3'600;
 inline constexpr std::int64_t privileged_cookie_seconds = 12 * 3'600;  // of the staff
 // The highest sum of what an account without a limit has committed to pay. A further bid: 409.
 inline constexpr std::int64_t max_committed_units = 1'000 * max_money_units;
-inline constexpr std::uint32_t max_open_auctions = 1'000;        // of an account; a new one: 409
+inline constexpr std::uint32_t max_open_auctions = 1'000;  // of an account; a new one: 409
+// The same if an operator creates the auction, or names the account as its seller.
+inline constexpr std::uint32_t max_open_auctions_by_house = 100'000;
+inline constexpr std::uint64_t max_desk_keys_a_day = 100'000;    // of an operator or clerk
 inline constexpr std::uint64_t max_account_keys_a_day = 10'000;  // idempotency keys; a new one: 429
 // Names of an auction in which another spelling of a bidder's name is searched, the newest first.
 inline constexpr std::size_t max_compared_names = 1'000;

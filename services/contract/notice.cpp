@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 
 #include "common/base/json.h"
 #include "common/base/json_text.h"
@@ -11,8 +12,9 @@
 namespace gavel {
 
 const char* to_string(Notice::Kind kind) {
-    constexpr std::array names = {"won",     "outbid", "lost",      "unsold",   "extended",
-                                  "offered", "unpaid", "prolonged", "corrected"};
+    constexpr std::array names = {"won",       "outbid",         "lost",        "unsold",
+                                  "extended",  "offered",        "unpaid",      "prolonged",
+                                  "corrected", "invoice_issued", "invoice_paid"};
     return names.at(static_cast<std::size_t>(kind));
 }
 
@@ -26,15 +28,18 @@ std::optional<Notice::Kind> parse_notice_kind(std::string_view text) {
 void append_members(std::string& out, const Notice& notice) {
     out += R"("kind":")";
     out += to_string(notice.kind);
-    out += R"(","auction_id":")";
+    out += notice.is_about_invoice() ? R"(","sale_id":")" : R"(","auction_id":")";
     out += std::to_string(notice.auction_id);
     out += R"(","recipient":)";
     append_json_string(out, notice.recipient);
     out += R"(,"amount":)";
-    out += format_decimal({notice.amount.units, Money::Notation::decimal});
+    if (notice.amount.units < 0) out += '-';  // a credit note
+    out += format_decimal({std::abs(notice.amount.units), Money::Notation::decimal});
     out += R"(,"time":)";
     append_json_seconds(out, notice.time_us);
-    if (!notice.reason.empty()) {
+    if (notice.is_about_invoice()) {
+        out += R"(,"number":)" + (notice.reason.empty() ? "null" : notice.reason);
+    } else if (!notice.reason.empty()) {
         out += R"(,"reason":)";
         append_json_string(out, notice.reason);
     }

@@ -27,10 +27,15 @@ struct Notice {
         unpaid,     // a reminder, about no single auction
         prolonged,  // `extended`, for a bidder who does not lead
         corrected,  // public; `reason` says how the house's correction concerns the recipient
+        // Only for the buyer, and for webhooks that request them. `auction_id` is the sale's id,
+        // and `reason` the number of the document, or "".
+        invoice_issued,
+        invoice_paid,
     };
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};
+    static constexpr Kind invoice_kinds[] = {Kind::invoice_issued, Kind::invoice_paid};
 
     Kind kind = Kind::won;
     // Of the event that caused it.
@@ -42,6 +47,8 @@ struct Notice {
     Money amount;           // the price; offered: what the lot would cost the recipient
     std::string reason;     // won, lost, unsold: reason_of() the status; corrected: a code
     std::int64_t closing_time_us = 0;  // extended: the new end, Unix time
+
+    bool is_about_invoice() const { return kind >= Kind::invoice_issued; }
 };
 
 // The setting in the log that has the progress of mails. Mails are sent from its entry on.

@@ -1,6 +1,7 @@
 #include "services/contract/person.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/json.h"
 #include "common/http/response.h"
@@ -78,6 +79,25 @@ nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch
         throw HTTPError(409, "this account has too much data: delete a passkey first");
     }
     return person;
+}
+
+nlohmann::json addressee_at(const nlohmann::json& person, std::uint64_t version) {
+    const auto former = person.value("former", nlohmann::json::array());
+    const auto found = std::find_if(former.begin(), former.end(), [version](const auto& one) {
+        return one.is_object() && one.value("through", nlohmann::json()) >= version;
+    });
+    const nlohmann::json& source = found == former.end() ? person : *found;
+    return {{"name", text_member(source, "name")}, {"address", text_member(source, "address")}};
+}
+
+void keep_addressee(nlohmann::json& after, const nlohmann::json& before,
+                    std::uint64_t invoiced_version) {
+    if (invoiced_version == 0) return;
+    if (before.contains("former")) after["former"] = before["former"];
+    nlohmann::json invoiced = addressee_at(before, invoiced_version);
+    if (invoiced == addressee_at(after, invoiced_version)) return;
+    invoiced["through"] = invoiced_version;
+    after["former"].push_back(std::move(invoiced));
 }
 
 nlohmann::json summary_of_person(const nlohmann::json& person) {

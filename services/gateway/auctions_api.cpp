@@ -14,6 +14,7 @@
 #include "common/http/static_files.h"
 #include "services/contract/input.h"
 #include "services/contract/json_reader.h"
+#include "services/gateway/bulk_create.h"
 #include "services/gateway/routes/request_parts.h"
 
 namespace gavel::gateway {
@@ -22,12 +23,8 @@ namespace {
 // For lists that do not come from the view, and so have no index.
 Responder tagging_content(Headers known, const Responder& respond) {
     return Responder([known = std::move(known), respond](Response answer) {
-        if (answer.status != 200) return respond(std::move(answer));
-        const std::string etag = '"' + std::to_string(fnv1a(answer.body)) + '"';
-        if (has_current(known, etag)) answer = not_modified();
-        answer.headers.set("ETag", etag);
-        answer.headers.set("Cache-Control", "no-cache");
-        respond(std::move(answer));
+        respond(answer.status == 200 ? with_content_tag(known, std::move(answer))
+                                     : std::move(answer));
     });
 }
 
@@ -60,6 +57,10 @@ WritePath::Callback with_current_price(const AuctionsView& view, std::uint64_t a
 
 void AuctionsAPI::create(const JSONRequest& request, const Responder& respond) {
     writes_.create(request, request.object(), respond);
+}
+
+void AuctionsAPI::create_many(const JSONRequest& request, const Responder& respond) {
+    create_auctions(writes_, lifetime_, request, respond);
 }
 
 void AuctionsAPI::edit(const JSONRequest& request, const Responder& respond) {

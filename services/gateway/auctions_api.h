@@ -24,6 +24,7 @@ class AuctionsAPI {
         : loop_(loop), view_(view), writes_(writes), relay_(relay), activity_(activity) {}
 
     void create(const JSONRequest& request, const Responder& respond);
+    void create_many(const JSONRequest& request, const Responder& respond);
     void edit(const JSONRequest& request, const Responder& respond);
     void place_bid(const JSONRequest& request, const Responder& respond);
     void place_bids(const JSONRequest& request, const Responder& respond);

@@ -49,8 +49,8 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       house_({loop_, clients.auctions, view_, writes_, lookup_, cluster_, status_, activity_,
               [this] { return readiness(); }, clients.public_url}),
       go_routes_(go_routes(go_), lookup_, clients.access),
-      rest_routes_(rest_routes({auctions_, stream_, settlement_, relay_, house_, accounts_,
-                                credentials_, images_}),
+      rest_routes_(rest_routes({auctions_, stream_, settlement_, invoices_, relay_, house_,
+                                accounts_, credentials_, images_}),
                    lookup_, clients.access, &go_routes_),
       bidding_probe_(loop_, limits::probe_timeout_ms, [&auctions = clients.auctions] {
           return std::vector<SharedProbe::Target>{{&auctions}};

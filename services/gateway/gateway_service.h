@@ -25,6 +25,7 @@
 #include "services/gateway/go_dialect_handler.h"
 #include "services/gateway/house_api.h"
 #include "services/gateway/images_api.h"
+#include "services/gateway/invoices_api.h"
 #include "services/gateway/relay_api.h"
 #include "services/gateway/routes/route_handler.h"
 #include "services/gateway/settlement_api.h"
@@ -103,6 +104,7 @@ class GatewayService : public JSONRequestHandler {
     Activity activity_;
     SettlementAPI settlement_;
     RelayAPI relay_;
+    InvoicesAPI invoices_{view_, writes_, relay_};
     AuctionsAPI auctions_;
     StreamAPI stream_;
     HouseAPI house_;

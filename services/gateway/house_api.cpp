@@ -21,11 +21,7 @@ const EmbeddedFiles& embedded_files();  // openapi.json, and the page that shows
 namespace {
 
 Response house_answer(const Headers& known, const std::string& body) {
-    const std::string etag = '"' + std::to_string(fnv1a(body)) + '"';
-    Response answer = has_current(known, etag) ? not_modified() : JSONResponse::rendered(200, body);
-    answer.headers.set("ETag", etag);
-    answer.headers.set("Cache-Control", "no-cache");  // caches must revalidate it
-    return answer;
+    return with_content_tag(known, JSONResponse::rendered(200, body));
 }
 
 Response see_other(const char* location) {

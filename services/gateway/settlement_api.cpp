@@ -91,11 +91,17 @@ std::string time_in(const json& object, const char* name) {
     return utc_text(static_cast<std::int64_t>(found->get<double>()), "%Y-%m-%d %H:%M:%S");
 }
 
+// "" when the object has none.
+std::string digits_in(const json& object, const char* name) {
+    return object.contains(name) ? json_text(object[name]) : "";
+}
+
 }  // namespace
 
 struct SettlementAPI::Table {
     // Spreadsheets need the byte order mark to recognise UTF-8.
-    std::string text = "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected\r\n";
+    std::string text =
+        "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email\r\n";
     std::size_t lots = 0;
 
     void add(const json& row) {
@@ -110,7 +116,10 @@ struct SettlementAPI::Table {
                 price == lot.end() ? "" : format_decimal(read_money(*price, "price")),
                 text_member(lot, "currency"),
                 time_in(settlement, "paid_at"),
-                time_in(settlement, "collected_at")};
+                time_in(settlement, "collected_at"),
+                text_member(lot, "lot_number").empty() ? digits_in(lot, "lot")
+                                                       : text_member(lot, "lot_number"),
+                text_member(row, "email")};
             for (const auto& one : cells) (text += cell(one)) += ',';
             text.pop_back();
             text += "\r\n";
@@ -190,7 +199,7 @@ void SettlementAPI::answer_with_table(const JSONRequest& request,
               lifetime_.guard(add));
 }
 
-// Without accounts the lots of each name are public.
+// Without accounts the lots of each name are public, but not their invoices.
 AfterCheck SettlementAPI::list_own(const JSONRequest& request) {
     const std::string name = normalize_name(request.query("bidder").value_or(""));
     const std::string query = page_query(request);
@@ -202,7 +211,8 @@ AfterCheck SettlementAPI::list_own(const JSONRequest& request) {
             throw unauthorized(account_needed_message);
         }
         if (bidder.empty()) throw bad_request("bidder is required");
-        read_page(request, "&bidder=" + percent_encode(bidder) + query, answer,
+        read_page(request,
+                  "&bidder=" + percent_encode(bidder) + query + (caller ? "" : "&public=1"), answer,
                   [](const json& page, const Responder& next) { next(page_answer(page)); });
     };
 }

@@ -142,6 +142,8 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
     if (options_.database) {
         publisher_ = std::make_unique<EventPublisher>(host_, house_->feed(), *options_.database,
                                                       [this] { return leads(); });
+        ledger_publisher_ = std::make_unique<LedgerPublisher>(
+            host_, house_->live(), *options_.database, [this] { return leads(); });
     }
     return *house_;
 }

@@ -26,6 +26,7 @@
 #include "services/gateway/status.h"
 #include "services/node/common_rules.h"
 #include "services/node/event_publisher.h"
+#include "services/node/ledger_publisher.h"
 
 namespace gavel {
 
@@ -142,10 +143,11 @@ class AuctionNode : public JSONRequestHandler {
     std::unique_ptr<auction::Attachments> attachments_;
     std::unique_ptr<auction::AuctionHandler> auction_handler_;
     std::unique_ptr<two_phase::ParticipantHandler> participant_handler_;
-    std::unique_ptr<EventPublisher> publisher_;     // null without a database
-    const JSONRequestHandler* notifier_ = nullptr;  // null: it runs in another process
-    const JSONRequestHandler* accounts_ = nullptr;  // likewise
-    bool has_marked_lots_ = false;                  // as the leader; see RequireAccounts
+    std::unique_ptr<EventPublisher> publisher_;          // null without a database
+    std::unique_ptr<LedgerPublisher> ledger_publisher_;  // likewise
+    const JSONRequestHandler* notifier_ = nullptr;       // null: it runs in another process
+    const JSONRequestHandler* accounts_ = nullptr;       // likewise
+    bool has_marked_lots_ = false;                       // as the leader; see RequireAccounts
     TimerId clock_timer_;
     CommonRules rules_{auction::Command::current_rules_version};
     bool has_asked_rules_ = false;  // as the leader; each node has answered or failed to

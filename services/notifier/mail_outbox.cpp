@@ -35,9 +35,11 @@ std::optional<std::uint64_t> MailOutbox::since_index() {
 // Of the lots that a bidder has lost, only a cancelled one is worth a message.
 void MailOutbox::enqueue(std::int64_t first_new_notice) {
     using Kind = Notice::Kind;
-    constexpr NoticeKinds mailed = bit_of(Kind::won) | bit_of(Kind::outbid) |
-                                   bit_of(Kind::offered) | bit_of(Kind::unpaid) |
-                                   bit_of(Kind::prolonged) | bit_of(Kind::corrected);
+    constexpr NoticeKinds mailed =
+        bit_of(Kind::won) | bit_of(Kind::outbid) | bit_of(Kind::offered) | bit_of(Kind::unpaid) |
+        bit_of(Kind::prolonged) | bit_of(Kind::corrected) | bit_of(Kind::invoice_issued);
+    constexpr NoticeKinds pushed =
+        mailed & ~bit_of(Kind::unpaid) & ~bit_of(Kind::prolonged) & ~bit_of(Kind::invoice_issued);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
         " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind = 0, ?3, ?4)"
@@ -48,9 +50,8 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
         " OR notices.idx IN (SELECT value FROM json_each(webhooks.open_idx)))"
         " WHERE webhooks.id = ?1 AND off_reason = ''",
         transport_, first_new_notice, limits::win_delay_us, limits::message_delay_us,
-        transport_ == push_transport ? mailed & ~bit_of(Kind::unpaid) & ~bit_of(Kind::prolonged)
-                                     : mailed,
-        static_cast<int>(Kind::lost), reason_of(AuctionStatus::cancelled));
+        transport_ == push_transport ? pushed : mailed, static_cast<int>(Kind::lost),
+        reason_of(AuctionStatus::cancelled));
 }
 
 MailOutbox::Due MailOutbox::due(std::int64_t now_us, const std::set<std::string>& busy,
@@ -156,7 +157,7 @@ nlohmann::json MailOutbox::describe() {
         body["mails"].push_back(
             {{"account", parse_account_name(notice.recipient).value_or(house_account)},
              {"kind", to_string(notice.kind)},
-             {"auction_id", notice.auction_id == 0
+             {"auction_id", notice.auction_id == 0 || notice.is_about_invoice()
                                 ? nlohmann::json()
                                 : nlohmann::json(std::to_string(notice.auction_id))},
              {"time", static_cast<double>(notice.time_us) / 1e6},

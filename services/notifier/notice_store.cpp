@@ -125,8 +125,9 @@ std::string NoticeRow::message_id() const {
 }
 
 std::string NoticeRow::message() const {
-    std::string out = R"({"type":"auction.)";
-    out += to_string(notice.kind);
+    std::string type = to_string(notice.kind);
+    std::replace(type.begin(), type.end(), '_', '.');  // "invoice.paid"
+    std::string out = R"({"type":")" + (notice.is_about_invoice() ? type : "auction." + type);
     out += R"(","timestamp":")";
     out += utc_text(notice.time_us / 1'000'000, "%Y-%m-%dT%H:%M:%SZ");  // RFC 3339
     out += R"(","position":)";

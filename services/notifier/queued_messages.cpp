@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/bytes.h"
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "services/contract/account.h"
@@ -23,6 +24,16 @@ std::optional<std::deque<Notice>> messages_in(const ServiceResult& result) {
             notice.time_us = queued.at("time_us");
             for (const AccountNumber account : queued.at("accounts")) {
                 notice.recipient = name_of_account(account);
+                notices.push_back(notice);
+            }
+            for (const auto& invoice : queued.value("invoices", nlohmann::json::array())) {
+                const std::uint64_t number = invoice.at("number");
+                notice.auction_id = invoice.at("sale_id");
+                notice.recipient = invoice.at("buyer");
+                notice.amount.units = invoice.at("units");
+                notice.reason = number == 0 ? "" : std::to_string(number);
+                // One entry can pay a buyer's invoices of several sales.
+                notice.n = static_cast<std::uint32_t>(fnv1a(std::to_string(notice.auction_id)));
                 notices.push_back(notice);
             }
         }

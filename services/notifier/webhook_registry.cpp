@@ -53,11 +53,17 @@ std::string read_url(const json& object, bool allow_private) {
     return text;
 }
 
-NoticeKinds bit_named(std::string_view name) {
+// Those of invoices are private, so only webhooks can have them.
+NoticeKinds bit_named(std::string_view name, bool is_for_webhook) {
     if (const auto kind = parse_notice_kind(name)) return bit_of(*kind);
     std::string known;
     for (const auto kind : Notice::kinds) {
         known += std::string(known.empty() ? "" : ", ") + to_string(kind);
+    }
+    for (const auto kind : Notice::invoice_kinds) {
+        if (!is_for_webhook) break;
+        if (name == to_string(kind)) return bit_of(kind);
+        known += std::string(", ") + to_string(kind);
     }
     throw bad_request("kinds must be one or more of: " + known);
 }
@@ -69,7 +75,7 @@ NoticeKinds kinds_of(const json& object) {
     NoticeKinds kinds = 0;
     for (const auto& name : *found) {
         if (!name.is_string()) throw bad_request("kinds must be a list of texts");
-        kinds |= bit_named(name.get<std::string>());
+        kinds |= bit_named(name.get<std::string>(), true);
     }
     return kinds;
 }
@@ -167,7 +173,7 @@ NoticeKinds read_kinds(std::string_view list) {
     NoticeKinds kinds = 0;
     for (;;) {
         const auto name = list.substr(0, list.find(','));
-        kinds |= bit_named(name);
+        kinds |= bit_named(name, false);
         if (name.size() == list.size()) return kinds;
         list.remove_prefix(name.size() + 1);
     }
@@ -175,9 +181,11 @@ NoticeKinds read_kinds(std::string_view list) {
 
 nlohmann::ordered_json webhook_json(const Webhook& webhook, bool with_secret) {
     auto kinds = nlohmann::ordered_json::array();
-    for (const auto kind : Notice::kinds) {
+    const auto add = [&](Notice::Kind kind) {
         if ((webhook.kinds & bit_of(kind)) != 0) kinds.push_back(to_string(kind));
-    }
+    };
+    for (const auto kind : Notice::kinds) add(kind);
+    for (const auto kind : Notice::invoice_kinds) add(kind);
     const bool is_on = webhook.off_reason.empty();
     nlohmann::ordered_json out{{"id", webhook.id},
                                {"url", webhook.url},

@@ -40,6 +40,7 @@ class FilledDatabase : public LogDatabase {
     std::optional<CommandLog::Snapshot> read_snapshot() override { return std::nullopt; }
     void store_snapshot(Position, const std::string&) override {}
     Index store_events(Index, Index, const std::string&) override { return 0; }
+    void store_ledgers(Index, const std::string&) override {}
     AttachmentTable& attachments() override { throw std::logic_error("a log needs none"); }
     void interrupt() override {}
 

@@ -45,6 +45,10 @@ class LogDatabase {
     // stored, and no later ones. Returns the index up to which they are stored then.
     virtual Index store_events(Index after, Index through, const std::string& events) = 0;
 
+    // Stores private invoices and statements as they are after this entry, unless later ones are
+    // stored. `parties`: JSON objects {invoice, statement} with commas between.
+    virtual void store_ledgers(Index index, const std::string& parties) = 0;
+
     // The pictures and the records of people. REQUIRES: open() has returned
     virtual AttachmentTable& attachments() = 0;
 

@@ -97,6 +97,14 @@ FROM jsonb_to_recordset(($3::text)::jsonb) AS event (auction_id bigint, index bi
     retracted_by text, terms jsonb, moment jsonb, marks jsonb)
 WHERE EXISTS (SELECT FROM moved))";
 
+constexpr const char* store_ledgers_sql = R"(
+INSERT INTO gavel.ledgers AS stored (sale_id, bidder, index, invoice, statement)
+SELECT (invoice ->> 'sale_id')::bigint, invoice ->> 'bidder', $1::bigint, invoice, statement
+FROM jsonb_to_recordset(($2::text)::jsonb) AS party (invoice jsonb, statement jsonb)
+ON CONFLICT (sale_id, bidder) DO UPDATE
+SET index = excluded.index, invoice = excluded.invoice, statement = excluded.statement
+WHERE stored.index < excluded.index)";
+
 constexpr const char* database_name = "the PostgreSQL schema gavel";
 constexpr Epoch imported_epoch = 1;
 constexpr const char* import_epoch_sql =
@@ -134,6 +142,7 @@ void begin_tables(PostgresConnection& connection, const std::string& log_id) {
     connection.run_script(schema);
     connection.run_script(attachments_schema);
     connection.run_script(auctions_view);
+    connection.run_script(treasury_schema);
     const auto version = static_cast<std::uint64_t>(migrations.current_version());
     connection.run({{create_log_sql, {Value::text(log_id), Value::number(version)}}});
 }
@@ -377,6 +386,14 @@ Index PostgresDatabase::store_events(Index after, Index through, const std::stri
              {store_events_sql, {Value::number(after), Value::number(through), Value::text(json)}},
              {log_sql}});
         return answers.back().number(0, 2);
+    });
+}
+
+void PostgresDatabase::store_ledgers(Index index, const std::string& parties) {
+    with_archive([&](PostgresConnection& connection) {
+        const std::string json = connection.storable(without_zeros("[" + parties + "]"));
+        connection.run(
+            {{derived_sql}, {store_ledgers_sql, {Value::number(index), Value::text(json)}}});
     });
 }
 

@@ -27,6 +27,7 @@ class PostgresDatabase : public LogDatabase {
     std::optional<CommandLog::Snapshot> read_snapshot() override;
     void store_snapshot(Position position, const std::string& state) override;
     Index store_events(Index after, Index through, const std::string& events) override;
+    void store_ledgers(Index index, const std::string& parties) override;
     AttachmentTable& attachments() override { return attachments_; }
     void interrupt() override { interrupted_ = true; }
 

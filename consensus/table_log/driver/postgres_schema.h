@@ -46,10 +46,54 @@ LEFT JOIN LATERAL
 COMMENT ON VIEW gavel.auctions IS 'Each auction as everybody sees it now';
 )";
 
+inline constexpr const char* treasury_schema = R"(
+CREATE TABLE gavel.ledgers (
+    sale_id bigint,
+    bidder text,
+    index bigint NOT NULL,
+    invoice jsonb NOT NULL,
+    statement jsonb NOT NULL,
+    PRIMARY KEY (sale_id, bidder)
+);
+COMMENT ON TABLE gavel.ledgers IS
+    'The private invoices and statements of all sales; read them through the views treasury_*';
+
+CREATE VIEW gavel.treasury_invoices AS
+SELECT sale_id, bidder, i.* FROM gavel.ledgers, jsonb_to_record(invoice) AS i (sale_name text,
+    currency text, number bigint, hammer numeric, premium numeric, tax numeric, total numeric,
+    paid numeric, balance numeric)
+WHERE invoice -> 'lines' <> '[]' OR invoice -> 'documents' <> '[]' OR invoice -> 'payments' <> '[]';
+COMMENT ON VIEW gavel.treasury_invoices IS 'The present position of each buyer in each sale';
+
+CREATE VIEW gavel.treasury_documents AS
+SELECT sale_id, bidder, invoice ->> 'currency' AS currency, d.number, d.kind,
+    to_timestamp(d.issued_at) AS issued_at, d.hammer, d.premium, d.tax, d.total, d.taxes, d.lines
+FROM gavel.ledgers, jsonb_to_recordset(invoice -> 'documents') AS d (number bigint, kind text,
+    issued_at double precision, hammer numeric, premium numeric, tax numeric, total numeric,
+    taxes jsonb, lines jsonb);
+COMMENT ON VIEW gavel.treasury_documents IS 'Issued invoices and credit notes';
+
+CREATE VIEW gavel.treasury_payments AS
+SELECT sale_id, bidder, invoice ->> 'currency' AS currency, l.is_payout, p.amount, p.method,
+    to_timestamp(p.time) AS time, p."by" AS entered_by
+FROM gavel.ledgers,
+    LATERAL (VALUES (false, invoice -> 'payments'), (true, statement -> 'payouts'))
+        AS l (is_payout, list),
+    jsonb_to_recordset(l.list) AS p (amount numeric, method text, time double precision, "by" text);
+COMMENT ON VIEW gavel.treasury_payments IS 'Payments of buyers, and payouts to consignors';
+
+CREATE VIEW gavel.treasury_statements AS
+SELECT sale_id, bidder, s.* FROM gavel.ledgers, jsonb_to_record(statement) AS s (sale_name text,
+    currency text, hammer numeric, commission numeric, tax numeric, total numeric, paid numeric,
+    balance numeric)
+WHERE statement -> 'lots' <> '[]';
+COMMENT ON VIEW gavel.treasury_statements IS 'What each consignor gets from each sale';
+)";
+
 // The version is in gavel.log. Services of the release before may still use the tables while a step
 // runs, and after it.
 inline const Migrations migrations{.oldest_version = 1,
-                                   .steps = {attachments_schema, auctions_view}};
+                                   .steps = {attachments_schema, auctions_view, treasury_schema}};
 
 // The other tables and views of a log. Their comments are shown by \d+ in psql.
 inline constexpr const char* schema = R"(

@@ -89,7 +89,7 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::sale_paused: return {{{409, "sale_paused"}, "the sale is paused"}};
         case OutcomeCode::sale_has_bids:
             return {{{409, "sale_has_bids"},
-                     "only a rehearsal or a sale without bids can be discarded"}};
+                     "only a rehearsal or a sale without bids and invoices can be discarded"}};
         case OutcomeCode::sale_has_lots:
             return {{{409, "sale_has_lots"}, "the currency of a sale with lots cannot be changed"}};
         case OutcomeCode::sale_full:
@@ -101,7 +101,7 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::breaks_sale:
             return {{{400, "breaks_sale"},
                      "a lot of a sale has the sale's currency, and keeps an end once it is open; "
-                     "only such a lot has a lot_number"}};
+                     "only such a lot has a lot_number and a hammer_tax_percent"}};
         case OutcomeCode::terms_not_accepted:
             return {{{409, "terms_not_accepted"},
                      "accept the terms of the sale first, with POST /api/sales/ID/terms/accept"}};
@@ -129,6 +129,23 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{403, "not_own_entry"},
                      "a clerk can undo only the own last entry for a lot, within a minute: ask an "
                      "operator"}};
+        case OutcomeCode::fees_rise:
+            return {{{409, "fees_rise"},
+                     "after the first bid, the premium and the taxes of fees cannot rise"}};
+        case OutcomeCode::fee_too_fine:
+            return {{{400, "too_fine"}, "lot_fee of fees has more decimals than the currency"}};
+        case OutcomeCode::above_balance:
+            return {{{409, "above_balance"}, "amount is above the open balance"}};
+        case OutcomeCode::above_paid:
+            return {{{409, "above_paid"}, "amount is a refund of more than was paid"}};
+        case OutcomeCode::above_total:
+            return {{{409, "above_total"}, "amount is a discount of more than the total"}};
+        case OutcomeCode::no_such_line: return {{404, "the invoice has no such line"}};
+        case OutcomeCode::invoice_full:
+            return {{{409, "invoice_full"},
+                     "an invoice has at most 200 free lines, 1,000 payments and 1,000 documents"}};
+        case OutcomeCode::other_winner:
+            return {{{409, "other_winner"}, "bidder is not the winner of this lot"}};
         case OutcomeCode::over_limit:
             return {
                 {ErrorStatus::in_header_only(409, "over_limit"), "This bid exceeds your limit"}};

@@ -39,8 +39,11 @@ const JSONRequestHandler& AuctionHandler::handler_of(std::string_view resource,
     if (resource == "feed" || resource == "log" || resource == "archive") return *log_;
     if (resource == "two_phase" || resource == "transactions") return *transactions_;
     if (resource == "settings" || resource == "house" || resource == "messages") return *settings_;
+    if (resource == "me" || part == "invoices" || part == "statements" || part == "report")
+        return *invoices_;
     if (resource == "sales") return *sales_;
-    if (resource == "people") return *people_;
+    if (resource == "reserves") return *auctions_;
+    if (resource == "people") return *persons_;
     if (resource == "attachments") return *attachments_;
     if (resource == "settlement") return *settlement_;
     return resource == "images" ? *images_ : *accounts_;

@@ -36,6 +36,7 @@ class AuctionHandler : public JSONRequestHandler {
     AuctionHouse& house_;
     ImageLibrary image_library_;
     Submitter submitter_;
+    People people_{image_library_.attachments()};
     const std::unique_ptr<JSONRequestHandler> auctions_ = auctions_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> bids_ = bids_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> sales_ = sales_handler(submitter_);
@@ -44,8 +45,10 @@ class AuctionHandler : public JSONRequestHandler {
     const std::unique_ptr<JSONRequestHandler> settings_ = settings_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> accounts_ = accounts_handler(submitter_);
     const std::unique_ptr<JSONRequestHandler> images_ = images_handler(submitter_, image_library_);
-    const std::unique_ptr<JSONRequestHandler> people_ =
-        people_handler(submitter_, image_library_.attachments());
+    const std::unique_ptr<JSONRequestHandler> persons_ =
+        people_handler(submitter_, image_library_.attachments(), people_);
+    const std::unique_ptr<JSONRequestHandler> invoices_ =
+        invoices_handler(submitter_, image_library_.attachments(), people_);
     const std::unique_ptr<JSONRequestHandler> attachments_ =
         attachments_handler(image_library_.attachments());
     const std::unique_ptr<JSONRequestHandler> log_ = log_handler(house_);

@@ -66,6 +66,7 @@ class Authorization {
             check(Right::operate, Relation::nobody);
             if (create.rules->seller.empty()) return;
         }
+        if (create.details.hammer_tax) check(Right::operate, Relation::nobody);
         const bool names_seller = create.rules && !create.rules->seller.empty();
         if (names_seller) {
             const Relation relation = relation_to(create.rules->seller, "seller");
@@ -84,7 +85,8 @@ class Authorization {
     }
     void operator()(EditAuction& edit) const {
         check_owner();
-        const bool changes_order = is_in_sale() && (edit.closes_at_us || edit.lot_number);
+        const bool changes_order =
+            is_in_sale() && (edit.closes_at_us || edit.lot_number || edit.hammer_tax);
         if (changes_order || edit.seller) check(Right::operate, Relation::nobody);
         if (edit.seller && !edit.seller->empty()) relation_to(*edit.seller, "seller");
     }
@@ -104,6 +106,20 @@ class Authorization {
     void operator()(const EditSale&) const { check(Right::operate, Relation::nobody); }
     void operator()(const SteerSale&) const { check(Right::operate, Relation::nobody); }
     void operator()(AcceptTerms& accept) const { check_bidder(Right::bid, accept.bidder); }
+    // Guests add their own donations.
+    void operator()(const AddInvoiceLine& add) const {
+        const bool is_own = relation_to(account_named(add.party)) == Relation::self &&
+                            add.kind == LineKind::donation && add.tax == 0;
+        check(is_own ? Right::bid : Right::desk, is_own ? Relation::self : Relation::other);
+    }
+    void operator()(const RemoveInvoiceLine&) const { check(Right::desk, Relation::nobody); }
+    void operator()(const IssueInvoices&) const { check(Right::desk, Relation::nobody); }
+    void operator()(const RecordPayment& payment) const {
+        check(payment.is_payout ? Right::operate : Right::desk, Relation::nobody);
+    }
+    void operator()(const SetPartyTerms& terms) const {
+        check(terms.commission ? Right::operate : Right::desk, Relation::nobody);
+    }
     void operator()(const CancelAuction&) const { check(Right::operate, Relation::nobody); }
     void operator()(const ExtendAuctions&) const { check(Right::operate, Relation::nobody); }
     void operator()(const RemoveImage&) const { check(Right::operate, Relation::nobody); }
@@ -295,6 +311,10 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
     const Account& account = *accounts.find(credential->account);
     return {credential->is_for_bidding ? Role::bidder : account.rights.role, credential->account,
             account.state, credential->kind == CredentialKind::token, credential->is_for_bidding};
+}
+
+bool is_active_staff(const CallingAccount& caller) {
+    return caller.role && is_staff(*caller.role) && caller.state == AccountState::active;
 }
 
 Headers account_headers(const CallingAccount& caller) {

@@ -57,4 +57,7 @@ using NameCheck =
 // so that the book need not compare names without case.
 void use_known_spelling(Action& action, const Auction& auction);
 
+// The house, too.
+bool is_active_staff(const CallingAccount& caller);
+
 }  // namespace gavel::auction

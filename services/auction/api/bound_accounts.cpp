@@ -9,6 +9,7 @@
 #include "common/http/json_request.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/book/journal.h"
+#include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -36,9 +37,17 @@ bool may_lead_again(const Auction& auction, const std::string& bidder) {
 
 bool has_business_in_book(const AuctionBook& book, AccountNumber number) {
     if (book.accounts().open_auctions(number) > 0) return true;
+    for (const auto& [id, sale] : book.sales().all()) {
+        const Party& party = sale.ledger.party({number});
+        if (balance_of(sale, party) > 0 ||
+            proceeds_of(sale, party).total() != sum_of(party.payouts))
+            return true;
+    }
     const std::string bidder = name_of_account(number);
     return std::any_of(book.auctions().begin(), book.auctions().end(), [&](const auto& auction) {
-        const bool is_paid = auction->settlement && auction->settlement->paid_us != 0;
+        const bool is_paid = auction->place
+                                 ? is_over(auction->status)
+                                 : auction->settlement && auction->settlement->paid_us != 0;
         return (!is_paid && has_cost_in(*auction, number)) || may_lead_again(*auction, bidder);
     });
 }

@@ -83,11 +83,12 @@ bool KeyQuota::take(std::string_view client, std::int64_t now_us, std::uint64_t 
     return buckets_[fnv1a(client) % buckets_.size()].take(limit, now_us, count).allowed;
 }
 
-bool KeyQuota::take(AccountNumber account, std::int64_t now_us, std::uint64_t count) {
+bool KeyQuota::take(AccountNumber account, std::int64_t now_us, std::uint64_t count,
+                    std::uint64_t limit) {
     if (utc_day_of(now_us) != day_) used_.clear();
     day_ = utc_day_of(now_us);
     std::uint64_t& used = used_[account];
-    if (used + count > limits::max_account_keys_a_day) return false;
+    if (used + count > limit) return false;
     used += count;
     return true;
 }

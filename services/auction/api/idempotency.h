@@ -40,7 +40,8 @@ class KeyQuota {
     // limit now. `now_us` is the scheduler's time.
     bool take(std::string_view client, std::int64_t now_us, std::uint64_t count = 1);
     // The same for an account, whose limit is for a day of the scheduler's time.
-    bool take(AccountNumber account, std::int64_t now_us, std::uint64_t count = 1);
+    bool take(AccountNumber account, std::int64_t now_us, std::uint64_t count = 1,
+              std::uint64_t limit = limits::max_account_keys_a_day);
     static std::int64_t seconds_to_next_day(std::int64_t now_us);
 
   private:

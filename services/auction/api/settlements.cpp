@@ -7,9 +7,12 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
 #include "services/auction/book/journal.h"
+#include "services/auction/book/ledger/fees_json.h"
+#include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/public_auction.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/contract/input.h"
+#include "services/contract/names.h"
 
 namespace gavel::auction {
 namespace {
@@ -31,13 +34,21 @@ std::optional<bool> read_mark(const json& object, const char* name) {
     return found->get<bool>();
 }
 
+// Sums have at least one decimal, as in "60.0".
+Currency any_currency() {
+    return {"", 1};
+}
+
 // Writes the rows of winners one after the other.
 class Page {
   public:
     // Only the house needs the next offers. They can take long: a winner may have a million bids,
     // above those of all others.
-    Page(const LiveBook& live, std::int64_t now_us, bool has_next_offers)
-        : live_(live), now_us_(now_us), has_next_offers_(has_next_offers) {}
+    Page(const LiveBook& live, std::int64_t now_us, const SettlementQuery& query)
+        : live_(live),
+          now_us_(now_us),
+          has_next_offers_(!query.bidder),
+          is_public_(query.is_public) {}
 
     // `result` is that of the auction now.
     void add(const Place& place, const Auction& auction, const AuctionResult& result) {
@@ -46,22 +57,42 @@ class Page {
             row_ = Row{place, result.winner, "", {}};
         }
         const bool is_paid = auction.settlement && auction.settlement->paid_us != 0;
+        const std::optional<Invoiced> invoiced = invoiced_in_sale(auction);
         if (!result.winner.empty()) {
             auto& [total, owed] = row_->sums[currency_of(auction)];
-            total += result.price.units;
-            if (!is_paid) owed += result.price.units;
+            const std::int64_t price = result.price.units;
+            total += invoiced ? invoiced->share.cost : price;
+            owed += invoiced ? invoiced->share.owed : is_paid ? 0 : price;
         }
-        append_lot(row_->lots, auction, result.winner.empty() ? nullptr : &result.price);
+        append_lot(row_->lots, auction, result.winner.empty() ? nullptr : &result.price, invoiced);
     }
     std::string rows() {
         finish_row();
         return std::move(rows_);
     }
 
+    // A sold lot of a sale, as its invoice has it.
+    struct Invoiced {
+        LotShare share;
+        std::int64_t collected_us = 0;
+        bool is_taken() const { return share.paid_us != 0 || collected_us != 0; }
+    };
+    std::optional<Invoiced> invoiced_in_sale(const Auction& auction) {
+        const Sale* const sale = live_.book().sales().find(auction.sale_id());
+        if (sale == nullptr || is_public_) return std::nullopt;
+        const auto lot = sale->ledger.lots.find(auction.id);
+        if (lot == sale->ledger.lots.end() || lot->second.buyer.is_nobody()) return std::nullopt;
+        if (!shares_.contains(auction.id))
+            shares_.merge(shares_of(*sale, sale->ledger.party(lot->second.buyer)));
+        return Invoiced{shares_[auction.id], lot->second.collected_us};
+    }
+
     // `price` is null if there is no winner.
-    void append_lot(std::string& out, const Auction& auction, const Money* price) const {
+    void append_lot(std::string& out, const Auction& auction, const Money* price,
+                    const std::optional<Invoiced>& invoiced = {}) const {
         JSONObject members(out);
         members.text("auction_id", std::to_string(auction.id));
+        members.number("lot", static_cast<std::int64_t>(auction.number));
         members.text("name", auction.name);
         if (auction.place) {
             members.text("sale_id", std::to_string(auction.place->sale_id));
@@ -72,8 +103,15 @@ class Page {
         const std::string currency = currency_of(auction);
         if (!currency.empty()) members.text("currency", currency);
         if (price != nullptr) members.money("price", *price);
-        const std::string settlement = public_settlement(auction, live_.book().public_clock());
+        std::string settlement = public_settlement(auction, live_.book().public_clock());
+        if (invoiced) {
+            append_units(members.begin("owed"), invoiced->share.owed, any_currency());
+            JSONMembers marks(settlement, settlement.empty());
+            if (invoiced->share.paid_us != 0) marks.time("paid_at", invoiced->share.paid_us);
+            if (invoiced->collected_us != 0) marks.time("collected_at", invoiced->collected_us);
+        }
         if (!settlement.empty()) ((members.begin("settlement") += '{') += settlement) += '}';
+        if (invoiced && invoiced->is_taken()) return;
         if (const auto next = next_offer_now(auction)) {
             JSONObject offer(members.begin("next_offer"));
             offer.text("bidder", next->bidder);
@@ -86,7 +124,7 @@ class Page {
         Place place;
         std::string bidder;
         std::string lots;
-        std::map<std::string, std::pair<std::int64_t, std::int64_t>> sums;  // by currency
+        std::map<std::string, std::pair<Units, Units>> sums;  // by currency
     };
 
     // That of the bids, whatever the house has chosen for later auctions. "": none.
@@ -115,8 +153,8 @@ class Page {
         for (const auto& [currency, sums] : row_->sums) {
             JSONObject sum(out);
             if (!currency.empty()) sum.text("currency", currency);
-            sum.money("total", {sums.first});
-            sum.money("owed", {sums.second});
+            append_units(sum.begin("total"), sums.first, any_currency());
+            append_units(sum.begin("owed"), sums.second, any_currency());
         }
         out += ']';
         row_.reset();
@@ -125,12 +163,14 @@ class Page {
     const LiveBook& live_;
     std::int64_t now_us_;
     bool has_next_offers_;
+    bool is_public_;
+    std::map<AuctionId, LotShare> shares_;
     std::optional<Row> row_;
     std::string rows_;
 };
 
 // The lots that the bidder can accept.
-std::string offers_to(const std::string& bidder, const LiveBook& live, const Page& page,
+std::string offers_to(const std::string& bidder, const LiveBook& live, Page& page,
                       std::int64_t now_us) {
     std::string offers;
     const Place first = SettlementIndex::place_of(bidder, 0);
@@ -146,7 +186,8 @@ std::string offers_to(const std::string& bidder, const LiveBook& live, const Pag
         const LotOffer* const offer = auction.settlement->open_offer(now_us);
         const bool is_open =
             offer != nullptr && SettlementIndex::place_of(offer->bidder, auction.id) == *at;
-        if (!is_open) continue;
+        const auto invoiced = page.invoiced_in_sale(auction);
+        if (!is_open || (invoiced && invoiced->is_taken())) continue;
         page.append_lot(offers, auction, &offer->price);
         ++count;
     }
@@ -165,6 +206,7 @@ MarkSettlement read_marks(const json& object) {
     for (const auto& id : list) mark.auctions.push_back(read_auction_id(id));
     mark.paid = read_mark(object, "paid");
     mark.collected = read_mark(object, "collected");
+    if (Fields(object).find("bidder")) mark.bidder = normalize_name(read_bidder(object));
     if (!mark.paid && !mark.collected) throw bad_request("give paid or collected");
     return mark;
 }
@@ -185,7 +227,7 @@ Place start_of(const SettlementQuery& query, const Auction* last) {
 
 std::string settlement_page(const LiveBook& live, const SettlementQuery& query, const Place& start,
                             std::int64_t now_us, const std::map<Place, Auction>& archived) {
-    Page page(live, now_us, !query.bidder);
+    Page page(live, now_us, query);
     std::size_t count = 0;
     AuctionId last_id = 0;
     const auto& won = live.settlements().won();

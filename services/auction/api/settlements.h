@@ -16,7 +16,8 @@
 // HTTPError 400.
 namespace gavel::auction {
 
-// `{"auctions": ["17", …], "paid": true, "collected": true}`, with at least one of the marks.
+// `{"auctions": ["17", …], "paid": true, "collected": true}`, with at least one of the marks, and
+// perhaps `bidder`.
 MarkSettlement read_marks(const nlohmann::json& object);
 
 // The member `seconds`, from 1 to `most`. `otherwise`: its value if it is missing.
@@ -28,6 +29,7 @@ struct SettlementQuery {
     std::optional<SaleId> sale_id = {};      // only its lots
     std::optional<AuctionId> after = {};     // the last lot of the page before
     std::size_t limit = limits::max_settlement_page;
+    bool is_public = false;  // the lots of sales are shown without their invoices
 };
 
 // {"winners": [{"bidder", "lots": […], "sums": [{"currency", "total", "owed"}]}], "next"}. The

@@ -174,7 +174,7 @@ void Submitter::read_keys(const JSONRequest& request, const CallingAccount& call
     command.idempotency =
         read_idempotency(request, command.action, has_account ? command.caller : std::nullopt);
     command.session = read_session(request);
-    if (auction_of(command.action) != 0) command.unchanged_since = read_unchanged_since(request);
+    if (takes_condition(command.action)) command.unchanged_since = read_unchanged_since(request);
     const bool prepares = std::holds_alternative<PrepareTransaction>(command.action);
     // A coordinator repeats a request with another transaction id.
     if (prepares && command.session) command.session->fingerprint = fingerprint_of(command.action);
@@ -185,8 +185,10 @@ bool Submitter::take_key(const JSONRequest& request, const CallingAccount& calle
                          const Command& command) {
     const std::uint64_t count = keys_in(command, house_.live().book());
     const std::int64_t now_us = house_.scheduler().now_us();
-    if (caller.number != house_account) return key_quota_.take(caller.number, now_us, count);
-    return key_quota_.take(client_of(request), now_us, count);
+    if (caller.number == house_account) return key_quota_.take(client_of(request), now_us, count);
+    const bool is_desk = works_at_desk(caller.role.value_or(Role::bidder));
+    return key_quota_.take(caller.number, now_us, count,
+                           is_desk ? limits::max_desk_keys_a_day : limits::max_account_keys_a_day);
 }
 
 bool Submitter::answer_if_final(const Command& command, const Render& render,

@@ -46,6 +46,15 @@ People::~People() {
 // ---- Reading -----------------------------------------------------------------------------------
 
 json People::of(AccountNumber account) const {
+    const Account* const known = house_.live().book().accounts().find(account);
+    if (known == nullptr || known->state != AccountState::deleted || known->invoiced_version == 0)
+        return stored(account);
+    json rest = json::object();
+    keep_addressee(rest, stored(account), known->invoiced_version);
+    return rest;
+}
+
+json People::stored(AccountNumber account) const {
     const std::string_view record = attachments_.record_of(account);
     const auto begin = record.find('{');
     json person = begin == std::string_view::npos ? json() : try_parse_json(record.substr(begin));
@@ -148,7 +157,7 @@ bool People::add_to(Batch& batch, Waiting& waiting) {
         (!is_new && batch.touched.contains(name_of_account(change.account)))) {
         return false;
     }
-    const json before = of(change.account);
+    const json before = stored(change.account);
     const json after = changed_person(change);
     if (after == before && !is_new) {
         waiting.done(std::nullopt, change.account);
@@ -184,6 +193,7 @@ json People::changed_person(const Change& change) {
         return of(change.account);
     }
     if (account == nullptr) throw HTTPError(404, "account not found");
+    if (change.is_erasure) return of(change.account);
     if (!exists) throw HTTPError(409, "the account is deleted");
     if (change.if_record.value_or(account->record) != account->record ||
         change.if_revocations.value_or(account->revocations) != account->revocations) {
@@ -198,6 +208,7 @@ json People::changed_person(const Change& change) {
         }
         remove_identity(person, identity);
     }
+    keep_addressee(person, of(change.account), account->invoiced_version);
     return person;
 }
 

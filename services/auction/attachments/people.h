@@ -40,6 +40,8 @@ class People {
         // has no record.
         bool is_older = false;
         bool ends_upgrade = false;  // see ChangePeople; the other members do not count
+        // Of a deleted account, only the names and addresses of its invoices stay.
+        bool is_erasure = false;
     };
     using Done =
         std::function<void(const std::optional<HTTPError>& refusal, AccountNumber account)>;
@@ -51,7 +53,7 @@ class People {
 
     // Calls back when this node knows all people, or with false after limits::people_wait_ms.
     void when_complete(std::function<void(bool is_complete)> then);
-    // An empty object for an account without a record.
+    // An empty object for an account without a record. Of a deleted one only what invoices need.
     nlohmann::json of(AccountNumber account) const;
     // REQUIRES: within when_complete()
     std::optional<AccountNumber> owner_of(const std::string& identity);
@@ -72,6 +74,7 @@ class People {
         std::size_t bytes = 0;
     };
 
+    nlohmann::json stored(AccountNumber account) const;
     bool is_complete() const;
     void index_some();
     void write_next();

@@ -91,7 +91,8 @@ Outcome AccountTable::apply(const SetAccount& change, const Context& context) {
             remove_kind(change.account, CredentialKind::cookie);
             ++account.revocations;
         } else if (change.state == AccountState::deleted) {
-            if (!mutated("deleted_keep_records")) account.record = {};
+            if (account.invoiced_version == 0 && !mutated("deleted_keep_records"))
+                account.record = {};
             ++people_version_;
         }
         if (was_operator || (change.role && is_staff(*change.role))) remove_unbacked_links();
@@ -196,7 +197,8 @@ Outcome AccountTable::apply(const ChangePeople& people, const Context&) {
     std::size_t new_accounts = 0;
     for (const auto& change : people.changes) {
         const Account* const account = find(change.account);
-        if (account == nullptr || account->state == AccountState::deleted) {
+        if (account == nullptr ||
+            (account->state == AccountState::deleted && account->invoiced_version == 0)) {
             return outcome_of(OutcomeCode::not_found);
         }
         new_accounts += change.account == house_account ? 1 : 0;
@@ -222,6 +224,17 @@ void AccountTable::begin_people() {
 void AccountTable::make_public(std::string_view name) {
     const AccountNumber number = account_named(name);
     if (number != house_account && number <= last()) accounts_[number].is_public = true;
+}
+
+void AccountTable::make_consignor(std::string_view name) {
+    const AccountNumber number = account_named(name);
+    if (number != house_account && number <= last()) accounts_[number].is_consignor = true;
+}
+
+std::uint64_t AccountTable::note_invoice(AccountNumber number) {
+    if (number == house_account || number > last()) return 0;
+    accounts_[number].invoiced_version = ++people_version_;
+    return people_version_;
 }
 
 void AccountTable::evict(std::int64_t now_us) {

@@ -28,6 +28,11 @@ struct Account {
     // How often its mailed links were revoked. A link is valid while this number stays.
     std::uint32_t revocations = 0;
     bool is_public = false;  // everybody has seen its number, as a bidder or a seller
+    // Of a lot in a sale. It and the other guests do not see each other's names.
+    bool is_consignor = false;
+    // AccountTable::people_version() of its last invoice; 0: it has none. With one, a deletion
+    // leaves the record to People, which reduces it to the names and addresses of the invoices.
+    std::uint64_t invoiced_version = 0;
 
     bool has_record() const { return record != Digest(); }
     bool is_active_operator() const {
@@ -105,7 +110,7 @@ class AccountTable {
         for (const auto& entry : by_expiry_) visit(credentials_.at(entry.second));
     }
 
-    // Rises with each change of a record, and with each deletion of an account.
+    // Rises with each change of a record, each deletion of an account, and each invoice.
     std::uint64_t people_version() const { return people_version_; }
     // The accounts up to this number are from before there were records. Release 0.2 has their
     // people in the file of one accounts service.
@@ -116,6 +121,10 @@ class AccountTable {
     void begin_people();
     // Ignores names that are no account's.
     void make_public(std::string_view name);
+    void make_consignor(std::string_view name);
+    // The account gets an invoice. Returns the new people_version(), so a change of its name that
+    // did not know of the invoice is decided again. Ignores numbers that are no account's.
+    std::uint64_t note_invoice(AccountNumber number);
 
     // The sums of the account's costs. The book adds and subtracts them with each change of an
     // auction, so snapshots have only those of auctions that have left it.

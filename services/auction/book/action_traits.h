@@ -74,6 +74,11 @@ GAVEL_ACTION(CreateSale,         always,             nullptr,      client,      
 GAVEL_ACTION(EditSale,           always,             nullptr,      client,      none)
 GAVEL_ACTION(SteerSale,          always,             nullptr,      client,      none)
 GAVEL_ACTION(AcceptTerms,        always,             nullptr,      bidder,      none)
+GAVEL_ACTION(AddInvoiceLine,     always,             nullptr,      client,      none)
+GAVEL_ACTION(RemoveInvoiceLine,  always,             nullptr,      client,      none)
+GAVEL_ACTION(IssueInvoices,      always,             nullptr,      client,      none)
+GAVEL_ACTION(RecordPayment,      always,             nullptr,      client,      none)
+GAVEL_ACTION(SetPartyTerms,      always,             nullptr,      client,      none)
 GAVEL_ACTION(RecallAuction,      always,             nullptr,      client,      none)
 // A prepare has the admission and the key of its action. action_of() in journal.h finds the act of
 // a transaction.
@@ -101,6 +106,12 @@ inline constexpr ActionTraits traits = traits_row(static_cast<const T*>(nullptr)
 
 inline ActionTraits traits_of(const Action& action) {
     return std::visit([]<class T>(const T&) { return traits<T>; }, action);
+}
+
+// The command can have a condition (Command::unchanged_since).
+inline bool takes_condition(const Action& action) {
+    return auction_of(action) != 0 ||
+           std::visit([]<class T>(const T&) { return OnLedger<T>; }, action);
 }
 
 // Calls `visit` with the action; for a prepare, with the action that it prepares.

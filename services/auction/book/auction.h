@@ -18,6 +18,7 @@
 #include "services/auction/rules/auction_result.h"
 #include "services/auction/rules/auction_rules.h"
 #include "services/auction/rules/correction.h"
+#include "services/auction/rules/invoice_sums.h"
 #include "services/auction/rules/rising_price.h"
 #include "services/auction/rules/sealed_bids.h"
 #include "services/auction/rules/settlement.h"
@@ -68,7 +69,8 @@ struct LotDetails {
     // The price that the house expects. They have no effect on bids.
     std::optional<Money> estimate_low = {};
     std::optional<Money> estimate_high = {};
-    std::string donor = {};  // public text, which the log cannot forget
+    std::string donor = {};                  // public text, which the log cannot forget
+    std::optional<Percent> hammer_tax = {};  // in a sale; no value: that of its fees
     bool has_reversed_estimates() const {
         return estimate_low && estimate_high && *estimate_low > *estimate_high;
     }

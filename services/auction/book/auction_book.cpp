@@ -109,6 +109,9 @@ Applied AuctionBook::take_effect(const Command& command) {
             auction.changed_index = last_index_;
             if (has_archive()) begin_rest(auction);
             if (rules_version_ >= Command::rules_with_people) note_public_account(auction, event);
+            Sale* const sale =
+                is_over(auction.status) ? sales_.find_mutable(auction.sale_id()) : nullptr;
+            if (sale != nullptr) sale->ledger.note(auction, last_index_, clock_.at(time_us_));
         }
     }
     applied.receipt = write_journal(command, applied);
@@ -120,6 +123,15 @@ Applied AuctionBook::take_effect(const Command& command) {
 
 std::optional<Outcome> AuctionBook::failed_condition(const Command& command) const {
     if (!command.unchanged_since) return std::nullopt;
+    const auto party_has_changed = [&]<class T>(const T& action) {
+        if constexpr (OnLedger<T>) {
+            const Sale* const sale = sales_.find(action.sale_id);
+            return sale != nullptr && sale->ledger.last_change_of(PartyId::of(action.party)) >
+                                          *command.unchanged_since;
+        }
+        return false;
+    };
+    if (std::visit(party_has_changed, command.action)) return Outcome{.code = OutcomeCode::changed};
     const Auction* auction = find(auction_of(command.action));
     if (auction == nullptr || auction->changed_index <= *command.unchanged_since) {
         return std::nullopt;
@@ -219,7 +231,11 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const CreateAuction& create,
     if (!has_valid_end(create, time_us_)) return OutcomeCode::hard_end_before_end;
     if (!create.rules || command.rules_version < Command::rules_with_accounts) return std::nullopt;
     const AccountNumber owner = account_named(create.rules->seller);
-    const bool has_too_many = accounts_.open_auctions(owner) >= limits::max_open_auctions;
+    const bool is_by_house =
+        command.rules_version >= Command::rules_with_sales && operator_of(command) != nullptr;
+    const bool has_too_many =
+        accounts_.open_auctions(owner) >=
+        (is_by_house ? limits::max_open_auctions_by_house : limits::max_open_auctions);
     return has_too_many ? std::optional(OutcomeCode::too_many_auctions) : std::nullopt;
 }
 
@@ -464,26 +480,39 @@ Settlement& AuctionBook::settlement_of(Auction& auction) {
 }
 
 // All auctions are marked, or none.
-Outcome AuctionBook::decide(const MarkSettlement& mark, const Command&) {
+Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) {
     for (const AuctionId id : mark.auctions) {
         const Auction* const auction = find(id);
         if (auction == nullptr) return not_found(id);
-        if (current_result(*auction).kind != AuctionResult::Kind::sold) {
+        const AuctionResult result = current_result(*auction);
+        if (result.kind != AuctionResult::Kind::sold) {
             return outcome_for(*auction, OutcomeCode::not_sold);
+        }
+        if (!mark.bidder.empty() && PartyId::of(mark.bidder) != PartyId::of(result.winner)) {
+            return outcome_for(*auction, OutcomeCode::other_winner);
         }
     }
     Outcome outcome{.code = OutcomeCode::accepted};
+    std::map<SaleId, std::set<AuctionId>> in_sales;
     for (const AuctionId id : mark.auctions) {
         Auction& auction = *find_mutable(id);
+        if (sales_.find(auction.sale_id()) != nullptr) {
+            in_sales[auction.sale_id()].insert(id);
+            continue;
+        }
         if (!settlement_of(auction).mark(mark.paid, mark.collected, time_us_)) continue;
         add_act(auction, MarkSettlement{{}, mark.paid, mark.collected});
         add_event(Event::Type::settled, auction);
         ++outcome.bid_count;
     }
+    for (const auto& [sale_id, ids] : in_sales) {
+        outcome.bid_count += mark_in_ledger(*sales_.find_mutable(sale_id), ids, mark, command);
+    }
     return outcome;
 }
 
 Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Command&) {
+    if (is_taken_in_sale(auction)) return outcome_for(auction, OutcomeCode::settled);
     if (auction.settlement) {
         Settlement& settlement = *auction.settlement;
         if (settlement.is_marked()) return outcome_for(auction, OutcomeCode::settled);
@@ -513,7 +542,8 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
 Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
                             const Command& command) {
     LotOffer* const offer = auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
-    if (offer == nullptr || offer->bidder != answer.bidder) {
+    // A private payment cannot withdraw the offer in public.
+    if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(auction)) {
         return outcome_for(auction, OutcomeCode::no_lot_offer);
     }
     if (answer.accepts) {

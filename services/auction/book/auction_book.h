@@ -79,8 +79,8 @@ class AuctionBook {
     // The first outcome of a repeated command, by its transaction or its key.
     std::optional<Outcome> first_outcome(const Command& command) const;
 
-    // The outcome `changed`, if the command names an entry of the log and its auction has changed
-    // after that entry.
+    // The outcome `changed`, if the command names an entry of the log and its auction or party has
+    // changed after that entry.
     std::optional<Outcome> failed_condition(const Command& command) const;
 
     // Null when there is no such auction, or it has left the book. Valid until the next change of
@@ -193,11 +193,17 @@ class AuctionBook {
     Outcome decide(const SetClockOffset& change, const Command&);
     Outcome decide(const ExtendAuctions& extension, const Command&);
     Outcome decide(const RemoveImage& removal, const Command&);
-    Outcome decide(const MarkSettlement& mark, const Command&);
+    Outcome decide(const MarkSettlement& mark, const Command& command);
     Outcome decide(const RecallAuction& recall, const Command&);
     Outcome decide(const RequireAccounts&, const Command&);
     Outcome decide(const QueueMessages& queued, const Command&);
     Outcome decide(const BeginGeneration& generation, const Command&);
+    Outcome decide(const IssueInvoices& issue, const Command&);
+    Outcome decide(const OnLedger auto& action, const Command& command) {
+        Sale* const sale = sales_.find_mutable(action.sale_id);
+        return {.code = sale == nullptr ? OutcomeCode::no_such_sale : bill(*sale, action, command),
+                .auction_id = action.sale_id};
+    }
     template <class OnAccounts>
     requires requires(AccountTable& accounts, OnAccounts action) {
         accounts.apply(action, AccountTable::Context());
@@ -210,6 +216,8 @@ class AuctionBook {
     void begin_people();
     // The event shows an account to everybody, as a bidder or a seller.
     void note_public_account(const Auction& auction, const Event& event);
+    // REQUIRES: the auction has rules
+    void note_seller(const Auction& auction);
 
     // Edits (book_edits.cpp).
     // The bid or purchase may have been sent before its bidder saw an edit of the auction.
@@ -247,6 +255,20 @@ class AuctionBook {
     // Log time; 0: none.
     std::int64_t end_in_sale(const Sale& sale, std::size_t ends_before) const;
     const std::string* lock_on(const Sale& sale) const;
+    bool has_bids(const Sale& sale) const;
+
+    // Invoices (ledger/book_invoices.cpp).
+    OutcomeCode bill(Sale& sale, const AddInvoiceLine& add, const Command&);
+    OutcomeCode bill(Sale& sale, const RemoveInvoiceLine& removal, const Command&);
+    OutcomeCode bill(Sale& sale, const RecordPayment& payment, const Command& command);
+    OutcomeCode bill(Sale& sale, const SetPartyTerms& terms, const Command&);
+    // Returns the number of changed lots. REQUIRES: all are sold lots of the sale
+    std::uint32_t mark_in_ledger(Sale& sale, const std::set<AuctionId>& ids,
+                                 const MarkSettlement& mark, const Command& command);
+    void note_if_paid(const Sale& sale, const Party& buyer);
+    void queue(Notice::Kind kind, const Sale& sale, std::vector<InvoiceMessage> messages);
+    // The lot of a sale is paid or collected.
+    bool is_taken_in_sale(const Auction& auction) const;
 
     BidOutcome decide_bid(Auction& auction, const Offer& offer, const Command& command);
     template <class ApplyRules>
@@ -327,6 +349,7 @@ class AuctionBook {
     std::map<Digest, std::uint64_t> removed_images_;
     AccountTable accounts_;
     SaleTable sales_;
+    std::uint64_t last_invoice_number_ = 0;
     MessageTable messages_;
     std::map<std::uint64_t, std::string> generations_;
     std::vector<Event> events_;  // of the command that apply() is applying

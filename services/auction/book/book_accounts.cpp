@@ -114,8 +114,14 @@ void AuctionBook::note_public_account(const Auction& auction, const Event& event
     } else if (event.type == Event::Type::corrected && !auction.corrections.empty()) {
         accounts_.make_public(auction.corrections.back().bidder);
     } else if (event.type == Event::Type::created && auction.rule_state) {
-        accounts_.make_public(auction.rule_state->rules.seller);
+        note_seller(auction);
     }
+}
+
+void AuctionBook::note_seller(const Auction& auction) {
+    const std::string& seller = auction.rule_state->rules.seller;
+    if (auction.place) return accounts_.make_consignor(seller);
+    accounts_.make_public(seller);
 }
 
 Outcome AuctionBook::decide(const RequireAccounts&, const Command&) {

@@ -16,6 +16,7 @@ LotDetails details_after(const EditAuction& edit, const Auction& auction) {
     if (edit.estimate_low) details.estimate_low = *edit.estimate_low;
     if (edit.estimate_high) details.estimate_high = *edit.estimate_high;
     if (edit.donor) details.donor = *edit.donor;
+    if (edit.hammer_tax) details.hammer_tax = *edit.hammer_tax;
     return details;
 }
 
@@ -24,13 +25,18 @@ AuctionRules rules_after(const EditAuction& edit, const Auction& auction) {
     if (edit.reserve) rules.reserve = *edit.reserve;
     if (edit.seller) rules.seller = *edit.seller;
     if (edit.currency) rules.currency = *edit.currency;
+    if (edit.increments) rules.increments = *edit.increments;
+    if (edit.buy_now_price) rules.buy_now_price = *edit.buy_now_price;
+    if (!rules.buy_now_price) rules.buy_now_policy = BuyNowPolicy::until_first_bid;
+    if (edit.buy_now_policy) rules.buy_now_policy = *edit.buy_now_policy;
     return rules;
 }
 
 std::optional<OutcomeCode> refusal_in_sale(const Sale* sale, const Auction& auction,
                                            const EditAuction& edit) {
     if (sale == nullptr) {
-        return edit.lot_number ? std::optional(OutcomeCode::breaks_sale) : std::nullopt;
+        const bool needs_sale = edit.lot_number || edit.hammer_tax;
+        return needs_sale ? std::optional(OutcomeCode::breaks_sale) : std::nullopt;
     }
     if (edit.currency && *edit.currency != sale->details.currency) return OutcomeCode::breaks_sale;
     // Only in the preview can a lot return to the end that its place gives.
@@ -93,7 +99,7 @@ void AuctionBook::change_lot(Auction& auction, const EditAuction& edit) {
     auto& first_reserve = auction.edits->first_reserve;
     if (edit.reserve && !first_reserve) first_reserve.emplace(auction.rule_state->rules.reserve);
     auction.rule_state->rules = std::move(rules);
-    accounts_.make_public(auction.rule_state->rules.seller);
+    note_seller(auction);
     count(auction, 1);
 }
 
@@ -114,8 +120,8 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const Auction& auction, const
     const AuctionRules rules = rules_after(edit, auction);
     const bool has_new_owner =
         edit.seller && !(auction.rule_state && auction.rule_state->rules.seller == *edit.seller);
-    if (has_new_owner &&
-        accounts_.open_auctions(account_named(rules.seller)) >= limits::max_open_auctions) {
+    if (has_new_owner && accounts_.open_auctions(account_named(rules.seller)) >=
+                             limits::max_open_auctions_by_house) {
         return OutcomeCode::too_many_auctions;
     }
     for (const auto& estimate : {details.estimate_low, details.estimate_high}) {

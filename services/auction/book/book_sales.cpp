@@ -32,6 +32,7 @@ SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     set(details.is_listed, edit.is_listed);
     set(details.defaults, edit.defaults);
     set(details.terms, edit.terms);
+    set(details.fees, edit.fees);
     return details;
 }
 
@@ -49,6 +50,8 @@ Outcome AuctionBook::decide(const CreateSale& create, const Command&) {
 
 std::optional<OutcomeCode> AuctionBook::refusal_of(const SaleDetails& details,
                                                    bool has_new_end) const {
+    if (!details.currency.can_express({details.fees.lot_fee_units}))
+        return OutcomeCode::fee_too_fine;
     if (details.closes_at_us == 0) return std::nullopt;
     const std::int64_t end_us = to_log_us(details.closes_at_us);
     if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= time_us_)) {
@@ -71,11 +74,15 @@ Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
         (moves_ends && sale->state == SaleState::closed)) {
         return sale_outcome(sale->id, OutcomeCode::sale_state);
     }
-    if (details.currency != now.currency && !sale->lots.empty()) {
+    if (details.currency != now.currency && (!sale->lots.empty() || sale->ledger.has_entries())) {
         return sale_outcome(sale->id, OutcomeCode::sale_has_lots);
     }
     if (const auto refusal = refusal_of(details, moves_ends))
         return sale_outcome(sale->id, *refusal);
+    if (costs_buyers_more(details.fees, now.fees, limits::max_money_units) && has_bids(*sale)) {
+        return sale_outcome(sale->id, OutcomeCode::fees_rise);
+    }
+    if (details.fees != now.fees) sale->ledger.fees_index = last_index_;
     sale->details = std::move(details);
     if (moves_ends && sale->state == SaleState::paused) sale->paused_us = time_us_;
     if (moves_ends) schedule(*sale, 0, command);
@@ -103,17 +110,19 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const Sale& sale, SaleStep st
         if (sale.state != needed) return OutcomeCode::sale_state;
         return step == SaleStep::open ? refusal_of(sale.details, true) : std::nullopt;
     }
-    if (step == SaleStep::discard && !sale.details.is_rehearsal) {
-        const auto has_bids = [this](const Sale::Lot& lot) {
-            const Auction* const auction = find(lot.id);
-            return auction != nullptr && may_have_bids(*auction);
-        };
-        if (sale.archived_with_bids > 0 ||
-            std::any_of(sale.lots.begin(), sale.lots.end(), has_bids)) {
-            return OutcomeCode::sale_has_bids;
-        }
+    if (step == SaleStep::discard && !sale.details.is_rehearsal &&
+        (has_bids(sale) || sale.ledger.has_entries())) {
+        return OutcomeCode::sale_has_bids;
     }
     return lock_on(sale) == nullptr ? std::nullopt : std::optional(OutcomeCode::in_transaction);
+}
+
+bool AuctionBook::has_bids(const Sale& sale) const {
+    return sale.archived_with_bids > 0 ||
+           std::any_of(sale.lots.begin(), sale.lots.end(), [this](const Sale::Lot& lot) {
+               const Auction* const auction = find(lot.id);
+               return auction != nullptr && may_have_bids(*auction);
+           });
 }
 
 const std::string* AuctionBook::lock_on(const Sale& sale) const {

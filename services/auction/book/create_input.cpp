@@ -6,6 +6,7 @@
 
 #include "common/http/json_request.h"
 #include "services/auction/book/input_fields.h"
+#include "services/auction/book/ledger/fees_json.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
@@ -78,6 +79,10 @@ std::vector<LotImage> read_images(const Field& field) {
     return images;
 }
 
+BuyNowPolicy read_policy(const Field& field) {
+    return field.named(&find_buy_now_policy, "buy_now_policy must be until_first_bid or always");
+}
+
 std::string read_seller(const Field& field) {
     const std::string& seller = field.text(limits::max_bidder_bytes);
     if (seller.empty()) throw bad_request("seller must not be empty");
@@ -113,10 +118,8 @@ std::optional<AuctionRules> read_rules(const json& object, Money starting_bid, b
     if (const auto field = fields.find("proxy")) rules.proxy = field->flag();
     if (const auto field = fields.find("reserve")) rules.reserve = field->money();
     if (const auto field = fields.find("buy_now_price")) rules.buy_now_price = field->money();
-    if (const auto field = fields.find("buy_now_policy")) {
-        rules.buy_now_policy =
-            field->named(&find_buy_now_policy, "buy_now_policy must be until_first_bid or always");
-    }
+    if (const auto field = fields.find("buy_now_policy"))
+        rules.buy_now_policy = read_policy(*field);
     if (const auto field = fields.find("soft_close")) rules.soft_close = read_soft_close(*field);
     if (const auto field = fields.find("opens_at")) rules.opens_at_us = field->time_us();
     if (const auto field = fields.find("dutch")) rules.dutch = read_dutch(*field);
@@ -187,6 +190,8 @@ CreateAuction read_create(const json& object) {
     CreateAuction create = read_create(object, fields.find("sale_id").has_value(),
                                        [](const char*, const HTTPError& error) { throw error; });
     if (const auto number = fields.find("lot_number")) create.lot_number = read_lot_number(*number);
+    if (const auto tax = fields.find("hammer_tax_percent"))
+        create.details.hammer_tax = read_percent(*tax);
     return create;
 }
 
@@ -240,14 +245,28 @@ EditAuction read_edit(const nlohmann::json& object) {
         edit.currency = currency ? std::optional(read_currency(*currency)) : std::nullopt;
     }
     if (object.contains("lot_number")) edit.lot_number = read_lot_number(fields.at("lot_number"));
+    if (object.contains("increments")) {
+        const auto increments = fields.find("increments");
+        edit.increments = increments ? read_increments(*increments) : Increments();
+    }
+    if (object.contains("buy_now_price")) edit.buy_now_price = amount_or_none("buy_now_price");
+    if (object.contains("buy_now_policy")) {
+        const auto policy = fields.find("buy_now_policy");
+        edit.buy_now_policy = policy ? read_policy(*policy) : BuyNowPolicy::until_first_bid;
+    }
+    if (object.contains("hammer_tax_percent")) {
+        const auto tax = fields.find("hammer_tax_percent");
+        edit.hammer_tax = tax ? std::optional(read_percent(*tax)) : std::nullopt;
+    }
     return edit;
 }
 
 void check_edited_fields(const nlohmann::json& object) {
-    constexpr std::array<std::string_view, 13> known{
-        "name",      "description",  "category",      "images", "starting_bid",
-        "closes_at", "estimate_low", "estimate_high", "donor",  "reserve",
-        "seller",    "currency",     "lot_number"};
+    constexpr std::array<std::string_view, 17> known{
+        "name",           "description",       "category",      "images",     "starting_bid",
+        "closes_at",      "estimate_low",      "estimate_high", "donor",      "reserve",
+        "seller",         "currency",          "lot_number",    "increments", "buy_now_price",
+        "buy_now_policy", "hammer_tax_percent"};
     std::string all;
     for (const auto name : known) (all += all.empty() ? "" : ", ") += name;
     if (object.empty()) throw bad_request("give at least one of " + all);

@@ -64,6 +64,17 @@ struct Field {
     static constexpr std::uint64_t most = 1'000'000'000'000;
 };
 
+// The value whose name the field has. `names` has all values; those before `first` are refused.
+template <class Value>
+Value read_code(const Field& field, const auto& names, std::size_t first = 0) {
+    std::string all;
+    for (std::size_t i = first; i < names.size(); ++i) {
+        if (field.value == names[i]) return static_cast<Value>(i);
+        (all += all.empty() ? "" : ", ") += names[i];
+    }
+    throw bad_request(field.name + " must be one of " + all);
+}
+
 // The fields of the request, or of an object in it.
 class Fields {
   public:

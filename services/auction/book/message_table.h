@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "services/auction/book/command.h"
@@ -12,7 +14,18 @@
 
 namespace gavel::auction {
 
-// Messages to accounts that follow from no public event, such as reminders. The notifier reads them
+// An invoice was issued or paid.
+struct InvoiceMessage {
+    std::string buyer;
+    std::uint64_t number = 0;  // 0: it was paid without a document
+    std::int64_t units = 0;    // the total of the document, or all that was paid
+    bool operator==(const InvoiceMessage&) const = default;
+    friend void fields(Is<InvoiceMessage> auto& message, auto& codec) {
+        codec(message.buyer, message.number, message.units);
+    }
+};
+
+// Messages that follow from no public event: reminders and invoices. The notifier reads them
 // beside the feed, and delivers them like other notices. They stay as long as it may try that. Part
 // of the book.
 class MessageTable {
@@ -21,18 +34,29 @@ class MessageTable {
         std::uint64_t index = 0;   // the entry of the log that queued them
         std::int64_t time_us = 0;  // log time
         Notice::Kind kind = Notice::Kind::unpaid;
-        std::vector<AccountNumber> accounts;
+        std::vector<AccountNumber> accounts;  // of a reminder
+        SaleId sale_id = 0;
+        std::vector<InvoiceMessage> invoices = {};
         bool operator==(const Messages&) const = default;
         friend void fields(Is<Messages> auto& messages, auto& codec) {
             codec(messages.index, messages.time_us, messages.kind, messages.accounts);
+            codec.numbered(field<1, 19>(messages.sale_id),  //
+                           field<2, 19>(messages.invoices));
         }
     };
 
-    // False, without a change, if the table has limits::max_message_entries.
+    // False, without a change, if the table has limits::max_message_entries reminders.
     bool add(const QueueMessages& queued, std::uint64_t index, std::int64_t now_us) {
-        if (all_.size() >= limits::max_message_entries) return false;
+        const auto reminders = std::count_if(all_.begin(), all_.end(),
+                                             [](const Messages& one) { return one.sale_id == 0; });
+        if (static_cast<std::size_t>(reminders) >= limits::max_message_entries) return false;
         all_.push_back({index, now_us, queued.kind, queued.accounts});
         return true;
+    }
+    // These are never refused. The limits of ledgers bound them.
+    void add(Notice::Kind kind, SaleId sale_id, std::vector<InvoiceMessage> invoices,
+             std::uint64_t index, std::int64_t now_us) {
+        all_.push_back({index, now_us, kind, {}, sale_id, std::move(invoices)});
     }
     void evict(std::int64_t now_us) {
         while (!all_.empty() && all_.front().time_us + limits::message_keep_us <= now_us) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/base/json_writer.h"
+#include "services/auction/book/ledger/fees_json.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/rules/buy_now.h"
 
@@ -137,6 +138,8 @@ std::string public_details(const Auction& auction, const PublicClock& clock) {
     if (details.estimate_low) members.money("estimate_low", *details.estimate_low);
     if (details.estimate_high) members.money("estimate_high", *details.estimate_high);
     if (!details.donor.empty()) members.text("donor", details.donor);
+    if (details.hammer_tax)
+        append_percent(members.begin("hammer_tax_percent"), *details.hammer_tax);
     return out;
 }
 

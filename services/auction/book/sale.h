@@ -10,6 +10,7 @@
 #include "common/base/crypto.h"
 #include "common/base/currency.h"
 #include "services/auction/book/auction.h"
+#include "services/auction/book/ledger/ledger.h"
 
 namespace gavel::auction {
 
@@ -27,6 +28,7 @@ struct SaleDetails {
     // A JSON object with fields of a create, which the API adds to each new lot. "": none.
     std::string defaults = {};
     std::string terms = {};  // "": bidders need not accept any
+    Fees fees = {};
     bool operator==(const SaleDetails&) const = default;
 };
 
@@ -59,6 +61,7 @@ struct Sale {
     // Of the lots that have left the book.
     std::uint64_t archived_units = 0;
     std::uint32_t archived_with_bids = 0;
+    Ledger ledger = {};
 
     // The position in `lots` that a lot with this number has, or would have.
     std::size_t position_of(std::string_view lot_number) const;

@@ -6,22 +6,13 @@
 #include "common/base/json.h"
 #include "services/auction/book/create_input.h"
 #include "services/auction/book/input_fields.h"
+#include "services/auction/book/ledger/fees_json.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {
 namespace {
 
 using nlohmann::json;
-
-// The value whose name the field has.
-template <class Value>
-Value read_code(const Field& field, const auto& names) {
-    const auto found = std::find(names.begin(), names.end(), field.text());
-    if (found != names.end()) return static_cast<Value>(found - names.begin());
-    std::string all;
-    for (const char* name : names) (all += all.empty() ? "" : ", ") += name;
-    throw bad_request(field.name + " must be one of " + all);
-}
 
 // Checks them as the rules of a lot. Without a currency, any step can be expressed.
 std::string read_defaults(const Field& field, const std::optional<Currency>& currency) {
@@ -67,6 +58,7 @@ EditSale read_sale_fields(const json& object) {
          [&](const Field& f) { return read_defaults(f, edit.currency); });
     read("terms", edit.terms, std::string(),
          [](const Field& f) { return f.text(limits::max_terms_bytes); });
+    read("fees", edit.fees, Fees(), &read_fees);
     return edit;
 }
 
@@ -83,7 +75,7 @@ bool applies_to(const json& lot, const std::string& name) {
 CreateSale read_new_sale(const json& object) {
     const Fields fields(object);
     fields.allow_only({"name", "currency", "time_zone", "opens_at", "closes_at", "interval_seconds",
-                       "listed", "rehearsal", "defaults", "terms"});
+                       "listed", "rehearsal", "defaults", "terms", "fees"});
     const EditSale given = read_sale_fields(object);
     if (!given.name) throw bad_request("name is required");
     if (!given.currency) throw bad_request("currency is required");
@@ -97,12 +89,13 @@ CreateSale read_new_sale(const json& object) {
              .is_listed = given.is_listed.value_or(true),
              .is_rehearsal = rehearsal && rehearsal->flag(),
              .defaults = given.defaults.value_or(""),
-             .terms = given.terms.value_or("")}};
+             .terms = given.terms.value_or(""),
+             .fees = given.fees.value_or(Fees())}};
 }
 
 EditSale read_sale_edit(const json& object) {
     Fields(object).allow_only({"name", "currency", "time_zone", "opens_at", "closes_at",
-                               "interval_seconds", "listed", "defaults", "terms"});
+                               "interval_seconds", "listed", "defaults", "terms", "fees"});
     if (object.empty()) throw bad_request("give at least one field of the sale");
     return read_sale_fields(object);
 }
@@ -129,6 +122,7 @@ CreateAuction read_new_lot(json object, const Sale& sale) {
                                "estimate_low",
                                "estimate_high",
                                "donor",
+                               "hammer_tax_percent",
                                "format",
                                "currency",
                                "seller",

@@ -49,6 +49,25 @@ bool is_colour(const std::string& text) {
            text.find_first_not_of("0123456789abcdefABCDEF", 1) == std::string::npos;
 }
 
+bool is_payment_link(const std::string& text) {
+    const auto is_visible = [](char c) { return c > ' ' && c < 127; };
+    return text.starts_with("https://") && text.size() <= limits::max_address_bytes &&
+           std::all_of(text.begin(), text.end(), is_visible);
+}
+
+// ISO 13616: with its first four characters at the end, and letters as numbers, it is 1 modulo 97.
+bool is_iban(const std::string& text) {
+    constexpr std::string_view signs = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    if (text.size() < 15 || text.size() > 34 || text.front() < 'A') return false;
+    std::size_t rest = 0;
+    for (const char c : text.substr(4) + text.substr(0, 4)) {
+        const std::size_t value = signs.find(c);
+        if (value == std::string_view::npos) return false;
+        rest = (rest * (value < 10 ? 10 : 100) + value) % 97;
+    }
+    return rest == 1;
+}
+
 struct TextField {
     const char* name;
     std::size_t max_bytes;
@@ -78,7 +97,14 @@ const FormattedField optional_fields[] = {
     {"bidder_names", [](const std::string& text) { return text == "shown" || text == "hidden"; },
      "shown or hidden"},
     {"staff_sign_in", [](const std::string& text) { return text == "any" || text == "passkey"; },
-     "any or passkey"}};
+     "any or passkey"},
+    {"address", [](const std::string& text) { return text.size() <= limits::max_address_bytes; },
+     "a text of at most 500 bytes"},
+    {"tax_number",
+     [](const std::string& text) { return text.size() <= limits::max_house_name_bytes; },
+     "a text of at most 200 bytes"},
+    {"payment_link", is_payment_link, "an https:// URL of at most 500 bytes without blanks"},
+    {"iban", is_iban, "an IBAN with its check digits, in capitals and without blanks"}};
 
 }  // namespace
 

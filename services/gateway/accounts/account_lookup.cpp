@@ -22,6 +22,7 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
                        .value_or(AccountState::suspended);
     caller.has_token = answer.value("has_token", false);
     caller.is_for_bidding = answer.value("for_bidding", false);
+    caller.is_consignor = answer.value("is_consignor", false);
     caller.limit = answer.at("limit");
     caller.committed = answer.at("committed");
     caller.commitments = answer.value("commitments", json());

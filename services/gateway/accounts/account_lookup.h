@@ -17,14 +17,17 @@ struct CallerAccount {
     AccountState state = AccountState::active;
     bool has_token = false;       // the credential is an API token
     bool is_for_bidding = false;  // the account has more rights than this credential gives
+    bool is_consignor = false;    // in a sale
     // Numbers for clients, as the auction service renders them.
     nlohmann::json limit = nullptr;  // null: any amount
     nlohmann::json committed = 0.0;
     nlohmann::json commitments = nullptr;  // by sale or currency; null: there are none
 
-    // Strangers can make accounts, whose limit is 0 until an operator admits them.
+    // Strangers can make accounts, whose limit is 0 until an operator admits them. Consignors do
+    // not learn who buys.
     bool knows_others() const {
-        return state == AccountState::active && (role != Role::bidder || limit != 0);
+        return state == AccountState::active && (role != Role::bidder || limit != 0) &&
+               (is_staff(role) || !is_consignor);
     }
     bool is_at_desk() const { return works_at_desk(role) && state == AccountState::active; }
     bool is_operator() const { return role == Role::manager && state == AccountState::active; }

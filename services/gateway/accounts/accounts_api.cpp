@@ -73,6 +73,10 @@ ServiceRequest patient(ServiceRequest request) {
     return request;
 }
 
+bool has_staff_role(const json& account) {
+    return is_staff(parse_role(text_member(account, "role")).value_or(Role::manager));
+}
+
 void require_own_or_operator(const CallerAccount& caller, AccountNumber account) {
     if (caller.number == account || caller.is_operator()) return;
     throw HTTPError({403, "other_account"}, "this is another account");
@@ -544,9 +548,7 @@ void AccountsAPI::change_name(const JSONRequest& request, const CallerAccount& c
         });
         return;
     }
-    if (is_staff(parse_role(text_member(account, "role")).value_or(Role::manager))) {
-        require_own_or_operator(caller, account.at("number"));
-    }
+    if (has_staff_role(account)) require_own_or_operator(caller, account.at("number"));
     if (account.at("state") == to_string(AccountState::deleted)) {
         throw HTTPError(409, "the account is deleted");
     }
@@ -555,6 +557,38 @@ void AccountsAPI::change_name(const JSONRequest& request, const CallerAccount& c
         answer(JSONResponse(200, {{"account", named}}));
     };
     set_name(request, account.at("number"), name, keeps_name, with_object(respond, finish));
+}
+
+AfterCheck AccountsAPI::set_address(const JSONRequest& request) {
+    return
+        [this, request, number = account_of(request)](const auto& caller, const Responder& answer) {
+            if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
+            read_account(
+                request, number, false, answer,
+                [this, request, number, by = *caller](const json& account, const Responder& next) {
+                    if (has_staff_role(account)) require_own_or_operator(by, number);
+                    pass_on(accounts_service(), accounts_service_name,
+                            patient(following(request, "PUT", name_path(number) + "/address",
+                                              json_text(request.object()))),
+                            next);
+                });
+        };
+}
+
+// An address signs in, so this gives no more than the link that the desk can make for a guest.
+AfterCheck AccountsAPI::give_email(const JSONRequest& request) {
+    return [this, request, number = account_of(request)](const auto&, const Responder& answer) {
+        read_account(request, number, false, answer,
+                     [this, request, number](const json& account, const Responder& next) {
+                         if (text_member(account, "role") != to_string(Role::bidder)) {
+                             throw HTTPError(403, "only a bidder can be given an address");
+                         }
+                         pass_on(accounts_service(), accounts_service_name,
+                                 patient(following(request, "PUT", sign_in_path(number) + "/email",
+                                                   json_text(request.object()))),
+                                 next);
+                     });
+    };
 }
 
 // An account that has deleted itself cannot repeat the request. So the accounts service, which must

@@ -49,6 +49,9 @@ class AccountsAPI {
     AfterCheck list_accounts(const JSONRequest& request);
     void create_accounts(const JSONRequest& request, const Responder& respond);
     AfterCheck change_account(const JSONRequest& request);
+    // The postal address, and the first e-mail address of a guest.
+    AfterCheck set_address(const JSONRequest& request);
+    AfterCheck give_email(const JSONRequest& request);
     AfterCheck delete_account(const JSONRequest& request);
 
     void read_audit_log(const JSONRequest& request, const Responder& respond);

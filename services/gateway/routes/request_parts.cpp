@@ -2,7 +2,9 @@
 
 #include <string_view>
 
+#include "common/base/bytes.h"
 #include "common/http/response.h"
+#include "common/http/static_files.h"
 #include "services/contract/input.h"
 
 namespace gavel::gateway {
@@ -23,6 +25,14 @@ Headers known_tags(const JSONRequest& request) {
         known.add("If-None-Match", std::string(*tags));
     }
     return known;
+}
+
+Response with_content_tag(const Headers& known, Response answer) {
+    const std::string etag = '"' + std::to_string(fnv1a(answer.body)) + '"';
+    if (has_current(known, etag)) answer = not_modified();
+    answer.headers.set("ETag", etag);
+    answer.headers.set("Cache-Control", "no-cache");  // caches must revalidate it
+    return answer;
 }
 
 }  // namespace gavel::gateway

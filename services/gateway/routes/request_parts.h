@@ -16,5 +16,7 @@ std::string path_after_api(const JSONRequest& request);
 
 // The client's If-None-Match alone, for a read that outlives its request.
 Headers known_tags(const JSONRequest& request);
+// The answer with an ETag of its body; 304 if that is among the `known` tags.
+Response with_content_tag(const Headers& known, Response answer);
 
 }  // namespace gavel::gateway

@@ -14,6 +14,7 @@
 #include "services/gateway/go_dialect_handler.h"
 #include "services/gateway/house_api.h"
 #include "services/gateway/images_api.h"
+#include "services/gateway/invoices_api.h"
 #include "services/gateway/relay_api.h"
 #include "services/gateway/settlement_api.h"
 #include "services/gateway/stream/stream_api.h"
@@ -27,6 +28,8 @@ constexpr Callers active_accounts{.roles = Roles::all()};
 constexpr Callers operators{.roles = {Role::manager}};
 // Clerks reach only the accounts of guests.
 constexpr Callers desk{.roles = {Role::clerk, Role::manager}};
+constexpr Callers staff{.roles = {Role::clerk, Role::auditor, Role::manager}};
+constexpr Callers donors{.roles = {Role::bidder, Role::seller, Role::clerk, Role::manager}};
 constexpr Callers auditors{.roles = {Role::auditor, Role::manager}};
 // For themselves; the desk for other accounts; in open mode anybody under a free name.
 constexpr Callers bidders{.roles = {Role::bidder, Role::seller, Role::clerk, Role::manager},
@@ -53,6 +56,7 @@ std::vector<Route> rest_routes(const APIs& api) {
     return {
         // Writes to auctions
         {"POST", "/api/auctions", by_log(sellers), api.auctions, &AuctionsAPI::create},
+        {"POST", "/api/auctions/bulk", by_log(sellers), api.auctions, &AuctionsAPI::create_many},
         {"PATCH", "/api/auctions/<auction_id>", by_log(sellers), api.auctions, &AuctionsAPI::edit},
         {"POST", "/api/auctions/<auction_id>/bid", by_log(bidders), api.auctions,
          &AuctionsAPI::place_bid},
@@ -71,6 +75,7 @@ std::vector<Route> rest_routes(const APIs& api) {
          &AuctionsAPI::correct},
         {"GET", "/api/auctions/<auction_id>/reserve", by_log(consignors), api.relay,
          &RelayAPI::read_secret},
+        {"GET", "/api/reserves", by_log(consignors), api.relay, &RelayAPI::read_secret},
 
         // Sales
         {"POST", "/api/sales", operators, api.relay, &RelayAPI::write},
@@ -83,6 +88,34 @@ std::vector<Route> rest_routes(const APIs& api) {
         {"POST", "/api/sales/<sale_id>/resume", operators, api.relay, &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/close", operators, api.relay, &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/terms/accept", by_log(bidders), api.relay, &RelayAPI::write},
+
+        // Invoices and statements. Guests reach only their own, and add only donations.
+        {"GET", "/api/sales/<sale_id>/invoices", by_log(staff), api.relay, &RelayAPI::read_secret},
+        {"POST", "/api/sales/<sale_id>/invoices/issue", by_log(desk), api.relay, &RelayAPI::write},
+        {"GET", "/api/sales/<sale_id>/invoices/<account>", by_log(any_account), api.invoices,
+         &InvoicesAPI::read},
+        {"PATCH", "/api/sales/<sale_id>/invoices/<account>", by_log(desk), api.invoices,
+         &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/issue", by_log(desk), api.invoices,
+         &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/lines", by_log(donors), api.invoices,
+         &InvoicesAPI::write},
+        {"DELETE", "/api/sales/<sale_id>/invoices/<account>/lines/<line_id>", by_log(desk),
+         api.invoices, &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/payments", by_log(desk), api.invoices,
+         &InvoicesAPI::write},
+        {"GET", "/api/sales/<sale_id>/invoices/<account>/payment_codes", by_log(any_account),
+         api.invoices, &InvoicesAPI::read_payment_codes},
+        {"GET", "/api/sales/<sale_id>/statements", by_log(staff), api.relay,
+         &RelayAPI::read_secret},
+        {"GET", "/api/sales/<sale_id>/statements/<account>", by_log(any_account), api.invoices,
+         &InvoicesAPI::read},
+        {"PATCH", "/api/sales/<sale_id>/statements/<account>", by_log(operators), api.invoices,
+         &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/statements/<account>/payouts", by_log(operators),
+         api.invoices, &InvoicesAPI::write},
+        {"GET", "/api/sales/<sale_id>/report", by_log(staff), api.relay, &RelayAPI::read_secret},
+        {"GET", "/api/me/invoices", by_log(any_account), api.relay, &RelayAPI::read_secret},
 
         // After the end of an auction
         {"POST", "/api/auctions/<auction_id>/offer", operators, api.relay, &RelayAPI::write},
@@ -160,6 +193,9 @@ std::vector<Route> rest_routes(const APIs& api) {
          &AccountsAPI::change_account},
         {"DELETE", "/api/accounts/<account>", active_accounts, api.accounts,
          &AccountsAPI::delete_account},
+        {"PUT", "/api/accounts/<account>/address", active_accounts, api.accounts,
+         &AccountsAPI::set_address},
+        {"PUT", "/api/accounts/<account>/email", desk, api.accounts, &AccountsAPI::give_email},
         {"GET", "/api/links", by_log(desk), api.credentials, &CredentialsAPI::list_links},
         {"POST", "/api/links", by_log(desk), api.credentials, &CredentialsAPI::create_link},
         {"DELETE", "/api/links/<link_id>", by_log(any_account), api.credentials,

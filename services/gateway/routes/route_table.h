@@ -12,6 +12,7 @@ class AuctionsAPI;
 class GoDialectHandler;
 class HouseAPI;
 class ImagesAPI;
+class InvoicesAPI;
 class RelayAPI;
 class SettlementAPI;
 class StreamAPI;
@@ -21,6 +22,7 @@ struct APIs {
     AuctionsAPI& auctions;
     StreamAPI& stream;
     SettlementAPI& settlement;
+    InvoicesAPI& invoices;
     RelayAPI& relay;
     HouseAPI& house;
     AccountsAPI& accounts;

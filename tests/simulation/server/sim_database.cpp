@@ -96,6 +96,7 @@ class SimDatabase::Connection : public LogDatabase, private AttachmentTable {
     }
 
     Index store_events(Index, Index through, const std::string&) override { return through; }
+    void store_ledgers(Index, const std::string&) override {}
     void interrupt() override {}
 
   private:

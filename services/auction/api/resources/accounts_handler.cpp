@@ -224,6 +224,7 @@ class AccountsHandler : public JSONRequestHandler {
             append_members(body, caller.number, *caller.role,
                            accounts().commitments(caller.number));
             if (caller.has_token) body += R"(,"has_token":true)";
+            if (accounts().find(caller.number)->is_consignor) body += R"(,"is_consignor":true)";
             if (caller.role != accounts().find(caller.number)->rights.role) {
                 body += R"(,"for_bidding":true)";
             }

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/base/json_text.h"
+#include "common/base/json_writer.h"
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
@@ -22,6 +23,7 @@ class AuctionsHandler : public JSONRequestHandler {
         route("GET", "/auctions", &AuctionsHandler::list_auctions);
         route("GET", "/auctions/<auction_id>", &AuctionsHandler::get_auction);
         route("GET", "/auctions/<auction_id>/reserve", &AuctionsHandler::get_reserve);
+        route("GET", "/reserves", &AuctionsHandler::list_reserves);
         route("PATCH", "/auctions/<auction_id>", &AuctionsHandler::edit_auction);
         route("POST", "/auctions/<auction_id>/close", &AuctionsHandler::end_auction<CloseAuction>);
         route("POST", "/auctions/<auction_id>/cancel",
@@ -57,6 +59,29 @@ class AuctionsHandler : public JSONRequestHandler {
         std::string body = R"({"reserve":)";
         if (rules.reserve) append_json_money(body, *rules.reserve);
         return JSONResponse::rendered(200, body + (rules.reserve ? "}" : "null}"));
+    }
+
+    // Those that the caller may read, of the lots of a sale or of the open lots without one.
+    Response list_reserves(const JSONRequest& request) {
+        const AuctionBook& book = house_.live().book();
+        const CallingAccount caller =
+            find_account(request.caller(), book.accounts(), house_.clock().now_us());
+        require(AccessMode::accounts, Right::close, caller, Relation::self);
+        const SaleId sale_id = read_sale_query(request).value_or(0);
+        const std::string own = caller.name();
+        std::string body = R"({"reserves":)";
+        {
+            JSONObject reserves(body);
+            for (const auto& auction : book.auctions()) {
+                if (auction->sale_id() != sale_id || !auction->rule_state) continue;
+                if (sale_id == 0 && is_over(auction->status)) continue;
+                const AuctionRules& rules = auction->rule_state->rules;
+                if (!rules.reserve || (caller.role != Role::manager && rules.seller != own))
+                    continue;
+                reserves.money(std::to_string(auction->id), *rules.reserve);
+            }
+        }
+        return JSONResponse::rendered(200, body + '}');
     }
 
     void list_auctions(const JSONRequest& request, const Responder& respond) {

@@ -6,6 +6,7 @@
 #include "common/http/json_request_handler.h"
 #include "services/auction/api/submitter.h"
 #include "services/auction/attachments/image_library.h"
+#include "services/auction/attachments/people.h"
 #include "services/auction/book/command.h"
 #include "services/auction/house/auction_house.h"
 
@@ -24,6 +25,10 @@ std::unique_ptr<JSONRequestHandler> bids_handler(Submitter& submitter);
 
 // Sales, and the acceptance of their terms.
 std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter);
+
+// The invoices, statements and the report of a sale, for their accounts and the staff.
+std::unique_ptr<JSONRequestHandler> invoices_handler(Submitter& submitter, Attachments& attachments,
+                                                     People& people);
 
 // What the house does with lots, also with archived ones: corrections, payment, collection, and
 // offers to the next bidder.
@@ -64,7 +69,8 @@ std::unique_ptr<JSONRequestHandler> images_handler(Submitter& submitter, ImageLi
 //     GET /people/records          all records, for backups
 //     GET /people/state            {can_store, awaits_older}, during an upgrade from release 0.2
 //     POST /people/older           {people: {1: {…}}} from its file; without people: that was all
-std::unique_ptr<JSONRequestHandler> people_handler(Submitter& submitter, Attachments& attachments);
+std::unique_ptr<JSONRequestHandler> people_handler(Submitter& submitter, Attachments& attachments,
+                                                   People& people);
 
 // What nodes ask of each other, whichever leads:
 //

@@ -17,12 +17,12 @@ namespace {
 
 class PeopleHandler : public JSONRequestHandler {
   public:
-    PeopleHandler(Submitter& submitter, Attachments& attachments)
+    PeopleHandler(Submitter& submitter, Attachments& attachments, People& people)
         : JSONRequestHandler("auction_service"),
           house_(submitter.house()),
           submitter_(submitter),
           attachments_(attachments),
-          people_(attachments) {
+          people_(people) {
         route("GET", "/people", &PeopleHandler::list);
         route("POST", "/people", &PeopleHandler::sign_up);
         route("GET", "/people/state", &PeopleHandler::read_state);
@@ -108,7 +108,8 @@ class PeopleHandler : public JSONRequestHandler {
                 only_public && profile_field(book().settings(), "bidder_names") == "hidden";
             for (const AccountNumber number : numbers) {
                 if (hides_all || attachments_.record_of(number).empty()) continue;
-                if (only_public && !book().accounts().find(number)->is_public) continue;
+                const Account& account = *book().accounts().find(number);
+                if (only_public && (!account.is_public || account.is_consignor)) continue;
                 found[std::to_string(number)] = summary_of_person(people_.of(number));
             }
             return JSONResponse(200, {{"people", std::move(found)}});
@@ -210,9 +211,19 @@ class PeopleHandler : public JSONRequestHandler {
     }
 
     void await_erasure(const JSONRequest& request, const Responder& respond) {
-        if (book().accounts().find(account_in(request))->state != AccountState::deleted) {
+        const AccountNumber number = account_in(request);
+        const Account& account = *book().accounts().find(number);
+        if (account.state != AccountState::deleted)
             throw HTTPError(409, "the account is not deleted");
-        }
+        if (!account.has_record()) return answer_when_erased(respond);
+        people_.change({.account = number, .patch = {}, .is_erasure = true},
+                       [this, respond](const auto& refusal, AccountNumber) {
+                           if (refusal) return respond(JSONResponse::error(*refusal));
+                           answer_when_erased(respond);
+                       });
+    }
+
+    void answer_when_erased(const Responder& respond) {
         attachments_.disk().when_erased([respond](bool is_erased) {
             respond(is_erased ? no_content()
                               : JSONResponse::unavailable(
@@ -242,13 +253,14 @@ class PeopleHandler : public JSONRequestHandler {
     AuctionHouse& house_;
     Submitter& submitter_;
     Attachments& attachments_;
-    People people_;
+    People& people_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> people_handler(Submitter& submitter, Attachments& attachments) {
-    return std::make_unique<PeopleHandler>(submitter, attachments);
+std::unique_ptr<JSONRequestHandler> people_handler(Submitter& submitter, Attachments& attachments,
+                                                   People& people) {
+    return std::make_unique<PeopleHandler>(submitter, attachments, people);
 }
 
 }  // namespace gavel::auction

@@ -5,13 +5,15 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/input_fields.h"
+#include "services/auction/book/ledger/fees_json.h"
 #include "services/auction/book/sale_input.h"
 
 namespace gavel::auction {
 namespace {
 
 // Terms are long, so lists leave them out.
-void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, bool with_terms) {
+void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, bool with_terms,
+                 bool is_for_staff) {
     const SaleDetails& details = sale.details;
     JSONObject members(out);
     const auto time_or_null = [&members](const char* name, std::int64_t unix_us) {
@@ -32,6 +34,7 @@ void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, boo
     members.flag("listed", details.is_listed);
     members.flag("rehearsal", details.is_rehearsal);
     members.begin("defaults") += details.defaults.empty() ? "{}" : details.defaults;
+    append_fees(members.begin("fees"), details.fees, details.currency, is_for_staff);
     if (with_terms) members.text("terms", details.terms);
     members.text("state", to_string(sale.state));
     members.number("lot_count", static_cast<std::int64_t>(sale.lots.size()));
@@ -71,31 +74,46 @@ class SalesHandler : public JSONRequestHandler {
     void create_sale(const JSONRequest& request, const Responder& respond) {
         CreateSale create = read_new_sale(request.object());
         check_time_zone(create.details.time_zone);
-        submitter_.submit(request, std::move(create), render_sale(201), respond);
+        submitter_.submit(request, std::move(create), render_sale(request, 201), respond);
     }
 
-    Response list_sales(const JSONRequest&) {
+    // Sales are public, so a credential that has expired is no error.
+    bool is_by_staff(const JSONRequest& request) const {
+        AuctionHouse& house = submitter_.house();
+        try {
+            return is_active_staff(find_account(request.caller(), house.live().book().accounts(),
+                                                house.clock().now_us()));
+        } catch (const HTTPError&) {
+            return false;
+        }
+    }
+
+    Response list_sales(const JSONRequest& request) {
+        const bool is_for_staff = is_by_staff(request);
         std::string body = R"({"sales":[)";
-        for (const auto& [id, sale] : sales().all()) append_sale(body, sale, sales(), false);
+        for (const auto& [id, sale] : sales().all())
+            append_sale(body, sale, sales(), false, is_for_staff);
         return JSONResponse::rendered(200, body + "]}");
     }
 
-    Response get_sale(const JSONRequest& request) { return sale_answer(sale_id_of(request), 200); }
+    Response get_sale(const JSONRequest& request) {
+        return sale_answer(sale_id_of(request), 200, is_by_staff(request));
+    }
 
     void edit_sale(const JSONRequest& request, const Responder& respond) {
         const SaleId id = sale_id_of(request);
         EditSale edit = read_sale_edit(request.object());
         edit.sale_id = id;
         check_time_zone(edit.time_zone.value_or(""));
-        submitter_.submit(request, std::move(edit), render_sale(200), respond);
+        submitter_.submit(request, std::move(edit), render_sale(request, 200), respond);
     }
 
     template <SaleStep Step>
     void steer_sale(const JSONRequest& request, const Responder& respond) {
         const SteerSale steer{sale_id_of(request), Step};
         if (!request.body().empty()) Fields(request.object()).allow_only({});
-        submitter_.submit(request, steer, render_sale(Step == SaleStep::discard ? 204 : 200),
-                          respond);
+        submitter_.submit(request, steer,
+                          render_sale(request, Step == SaleStep::discard ? 204 : 200), respond);
     }
 
     // Without `terms` the bidder accepts the text that the sale has now.
@@ -111,16 +129,17 @@ class SalesHandler : public JSONRequestHandler {
         submitter_.submit(
             request,
             AcceptTerms{id, read_bidder(request.object(), request.caller()), sha256_of({terms})},
-            render_sale(200), respond);
+            render_sale(request, 200), respond);
     }
 
     // A repeated request gets the sale as it is now.
-    Render render_sale(int status) const {
-        return [this, status](const Outcome& outcome) {
+    Render render_sale(const JSONRequest& request, int status) const {
+        return [this, status, is_for_staff = is_by_staff(request)](const Outcome& outcome) {
             if (outcome.code != OutcomeCode::accepted)
                 return answer_for(outcome, nullptr, 200, true);
-            Response response =
-                status == 204 ? no_content() : sale_answer(outcome.auction_id, status);
+            Response response = status == 204
+                                    ? no_content()
+                                    : sale_answer(outcome.auction_id, status, is_for_staff);
             response.headers.set("Gavel-Index", std::to_string(outcome.index));
             if (response.status == 201) {
                 response.headers.set("Location", "/sales/" + std::to_string(outcome.auction_id));
@@ -129,11 +148,11 @@ class SalesHandler : public JSONRequestHandler {
         };
     }
 
-    Response sale_answer(SaleId id, int status) const {
+    Response sale_answer(SaleId id, int status, bool is_for_staff) const {
         const Sale* const sale = sales().find(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
         std::string body = R"({"sale":)";
-        append_sale(body, *sale, sales(), true);
+        append_sale(body, *sale, sales(), true, is_for_staff);
         return JSONResponse::rendered(status, body + '}');
     }
 

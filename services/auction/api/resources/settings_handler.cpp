@@ -98,6 +98,12 @@ class SettingsHandler : public JSONRequestHandler {
                             {"time_us", book.public_clock().at(queued.time_us)},
                             {"kind", static_cast<int>(queued.kind)},
                             {"accounts", queued.accounts}});
+            for (const InvoiceMessage& invoice : queued.invoices) {
+                list.back()["invoices"].push_back({{"sale_id", queued.sale_id},
+                                                   {"buyer", invoice.buyer},
+                                                   {"number", invoice.number},
+                                                   {"units", invoice.units}});
+            }
         }
         return JSONResponse(200, {{"messages", std::move(list)}});
     }

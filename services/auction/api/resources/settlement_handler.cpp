@@ -109,6 +109,7 @@ class SettlementHandler : public JSONRequestHandler {
         require_from_service(request);
         SettlementQuery query;
         if (const auto bidder = request.query("bidder")) query.bidder = normalize_name(*bidder);
+        query.is_public = request.query("public") == "1";
         query.sale_id = read_sale_query(request);
         query.after = request.query_number("after", any_index);
         query.limit = std::max<std::uint64_t>(

@@ -5,6 +5,7 @@
 #include "common/base/mutant.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/format/codec.h"
+#include "services/auction/book/format/ledger_fields.h"
 #include "services/auction/rules/auction_rules.h"
 #include "services/contract/limits.h"
 
@@ -77,7 +78,9 @@ void fields(Is<LotDetails> auto& details, auto& codec) {
                               field<2, 17>(details.estimate_high));
     codec.numbered(field<1, 17>(details.estimate_low),   //
                    field<2, 17>(details.estimate_high),  //
-                   field<3, 17>(details.donor));
+                   field<3, 17>(details.donor),          //
+                   field<4, 19>(details.hammer_tax));
+    require_percent(details.hammer_tax.value_or(0), codec);
 }
 
 void fields(Is<Currency> auto& currency, auto& codec) {
@@ -133,7 +136,8 @@ void fields(Is<SaleDetails> auto& details, auto& codec) {
     codec(details.name, details.currency, details.time_zone, details.opens_at_us,
           details.closes_at_us, details.interval_seconds, details.is_listed, details.is_rehearsal);
     codec.numbered(field<1, 19>(details.defaults),  //
-                   field<2, 19>(details.terms));
+                   field<2, 19>(details.terms),     //
+                   field<3, 19>(details.fees));
     require_time(details.opens_at_us, codec);
     require_time(details.closes_at_us, codec);
     require_interval(details.interval_seconds, codec);

@@ -94,12 +94,18 @@ void write_images(std::string& out, const std::vector<LotImage>& images) {
     out += ']';
 }
 
+// Percentages are written like amounts.
+Money as_money(Percent percent) {
+    return {std::int64_t{percent} * 10};
+}
+
 void write_details(JSONMembers& members, const LotDetails& details) {
     if (!details.category.empty()) members.text("category", details.category);
     if (!details.images.empty()) write_images(members.begin("images"), details.images);
     if (details.estimate_low) members.money("estimate_low", *details.estimate_low);
     if (details.estimate_high) members.money("estimate_high", *details.estimate_high);
     if (!details.donor.empty()) members.text("donor", details.donor);
+    if (details.hammer_tax) members.money("hammer_tax_percent", as_money(*details.hammer_tax));
 }
 
 // The times are by the auction's own clock.
@@ -251,8 +257,8 @@ class ActionMembers {
         if (edit.category) members_.text("category", *edit.category);
         if (edit.images) write_images(members_.begin("images"), *edit.images);
         if (edit.starting_bid) members_.money("starting_bid", *edit.starting_bid);
-        if (edit.estimate_low) estimate("estimate_low", *edit.estimate_low);
-        if (edit.estimate_high) estimate("estimate_high", *edit.estimate_high);
+        if (edit.estimate_low) money_or_null("estimate_low", *edit.estimate_low);
+        if (edit.estimate_high) money_or_null("estimate_high", *edit.estimate_high);
         if (edit.donor) members_.text("donor", *edit.donor);
         if (const Secret* reserve = find("reserve", 0)) {
             commit(members_, *reserve);
@@ -262,6 +268,17 @@ class ActionMembers {
         if (edit.seller) text_or_null("seller", *edit.seller);
         if (edit.currency) text_or_null("currency", edit.currency->value_or(Currency()).code);
         if (edit.lot_number) members_.text("lot_number", *edit.lot_number);
+        if (edit.increments && edit.increments->kind == Increments::Kind::none) {
+            members_.text("increments", "none");
+        } else if (edit.increments) {
+            write_increments(members_.begin("increments"), *edit.increments);
+        }
+        if (edit.buy_now_price) money_or_null("buy_now_price", *edit.buy_now_price);
+        if (edit.buy_now_policy) members_.text("buy_now_policy", to_string(*edit.buy_now_policy));
+        if (const auto& tax = edit.hammer_tax) {
+            money_or_null("hammer_tax_percent",
+                          *tax ? std::optional(as_money(**tax)) : std::nullopt);
+        }
     }
     void text_or_null(std::string_view name, const std::string& text) {
         members_.begin(name) += text.empty() ? "null" : json_of(text);
@@ -273,7 +290,7 @@ class ActionMembers {
             members_.begin("description") += "null";
         }
     }
-    void estimate(std::string_view name, const std::optional<Money>& amount) {
+    void money_or_null(std::string_view name, const std::optional<Money>& amount) {
         if (amount) {
             members_.money(name, *amount);
         } else {

@@ -89,7 +89,8 @@ const std::vector<Kind>& kinds() {
         kind(18, UseMailedLink{}), kind(18, RequireAccounts{}), kind(18, ChangePeople{}),
         kind(18, QueueMessages{}), kind(18, BeginGeneration{}), kind(19, CorrectAuction{}),
         kind(19, CreateSale{}), kind(19, EditSale{}), kind(19, SteerSale{}), kind(19, SteerLot{}),
-        kind(19, AcceptTerms{}));
+        kind(19, AcceptTerms{}), kind(19, AddInvoiceLine{}), kind(19, RemoveInvoiceLine{}),
+        kind(19, IssueInvoices{}), kind(19, RecordPayment{}), kind(19, SetPartyTerms{}));
     return all;
 }
 
@@ -217,14 +218,21 @@ void fields(Is<PlaceBids> auto& bids, auto& codec) {
 void fields(Is<EditAuction> auto& edit, auto& codec) {
     codec(edit.auction_id, edit.name, edit.description, edit.category, edit.images,
           edit.starting_bid, edit.closes_at_us);
-    codec.numbered(field<1, 17>(edit.estimate_low),   //
-                   field<2, 17>(edit.estimate_high),  //
-                   field<3, 17>(edit.donor),          //
-                   field<4, 19>(edit.reserve),        //
-                   field<5, 19>(edit.seller),         //
-                   field<6, 19>(edit.currency),       //
-                   field<7, 19>(edit.lot_number),     //
-                   field<8, 19>(edit.seed));
+    codec.numbered(field<1, 17>(edit.estimate_low),     //
+                   field<2, 17>(edit.estimate_high),    //
+                   field<3, 17>(edit.donor),            //
+                   field<4, 19>(edit.reserve),          //
+                   field<5, 19>(edit.seller),           //
+                   field<6, 19>(edit.currency),         //
+                   field<7, 19>(edit.lot_number),       //
+                   field<8, 19>(edit.seed),             //
+                   field<9, 19>(edit.increments),       //
+                   field<10, 19>(edit.buy_now_price),   //
+                   field<11, 19>(edit.buy_now_policy),  //
+                   field<12, 19>(edit.hammer_tax));
+    codec.require(edit.buy_now_policy.value_or(BuyNowPolicy::always) <= BuyNowPolicy::always,
+                  "a rule of an auction has an unknown value");
+    require_percent(edit.hammer_tax.value_or(0).value_or(0), codec);
     require_time(edit.closes_at_us.value_or(0), codec);
 }
 
@@ -256,7 +264,8 @@ void fields(Is<EditSale> auto& edit, auto& codec) {
                    field<6, 19>(edit.interval_seconds),  //
                    field<7, 19>(edit.is_listed),         //
                    field<8, 19>(edit.defaults),          //
-                   field<9, 19>(edit.terms));
+                   field<9, 19>(edit.terms),             //
+                   field<10, 19>(edit.fees));
     require_time(edit.opens_at_us.value_or(0), codec);
     require_time(edit.closes_at_us.value_or(0), codec);
     require_interval(edit.interval_seconds.value_or(0), codec);
@@ -277,6 +286,41 @@ void fields(Is<SteerLot> auto& steer, auto& codec) {
 void fields(Is<AcceptTerms> auto& accept, auto& codec) {
     codec(accept.sale_id, accept.bidder, accept.terms);
     require_length(accept.bidder, limits::max_bidder_bytes, codec);
+}
+
+void fields(Is<AddInvoiceLine> auto& add, auto& codec) {
+    codec(add.sale_id, add.party, add.kind, add.amount);
+    codec.numbered(field<1, 19>(add.tax));
+    require_length(add.party, limits::max_bidder_bytes, codec);
+    codec.require(add.kind >= LineKind::donation && add.kind <= LineKind::discount,
+                  "a free line has an unknown kind");
+    require_percent(add.tax, codec);
+}
+
+void fields(Is<RemoveInvoiceLine> auto& removal, auto& codec) {
+    codec(removal.sale_id, removal.party, removal.line);
+    require_length(removal.party, limits::max_bidder_bytes, codec);
+}
+
+void fields(Is<IssueInvoices> auto& issue, auto& codec) {
+    codec(issue.sale_id);
+    codec.numbered(field<1, 19>(issue.party));
+}
+
+void fields(Is<RecordPayment> auto& payment, auto& codec) {
+    codec(payment.sale_id, payment.party, payment.units, payment.method);
+    codec.numbered(field<1, 19>(payment.is_payout));
+    require_length(payment.party, limits::max_bidder_bytes, codec);
+    require_units(payment.units, -limits::max_money_units, codec);
+    codec.require(payment.units != 0 && payment.method <= PaymentMethod::other,
+                  "a payment has no amount, or an unknown method");
+}
+
+void fields(Is<SetPartyTerms> auto& terms, auto& codec) {
+    codec(terms.sale_id, terms.party);
+    codec.numbered(field<1, 19>(terms.is_exempt),  //
+                   field<2, 19>(terms.commission));
+    require_length(terms.party, limits::max_bidder_bytes, codec);
 }
 
 template <class T>
@@ -355,6 +399,7 @@ void fields(Is<ExtendAuctions> auto& extension, auto& codec) {
 
 void fields(Is<MarkSettlement> auto& mark, auto& codec) {
     codec(mark.auctions, mark.paid, mark.collected);
+    codec.numbered(field<1, 19>(mark.bidder));
     codec.require(mark.auctions.size() <= limits::max_marked_auctions,
                   "too many auctions are marked at once");
 }

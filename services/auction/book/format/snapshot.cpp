@@ -163,10 +163,11 @@ void fields(Is<Sale::Lot> auto& lot, auto& codec) {
 
 void fields(Is<Sale> auto& sale, auto& codec) {
     codec(sale.id, sale.details, sale.state, sale.lots);
-    codec.numbered(field<1, 19>(sale.paused_us),       //
-                   field<2, 19>(sale.accepted),        //
-                   field<3, 19>(sale.archived_units),  //
-                   field<4, 19>(sale.archived_with_bids));
+    codec.numbered(field<1, 19>(sale.paused_us),           //
+                   field<2, 19>(sale.accepted),            //
+                   field<3, 19>(sale.archived_units),      //
+                   field<4, 19>(sale.archived_with_bids),  //
+                   field<5, 19>(sale.ledger));
     codec.require(sale.state <= SaleState::closed, "a sale has an unknown state");
     require_time(sale.paused_us, codec);
 }
@@ -259,7 +260,8 @@ std::size_t usual_bytes(const std::vector<std::unique_ptr<Auction>>& auctions) {
 void AuctionBook::numbered_fields(auto& book, auto& codec) {
     codec.numbered(field<1, 18>(book.messages_),     //
                    field<2, 18>(book.generations_),  //
-                   field<3, 19>(book.sales_));
+                   field<3, 19>(book.sales_),        //
+                   field<4, 19>(book.last_invoice_number_));
 }
 
 // Nodes of the previous version must read the snapshot as long as they can read the log.

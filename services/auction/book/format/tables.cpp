@@ -10,9 +10,11 @@ namespace gavel::auction {
 
 void fields(Is<Account> auto& account, auto& codec) {
     codec(account.rights, account.state);
-    codec.numbered(field<1, 18>(account.record),       //
-                   field<2, 18>(account.revocations),  //
-                   field<3, 18>(account.is_public));
+    codec.numbered(field<1, 18>(account.record),        //
+                   field<2, 18>(account.revocations),   //
+                   field<3, 18>(account.is_public),     //
+                   field<4, 19>(account.is_consignor),  //
+                   field<5, 19>(account.invoiced_version));
     codec.require(account.state <= AccountState::deleted, "an account has an unknown state");
 }
 

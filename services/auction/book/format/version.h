@@ -13,8 +13,8 @@ namespace gavel::auction {
 // 17: numbered fields; estimates and donor of a lot
 // 18: people's records, mailed links, messages, generations, clerks, makers of credentials, lots
 //     that need an account
-// 19: sales, corrections, limits for each sale and currency, offers with a price, edits of reserve,
-//     seller and currency, soft closes that each new leader extends
+// 19: sales, corrections, limits for each sale and currency, offers with a price, edits of rules,
+//     soft closes that each new leader extends, fees, invoices and payments
 inline constexpr std::uint8_t format_version = 19;
 
 // Before this version, records and snapshots were numbered separately: records by the version of

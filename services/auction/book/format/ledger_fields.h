@@ -1,0 +1,127 @@
+#pragma once
+
+#include <cstdint>
+
+#include "services/auction/book/format/codec.h"
+#include "services/auction/book/ledger/ledger.h"
+#include "services/contract/limits.h"
+
+// The fees and the ledger of a sale as bytes (codec.h). Each type that may grow ends with numbered
+// fields.
+namespace gavel::auction {
+
+void require_percent(Percent percent, const auto& codec) {
+    codec.require(percent <= hundred_percent, "a percentage is out of range");
+}
+
+void require_units(std::int64_t units, std::int64_t least, const auto& codec) {
+    codec.require(units >= least && units <= limits::max_money_units, "an amount is out of range");
+}
+
+void fields(Is<Tier> auto& tier, auto& codec) {
+    codec(tier.below_units, tier.percent);
+    require_units(tier.below_units, 0, codec);
+    require_percent(tier.percent, codec);
+}
+
+void fields(Is<Fees> auto& fees, auto& codec) {
+    codec.numbered(field<1, 19>(fees.premium),        //
+                   field<2, 19>(fees.premium_tax),    //
+                   field<3, 19>(fees.hammer_tax),     //
+                   field<4, 19>(fees.commission),     //
+                   field<5, 19>(fees.lot_fee_units),  //
+                   field<6, 19>(fees.commission_tax));
+    require_units(fees.lot_fee_units, 0, codec);
+    for (const Percent tax : {fees.premium_tax, fees.hammer_tax, fees.commission_tax}) {
+        require_percent(tax, codec);
+    }
+}
+
+// The high half first.
+template <class Codec>
+void wide_field(Is<Units> auto& units, Codec& codec) {
+    auto high = static_cast<std::int64_t>(units >> 64);
+    auto low = static_cast<std::uint64_t>(units);
+    codec(high, low);
+    constexpr std::int64_t most_high = 1 << 16;
+    codec.require(high > -most_high && high < most_high, "a sum is out of range");
+    if constexpr (Codec::reads) units = Units{high} * (Units{1} << 64) + low;
+}
+
+void fields(Is<TaxSum> auto& sum, auto& codec) {
+    wide_field(sum.net, codec);
+    wide_field(sum.tax, codec);
+}
+
+void fields(Is<InvoiceLine> auto& line, auto& codec) {
+    codec(line.kind, line.id, line.units);
+    codec.numbered(field<1, 19>(line.tax));
+    codec.require(line.kind <= LineKind::discount, "a line of an invoice has an unknown kind");
+    require_units(line.units, -limits::max_money_units, codec);
+    require_percent(line.tax, codec);
+}
+
+void fields(Is<PartyId> auto& id, auto& codec) {
+    codec(id.account, id.name);
+}
+
+void fields(Is<Payment> auto& payment, auto& codec) {
+    codec(payment.units, payment.method, payment.time_us);
+    codec.numbered(field<1, 19>(payment.by));
+    codec.require(payment.method <= PaymentMethod::other && payment.units != INT64_MIN,
+                  "a payment has an unknown method, or is out of range");
+}
+
+void fields(Is<LotLabel> auto& label, auto& codec) {
+    codec(label.lot_number, label.title);
+}
+
+void fields(Is<LedgerLot> auto& lot, auto& codec) {
+    codec(lot.label, lot.buyer, lot.consignor, lot.price_units, lot.ended_us);
+    codec.numbered(field<1, 19>(lot.hammer_tax),    //
+                   field<2, 19>(lot.marked_units),  //
+                   field<3, 19>(lot.marked_us),     //
+                   field<4, 19>(lot.collected_us));
+    require_units(lot.price_units, 0, codec);
+}
+
+void fields(Is<Document> auto& document, auto& codec) {
+    codec(document.number, document.time_us, document.charges.lines, document.charges.taxes,
+          document.labels, document.profile);
+    codec.numbered(field<1, 19>(document.people_version));
+}
+
+void fields(Is<Party> auto& party, auto& codec) {
+    codec(party.bidder, party.changed_index);
+    codec.numbered(field<1, 19>(party.bought),          //
+                   field<2, 19>(party.free_lines),      //
+                   field<3, 19>(party.last_free_line),  //
+                   field<4, 19>(party.is_exempt),       //
+                   field<5, 19>(party.documents),       //
+                   field<6, 19>(party.payments),        //
+                   field<7, 19>(party.consigned),       //
+                   field<8, 19>(party.commission),      //
+                   field<9, 19>(party.payouts));
+}
+
+template <class Codec>
+void fields(Is<Ledger> auto& ledger, Codec& codec) {
+    codec(ledger.lots, ledger.parties, ledger.profiles, ledger.changed_index);
+    codec.numbered(field<1, 19>(ledger.fees_index),  //
+                   field<2, 19>(ledger.last_rehearsal_number));
+    if constexpr (Codec::reads) {
+        for (const auto& [id, party] : ledger.parties) {
+            for (const auto* const lots : {&party.bought, &party.consigned}) {
+                for (const AuctionId lot : *lots) {
+                    codec.require(ledger.lots.contains(lot), "a party has a lot that is unknown");
+                }
+            }
+            for (const Document& document : party.documents) {
+                codec.require(document.profile < ledger.profiles.size(),
+                              "a document has no issuer");
+            }
+        }
+    }
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,59 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "common/base/money.h"
+#include "services/auction/book/ledger/ledger.h"
+
+// The actions on the ledger of a sale. `party` is a buyer or a consignor as lots name it: "#42".
+namespace gavel::auction {
+
+struct AddInvoiceLine {
+    SaleId sale_id = 0;
+    std::string party;
+    LineKind kind = LineKind::charge;  // of a free line
+    Money amount;                      // positive also for a discount
+    Percent tax = 0;
+    bool operator==(const AddInvoiceLine&) const = default;
+};
+
+struct RemoveInvoiceLine {
+    SaleId sale_id = 0;
+    std::string party;
+    std::uint64_t line = 0;  // InvoiceLine::id of a free line
+    bool operator==(const RemoveInvoiceLine&) const = default;
+};
+
+// Issues a document for all that earlier ones lack.
+struct IssueInvoices {
+    SaleId sale_id = 0;
+    std::string party;  // "": all buyers
+    bool operator==(const IssueInvoices&) const = default;
+};
+
+struct RecordPayment {
+    SaleId sale_id = 0;
+    std::string party;
+    std::int64_t units = 0;  // not 0; negative: the money goes the other way
+    PaymentMethod method = PaymentMethod::other;
+    bool is_payout = false;  // from the house to a consignor
+    bool operator==(const RecordPayment&) const = default;
+};
+
+// Values that are absent stay.
+struct SetPartyTerms {
+    SaleId sale_id = 0;
+    std::string party;
+    std::optional<bool> is_exempt = {};
+    std::optional<std::optional<Tiers>> commission = {};
+    bool operator==(const SetPartyTerms&) const = default;
+};
+
+template <class T>
+concept OnLedger = requires(T action) {
+    action.party;
+};
+
+}  // namespace gavel::auction

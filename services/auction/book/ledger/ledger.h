@@ -1,0 +1,121 @@
+#pragma once
+
+#include <array>
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "services/auction/book/auction.h"
+#include "services/auction/rules/invoice_sums.h"
+#include "services/contract/account.h"
+
+namespace gavel::auction {
+
+// A buyer or consignor: an account, or a free name without the case of its ASCII letters. Other
+// letters keep their case, because its tables may differ between nodes.
+struct PartyId {
+    AccountNumber account = 0;
+    std::string name = {};
+
+    static PartyId of(std::string_view bidder);
+    bool is_nobody() const { return account == 0 && name.empty(); }
+    std::strong_ordering operator<=>(const PartyId&) const = default;
+};
+
+enum class PaymentMethod : std::uint8_t { cash, card, transfer, cheque, other };
+inline constexpr std::array payment_methods = {"cash", "card", "transfer", "cheque", "other"};
+inline constexpr std::array line_kinds = {"hammer",   "premium", "donation",
+                                          "shipping", "charge",  "discount"};
+
+// The times of a ledger are Unix times, so a correction of the clock changes no document.
+
+struct Payment {
+    std::int64_t units = 0;  // negative: a refund
+    PaymentMethod method = PaymentMethod::other;
+    std::int64_t time_us = 0;
+    std::string by;  // the account that entered it, like "#7"
+    bool operator==(const Payment&) const = default;
+};
+
+struct LotLabel {
+    std::string lot_number;
+    std::string title;  // at most limits::max_invoiced_title_bytes
+    bool operator==(const LotLabel&) const = default;
+};
+
+// A lot that is over, and has a buyer or a consignor. It stays when its auction leaves the book.
+struct LedgerLot {
+    LotLabel label;
+    PartyId buyer;
+    PartyId consignor;
+    std::int64_t price_units = 0;  // 0: unsold
+    std::optional<Percent> hammer_tax = {};
+    std::int64_t ended_us = 0;
+    // The payment that the mark "paid" has recorded (MarkSettlement).
+    std::int64_t marked_units = 0;
+    std::int64_t marked_us = 0;
+    std::int64_t collected_us = 0;
+    bool operator==(const LedgerLot&) const = default;
+};
+
+// An invoice or a credit note. It never changes.
+struct Document {
+    std::uint64_t number = 0;
+    std::int64_t time_us = 0;
+    Charges charges;
+    std::map<AuctionId, LotLabel> labels;
+    // The buyer's name and address are those at this version (attachments/people.h).
+    std::uint64_t people_version = 0;
+    std::uint32_t profile = 0;  // the house's, in Ledger::profiles
+    bool operator==(const Document&) const = default;
+};
+
+struct Party {
+    std::string bidder;  // as the lots name it
+    std::set<AuctionId> bought = {};
+    std::vector<InvoiceLine> free_lines = {};
+    std::uint64_t last_free_line = 0;
+    bool is_exempt = false;  // from tax, as a buyer
+    std::vector<Document> documents = {};
+    std::vector<Payment> payments = {};
+    std::set<AuctionId> consigned = {};
+    std::optional<Tiers> commission = {};  // no value: the sale's
+    std::vector<Payment> payouts = {};
+    std::uint64_t changed_index = 0;  // the last entry of the log that changed any of this
+
+    bool has_invoice() const {
+        return !bought.empty() || !free_lines.empty() || !documents.empty() || !payments.empty();
+    }
+    bool has_statement() const { return !consigned.empty() || !payouts.empty(); }
+    bool operator==(const Party&) const = default;
+};
+
+// The facts from which the invoices and statements of a sale follow (positions.h). All of it is
+// private: no event or journal has any of it. Part of the book.
+struct Ledger {
+    std::map<AuctionId, LedgerLot> lots;
+    std::map<PartyId, Party> parties;
+    std::vector<std::string> profiles;        // of the house, when documents were issued
+    std::uint64_t last_rehearsal_number = 0;  // a rehearsal numbers its documents by itself
+    std::uint64_t changed_index = 0;          // the last entry of the log that changed a party
+    std::uint64_t fees_index = 0;             // the last one that changed the fees
+
+    // An empty party if there is none.
+    const Party& party(const PartyId& id) const;
+    // Adds the party if it is new, and notes that this entry changes it.
+    Party& change(const std::string& bidder, std::uint64_t index);
+    // The last entry that may have changed the party's sums.
+    std::uint64_t last_change_of(const PartyId& id) const;
+    // Follows the result and the title of a lot that is over.
+    void note(const Auction& auction, std::uint64_t index, std::int64_t now_us);
+    // Somebody has entered something that must not get lost.
+    bool has_entries() const;
+    bool operator==(const Ledger&) const = default;
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,71 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "services/auction/book/sale.h"
+
+// What the parties of a sale owe and get now. All of it is computed from the ledger and the fees,
+// with the arithmetic of rules/invoice_sums.h.
+namespace gavel::auction {
+
+Units sum_of(const std::vector<Payment>& payments);
+
+// These lots of the ledger in catalogue order.
+std::vector<AuctionId> in_catalogue_order(const Sale& sale, const std::set<AuctionId>& lots);
+
+// All that the buyer is charged in the sale.
+Charges position_of(const Sale& sale, const Party& buyer);
+// The part of the position that no document has.
+Charges not_issued(const Charges& position, const Party& buyer);
+Units balance_of(const Sale& sale, const Party& buyer);
+
+const Tiers& commission_of(const Sale& sale, const Party& consignor);
+Proceeds proceeds_of(const Sale& sale, const Party& consignor);
+
+// A lot as the settlement shows it, which knows only paid and unpaid lots.
+struct LotShare {
+    Units cost = 0;            // with premium and tax
+    Units owed = 0;            // its share of the buyer's balance
+    std::int64_t paid_us = 0;  // 0: it is not paid
+};
+// Payments cover the lots in catalogue order, after those that are marked as paid. The first open
+// lot also bears the free lines, so the shares add up to the balance.
+std::map<AuctionId, LotShare> shares_of(const Sale& sale, const Party& buyer);
+
+// The lot of this sale is paid or collected.
+bool is_taken(const Sale& sale, AuctionId id);
+
+// The treasurer's sums. buyers.total() = consignors.total() + income + all tax + free lines
+struct SaleReport {
+    struct Method {
+        Units received = 0;
+        Units refunded = 0;
+        Units paid_out = 0;  // to consignors
+        Units net() const { return received - refunded - paid_out; }
+    };
+    struct Balance {
+        const Party* party = nullptr;
+        bool is_consignor = false;
+        Units units = 0;
+    };
+
+    std::array<Units, line_kinds.size()> lines{};  // by LineKind
+    Units tax = 0;                                 // of buyers
+    Units total = 0;
+    Units paid = 0;
+    std::uint32_t unissued = 0;  // buyers whose documents lack something
+    Proceeds consignors;
+    Units paid_out = 0;
+    Units income = 0;                 // premium, commission, and the house's own lots
+    std::map<Percent, TaxSum> taxes;  // also on commission
+    std::array<Method, payment_methods.size()> methods{};
+    std::vector<Balance> open_balances;
+};
+// Borrows the sale's parties.
+SaleReport report_of(const Sale& sale);
+
+}  // namespace gavel::auction

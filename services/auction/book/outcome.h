@@ -1,0 +1,169 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "services/auction/book/auction.h"
+#include "services/contract/account.h"
+
+// What a command has done, or why it has done nothing.
+namespace gavel::auction {
+
+// Snapshots have the numbers of the codes, so their order must not change.
+//
+// Of clients' commands, only those with the codes `accepted` and `bulk` change an auction.
+// `prepared` and `aborted` also change transactions.
+enum class OutcomeCode : std::uint8_t {
+    accepted,         // also for closing an auction that is over, which changes nothing
+    not_found,        // no such auction
+    not_open,         // see `status`
+    too_low,          // the amount is not above the current price
+    bulk,             // see `bids`
+    ignored,          // an expire command that is too early, or a setting whose condition fails
+    key_reused,       // the idempotency key was used for another request
+    keys_full,        // no room to remember the key
+    session_expired,  // the gateway already had the answer
+
+    // Not remembered under a key.
+    locked,             // a transaction has locked the auction, which accepts no bid
+    in_transaction,     // a transaction has locked the auction or the key; for all other actions
+    prepared,           // the transaction can be committed
+    aborted,            // the transaction has no effect, now or later
+    not_prepared,       // a commit without a prepare
+    contradicts,        // the transaction was decided otherwise, or has another action
+    transactions_full,  // no room to remember the transaction
+
+    // The rules of the auction refuse the action.
+    no_maximums,          // it accepts no maximum bids
+    seller_bids,          // the bidder is the seller
+    too_fine,             // the amount has more decimals than the currency
+    not_for_sale,         // it cannot be bought now
+    no_retractions,       // bids cannot be retracted
+    nothing_to_retract,   // the bidder has no bid
+    too_late_to_retract,  // twelve hours or less are left, and the bid is older than an hour
+    hard_end_before_end,  // a create whose soft close has a hard end before the end
+
+    // The auction has changed since the entry that the command names. Not remembered, so a client
+    // that has read the auction again can use its key with the new condition.
+    changed,
+
+    // Accounts.
+    over_limit,         // the bidder's account may not spend so much; see `left_units`
+    suspended,          // the bidder's account is not active; not remembered
+    too_many_auctions,  // the owner has limits::max_open_auctions
+    accounts_changed,   // a command on accounts has succeeded; see `account`
+    link_used,          // the link is used up, has expired, or never existed
+    accounts_full,      // no room for an account or a credential; not remembered
+
+    // Exact ends and edits.
+    ends_too_early,  // the end is over, or not after the opening
+    has_bids,        // an edit after the first bid, or of a sealed auction that has opened
+    breaks_rules,    // an edit with a starting bid or an end that the auction's rules exclude
+    too_many_edits,  // the auction had limits::max_edits
+    edited,          // a bid that may have been sent before the bidder saw an edit
+
+    // Settlements.
+    not_sold,         // a mark on an auction that has no winner, or is not over
+    settled,          // an offer of a lot that is paid or collected
+    offered,          // an offer of a lot that another bidder can still accept
+    not_next_bidder,  // an offer of a lot to anybody but the next bidder
+    no_lot_offer,     // the bidder answers an offer, but has none that is open
+
+    estimates_reversed,  // an edit after which the low estimate would be above the high one
+
+    too_many_credentials,  // the account has too many links and tokens; not remembered
+
+    // Sales.
+    no_such_sale,
+    sale_state,          // the state of the sale excludes the action
+    sale_paused,         // a bid on a paused lot
+    sale_has_bids,       // it cannot be discarded
+    sale_has_lots,       // its currency cannot be changed
+    sale_full,           // no room for a sale, a lot, or a bidder who accepts the terms
+    lot_number_taken,    // by another lot of the sale
+    breaks_sale,         // another currency than the sale's, or a lot number without a sale
+    terms_not_accepted,  // by the bidder
+    ends_too_late,       // further away than limits::max_time_to_end_us
+
+    // Corrections.
+    no_journal,            // the auction is from before there were proofs
+    too_many_corrections,  // it has limits::max_corrections
+    sealed,                // its bids are secret until the end
+    nothing_to_void,       // the bidder has no offer
+    below_price,           // an award below the public price, without force
+    reserve_not_met,       // an award while the reserve is not met, without force
+    reserve_rises,         // after the first bid
+    not_own_entry,         // a clerk undoes anything but the own last entry, or too late
+
+    // Invoices.
+    fees_rise,      // for buyers, after the first bid
+    fee_too_fine,   // the fee for each lot has more decimals than the currency
+    above_balance,  // a payment or payout
+    above_paid,     // a refund
+    above_total,    // a discount
+    no_such_line,
+    invoice_full,  // it has too many lines, payments or documents
+    other_winner,  // a mark names a bidder who has not won the lot
+};
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::other_winner;
+
+// True if a repeated key gets this outcome again. All others are temporary.
+constexpr bool is_lasting(OutcomeCode code) {
+    return code <= OutcomeCode::ignored ||
+           (code >= OutcomeCode::no_maximums && code != OutcomeCode::changed &&
+            code != OutcomeCode::suspended && code != OutcomeCode::accounts_full &&
+            code != OutcomeCode::too_many_credentials);
+}
+
+// The outcome of one bid. Small, since the answer can be rendered again from it and the auction's
+// list of bids, which only grows.
+struct BidOutcome {
+    OutcomeCode code = OutcomeCode::accepted;
+    AuctionStatus status = AuctionStatus::open;  // of the auction, after the bid
+    std::uint32_t bid_count = 0;                 // likewise
+    std::int64_t left_units = 0;  // over_limit: the most that the account can pay for the auction
+    bool operator==(const BidOutcome&) const = default;
+};
+
+// The result of a command, for the client that sent it.
+struct Outcome {
+    std::uint64_t index = 0;  // the entry of the log with the command
+    OutcomeCode code = OutcomeCode::accepted;
+    AuctionId auction_id = 0;  // or the id of the sale, for commands on sales
+    AuctionStatus status = AuctionStatus::open;
+    // Of the auction. Of an ExtendAuctions or MarkSettlement: the number of changed auctions.
+    // Of an IssueInvoices: that of the documents.
+    std::uint32_t bid_count = 0;
+    std::vector<BidOutcome> bids = {};  // one for each offer of a PlaceBids
+    std::int64_t left_units = 0;        // as in BidOutcome
+    AccountNumber account = 0;          // accounts_changed: the account, or the first new one
+    bool is_replayed = false;           // of an earlier command with the same key; set by the house
+    bool operator==(const Outcome&) const = default;
+};
+
+// The command may have changed its auction.
+inline bool has_effect(const Outcome& outcome) {
+    const auto accepted = [](const BidOutcome& bid) { return bid.code == OutcomeCode::accepted; };
+    return outcome.code == OutcomeCode::accepted ||
+           std::any_of(outcome.bids.begin(), outcome.bids.end(), accepted);
+}
+
+// Why a command has no outcome. After `lost` it may still take effect; after all others it does
+// not.
+enum class SubmitError : std::uint8_t {
+    none,
+    overloaded,  // too many commands wait
+    log_full,    // no room on disk
+    locked,      // a transaction has locked its auction for too long
+    no_leader,   // this process does not own the log
+    lost,        // its entry was not applied in time
+    old_node,    // a node of the cluster has an older version, which does not know this command
+    key_quota,   // the client has used too many idempotency keys
+};
+
+// Receives the outcome of a command. Null unless the error is `none`.
+using Done = std::function<void(SubmitError, const Outcome* outcome)>;
+
+}  // namespace gavel::auction

@@ -1,0 +1,180 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <tuple>
+#include <vector>
+
+// All arithmetic of invoices and statements, in whole numbers. Amounts are in units of Money.
+// `step` is the currency's minor unit in these units: 100 for cents.
+namespace gavel::auction {
+
+// A sum of many amounts. Those of a full sale at the highest prices exceed 64 bits.
+using Units = __int128_t;
+
+// In thousandths of a percent.
+using Percent = std::uint32_t;
+inline constexpr Percent hundred_percent = 100'000;
+
+// The percentage for the part of a price from the tier before up to `below_units`.
+struct Tier {
+    std::int64_t below_units = 0;  // 0: no end, in the last tier
+    Percent percent = 0;
+    bool operator==(const Tier&) const = default;
+};
+using Tiers = std::vector<Tier>;
+
+struct Fees {
+    // Of buyers, and public.
+    Tiers premium;
+    Percent premium_tax = 0;
+    Percent hammer_tax = 0;
+    // Of consignors, and private.
+    Tiers commission;
+    std::int64_t lot_fee_units = 0;  // for each sold lot
+    Percent commission_tax = 0;
+    bool operator==(const Fees&) const = default;
+};
+
+// The last four are free lines, which people add.
+enum class LineKind : std::uint8_t { hammer, premium, donation, shipping, charge, discount };
+
+struct InvoiceLine {
+    LineKind kind = LineKind::hammer;
+    std::uint64_t id = 0;    // of the lot's auction, or the number of the free line
+    std::int64_t units = 0;  // without tax; negative for a discount or a credit
+    Percent tax = 0;
+    bool operator==(const InvoiceLine&) const = default;
+};
+
+struct TaxSum {
+    Units net = 0;
+    Units tax = 0;
+    bool operator==(const TaxSum&) const = default;
+};
+
+// What a buyer is charged: the whole position in a sale, or one document.
+struct Charges {
+    std::vector<InvoiceLine> lines;
+    std::map<Percent, TaxSum> taxes;
+
+    Units sum_of(LineKind kind) const {
+        Units sum = 0;
+        for (const InvoiceLine& line : lines) sum += line.kind == kind ? line.units : 0;
+        return sum;
+    }
+    Units tax() const {
+        Units sum = 0;
+        for (const auto& [percent, at_rate] : taxes) sum += at_rate.tax;
+        return sum;
+    }
+    Units total() const {
+        Units sum = tax();
+        for (const InvoiceLine& line : lines) sum += line.units;
+        return sum;
+    }
+    bool operator==(const Charges&) const = default;
+};
+
+// Rounds an amount times a Percent to the minor unit. Halves round away from zero.
+inline Units rounded(Units product, std::int64_t step) {
+    const Units divisor = Units{hundred_percent} * step;
+    const Units steps = ((product < 0 ? -product : product) + divisor / 2) / divisor;
+    return (product < 0 ? -steps : steps) * step;
+}
+
+inline Units tax_on(Units net, Percent percent, std::int64_t step) {
+    return rounded(net * percent, step);
+}
+
+// The fee before rounding. Tiers are marginal: each applies to the part of the price within it.
+inline Units fee_product(std::int64_t price_units, const Tiers& tiers) {
+    Units product = 0;
+    std::int64_t from = 0;
+    for (const Tier& tier : tiers) {
+        const std::int64_t to =
+            tier.below_units == 0 ? price_units : std::min(tier.below_units, price_units);
+        product += Units{to - from} * tier.percent;
+        from = to;
+    }
+    return product;
+}
+
+// The premium or the commission of one lot.
+inline std::int64_t fee_on(std::int64_t price_units, const Tiers& tiers, std::int64_t step) {
+    return static_cast<std::int64_t>(rounded(fee_product(price_units, tiers), step));
+}
+
+// A buyer would pay more with `after` at some price up to `most_units`. Both premiums are linear
+// between the ends of their tiers, so these ends decide.
+inline bool costs_buyers_more(const Fees& after, const Fees& before, std::int64_t most_units) {
+    const auto rises_at = [&](const Tier& tier) {
+        const std::int64_t price = tier.below_units == 0 ? most_units : tier.below_units;
+        return fee_product(price, after.premium) > fee_product(price, before.premium);
+    };
+    return after.hammer_tax > before.hammer_tax ||
+           (after.premium_tax > before.premium_tax && !after.premium.empty()) ||
+           std::any_of(after.premium.begin(), after.premium.end(), rises_at) ||
+           std::any_of(before.premium.begin(), before.premium.end(), rises_at);
+}
+
+// Tax is computed once for each rate, on all lines.
+inline Charges with_tax(std::vector<InvoiceLine> lines, std::int64_t step) {
+    Charges charges{std::move(lines), {}};
+    for (const InvoiceLine& line : charges.lines) charges.taxes[line.tax].net += line.units;
+    for (auto& [percent, sum] : charges.taxes) sum.tax = tax_on(sum.net, percent, step);
+    return charges;
+}
+
+// The next document: the position minus all earlier documents. So the documents add up to the
+// position, without a difference from rounding. It has no lines if there is nothing to issue.
+inline Charges not_issued(const Charges& position, const std::vector<const Charges*>& earlier) {
+    if (earlier.empty()) return position;
+    Charges next{{}, position.taxes};
+    std::map<std::tuple<LineKind, std::uint64_t, Percent>, std::size_t> places;
+    const auto add = [&](const InvoiceLine& line, int sign) {
+        const auto [place, is_new] =
+            places.try_emplace({line.kind, line.id, line.tax}, next.lines.size());
+        if (is_new) next.lines.push_back({line.kind, line.id, 0, line.tax});
+        next.lines[place->second].units += sign * line.units;
+    };
+    for (const InvoiceLine& line : position.lines) add(line, 1);
+    for (const Charges* const document : earlier) {
+        for (const InvoiceLine& line : document->lines) add(line, -1);
+        for (const auto& [percent, sum] : document->taxes) {
+            next.taxes[percent].net -= sum.net;
+            next.taxes[percent].tax -= sum.tax;
+        }
+    }
+    std::erase_if(next.lines, [](const InvoiceLine& line) { return line.units == 0; });
+    std::erase_if(next.taxes, [](const auto& rate) { return rate.second == TaxSum(); });
+    return next;
+}
+
+// What the house owes a consignor. The total may be negative.
+struct Proceeds {
+    Units hammer = 0;
+    Units commission = 0;  // with the fees for the lots
+    Units tax = 0;         // on the commission
+    Units total() const { return hammer - commission - tax; }
+};
+
+inline std::int64_t commission_on(std::int64_t price_units, const Tiers& tiers, const Fees& fees,
+                                  std::int64_t step) {
+    return fee_on(price_units, tiers, step) + fees.lot_fee_units;
+}
+
+// `tiers` are the consignor's own, or those of the fees.
+inline Proceeds proceeds_of(const std::vector<std::int64_t>& prices, const Tiers& tiers,
+                            const Fees& fees, std::int64_t step) {
+    Proceeds proceeds;
+    for (const std::int64_t price : prices) {
+        proceeds.hammer += price;
+        proceeds.commission += commission_on(price, tiers, fees, step);
+    }
+    proceeds.tax = tax_on(proceeds.commission, fees.commission_tax, step);
+    return proceeds;
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,122 @@
+#include "services/gateway/bulk_create.h"
+
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/crypto.h"
+#include "common/base/json_writer.h"
+#include "common/http/client/forwarding.h"
+#include "common/http/headers.h"
+#include "services/contract/limits.h"
+
+namespace gavel::gateway {
+namespace {
+
+class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
+  public:
+    BulkCreate(WritePath& writes, const Lifetime& lifetime, const JSONRequest& request,
+               Responder respond)
+        : writes_(writes),
+          lifetime_(lifetime),
+          request_(request.method(), request.target(), {}, request.headers()),
+          items_(request.object().at("auctions")),
+          key_(read_write_key(request).value_or("")),
+          results_(items_.size()),
+          respond_(std::move(respond)) {
+        request_.set_request_id(request.request_id());
+        request_.set_client(request.client());
+        request_.set_caller(request.caller());
+    }
+
+    void send_next() {
+        if (std::exchange(is_sending_, true)) return;  // a refusal has come at once
+        while (sent_ < items_.size() &&
+               (sent_ == answered_ || items_[sent_].contains("lot_number"))) {
+            send(sent_++);
+        }
+        is_sending_ = false;
+        if (answered_ == items_.size()) respond_(answer());
+    }
+
+  private:
+    void send(std::size_t number) {
+        const auto take = [self = shared_from_this(), number](Response result) {
+            self->is_unavailable_ |= result.status >= 500;
+            self->results_[number] = std::move(result);
+            ++self->answered_;
+            self->send_next();
+        };
+        if (is_unavailable_)
+            return take(JSONResponse::unavailable("this lot was not sent, try again"));
+        if (!key_.empty()) {
+            request_.headers().set("Idempotency-Key",
+                                   sha256_text(key_) + '-' + std::to_string(number));
+        }
+        try {
+            if (!items_[number].is_object())
+                throw bad_request("each of auctions must be an object");
+            writes_.create(request_, items_[number], lifetime_.guard(take));
+        } catch (const HTTPError& error) {
+            take(JSONResponse::error(error));
+        }
+    }
+
+    // Without any new lot, status and headers are those of the first refusal.
+    Response answer() const {
+        const auto is_created = [](const Response& result) { return result.status == 201; };
+        const auto last = std::find_if(results_.rbegin(), results_.rend(), is_created);
+        const bool has_any = last != results_.rend();
+        std::string body;
+        {
+            JSONObject members(body);
+            members.number("submitted", std::ssize(results_));
+            members.number("created", std::count_if(results_.begin(), results_.end(), is_created));
+            members.begin("results") += '[';
+            for (const Response& result : results_) {
+                JSONObject item(body);
+                item.number("status", result.status);
+                if (const auto code = result.headers.find(error_header)) item.text("code", *code);
+                item.begin("response") += result.body.empty() ? "{}" : result.body;
+            }
+            body += ']';
+        }
+        Response response =
+            JSONResponse::rendered(has_any ? 200 : results_.front().status, std::move(body));
+        response.headers = (has_any ? *last : results_.front()).headers;
+        for (const char* of_one : {"Location", "ETag", "Gavel-Receipt"})
+            response.headers.remove(of_one);
+        return response;
+    }
+
+    WritePath& writes_;
+    const Lifetime& lifetime_;
+    JSONRequest request_;
+    const nlohmann::json items_;
+    const std::string key_;
+    std::vector<Response> results_;
+    const Responder respond_;
+    std::size_t sent_ = 0;
+    std::size_t answered_ = 0;
+    bool is_sending_ = false;
+    bool is_unavailable_ = false;
+};
+
+}  // namespace
+
+void create_auctions(WritePath& writes, const Lifetime& lifetime, const JSONRequest& request,
+                     const Responder& respond) {
+    const auto items = request.object().find("auctions");
+    if (items == request.object().end() || !items->is_array() || items->empty() ||
+        items->size() > limits::max_bulk_auctions) {
+        throw bad_request("auctions must be a list of 1 to " +
+                          std::to_string(limits::max_bulk_auctions) + " lots");
+    }
+    std::make_shared<BulkCreate>(writes, lifetime, request, respond)->send_next();
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,43 @@
+#include "services/gateway/invoices_api.h"
+
+#include <cstdint>
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/base/text.h"
+#include "common/http/client/forwarding.h"
+#include "services/contract/input.h"
+#include "services/gateway/accounts/credentials.h"
+#include "services/gateway/routes/request_parts.h"
+
+namespace gavel::gateway {
+
+void InvoicesAPI::read(const JSONRequest& request, const Responder& respond) {
+    const auto add_etag = [this, respond](Response answer) {
+        const auto index =
+            parse_number<std::uint64_t>(answer.headers.find(changed_header).value_or(""));
+        answer.headers.remove(changed_header);
+        if (index) answer.headers.set("ETag", state_tag(view_.log_part_at(*index), *index, false));
+        respond(std::move(answer));
+    };
+    relay_.read_secret(request, Responder(lifetime_.guard(add_etag)));
+}
+
+void InvoicesAPI::read_payment_codes(const JSONRequest& request, const Responder& respond) {
+    relay_.read_secret(request, Responder([respond](Response answer) {
+                           if (answer.status != 200) return respond(std::move(answer));
+                           nlohmann::json body = parse_json(answer.body);
+                           for (auto& code : body.at("codes"))
+                               code["qr"] = qr_code(code.at("text"));
+                           answer.body = json_text(body);
+                           respond(std::move(answer));
+                       }));
+}
+
+// No auction has the id of a sale, so the condition has the index of the client's tag.
+void InvoicesAPI::write(const JSONRequest& request, const Responder& respond) {
+    const std::uint64_t sale_id = parse_id(request.path_parameter("sale_id")).value_or(0);
+    writes_.send_body(request, path_after_api(request), sale_id, respond);
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,86 @@
+#include "services/node/ledger_publisher.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "common/base/json_writer.h"
+#include "common/logging/logging.h"
+#include "services/auction/api/invoices/invoice_json.h"
+#include "services/contract/limits.h"
+
+namespace gavel {
+namespace {
+
+constexpr std::int64_t between_passes_ms = 1'000;
+
+}  // namespace
+
+LedgerPublisher::LedgerPublisher(Host& host, const auction::LiveBook& live,
+                                 table_log::LogDatabase& database, std::function<bool()> is_owner)
+    : host_(host),
+      live_(live),
+      database_(database),
+      is_owner_(std::move(is_owner)),
+      thread_(host.make_thread("log-ledgers", {.background = true})) {
+    continue_after_ms(between_passes_ms);
+}
+
+void LedgerPublisher::continue_after_ms(std::int64_t delay_ms) {
+    host_.loop().call_after_ms(delay_ms, lifetime_.guard([this] { publish(); }));
+}
+
+std::string LedgerPublisher::take_changed() {
+    std::string parties;
+    std::size_t count = 0;
+    const auto& sales = live_.book().sales().all();
+    for (auto entry = sales.lower_bound(progress_.sale); entry != sales.end(); ++entry) {
+        const auction::Sale& sale = entry->second;
+        const auction::Ledger& ledger = sale.ledger;
+        const bool has_changed =
+            std::max(ledger.changed_index, ledger.fees_index) > progress_.stored_index;
+        if (sale.details.is_rehearsal || !has_changed) continue;
+        if (sale.id != std::exchange(progress_.sale, sale.id)) progress_.party = {};
+        for (auto party = ledger.parties.upper_bound(progress_.party);
+             party != ledger.parties.end(); ++party) {
+            if (count == limits::parties_published_at_once) return parties;
+            progress_.party = party->first;
+            if (ledger.last_change_of(party->first) <= progress_.stored_index) continue;
+            JSONObject row(parties);
+            append_invoice(row.begin("invoice"), sale, party->second, {});
+            append_statement(row.begin("statement"), sale, party->second, {});
+            ++count;
+        }
+    }
+    return parties;
+}
+
+void LedgerPublisher::publish() {
+    const auto go_on = [this](bool is_stored) {
+        if (!is_stored) progress_ = {};
+        continue_after_ms(is_stored ? 0 : between_passes_ms);
+    };
+    if (!is_owner_()) return go_on(false);
+    const std::uint64_t index = live_.book().last_index();
+    if (progress_.sale == 0) progress_.pass_index = index;
+    std::string parties = take_changed();
+    if (parties.empty()) {
+        progress_ = {.stored_index = progress_.pass_index};
+        return continue_after_ms(between_passes_ms);
+    }
+    const bool is_queued = thread_->submit([&loop = host_.loop(), &database = database_,
+                                            done = lifetime_.guard(go_on), index,
+                                            parties = std::move(parties)] {
+        bool is_stored = false;
+        try {
+            database.store_ledgers(index, parties);
+            is_stored = true;
+        } catch (const std::exception& error) {
+            service_logger("log")->warn("invoices are not in the database yet: {}", error.what());
+        }
+        loop.post([done, is_stored]() mutable { done(is_stored); });
+    });
+    if (!is_queued) go_on(false);
+}
+
+}  // namespace gavel

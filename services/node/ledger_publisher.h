@@ -1,0 +1,45 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "common/host/host.h"
+#include "common/runtime/lifetime.h"
+#include "consensus/table_log/driver/log_database.h"
+#include "services/auction/house/live_book.h"
+
+namespace gavel {
+
+// Copies invoices and statements to the database of the log, for the treasurer's views. They have
+// no names, which could not be erased there, and rehearsals are left out. Only the owner of the log
+// does it, in passes over all that has changed since the pass before; a new owner, and one whose
+// database has failed, begins with everything. Loop thread only. Borrows everything.
+class LedgerPublisher {
+  public:
+    LedgerPublisher(Host& host, const auction::LiveBook& live, table_log::LogDatabase& database,
+                    std::function<bool()> is_owner);
+
+  private:
+    void continue_after_ms(std::int64_t delay_ms);
+    void publish();
+    // Returns the next parties of the pass; "" at its end.
+    std::string take_changed();
+
+    Host& host_;
+    const auction::LiveBook& live_;
+    table_log::LogDatabase& database_;
+    const std::function<bool()> is_owner_;
+    struct Progress {
+        std::uint64_t stored_index = 0;  // the database has all changes up to it
+        std::uint64_t pass_index = 0;    // at which this pass has begun
+        auction::SaleId sale = 0;        // the last party of this pass
+        auction::PartyId party = {};
+    };
+    Progress progress_;
+    std::unique_ptr<Executor> thread_;
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel
