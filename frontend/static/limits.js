@@ -130,8 +130,31 @@ export const BULK_FILE_BYTES = 2 * 1024 * 1024;
 // A photograph before the browser shrinks it.
 export const IMAGE_FILE_BYTES = 50 * 1024 * 1024;
 export const UPLOAD_TIMEOUT_MS = 60_000;
-export const IMPORT_LINES = 1_000;
-export const IMPORT_IMAGES = 2_000;
+
+// ---- Importing a spreadsheet -----------------------------------------------------
+export const IMPORT_LINES = 20_000;
+export const IMPORT_COLUMNS = 300;
+export const IMPORT_IMAGES = 50_000;
+export const IMPORT_FILE_BYTES = 32 * 1024 * 1024;
+// Without its pictures; and rows times columns of one sheet.
+export const WORKBOOK_UNPACKED_BYTES = 48 * 1024 * 1024;
+export const WORKBOOK_CELLS = 5_000_000;
+// Lines with a misplaced quote, each of which costs a search through the rest of the file.
+export const QUOTE_REPAIRS = 100;
+export const IMPORT_ROWS_SHOWN = 200;
+export const LOTS_A_REQUEST = 200;
+export const LOTS_REQUEST_BYTES = 512 * 1024;
+// The server's limits for a sale, and for a seller who is no operator.
+export const SALE_LOTS = 20_000;
+export const OPEN_LOTS_OF_SELLER = 1_000;
+// After the server has asked for fewer requests.
+export const SLOW_DOWN_MS = 1_000;
+export const SLOW_DOWN_TIMES = 5;
+
+// ---- Invoices --------------------------------------------------------------------
+export const ADDRESS_BYTES = 500;
+export const INVOICES_POLL_MS = 5_000;
+export const BUYERS_SHOWN = 50;
 
 export const PROOF_FILE_BYTES = 64 * 1024 * 1024;
 export const RECEIPT_FILE_BYTES = 64 * 1024;

@@ -17,6 +17,7 @@ LIST = Path(__file__).resolve().with_name("exempt.txt")
 ROOT = LIST.parents[2]
 SUFFIXES = {".h": "cpp", ".cpp": "cpp", ".py": "python",
             ".js": "javascript", ".mjs": "javascript", ".cjs": "javascript"}
+VENDOR = "frontend/static/vendor/"
 INTERPRETERS = {b"python": "python", b"node": "javascript"}
 
 
@@ -30,9 +31,9 @@ def git(*arguments: str) -> list[str]:
 
 
 def language_of(path: str) -> str | None:
-    """None also for a file that does not exist."""
+    """None also for a library, and for a file that does not exist."""
     file = ROOT / path
-    if not file.is_file():
+    if not file.is_file() or path.startswith(VENDOR):
         return None
     if file.suffix:
         return SUFFIXES.get(file.suffix)

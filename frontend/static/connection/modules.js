@@ -5,7 +5,7 @@ import { onReconnect } from './stream.js';
 const RETRY_MS = 2_000;
 const FAILURES_BEFORE_RELOAD = 2;
 // The modules that import staff_texts.js, directly or not.
-const OF_STAFF = /^views\/(corrections|desk|operators|sales|selling|room\/screen_page)\b/;
+const OF_STAFF = /^views\/(checkout|corrections|desk|import|operators|sales|selling|room\/screen)/;
 
 /** @type {Promise<unknown> | null} */
 let staffTexts = null;

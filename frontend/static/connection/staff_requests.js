@@ -1,8 +1,9 @@
 // The staff's requests about sales and lots. Each throws a RequestError, whose message explains the
 // refusals that only these requests get.
 
+import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/staff_texts.js';
-import { read, RequestError } from './requests.js';
+import { read, reasonIn, RequestError } from './requests.js';
 import { auctionPath, salePath, write } from './writes.js';
 
 /** @typedef {Record<string, any>} Fields */
@@ -103,6 +104,19 @@ export function discardSale(id, onRetry) {
  */
 export function createLot(fields, onRetry, key) {
   return send('POST', 'api/auctions', fields, onRetry, key);
+}
+
+/**
+ * Resolves with an auction or a RequestError for each lot.
+ * @param {Fields[]} auctions
+ * @param {() => void} onRetry
+ * @returns {Promise<any[]>}
+ */
+export async function createLots(auctions, onRetry) {
+  const { results } = await send('POST', 'api/auctions/bulk', { auctions }, onRetry);
+  return results.map((/** @type {any} */ { status, code = '', response }) => (
+    response.auction ?? new RequestError(
+      REFUSALS[code] ?? refusalText({ code, status, message: reasonIn(response) }), status, code)));
 }
 
 /**

@@ -1,4 +1,5 @@
-// Reads and writes comma-separated values (RFC 4180) as spreadsheets save and open them.
+// Writes comma-separated values (RFC 4180) as spreadsheets open them, and decodes the files that
+// they save. sheets/csv_lines.js reads the cells.
 
 import { lazily, userLocale } from './locale.js';
 
@@ -7,8 +8,9 @@ import { lazily, userLocale } from './locale.js';
 // Spreadsheets need the byte order mark to recognise UTF-8.
 export const CSV_BEGIN = '\ufeff';
 
-// Spreadsheets run such cells as formulas, and users choose the names in them.
-const FORMULA = /^[=+\-@\t\r\n＝＋－＠]/;
+// Spreadsheets run such cells as formulas, and users choose the names in them. They get an
+// apostrophe, which readCsv() removes.
+export const FORMULA = /^'*[=+\-@\t\r\n＝＋－＠]/;
 
 // Spreadsheets expect semicolons where the comma is the decimal sign, and in Switzerland.
 const notation = lazily(() => {
@@ -88,67 +90,4 @@ function isMacRoman(text) {
   if (text.includes('\r') && !text.includes('\n')) return true;
   if (/[a-z][\uf7e0-\uf7ff]|[\uf7e0-\uf7ff][a-z]/.test(text)) return false;
   return /[a-z](?:[\uf780-\uf784\uf786-\uf791]|[\uf793-\uf79f][a-z])/i.test(text);
-}
-
-// Returns { number, cells } for each line that is not blank; number starts at 1. Quoted cells may
-// contain separators and line ends.
-export function readCsv(file) {
-  const text = file.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
-  const named = /^"?sep=(.)"?[^\n]*(?:\n|$)/i.exec(text); // a line for Excel
-  const separator = named?.[1] ?? separatorOf(text);
-  const lines = [];
-  let cells = [];
-  let value = '';
-  let quoted = false;
-  let wasQuoted = false;
-  let number = named === null ? 1 : 2;
-  let begin = number;
-
-  const endCell = () => {
-    cells.push(wasQuoted ? value : value.trim());
-    value = '';
-    wasQuoted = false;
-  };
-  const endLine = () => {
-    endCell();
-    if (cells.some((written) => written !== '')) lines.push({ number: begin, cells });
-    cells = [];
-    begin = number + 1;
-  };
-
-  for (let i = named?.[0].length ?? 0; i < text.length; i += 1) {
-    const sign = text[i];
-    if (quoted) {
-      if (sign === '"' && text[i + 1] === '"') {
-        value += sign;
-        i += 1;
-      } else if (sign === '"') {
-        quoted = false;
-      } else {
-        value += sign;
-      }
-    } else if (sign === '"' && value.trim() === '') {
-      value = '';
-      quoted = true;
-      wasQuoted = true;
-    } else if (sign === separator) {
-      endCell();
-    } else if (sign === '\n') {
-      endLine();
-    } else if (!wasQuoted || sign.trim() !== '') {
-      value += sign;
-    }
-    if (sign === '\n') number += 1;
-  }
-  endLine();
-  return lines;
-}
-
-const LINES_COMPARED = 100;
-
-// The sign that most lines contain. A comma may also be a decimal sign, so it comes last.
-function separatorOf(text) {
-  const lines = text.replace(/"(?:[^"]|"")*"/g, '').split('\n', LINES_COMPARED);
-  const linesWith = (sign) => lines.filter((line) => line.includes(sign)).length;
-  return ['\t', ';', ','].reduce((best, sign) => (linesWith(sign) > linesWith(best) ? sign : best));
 }

@@ -70,7 +70,7 @@ const monthNames = lazily((to) => {
       }
     }
   }
-  return names;
+  return names.set('sept', 9).set('mrz', 3);
 });
 
 // Reads a time as people and spreadsheets write it. Returns one of
@@ -80,27 +80,76 @@ const monthNames = lazily((to) => {
 // Options:
 //   order      'day' or 'month', the one that comes first, if other times show it (see dateOrderIn)
 //   timeOfDay  for days without a time, like 20:00
-export function readWrittenTime(text, { order = null, timeOfDay }) {
-  const written = text.trim();
+//   day        for times without a day, like 2026-12-24, or ''
+//   now        a day without a year is the next one after it
+export function readWrittenTime(text, { order = null, timeOfDay, day = '', now = null }) {
+  const written = text.trim().replace(/\s+/g, ' ');
+  const [, local, zone] = ZONED.exec(written) ?? [];
+  const offset = offsetOf(zone);
+  if (offset !== null) return inZone(readWrittenTime(local, { order, timeOfDay, day, now }), offset);
+  if (day !== '' && !/^\d+\.\d+$/.test(written) && clockIn(written) !== null) {
+    return readLocalTime(`${day}T${clockIn(written)}`);
+  }
+  const [, yearless, rest] = WITHOUT_YEAR.exec(written) ?? [];
+  if (now !== null && yearless !== undefined) {
+    const year = new Date(now * 1_000).getFullYear();
+    const gap = yearless.endsWith('.') && !/\p{L}/u.test(yearless) ? '' : ' ';
+    const next = [0, 1, 2, 3, 4].map((later) => (
+      readWrittenTime(`${yearless}${gap}${year + later} ${rest ?? ''}`, { timeOfDay })));
+    return next.find(({ at }) => at > now) ?? { problem: texts.format.timeWanted };
+  }
   if (SHEET_DAYS.test(written)) {
     const minutes = Math.round(Number(written.replace(',', '.')) * 1_440);
     const local = new Date(SHEET_EPOCH + minutes * MINUTE_MS).toISOString().slice(0, 16);
     return readLocalTime(minutes % 1_440 === 0 ? `${local.slice(0, 10)}T${timeOfDay}` : local);
   }
-  if (/T.*(?:Z|[+-]\d\d:?\d\d)$/.test(written)) {
-    const at = Date.parse(written) / 1_000;
-    return Number.isNaN(at) ? { problem: texts.format.timeWanted } : { at };
-  }
   const { date, time } = partsOf(written);
   const clock = time === '' ? timeOfDay : clockIn(time);
   const days = date === null || clock === null ? [] : daysIn(date);
-  const times = days.map((day) => ({ order: day.order, ...readLocalTime(`${day.date}T${clock}`) }))
+  const times = days.map((one) => ({ order: one.order, ...readLocalTime(`${one.date}T${clock}`) }))
     .filter(({ at }) => at !== undefined);
   if (times.length === 0) return { problem: texts.format.timeWanted };
   const meant = times.length === 1 ? times[0] : times.find((one) => one.order === order);
   if (meant !== undefined) return { at: meant.at, note: meant.note };
   return { problem: texts.format.whichDay, choices: times.map(({ order: first, at }) => (
     { order: first, at })) };
+}
+
+// 14-Mar, 14 March, March 14 or 14.3.; perhaps with a time.
+const WITHOUT_YEAR = new RegExp('^(\\d{1,2}(?:st|nd|rd|th)?\\.?[- ]\\p{L}{3,}\\.?'
+  + '|\\p{L}{3,}\\.? \\d{1,2}(?:st|nd|rd|th)?|\\d{1,2}\\.\\d{1,2}\\.)'
+  + '(?:,? ((?:(?:at|um) )?\\d{1,2}(?:[:.]\\d\\d| ?[aApP]| Uhr).*))?$', 'u');
+
+// A time of day, and then its zone.
+const ZONED = /^(.*\d:\d\d(?:\.\d+)?(?: ?[ap]\.?m\.?| Uhr)?) ?([a-z]{1,4}|(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?)$/i;
+// Hours ahead of UTC. Names that several zones have, such as IST, are left out; CST is that of
+// America, as in spreadsheets.
+const ZONES = {
+  Z: 0, UTC: 0, GMT: 0, BST: 1, CET: 1, CEST: 2, MEZ: 1, MESZ: 2, EET: 2, EEST: 3, EST: -5, EDT: -4,
+  CST: -6, CDT: -5, MST: -7, MDT: -6, PST: -8, PDT: -7, AEST: 10, AEDT: 11, NZST: 12, NZDT: 13,
+};
+
+// In seconds, or null.
+function offsetOf(zone = '') {
+  if (Object.hasOwn(ZONES, zone.toUpperCase())) return ZONES[zone.toUpperCase()] * 3_600;
+  const [, sign, hours, minutes = 0] = /([+-])(\d\d?):?(\d\d)?$/.exec(zone) ?? [];
+  // "18:00-21" may be a span of time.
+  if (sign === undefined || hours > 14 || (minutes === 0 && zone.startsWith('-'))) return null;
+  return Number(`${sign}1`) * (hours * 3_600 + minutes * 60);
+}
+
+// read: of the same words in the device's zone.
+function inZone(read, offset) {
+  const moved = ({ at, note }) => {
+    // The device's clocks may skip the written time, which is then as far after their change.
+    const local = asUtc(new Date(at * 1_000));
+    const before = asUtc(new Date(at * 1_000 - AFTER_CHANGE_MS)) + AFTER_CHANGE_MS;
+    return (note === undefined ? local : Math.min(local, before)) / 1_000 - offset;
+  };
+  if (read.choices !== undefined) {
+    return { ...read, choices: read.choices.map((one) => ({ ...one, at: moved(one) })) };
+  }
+  return read.at === undefined ? read : { at: moved(read) };
 }
 
 // The order of day and month that all these times can have, if one of them shows it; otherwise

@@ -39,6 +39,10 @@ const DEFERRED = {
     file: 'operators/settlement_page.js', view: 'SettlementPage', style: 'tables.css',
   },
   purchases: { file: 'settlement/purchases_page.js', view: 'PurchasesPage', style: 'tables.css' },
+  guests: {
+    file: 'import/import_pages.js', view: 'GuestImportPage', style: ['forms.css', 'cards.css'],
+  },
+  results: { file: 'import/import_pages.js', view: 'ResultImportPage', style: 'forms.css' },
   labels: { file: 'operators/labels_page.js', view: 'LabelsPage', style: 'cards.css' },
 };
 
@@ -47,7 +51,7 @@ const SECTIONS = [
 ];
 const OPERATORS_VIEWS = [
   'status', 'desk', 'settlement', 'people', 'cards', 'poster', 'labels', 'house', 'mails', 'audit',
-  'recovery',
+  'recovery', 'guests', 'results',
 ];
 
 // Everybody may open the views and sections that are missing here.
@@ -64,6 +68,8 @@ const RIGHTS = {
   saleForm: (identity) => identity.isOperator,
   desk: (identity) => identity.isAtDesk,
   people: (identity) => identity.isAtDesk,
+  guests: (identity) => identity.isAtDesk,
+  results: (identity) => identity.isAtDesk,
   cards: (identity) => identity.isAtDesk,
   poster: (identity) => identity.isAtDesk,
   labels: (identity) => identity.isOperator || identity.isOpenMode,

@@ -3,6 +3,7 @@
 import { write } from '../../connection/writes.js';
 import { daysAfter } from '../../format/dates.js';
 import { formatWhole, locale } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
 import { CARD_DAYS, CARDS_AT_ONCE } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -56,29 +57,31 @@ export class CardsPage {
     const fields = { count, limit, role: this.#identity.isOperator ? this.#role.value : 'bidder' };
     const request = (onRetry) => write('POST', 'api/accounts', fields, onRetry);
     this.#form.status.follow(request, ({ answer }) => {
-      this.#show(answer.accounts, limit);
+      const accounts = answer.accounts.map((account) => ({ ...account, limit }));
+      this.#result.show(cardsOf(accounts, this.#model), accounts[0].link);
       return texts.operators.cardsReady(count, formatWhole(count));
     }, this.#limit);
   }
-
-  #show(accounts, limit) {
-    // The last day on which a card works until midnight.
-    const lastDay = new Date(daysAfter(this.#model.clock.now(), CARD_DAYS - 1) * 1_000)
-      .toLocaleDateString(locale(), { dateStyle: 'medium' });
-    const words = withLimit(texts.operators.cardText, limit, this.#model);
-    const text = `${words} ${texts.operators.cardUntil(lastDay)}`;
-    const cards = element('ol', { className: 'cards' },
-      ...accounts.map((account) => card(account, text, this.#model)));
-    cards.setAttribute('aria-label', texts.operators.cards);
-    this.#result.show(cards, accounts[0].link);
-  }
 }
 
-function card({ number, link, qr }, textContent, model) {
+// accounts: each with its number, link, qr and limit, and perhaps a name.
+export function cardsOf(accounts, model) {
+  // The last day on which a card works until midnight.
+  const lastDay = new Date(daysAfter(model.clock.now(), CARD_DAYS - 1) * 1_000)
+    .toLocaleDateString(locale(), { dateStyle: 'medium' });
+  const cards = element('ol', { className: 'cards' }, ...accounts.map((account) => card(account,
+    `${withLimit(texts.operators.cardText, account.limit, model)} ${
+      texts.operators.cardUntil(lastDay)}`, model)));
+  cards.setAttribute('aria-label', texts.operators.cards);
+  return cards;
+}
+
+function card({ number, link, qr, name }, textContent, model) {
   return element('li', { className: 'guest-card' },
     qrCode(qr, texts.operators.codeOf(number)),
     element('div', { className: 'guest-card-words' }, houseLine(model),
       element('strong', { textContent: `#${number}` }),
+      ...(name ? [element('p', { className: 'data', textContent: shortened(name, 40) })] : []),
       element('p', { textContent }),
       element('p', { className: 'guest-card-link', textContent: link })));
 }

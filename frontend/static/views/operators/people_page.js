@@ -46,7 +46,8 @@ export class PeoplePage {
     this.#search.control.addEventListener('input', () => this.#drawRows());
     this.root = element('div', { className: 'view sheet' }, this.#head.root,
       element('div', { className: 'filters' }, this.#search.root, this.#sale.root), this.#status,
-      this.#table.root);
+      this.#table.root, element('p', { className: 'table-end' },
+        element('a', { href: '#/operators/guests', textContent: texts.importing.guests })));
   }
 
   open({ query }) {

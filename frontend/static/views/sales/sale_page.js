@@ -11,6 +11,7 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saveCatalogue } from '../import/catalogue_export.js';
 import { OperatorsHead } from '../operators/operators_head.js';
 import { askToCopy } from './copy_sale.js';
 import { LotTable } from './lot_table.js';
@@ -44,6 +45,7 @@ export class SalePage {
     [button(texts.staff.rehearse, () => this.#copy(true)),
       (sale) => sale.state === 'PREVIEW' && !sale.rehearsal && sale.lot_count > 0],
     [button(texts.staff.copy, () => this.#copy(false)), (sale) => sale.lot_count > 0],
+    [button(texts.importing.export, () => this.#export()), (sale) => sale.lot_count > 0],
     [button(texts.staff.discard, () => this.#discard()),
       (sale) => sale.rehearsal || !this.#lots.hasBids],
   ];
@@ -79,6 +81,7 @@ export class SalePage {
       [texts.staff.forGuests, listHashOf(id)],
       [texts.room.screen, hashOf(['screen'], query)],
       [texts.staff.enterBids, hashOf(['operators', 'desk'], query)],
+      [texts.importing.results, hashOf(['operators', 'results'], query)],
       [texts.staff.takePayments, hashOf(['operators', 'settlement'], query)],
     ].map(([textContent, href]) => element('a', { href, textContent })));
   }
@@ -159,6 +162,11 @@ export class SalePage {
     if (copy.refused.length === 0) return;
     this.#status.show([texts.staff.notCopied(formatWhole(copy.refused.length)),
       ...copy.refused.slice(0, REFUSALS_SHOWN)].join(' '), 'refused');
+  }
+
+  #export() {
+    this.#status.follow(() => saveCatalogue(this.#sale, this.#model.identity),
+      () => texts.importing.exported);
   }
 
   async #discard() {

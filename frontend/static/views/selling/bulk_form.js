@@ -3,8 +3,9 @@
 
 import { placeBids, reasonOfBulkResult } from '../../connection/writes.js';
 import { decimalSignIn, decimalSignOf, readAmount } from '../../format/amounts.js';
-import { readCsv, textOfFile } from '../../format/csv.js';
+import { textOfFile } from '../../format/csv.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
+import { readCsv } from '../../format/sheets/csv_lines.js';
 import { bytesOf, shortened } from '../../format/text.js';
 import {
   BIDDER_BYTES, BULK_BIDS_A_REQUEST, BULK_FILE_BYTES, BULK_LINES, TEXT_SHOWN,
@@ -66,7 +67,7 @@ export class BulkForm {
 
   #preview() {
     if (this.#status.busy) return;
-    const lines = readCsv(this.#lines.value);
+    const { lines } = readCsv(this.#lines.value, BULK_LINES);
     this.#lines.showProblem(lines.length <= BULK_LINES ? null
       : texts.selling.importLinesMost(formatWhole(BULK_LINES)));
     const read = lines.slice(0, BULK_LINES);

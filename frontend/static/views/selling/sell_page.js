@@ -1,14 +1,21 @@
 // The pages for sellers: one lot, many lots from a file, and many bids at once. The last one is
 // only for users who may bid under any name.
 
+import { importModule, retryLater } from '../../connection/modules.js';
 import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { RUNNING, SaleField } from '../sales/sale_field.js';
-import { BulkForm } from './bulk_form.js';
-import { ImportForm } from './import_form.js';
 import { LotForm } from './lot_form.js';
 
+// These need the library that reads CSV.
+const ON_DEMAND = {
+  import: ['views/import/lot_import.js', 'LotImport'],
+  bids: ['views/selling/bulk_form.js', 'BulkForm'],
+};
+
 export class SellPage {
+  #model;
+  #address;
   #identity;
   #house;
   #title = element('h2', { className: 'page-title' });
@@ -21,9 +28,8 @@ export class SellPage {
     this.#identity = model.identity;
     this.#house = model.house;
     this.#house.listen(() => this.#setCurrency());
-    this.#parts = {
-      lot: new LotForm(model), import: new ImportForm(model), bids: new BulkForm(model),
-    };
+    this.#model = model;
+    this.#parts = { lot: new LotForm(model) };
     this.#sale = new SaleField(model, ['PREVIEW', ...RUNNING], () => this.#setSale());
     this.#choice.append(this.#sale.root);
     this.#tabs = {
@@ -39,11 +45,14 @@ export class SellPage {
 
   get title() { return this.#title.textContent; }
 
-  open({ path: [, chosen], query }) {
-    const open = Object.hasOwn(this.#parts, chosen) ? chosen : 'lot';
-    for (const [name, { root }] of Object.entries(this.#parts)) {
-      root.hidden = name !== open;
-      this.#tabs[name].ariaCurrent = name === open ? 'page' : null;
+  open(address) {
+    const { path: [, chosen], query } = address;
+    const open = Object.hasOwn(ON_DEMAND, chosen) ? chosen : 'lot';
+    this.#address = address;
+    if (!(open in this.#parts)) this.#load(open);
+    for (const [name, tab] of Object.entries(this.#tabs)) {
+      if (name in this.#parts) this.#parts[name].root.hidden = name !== open;
+      tab.ariaCurrent = name === open ? 'page' : null;
     }
     const edit = query.get('edit');
     setText(this.#title, edit === null ? texts.shell.sell : texts.selling.editTitle);
@@ -52,14 +61,27 @@ export class SellPage {
     this.#sale.open(query, { keeps: true });
     if (open === 'lot') this.#parts.lot.open({ edit, again: query.get('again') });
     this.#setCurrency();
-    if (query.has('auction')) this.#parts.bids.choose(query.get('auction'));
+    if (open === 'import') this.#parts.import?.open();
+    if (query.has('auction')) this.#parts.bids?.choose(query.get('auction'));
+  }
+
+  async #load(name) {
+    const [file, className] = ON_DEMAND[name];
+    const module = await importModule(file);
+    if (module === null) retryLater(() => this.#load(name));
+    if (module === null || name in this.#parts) return;
+    this.#parts[name] = new module[className](this.#model);
+    this.#parts[name].root.hidden = true;
+    this.root.append(this.#parts[name].root);
+    if (this.#address.path[1] === name) this.open(this.#address);
+    this.draw();
   }
 
   draw() {
     this.#sale.draw();
     this.#setSale();
     this.#parts.lot.draw();
-    this.#parts.import.draw();
+    this.#parts.import?.draw();
     this.#tabs.bids.hidden = !this.#identity.isOpenMode && !this.#identity.isOperator;
   }
 
@@ -68,11 +90,11 @@ export class SellPage {
 
   #setSale() {
     this.#parts.lot.sale = this.#sale.sale;
-    this.#parts.import.sale = this.#sale.sale;
+    if (this.#parts.import) this.#parts.import.sale = this.#sale.sale;
   }
 
   #setCurrency() {
     this.#parts.lot.houseCurrency = this.#house.currency;
-    this.#parts.import.houseCurrency = this.#house.currency;
+    if (this.#parts.import) this.#parts.import.houseCurrency = this.#house.currency;
   }
 }

@@ -1,0 +1,125 @@
+// Reads the cells of a CSV file, or of cells that were copied from a spreadsheet.
+
+import { QUOTE_REPAIRS } from '../../limits.js';
+import papaparse from '../../vendor/papaparse.js';
+import { FORMULA } from '../csv.js';
+
+/**
+ * A line that is not blank.
+ * @typedef {object} Line
+ * @property {number} number in the file, from 1
+ * @property {(string | number)[]} cells only a workbook has numbers
+ * @property {boolean} [hasOpenQuote]
+ */
+
+/**
+ * @typedef {object} Sheet
+ * @property {string} name
+ * @property {Line[]} lines
+ * @property {string} [separator] of a CSV file
+ */
+
+const Papa = /** @type {any} */ (papaparse);
+const NO_QUOTE = '\0';
+const LINES_COMPARED = 100;
+
+/**
+ * @param {string} file
+ * @param {number} most the reading stops after more lines than this
+ * @returns {Sheet}
+ */
+export function readCsv(file, most = Infinity) {
+  let text = file.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
+  const named = /^"?sep=(.)"?[^\n]*/i.exec(text); // a line for Excel
+  const separator = named?.[1] ?? separatorOf(text);
+  text = text.slice(named?.[0].length ?? 0);
+  /** @type {Line[]} */
+  const lines = [];
+  let number = 1;
+  /** @type {(cells: string[], written: string, hasOpenQuote?: boolean) => void} */
+  const add = (cells, written, hasOpenQuote = false) => {
+    const plain = cells.map(withoutGuard);
+    if (plain.some((cell) => cell !== '')) lines.push({ number, cells: plain, hasOpenQuote });
+    number += written.split('\n').length - 1;
+  };
+  // A misplaced quote would swallow the lines after it. So its line is read as it is written, and
+  // the reading begins again below.
+  for (let repairs = 0; text !== '' && lines.length <= most; repairs += 1) {
+    const rest = text;
+    // With so many of them, the file does not use quotes for quoting.
+    const isLiteral = repairs >= QUOTE_REPAIRS;
+    let from = 0;
+    text = '';
+    Papa.parse(rest, {
+      ...dialect(separator), quoteChar: isLiteral ? NO_QUOTE : '"',
+      step: (/** @type {any} */ { data, errors, meta }, /** @type {any} */ parser) => {
+        const isWrong = errors.length > 0;
+        const written = isWrong ? firstLineOf(rest.slice(from)) : rest.slice(from, meta.cursor);
+        from += written.length;
+        if (isWrong || isLiteral) add(asWritten(written, separator), written, hasOddQuotes(written));
+        else add(withQuotesAfterBlanks(data, written, separator), written);
+        if (isWrong) text = rest.slice(from);
+        if (isWrong || lines.length > most) parser.abort();
+      },
+    });
+  }
+  return { name: '', lines, separator };
+}
+
+/** @param {string} separator */
+function dialect(separator) {
+  return { delimiter: separator, newline: '\n' };
+}
+
+/** @param {string} text */
+function firstLineOf(text) {
+  return text.slice(0, text.indexOf('\n') + 1 || text.length);
+}
+
+/** @param {string} line */
+function hasOddQuotes(line) {
+  return line.split('"').length % 2 === 0;
+}
+
+/**
+ * @param {string} line
+ * @param {string} separator
+ * @returns {string[]}
+ */
+function asWritten(line, separator) {
+  return Papa.parse(line, { ...dialect(separator), quoteChar: NO_QUOTE }).data[0] ?? [];
+}
+
+/**
+ * People type a blank after the separator, also before a quote.
+ * @param {string[]} cells
+ * @param {string} written
+ * @param {string} separator
+ * @returns {string[]}
+ */
+function withQuotesAfterBlanks(cells, written, separator) {
+  if (!cells.some((cell) => /^ +"/.test(cell))) return cells;
+  const tight = written.split(separator).map((part) => part.replace(/^ +(?="[^"])/, ''));
+  const { data, errors } = Papa.parse(tight.join(separator), dialect(separator));
+  return errors.length === 0 ? data[0] : cells;
+}
+
+/** @param {string} cell */
+function withoutGuard(cell) {
+  const text = cell.trim();
+  return text.startsWith("'") && FORMULA.test(text) ? text.slice(1) : text;
+}
+
+/**
+ * The sign that most lines contain. A comma may also be a decimal sign, so it comes late.
+ * @param {string} text
+ */
+function separatorOf(text) {
+  const lines = text.slice(0, 1_000 * LINES_COMPARED)
+    .replace(/(^|[\t;,|]) *"[^"]*(?:""[^"]*)*"(?= *(?:$|[\t;,|]))/gm, '$1')
+    .split('\n', LINES_COMPARED);
+  const linesWith = (/** @type {string} */ sign) => (
+    lines.filter((line) => line.includes(sign)).length);
+  return ['\t', ';', ',', '|']
+    .reduce((best, sign) => (linesWith(sign) > linesWith(best) ? sign : best));
+}

@@ -1,0 +1,68 @@
+// Writes catalogues in the form that the import reads.
+
+import { CSV_BEGIN, csvLine } from '../../format/csv.js';
+import { localTimeOf } from '../../format/dates.js';
+import { saveFile } from '../../parts/save_file.js';
+import { texts } from '../../texts/staff_texts.js';
+import { addressOf } from './picture_files.js';
+import { addReserves, readLotsOf } from './server_lots.js';
+
+// In the order of texts.importing.exportColumns.
+const FIELDS = [
+  'lot_number', 'name', 'description', 'category', 'starting_bid', 'reserve', 'increments',
+  'buy_now_price', 'estimate_low', 'estimate_high', 'donor', 'seller', 'hammer_tax_percent',
+  'closes_at', 'images',
+];
+
+/**
+ * @param {Record<string, any>[]} lots with the values of their cells
+ * @param {string} name
+ * @param {string[]} fields
+ */
+function save(lots, name, fields = FIELDS) {
+  const names = texts.importing.exportColumns.split('|');
+  const lines = [fields.map((field) => names[FIELDS.indexOf(field)]),
+    ...lots.map((lot) => fields.map((field) => cellOf(lot[field])))];
+  saveFile(new Blob([CSV_BEGIN, ...lines.map(csvLine)], { type: 'text/csv' }), name);
+}
+
+/**
+ * "1.250" has two meanings, "1.2500" only one.
+ * @param {any} value
+ */
+function cellOf(value) {
+  if (typeof value !== 'number' || !/\.\d{3}$/.test(String(value))) return value;
+  return `${csvLine([value]).trim()}0`;
+}
+
+const timeOf = (/** @type {number} */ at) => localTimeOf(at).replace('T', ' ');
+
+/** @param {number} end */
+export function saveTemplate(end) {
+  const [name, description, category] = texts.importing.templateLot.split('|');
+  save([{
+    name, description, category, starting_bid: 120, closes_at: timeOf(end),
+    images: 'clock-1.jpg; clock-2.jpg',
+  }], texts.importing.templateFile, FIELDS.filter((field) => !/seller|tax/.test(field)));
+}
+
+/**
+ * With the secret reserves, and without withdrawn lots. Ends and increments that follow from the
+ * sale stay empty.
+ * @param {import('../sales/sale_field.js').Sale} sale
+ * @param {any} identity
+ */
+export async function saveCatalogue(sale, identity) {
+  const lots = (await readLotsOf(sale.id)).filter(({ outcome }) => outcome !== 'CANCELLED');
+  await addReserves(lots, sale.id, identity);
+  save(lots.map((lot, i) => {
+    const inTurn = sale.closes_at === null ? 0 : sale.closes_at + i * sale.interval_seconds;
+    const hasOwnEnd = lot.status === 'OPEN' && lot.closing_time > 0 && Math.abs(lot.closing_time - inTurn) >= 1;
+    const hasOwnStep = Number.isFinite(lot.increments) && lot.increments !== sale.defaults.increments;
+    return {
+      ...lot, increments: hasOwnStep ? lot.increments : null,
+      closes_at: hasOwnEnd ? timeOf(lot.closing_time) : null,
+      images: lot.images?.map(addressOf).join(' '),
+    };
+  }), `${sale.name}.csv`);
+}

@@ -1,0 +1,183 @@
+// The columns of a catalogue, under the names that people and other products give them.
+
+import { texts } from '../../texts/staff_texts.js';
+import { isAmount, isNothing } from './cell_reader.js';
+
+/** @typedef {import('../../format/sheets/columns.js').Cell} Cell */
+
+/** An estimate in one cell: "40–60", "40 to 60". */
+export const RANGE = /^(.*\d\D{0,3}?) ?(?:[-–—]|to|bis) ?(\D{0,4}\d.*)$/;
+
+/** @param {(cell: Cell) => boolean} fits */
+export function mostly(fits) {
+  return (/** @type {Cell[]} */ values) => 2 * values.filter(fits).length > values.length
+    || values.length === 0;
+}
+
+export const areNumbers = mostly((cell) => /^#?[a-z]{0,2}[-.]?\d+[-.]?\d*[a-z]{0,2}$/i.test(String(cell)));
+export const areAmounts = mostly((cell) => isNothing(cell) || isAmount(cell));
+const areWords = (/** @type {Cell[]} */ values) => !areNumbers(values);
+const areEstimates = (/** @type {Cell[]} */ values) => values.every((cell) => (
+  isNothing(cell) || isAmount(cell) || RANGE.test(String(cell))));
+
+export const NUMBER_NAMES = [
+  'lot number, lot num, lot no, lot nr, lot id, losnummer, los nr, katalognummer, katalog nr, '
+    + 'kat nr, catalogue number, catalog number',
+  'item number, item no, item num, item code, package number, pkg number, listing id, display id, '
+    + 'lot, los, artikelnummer, art nr, position, pos, lfd nr',
+  'number, no, nummer, nr, item, artikel, objekt, item id',
+];
+
+/** @type {import('../../format/sheets/columns.js').Fields} */
+export const LOT_FIELDS = {
+  lot_number: { label: texts.selling.lotNumber, names: NUMBER_NAMES, fits: areNumbers },
+  lot_suffix: { label: texts.importing.suffix, names: ['lot ext, lot extension, lot suffix'] },
+  name: {
+    label: texts.selling.name,
+    fits: areWords,
+    names: [
+      'title, lot title, item title, item name, lot name, listing name, listing title, titel, '
+        + 'product title, package name, donation name, auction item, lostitel, artikelname',
+      'item, lead, headline, product name, product, prize, bezeichnung, artikelbezeichnung, '
+        + 'objekt, artikel, gegenstand',
+      'name', 'lot, los', 'description, item description, lot description, beschreibung',
+    ],
+  },
+  starting_bid: {
+    label: texts.selling.start,
+    fits: areAmounts,
+    names: [
+      'starting bid, start bid, starting price, start price, opening bid, opening price, '
+        + 'start bidding from, starting amount, auction start price, startpreis, startgebot, '
+        + 'ausrufpreis, aufrufpreis, einstiegspreis, anfangsgebot',
+      'minimum bid, min bid, minimum opening bid, mindestgebot, start, starting, opening, ausruf, '
+        + 'aufruf, rufpreis',
+      'price, preis, minimum',
+    ],
+  },
+  reserve: {
+    label: texts.staff.reserve,
+    fits: areAmounts,
+    names: [
+      'reserve, reserve price, reserve amount, total reserve, auction reserved price, '
+        + 'mindestpreis, limit, limitpreis',
+    ],
+  },
+  increments: {
+    label: texts.selling.step,
+    fits: areAmounts,
+    names: [
+      'increment, increments, bid increment, minimum increment, min increment, minimum raise, '
+        + 'min raise, bid step, auction bid increment, gebotsschritt, bietschritt, steigerung, '
+        + 'mindeststeigerung, erhöhung', 'step, raise, schritt',
+    ],
+  },
+  buy_now_price: {
+    label: texts.importing.buyNow,
+    names: [
+      'buy now, buy now price, buy it now, buy it now price, buy it now for, buyout, buyout price, '
+        + 'guaranteed bid, sofortkauf, sofortkaufpreis, sofort kaufen',
+    ],
+  },
+  estimate_low: {
+    label: texts.selling.estimateLow,
+    fits: areEstimates,
+    names: [
+      'low estimate, estimate low, low est, lo est, est low, est min, estimate min, min estimate, '
+        + 'presale estimate min, lower estimate, schätzpreis von, untere schätzung, schätzung von, '
+        + 'unterer schätzpreis',
+      'estimate, estimated value, estimated lot value, schätzpreis, schätzung, schätzwert, taxe',
+      'value, valuation, fair market value, fmv, market value, retail value, item value, '
+        + 'monetary value of item, wert',
+    ],
+  },
+  estimate_high: {
+    label: texts.selling.estimateHigh,
+    names: [
+      'high estimate, estimate high, high est, hi est, est high, est max, estimate max, '
+        + 'max estimate, presale estimate max, upper estimate, schätzpreis bis, obere schätzung, '
+        + 'schätzung bis, oberer schätzpreis',
+    ],
+  },
+  description: {
+    label: texts.selling.description,
+    names: [
+      'description, lot description, item description, long description, package description, '
+        + 'beschreibung, artikelbeschreibung, losbeschreibung', 'details, desc, text, short description',
+    ],
+  },
+  category: {
+    label: texts.selling.category,
+    names: [
+      'category, categories, item category, lot category, kategorie, rubrik',
+      'department, section, abteilung, warengruppe',
+    ],
+  },
+  donor: {
+    label: texts.selling.donor,
+    names: [
+      'donor, donors, donor name, donated by, spender, spenderin, gespendet von, gestiftet von',
+      'sponsor, stifter',
+    ],
+  },
+  seller: {
+    label: texts.importing.consignor,
+    names: [
+      'consignor, consigner, consignor name, consignor number, einlieferer, einlieferer nr',
+      'seller, vendor, verkäufer',
+    ],
+  },
+  closes_at: {
+    label: texts.selling.end,
+    names: [
+      'end date, closing date, close date, end day, enddatum, schlussdatum',
+      'ends, end, ends at, closes, closes at, closing, auction end, ende, endet, endet am, '
+        + 'auktionsende, schluss',
+      'end time, closing time, close time, endzeit',
+    ],
+  },
+  end_time: {
+    label: texts.importing.endTime,
+    names: ['', '', '', 'end time, closing time, close time, endzeit, time, uhrzeit, endet um'],
+  },
+  hammer_tax_percent: {
+    label: texts.importing.taxRate,
+    names: ['hammer tax percent, hammer tax, tax rate, vat rate, steuersatz, mwst satz'],
+  },
+  images: {
+    label: texts.selling.images,
+    isMany: true,
+    names: [
+      'pictures, picture, images, image, photos, photo, image file, image files, image name, '
+        + 'image url, image urls, photo url, picture url, pic url, public photo url, file name, '
+        + 'item image, bilder, bild, fotos, foto, bilddatei, abbildung',
+    ],
+  },
+};
+
+/**
+ * What only a catalogue needs beyond assignColumns(): each lot has a title and a starting bid, so
+ * they take the nearest column; and two columns have a second meaning.
+ * @param {import('../../format/sheets/columns.js').Column[]} columns
+ * @param {(column: any) => boolean} isGuessed
+ * @param {(cell: Cell) => boolean} isAccount
+ * @returns {import('../../format/sheets/columns.js').Doubt[]}
+ */
+export function refineLotColumns(columns, isGuessed, isAccount) {
+  const guessed = (/** @type {string} */ wanted) => (
+    columns.find((column) => column.field === wanted && isGuessed(column)));
+  for (const [needed, nearest] of [['name', 'description'], ['starting_bid', 'reserve']]) {
+    const column = guessed(nearest);
+    if (column && !columns.some(({ field }) => field === needed)) column.field = needed;
+  }
+  const either = (/** @type {any} */ column, /** @type {string} */ field) => (
+    column ? [{ field, choices: [{ column, field }, { column, field: null }] }] : []);
+  const minimum = columns.find((column) => column.field === null && isGuessed(column)
+    && /^(?:min(?:imum)?\.?\W*bid|mindestgebot)/i.test(column.name) && column.values.length > 0);
+  const seller = guessed('seller');
+  const isOfOtherHouse = seller !== undefined && seller.values.length > 0 && !seller.values.some(isAccount);
+  return [
+    ...either(!columns.some(({ field }) => field === 'reserve') && minimum, 'reserve'),
+    ...either(isOfOtherHouse && seller, 'seller'),
+  ];
+}

@@ -1,0 +1,308 @@
+// The import of a catalogue: it creates lots, and updates those that the server has.
+
+import { uploadImage } from '../../connection/images.js';
+import { readAccounts } from '../../connection/reads.js';
+import { RequestError } from '../../connection/requests.js';
+import { correct, createLots, editLot } from '../../connection/staff_requests.js';
+import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
+import { formatWhole } from '../../format/locale.js';
+import {
+  CREATED_KEPT, IMPORT_IMAGES, LOTS_A_REQUEST, LOTS_REQUEST_BYTES, OPEN_LOTS_OF_SELLER, SALE_LOTS,
+} from '../../limits.js';
+import { button, check } from '../../parts/controls.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { hashOf } from '../../parts/router.js';
+import { readAuction } from '../../state/auction.js';
+import { texts } from '../../texts/staff_texts.js';
+import { problemOf } from '../selling/image_field.js';
+import { RuleOptions } from '../selling/rule_options.js';
+import { shrinkImage } from '../selling/shrink_image.js';
+import { saveTemplate } from './catalogue_export.js';
+import { fileButton, ImportForm } from './import_form.js';
+import { LOT_FIELDS, refineLotColumns } from './lot_columns.js';
+import { planLots } from './lot_plan.js';
+import { readLots } from './lot_rows.js';
+import { People } from './people.js';
+import { PictureFiles } from './picture_files.js';
+import { addReserves, patiently, readLotsOf, stopsImport } from './server_lots.js';
+
+/** @typedef {import('./lot_plan.js').LotRow} LotRow */
+/** @typedef {import('./import_form.js').Progress} Progress */
+
+const DAYS = 7;
+
+export class LotImport {
+  words = texts.importing.lotWords;
+  required = ['name', 'starting_bid'];
+  columns = [
+    { name: texts.selling.name }, { name: texts.selling.start, isNumber: true },
+    { name: texts.selling.end }, { name: texts.selling.images, isNumber: true },
+  ];
+  #model;
+  /** @type {import('../sales/sale_field.js').Sale | null} */
+  #sale = null;
+  /** @type {Record<string, any>[]} */
+  #lots = [];
+  #people = new People([]);
+  #pictures = new PictureFiles();
+  /** @type {Map<Blob, import('./picture_files.js').Hashes>} for lines with the same picture */
+  #uploaded = new Map();
+  /** @type {Map<string, number>} those that this page has sent, and cannot read without an account */
+  #reserves = new Map();
+  #chosen = element('span');
+  #forget = button(texts.importing.forgetPictures, () => {
+    this.#pictures.clear();
+    this.#form.preview();
+  });
+  #end = new Field(texts.importing.end, element('input', { type: 'datetime-local', name: 'closes_at' }));
+  #replace = check('replace_pictures', texts.importing.replacePictures);
+  #options;
+  #form;
+
+  /** @param {import('../sales/sale_field.js').Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#options = new RuleOptions(/** @type {any} */ (model));
+    this.buttons = [
+      fileButton(texts.importing.chooseFolder, { webkitdirectory: true }, (files) => (
+        this.#form.take(files, { isFolder: true }))),
+      button(texts.importing.template, () => saveTemplate(eveningAfter(model.clock.now(), DAYS))),
+    ];
+    this.hint = element('p', { className: 'field-hint' }, this.#chosen, ' ', this.#forget);
+    this.options = [this.#end.root, this.#options.root, this.#replace.root];
+    this.#showEnd();
+    this.#form = new ImportForm(this);
+    this.root = this.#form.root;
+    this.#showPictures(0);
+  }
+
+  /** @param {string | null} currency */
+  set houseCurrency(currency) {
+    this.#options.houseCurrency = currency;
+    this.#form.preview();
+  }
+
+  /** @param {import('../sales/sale_field.js').Sale | null} sale it stays during an import */
+  set sale(sale) {
+    if (this.#form.busy) return;
+    const summaryOf = (/** @type {any} */ one) => JSON.stringify([one?.id, one?.currency, one?.defaults]);
+    const isOther = summaryOf(sale) !== summaryOf(this.#sale);
+    this.#sale = sale;
+    if (!isOther) return;
+    this.#options.sale = sale;
+    this.#showEnd();
+    this.#form.reload();
+  }
+
+  open() { this.#form.reload(); }
+
+  draw() { this.#options.draw(); }
+
+  get fields() {
+    const fields = { ...LOT_FIELDS };
+    if (!this.#model.identity.isOperator) delete fields.seller;
+    if (!this.#model.identity.isOperator || this.#sale === null) delete fields.hammer_tax_percent;
+    return fields;
+  }
+
+  /** @type {import('./import_form.js').Kind['refine']} */
+  refine = (columns, isGuessed) => (
+    refineLotColumns(columns, isGuessed, (cell) => this.#people.find(cell).length === 1));
+
+  /**
+   * Returns a problem, '' for a picture that it has taken, and null for another file.
+   * @param {File} file
+   */
+  takeFile(file) {
+    if (!file.type.startsWith('image/') && !/\.(?:hei[cf]|jpe?g|png|webp)$/i.test(file.name)) return null;
+    if (this.#pictures.size >= IMPORT_IMAGES) return texts.importing.picturesMost(formatWhole(IMPORT_IMAGES));
+    this.#pictures.add(file);
+    this.#showPictures(this.#pictures.size);
+    return '';
+  }
+
+  async load() {
+    const { identity } = this.#model;
+    const id = this.#sale?.id ?? null;
+    const lots = await readLotsOf(id);
+    await addReserves(lots, id, identity);
+    for (const lot of lots) if (lot.reserve === undefined) lot.reserve = this.#reserves.get(lot.id);
+    this.#people = new People(identity.isOperator ? await readAccounts() : []);
+    // Without accounts, anybody may change a lot without a seller.
+    this.#lots = lots.filter((lot) => identity.isOperator || this.#isOwn(lot)
+      || (identity.isOpenMode && !lot.seller));
+  }
+
+  /** @type {import('./import_form.js').Kind['plan']} */
+  plan = (grid, answers) => {
+    const { identity, clock } = this.#model;
+    const sale = this.#sale;
+    const end = readLocalTime(this.#end.value).at ?? null;
+    const usual = end ?? sale?.closes_at;
+    const [day = '', timeOfDay = '20:00'] = usual ? localTimeOf(usual).split('T') : [];
+    this.#options.hasEnd = end !== null || sale !== null;
+    const rules = this.#options.read();
+    const [now, people] = [clock.now(), this.#people];
+    const { lots, question, usedPictures } = readLots(grid, answers, {
+      currency: this.#options.currency, now, day, timeOfDay, people, pictures: this.#pictures,
+    });
+    const owned = this.#lots.filter((lot) => lot.seller && lot.status === 'OPEN').length;
+    const rows = planLots(lots, {
+      lots: this.#lots, sale, rules: rules ?? {}, end, now, people,
+      room: Math.min(sale === null ? Infinity : SALE_LOTS - this.#lots.length,
+        identity.account?.role === 'seller' ? OPEN_LOTS_OF_SELLER - owned : Infinity),
+      replacesPictures: this.#replace.control.checked, mayCorrect: identity.isOperator,
+      isOwn: (lot) => (sale !== null && identity.isOperator) || this.#isOwn(lot),
+    });
+    this.#showPictures(usedPictures);
+    this.#replace.root.hidden = usedPictures === 0 || !rows.some(({ line, lot }) => line !== null && lot?.images);
+    const hasNumbers = grid.columns.some(({ field }) => field === 'lot_number');
+    return {
+      rows, question, isBlocked: rules === null,
+      note: hasNumbers && sale === null ? texts.importing.numbersNeedSale : '',
+    };
+  };
+
+  /**
+   * @param {number} created
+   * @param {number} changed
+   */
+  actionWords(created, changed) {
+    const sell = texts.importing.sell(created, formatWhole(created));
+    if (changed === 0) return sell;
+    const update = texts.importing.update(changed, formatWhole(changed));
+    return created === 0 ? update : `${sell} · ${update}`;
+  }
+
+  /** @param {number} count */
+  consentWords(count) { return texts.importing.correct(count, formatWhole(count)); }
+
+  /** @param {LotRow[]} rows of the file, compared with the server after the import */
+  resultWords(rows) {
+    const present = rows.filter(({ lot }) => lot !== undefined);
+    const behind = present.filter(({ state }) => state !== 'unchanged').length;
+    return [texts.importing.forSale(formatWhole(present.length), formatWhole(rows.length)),
+      ...(behind === 0 ? [] : [texts.importing.behind(behind, formatWhole(behind))])].join(' ');
+  }
+
+  /**
+   * @param {LotRow[]} rows
+   * @param {Progress} progress
+   */
+  async apply(rows, progress) {
+    try {
+      // First, since a change can free the number of a new lot.
+      for (const row of rows.filter(({ state }) => state === 'changed')) {
+        await progress.attempt(row, () => this.#change(row, progress.onRetry));
+      }
+      await this.#create(rows.filter(({ state }) => state === 'new'), progress);
+      this.#replace.control.checked = false;
+    } finally {
+      if (this.#sale !== null) this.#model.sales.refresh();
+    }
+  }
+
+  /**
+   * @param {LotRow} row
+   * @param {() => void} onRetry
+   */
+  async #change({ lot = {}, fields, needsConsent }, onRetry) {
+    const changes = await this.#withHashes(fields);
+    await patiently(() => (needsConsent
+      ? correct(lot.id, { kind: 'amend', reason: 'typing_error', ...changes }, onRetry)
+      : editLot(lot.id, changes, onRetry)));
+    if (changes.reserve) this.#reserves.set(lot.id, changes.reserve);
+    return linkTo(lot.id);
+  }
+
+  /**
+   * In the order of the file, many in one request.
+   * @param {LotRow[]} rows
+   * @param {Progress} progress
+   */
+  async #create(rows, progress) {
+    /** @type {[LotRow, Record<string, any>][]} */
+    let batch = [];
+    let bytes = 0;
+    const ids = [];
+    for (const [i, row] of rows.entries()) {
+      try {
+        const fields = await this.#withHashes(row.fields);
+        batch.push([row, fields]);
+        bytes += 3 * JSON.stringify(fields).length;
+      } catch (error) {
+        if (stopsImport(error)) throw error;
+        progress.refuse(row, problemOf(error));
+      }
+      // Pictures take long, and the lots that have theirs should not wait for all others.
+      const isFull = batch.length === LOTS_A_REQUEST || bytes >= LOTS_REQUEST_BYTES
+        || batch.filter(([{ fields }]) => fields.images).length >= LOTS_A_REQUEST / 20;
+      if (batch.length === 0 || (!isFull && i + 1 < rows.length)) continue;
+      ids.push(...await this.#send(batch, progress));
+      [batch, bytes] = [[], 0];
+    }
+    const { identity } = this.#model;
+    if (identity.account === null) for (const id of ids.slice(-CREATED_KEPT)) identity.addCreated(id);
+  }
+
+  /**
+   * Returns the ids of the new lots.
+   * @param {[LotRow, Record<string, any>][]} batch
+   * @param {Progress} progress
+   */
+  async #send(batch, progress) {
+    const results = await patiently(() => createLots(batch.map(([, fields]) => fields), progress.onRetry));
+    const ids = results.flatMap((result, i) => {
+      const [row, { reserve }] = batch[i];
+      if (result instanceof RequestError) {
+        progress.refuse(row, result.message);
+        return [];
+      }
+      if (reserve) this.#reserves.set(result.id, reserve);
+      progress.finish(row, linkTo(result.id));
+      return result.id;
+    });
+    const stop = results.find(stopsImport);
+    if (stop !== undefined) throw stop;
+    return ids;
+  }
+
+  /** @param {Record<string, any>} fields */
+  async #withHashes(fields) {
+    if (fields.images === undefined) return fields;
+    const images = [];
+    for (const picture of fields.images) {
+      if (picture instanceof Blob && !this.#uploaded.has(picture)) {
+        const { large, small } = await shrinkImage(picture);
+        const hashes = await Promise.all([large, small].map((blob) => patiently(() => uploadImage(blob, () => {}))));
+        this.#uploaded.set(picture, { large: hashes[0], small: hashes[1] });
+      }
+      images.push(this.#uploaded.get(picture) ?? picture);
+    }
+    return { ...fields, images };
+  }
+
+  /** @param {Record<string, any>} lot */
+  #isOwn(lot) { return this.#model.identity.sells(readAuction(lot, undefined)); }
+
+  #showEnd() {
+    const isAlone = this.#sale === null;
+    this.#end.control.value = isAlone ? localTimeOf(eveningAfter(this.#model.clock.now(), DAYS)) : '';
+    this.#end.setHint(isAlone ? texts.importing.endHint : texts.selling.endsWithSale);
+  }
+
+  /** @param {number} used */
+  #showPictures(used) {
+    const { size } = this.#pictures;
+    this.hint.hidden = size === 0;
+    this.#replace.root.hidden = true;
+    setText(this.#chosen, [texts.importing.picturesChosen(size, formatWhole(size)),
+      ...(size > used ? [texts.importing.picturesUnused(formatWhole(size - used))] : [])].join(' '));
+  }
+}
+
+/** @param {string} id */
+function linkTo(id) {
+  return { words: texts.selling.openLot, href: hashOf(['auctions', id]) };
+}

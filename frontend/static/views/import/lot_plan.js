@@ -1,0 +1,300 @@
+// Compares the lines of a catalogue with the lots that the server has, and checks what it would
+// refuse.
+
+import { formatFullTime, formatMoney, formatWhole } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
+import { DURATION_MAX_SECONDS, LOT_NUMBER } from '../../limits.js';
+import { isOpen, readAuction } from '../../state/auction.js';
+import { texts } from '../../texts/staff_texts.js';
+import { isEditable } from '../selling/lot_actions.js';
+import { LOT_FIELDS } from './lot_columns.js';
+import { plainPerson } from './people.js';
+import { addTo, plainNumber } from './picture_files.js';
+
+/** @typedef {import('./lot_rows.js').ReadLot} ReadLot */
+/** @typedef {Record<string, any>} Lot of the server, with its `reserve`; undefined if it is secret */
+
+/**
+ * @typedef {object} Target
+ * @property {Lot[]} lots that a line can mean, also withdrawn ones
+ * @property {import('../sales/sale_field.js').Sale | null} sale
+ * @property {Record<string, any>} rules of the form, for new lots
+ * @property {number | null} end of the form
+ * @property {number} now
+ * @property {number} room for new lots
+ * @property {boolean} replacesPictures
+ * @property {boolean} mayCorrect
+ * @property {(lot: Lot) => boolean} isOwn
+ * @property {import('./people.js').People} people
+ */
+
+/**
+ * @typedef {import('./import_form.js').Row & {lot?: Lot, fields: Record<string, any>}} LotRow
+ *   fields: of the create, or those that change
+ */
+
+// A correction can change these after the first bid, and the first four after the end.
+const AMENDABLE = ['name', 'description', 'category', 'images', 'closes_at', 'reserve'];
+const OLD_AND_NEW_SHOWN = 60;
+
+/**
+ * @param {ReadLot[]} lines
+ * @param {Target} target
+ * @returns {LotRow[]} those of the file, then the lots that it lacks
+ */
+export function planLots(lines, target) {
+  const { lots, sale } = target;
+  const matches = matchLots(lines, target);
+  const numbers = new Numbers(lines, lots);
+  let { room } = target;
+  const rows = lines.map((line) => {
+    const lot = matches.get(line);
+    if (line.isTotal) return rowOf(line, 'skipped', {}, [texts.importing.total], target);
+    if (sale !== null) numbers.check(line, lot);
+    if (lot !== undefined) return changedRow(line, lot, target);
+    const fields = newFields(line, target);
+    line.cells.problems.push(...line.images.problems);
+    checkRules(line, { ...sale?.defaults, ...fields }, fields, target);
+    if (line.cells.problems.length === 0 && (room -= 1) < 0) line.cells.problems.push(texts.importing.noRoom);
+    if (sale !== null && line.cells.problems.length === 0) fields.lot_number ??= numbers.next();
+    return rowOf(line, 'new', fields, [], target);
+  });
+  const found = new Set(matches.values());
+  const missing = lots.filter((lot) => !found.has(lot) && !isWithdrawn(lot) && target.isOwn(lot));
+  return [...rows, ...missing.map((lot) => /** @type {LotRow} */ ({
+    line: null, state: 'missing', lot, fields: {}, words: () => [], cells: () => cellsOf(lot, lot.images?.length ?? 0),
+  }))];
+}
+
+/** @param {Lot} lot */
+function isWithdrawn(lot) {
+  return lot.outcome === 'CANCELLED' || lot.status_reason === 'Cancelled';
+}
+
+/**
+ * By number, or else by title. Of lots with one title, those with the same starting bid go first.
+ * @param {ReadLot[]} lines
+ * @param {Target} target
+ */
+function matchLots(lines, { lots, sale }) {
+  /** @type {Map<ReadLot, Lot>} */
+  const matches = new Map();
+  const free = new Set(lots.filter((lot) => !isWithdrawn(lot)));
+  /** @type {((one: Record<string, any>) => string)[]} */
+  const keys = [
+    ({ lot_number: number }) => (sale === null ? '' : plainNumber(number ?? '')),
+    ({ name, starting_bid: start }) => `${start} ${plainPerson(name)}`,
+    ({ name }) => plainPerson(name),
+  ];
+  for (const keyOf of keys) {
+    /** @type {Map<string, Lot[]>} */
+    const byKey = new Map();
+    for (const lot of [...free].reverse()) addTo(byKey, keyOf(lot), lot);
+    byKey.delete('');
+    for (const line of byKey.size === 0 ? [] : lines) {
+      const lot = line.isTotal || matches.has(line) ? undefined : byKey.get(keyOf(line.fields))?.pop();
+      if (lot === undefined) continue;
+      matches.set(line, lot);
+      free.delete(lot);
+    }
+  }
+  return matches;
+}
+
+/** The lot numbers of a sale. The page numbers new lots, so that the server can take many at once. */
+class Numbers {
+  /** @type {Map<string, number>} */
+  #lines = new Map();
+  #withdrawn;
+  #last = 0;
+
+  /**
+   * @param {ReadLot[]} lines
+   * @param {Lot[]} lots
+   */
+  constructor(lines, lots) {
+    this.#withdrawn = new Set(lots.filter(isWithdrawn).map((lot) => plainNumber(lot.lot_number ?? '')));
+    for (const { lot_number: number } of [...lots, ...lines.map(({ fields }) => fields)]) {
+      this.#last = Math.max(this.#last, Number(/^\d{1,9}(?!\d)/.exec(number ?? '')?.[0] ?? 0));
+    }
+  }
+
+  /**
+   * @param {ReadLot} line
+   * @param {Lot | undefined} lot
+   */
+  check({ cells, fields: { lot_number: number } }, lot) {
+    if (number === undefined) return;
+    const key = plainNumber(number);
+    const first = this.#lines.get(key);
+    if (first !== undefined) cells.refuse('lot_number', texts.importing.sameAs(first));
+    else if (this.#withdrawn.has(key)) cells.refuse('lot_number', texts.importing.withdrawn);
+    else if (number !== lot?.lot_number && !LOT_NUMBER.test(number)) {
+      cells.refuse('lot_number', texts.selling.lotNumberWanted);
+    }
+    this.#lines.set(key, first ?? cells.line);
+  }
+
+  next() {
+    this.#last += 1;
+    return String(this.#last);
+  }
+}
+
+/**
+ * @param {ReadLot} line
+ * @param {Target} target
+ */
+function newFields({ fields, images }, { rules, end, sale }) {
+  /** @type {Record<string, any>} */
+  const all = { description: '', ...rules };
+  if (end !== null) all.closes_at = end;
+  for (const [name, value] of Object.entries(fields)) all[name] = value ?? all[name];
+  if (sale === null) delete all.lot_number;
+  if (images.pictures.length > 0) all.images = images.pictures;
+  return all;
+}
+
+/**
+ * @param {ReadLot} line
+ * @param {Lot} lot
+ * @param {Target} target
+ * @returns {LotRow}
+ */
+function changedRow(line, lot, target) {
+  const { cells, images } = line;
+  /** @type {Record<string, any>} */
+  const changes = {};
+  for (const [name, value] of Object.entries(line.fields)) {
+    const counts = name !== 'lot_number' || target.sale !== null;
+    if (counts && value !== undefined && !isSame(name, value, lot)) changes[name] = value;
+  }
+  const present = lot.images ?? [];
+  const isOther = (/** @type {any} */ picture, /** @type {number} */ i) => (
+    picture instanceof Blob ? target.replacesPictures : picture.large !== present[i].large);
+  if (images.count > 0 && (images.count !== present.length || images.pictures.some(isOther))) {
+    changes.images = images.pictures;
+    cells.problems.push(...images.problems);
+  }
+  const names = Object.keys(changes);
+  const auction = readAuction(lot, undefined);
+  const needsConsent = names.length > 0 && !isEditable(auction);
+  const amendable = isOpen(auction) ? AMENDABLE : AMENDABLE.slice(0, 4);
+  for (const name of needsConsent ? names : []) {
+    if (!amendable.includes(name) || !target.mayCorrect) cells.refuse(name, texts.importing.isFinal);
+    else if (name === 'reserve' && changes.reserve > (lot.reserve ?? 0)) {
+      cells.refuse(name, texts.correcting.reserveRises);
+    }
+  }
+  if (names.length > 0) checkRules(line, { ...lot, ...changes }, changes, target);
+  if (changes.buy_now_price && !lot.buy_now_price && target.sale?.defaults.buy_now_policy) {
+    changes.buy_now_policy = target.sale.defaults.buy_now_policy;
+  }
+  const words = () => names.map((name) => texts.importing.change(
+    LOT_FIELDS[name]?.label ?? texts.staff.currency, valueWords(name, lot, target),
+    valueWords(name, { ...lot, ...changes }, target)));
+  const row = rowOf(line, names.length === 0 ? 'unchanged' : 'changed', changes, words, target, lot);
+  return { ...row, needsConsent };
+}
+
+/**
+ * @param {string} name
+ * @param {any} value
+ * @param {Lot} lot
+ */
+function isSame(name, value, lot) {
+  // A file has minutes.
+  if (name === 'closes_at') return Math.ceil(lot.closing_time / 60) === Math.ceil(value / 60);
+  if (name === 'lot_number') return plainNumber(value) === plainNumber(lot.lot_number);
+  if (name === 'reserve' && lot.reserve === undefined) return false;
+  const present = typeof lot[name] === 'string' ? lot[name].replace(/\r\n?/g, '\n').trim() : lot[name];
+  return value === (present === '' ? null : present ?? null);
+}
+
+/**
+ * @param {string} name
+ * @param {Lot} lot
+ * @param {Target} target
+ */
+function valueWords(name, lot, { people }) {
+  const value = name === 'closes_at' ? lot.closes_at ?? (lot.closing_time || null) : lot[name];
+  if (name === 'reserve' && value === undefined) return texts.importing.secret;
+  if (name === 'images') return formatWhole(value?.length ?? 0);
+  if ((value ?? '') === '') return '–';
+  if (name === 'closes_at') return formatFullTime(value);
+  if (name === 'seller') return people.nameOf(value);
+  if (name === 'hammer_tax_percent') return `${formatWhole(value)} %`;
+  if (typeof value === 'number') return formatMoney(value, lot.currency ?? null);
+  if (name === 'increments') return texts.selling.stepsUsual;
+  return texts.importing.quoted(shortened(value, OLD_AND_NEW_SHOWN));
+}
+
+/**
+ * The server's rules for a lot (auction_rules.cpp).
+ * @param {ReadLot} line
+ * @param {Lot} lot as it would be
+ * @param {Record<string, any>} given the fields of the request
+ * @param {Target} target
+ */
+function checkRules({ cells }, lot, given, { now, sale }) {
+  const { starting_bid: start, reserve, buy_now_price: buyNow, format = 'english' } = lot;
+  const excluded = format === 'english' ? [] : ['increments', 'buy_now_price'];
+  for (const name of format === 'dutch' ? [...excluded, 'reserve'] : excluded) {
+    if (given[name] && given[name] !== 'none') cells.refuse(name, texts.importing.notInFormat);
+  }
+  if (reserve && reserve <= start) cells.refuse('starting_bid', texts.importing.aboveReserve);
+  if (buyNow && (buyNow <= start || buyNow < reserve)) {
+    cells.refuse('buy_now_price', texts.importing.buyNowTooLow);
+  }
+  if (lot.dutch?.floor >= start) cells.refuse('starting_bid', texts.importing.belowFloor);
+  if (lot.estimate_high && lot.estimate_low > lot.estimate_high) {
+    cells.refuse('estimate_high', texts.selling.estimateReversed);
+  }
+  const end = given.closes_at ?? (lot.id === undefined ? sale?.closes_at : null);
+  if (!end) return;
+  const isOwn = given.closes_at !== undefined;
+  // In an open sale, the lots after the first end later.
+  const last = isOwn ? end : end + (sale?.interval_seconds ?? 0) * (sale?.lot_count ?? 0);
+  if (last <= now) cells.refuse('closes_at', texts.selling.endPassed);
+  else if (end <= (lot.opens_at ?? sale?.opens_at ?? 0)) cells.refuse('closes_at', texts.selling.endBeforeOpening);
+  else if (end > now + DURATION_MAX_SECONDS) cells.refuse('closes_at', texts.selling.endTooLate);
+  else if (lot.soft_close?.hard_end && end > lot.soft_close.hard_end) {
+    cells.refuse('closes_at', texts.importing.afterHardEnd);
+  }
+}
+
+/**
+ * @param {ReadLot} line
+ * @param {LotRow['state']} state unless the line has a problem
+ * @param {Record<string, any>} fields
+ * @param {string[] | (() => string[])} words
+ * @param {Target} target
+ * @param {Lot} [lot]
+ * @returns {LotRow}
+ */
+function rowOf({ cells, fields: written, images }, state, fields, words, { sale, people }, lot) {
+  const isWrong = cells.problems.length > 0 && state !== 'skipped';
+  const shown = { currency: sale?.currency, ...lot, ...written, ...fields };
+  const notes = () => [
+    ...cells.notes, ...images.notes,
+    ...(state === 'new' && written.seller ? [`${LOT_FIELDS.seller.label}: ${people.nameOf(written.seller)}`] : []),
+  ];
+  return {
+    line: cells.line, state: isWrong ? 'wrong' : state, lot, fields,
+    words: () => (isWrong ? cells.problems : [...(Array.isArray(words) ? words : words()), ...notes()]),
+    cells: () => cellsOf(shown, images.count || (lot?.images?.length ?? 0)),
+  };
+}
+
+/**
+ * @param {Lot} lot
+ * @param {number} pictures
+ */
+function cellsOf(lot, pictures) {
+  const end = lot.closes_at ?? lot.closing_time;
+  return [
+    (lot.lot_number ? `${lot.lot_number}. ` : '') + lot.name,
+    lot.starting_bid === undefined ? '' : formatMoney(lot.starting_bid, lot.currency ?? null),
+    end ? formatFullTime(end) : '', pictures === 0 ? '' : formatWhole(pictures),
+  ];
+}

@@ -1,0 +1,190 @@
+// Reads the lines of a catalogue into the fields of lots.
+
+import { readAmount } from '../../format/amounts.js';
+import { decimalsOf } from '../../format/locale.js';
+import { CATEGORY_BYTES, DESCRIPTION_BYTES, DONOR_BYTES, NAME_BYTES } from '../../limits.js';
+import { texts } from '../../texts/staff_texts.js';
+import { CellReader, isNothing, SheetReader } from './cell_reader.js';
+import { RANGE } from './lot_columns.js';
+
+/**
+ * @typedef {object} Reading what the form and the house add to the file
+ * @property {string | null} currency null: the file may name one
+ * @property {number} now
+ * @property {string} day for a time without one, like 2026-12-24; '' if there is none
+ * @property {string} timeOfDay for a day without one
+ * @property {import('./picture_files.js').PictureFiles} pictures
+ * @property {import('./people.js').People} people
+ */
+
+/**
+ * @typedef {object} ReadLot
+ * @property {CellReader} cells with the problems
+ * @property {Record<string, any>} fields those that the file has. null: the lot has none;
+ *   undefined: the cell has a problem
+ * @property {ReturnType<import('./picture_files.js').PictureFinder['find']>} images
+ * @property {boolean} isTotal
+ */
+
+const AMOUNTS = [
+  'starting_bid', 'reserve', 'increments', 'buy_now_price', 'estimate_low', 'estimate_high',
+];
+const TEXTS = { description: DESCRIPTION_BYTES, category: CATEGORY_BYTES, donor: DONOR_BYTES };
+const TOTAL = '(?:(?:sub|grand)[- ]?)?totals?|sum|(?:zwischen|gesamt|end)?summe|(?:ins)?gesamt|übertrag';
+const ONLY_TOTAL = new RegExp(`^(?:${TOTAL}):?$`, 'i');
+const WITH_TOTAL = new RegExp(`^(?:${TOTAL})[\\s:]|\\s(?:${TOTAL}):?$`, 'i');
+/** @type {Record<string, string>} The signs that only one currency has. */
+const SIGNS = { '€': 'EUR', '£': 'GBP', '₹': 'INR', '₺': 'TRY', '₪': 'ILS', '₴': 'UAH', '₽': 'RUB' };
+const CODES = new Set(Intl.supportedValuesOf('currency'));
+
+/**
+ * The code that a cell or the name of a column has; '$' for that sign, which many currencies have.
+ * @param {string | number} text
+ */
+function currencyIn(text) {
+  return String(text).replace(/\beuro\b/i, 'EUR').match(/\p{Sc}|\b[A-Z]{3}(?![A-Za-z])/gu)
+    ?.map((sign) => SIGNS[sign] ?? sign).find((code) => code.length === 1 || CODES.has(code)) ?? null;
+}
+
+/**
+ * @param {import('./cell_reader.js').Grid} grid
+ * @param {import('./cell_reader.js').Answers} answers
+ * @param {Reading} reading
+ */
+export function readLots(grid, answers, reading) {
+  const sheet = new SheetReader(grid, answers, AMOUNTS, ['closes_at']);
+  const rows = grid.lines.map((line) => new CellReader(sheet, line));
+  const finder = reading.pictures.finder(rows.flatMap((cells) => cells.cells('images').map(String)));
+  const named = new Set(rows.map((cells) => currencyOf(sheet, cells)));
+  named.delete(null);
+  // A file with one sign is in that currency, also where a cell lacks it.
+  const usual = named.size === 1 ? [...named][0] : null;
+  const lots = rows.map((cells) => {
+    const currency = readCurrency(cells, currencyOf(sheet, cells) ?? usual, reading.currency);
+    const fields = { ...readTexts(sheet, cells, reading), ...readAmounts(sheet, cells, currency) };
+    if (currency !== reading.currency) fields.currency = currency;
+    const end = readEnd(cells, reading);
+    if (end !== null) fields.closes_at = end;
+    const images = finder.find(cells.cells('images').map(String), fields.lot_number ?? '');
+    return { cells, fields, images, isTotal: false };
+  });
+  findTotals(lots);
+  return { lots, question: sheet.question, usedPictures: finder.used.size };
+}
+
+/**
+ * @param {SheetReader} sheet
+ * @param {CellReader} cells
+ */
+function currencyOf(sheet, cells) {
+  return AMOUNTS.map((field) => currencyIn(cells.cell(field))).find(Boolean)
+    ?? currencyIn(sheet.columns('starting_bid')[0]?.name ?? '');
+}
+
+/**
+ * @param {CellReader} cells
+ * @param {string | null} named by the file
+ * @param {string | null} given by the sale, the house or the form
+ */
+function readCurrency(cells, named, given) {
+  if (named === null || named === given) return given;
+  const sign = /** @type {any} */ (readAmount)(`${named} 1`, { currency: given ?? 'USD' });
+  if (sign.problem === undefined) return given;
+  // The usual increments have cents.
+  if (given === null && named.length === 3 && decimalsOf(named) >= 2) return named;
+  const isInCell = currencyIn(cells.cell('starting_bid')) !== null;
+  if (given === null) cells.refuse('starting_bid', texts.importing.chooseCurrency);
+  else if (!isInCell) cells.refuse('starting_bid', texts.format.otherCurrency(given));
+  return given;
+}
+
+/**
+ * @param {SheetReader} sheet
+ * @param {CellReader} cells
+ * @param {Reading} reading
+ */
+function readTexts(sheet, cells, { people }) {
+  /** @type {Record<string, any>} */
+  const fields = { name: cells.text('name', NAME_BYTES) };
+  if (fields.name === '') cells.refuse('name', texts.selling.nameWanted);
+  for (const [field, most] of Object.entries(TEXTS)) {
+    if (sheet.has(field)) fields[field] = cells.text(field, most) || null;
+  }
+  const number = cells.text('lot_number').replace(/^(?:#|lo[st]\s+)\s*/i, '') + cells.text('lot_suffix');
+  if (number !== '') fields.lot_number = number;
+  if (sheet.has('seller')) {
+    fields.seller = isNothing(cells.cell('seller')) ? null : people.read(cells, 'seller');
+  }
+  if (sheet.has('hammer_tax_percent')) {
+    const percent = cells.text('hammer_tax_percent').replace(/\s*%$/, '').replace(',', '.');
+    fields.hammer_tax_percent = isNothing(percent) ? null : Number(percent);
+    // A spreadsheet stores 19 % as 0.19.
+    const isPercent = /^(?:0(?:\.0+)?|[1-9]\d?(?:\.\d{1,3})?|100)$/.test(percent);
+    if (!isNothing(percent) && !isPercent) cells.refuse('hammer_tax_percent', texts.invoicing.percentWanted);
+  }
+  return fields;
+}
+
+/**
+ * @param {SheetReader} sheet
+ * @param {CellReader} cells
+ * @param {string | null} currency
+ */
+function readAmounts(sheet, cells, currency) {
+  /** @type {Record<string, number | null | undefined>} */
+  const fields = { starting_bid: cells.amount('starting_bid', currency) };
+  const [, low, high] = RANGE.exec(cells.text('estimate_low')) ?? [];
+  for (const field of AMOUNTS.slice(1)) {
+    if (!sheet.has(field)) continue;
+    fields[field] = cells.optionalAmount(field, currency, field === 'estimate_low' ? low : undefined);
+  }
+  if (high !== undefined) fields.estimate_high ??= cells.optionalAmount('estimate_low', currency, high);
+  if (fields.increments === null) delete fields.increments; // the form's, or the sale's
+  if (fields.reserve && fields.reserve <= (fields.starting_bid ?? 0)) {
+    if (fields.reserve !== fields.starting_bid) cells.notes.push(texts.importing.reserveTooLow);
+    fields.reserve = null; // every bid reaches it
+  }
+  return fields;
+}
+
+/**
+ * Null if the line has none.
+ * @param {CellReader} cells
+ * @param {Reading} reading
+ */
+function readEnd(cells, { day, timeOfDay, now }) {
+  const [date, time] = ['closes_at', 'end_time'].map((field) => {
+    const text = isNothing(cells.cell(field)) ? '' : cells.text(field);
+    if (!/^0[.,]\d+$/.test(text)) return text;
+    // A spreadsheet counts a time of day as a part of the day.
+    const minutes = Math.round(Number(text.replace(',', '.')) * 1_440);
+    return new Date(minutes * 60_000).toISOString().slice(11, 16);
+  });
+  if (date === '' && time === '') return null;
+  const options = { day, timeOfDay, now };
+  const clock = /^\d{1,2}\.\d\d$/.test(time) ? time.replace('.', ':') : time;
+  if (date === '' || time === '') return cells.time(date === '' ? 'end_time' : 'closes_at', date || clock, options);
+  const days = /^\d{5}$/.test(date)
+    ? new Date(Date.UTC(1899, 11, 30 + Number(date))).toISOString().slice(0, 10) : date;
+  return cells.time('closes_at', `${days.replace(/[ T]0?0:00(?::00)?$/, '')} ${clock}`, options);
+}
+
+/**
+ * A line is a total if it is only called so, or if it has that word and the sum of lines above it.
+ * @param {ReadLot[]} lots
+ */
+function findTotals(lots) {
+  const cents = (/** @type {ReadLot} */ { fields }) => Math.round((fields.starting_bid ?? 0) * 10_000);
+  const hasNumbers = lots.some(({ fields }) => fields.lot_number !== undefined);
+  let sum = 0;
+  const starts = [0]; // the sums at which a group of lines may begin
+  for (const lot of lots) {
+    const { name, lot_number: number } = lot.fields;
+    const words = name === '' ? number ?? '' : name;
+    const isSum = () => starts.includes(sum - cents(lot)) || (hasNumbers && (number === undefined || name === ''));
+    lot.isTotal = ONLY_TOTAL.test(words) || (WITH_TOTAL.test(words) && isSum());
+    if (lot.isTotal) starts.push(sum);
+    else sum += cents(lot);
+    if (!lot.isTotal && WITH_TOTAL.test(words)) lot.cells.notes.push(texts.importing.mayBeTotal);
+  }
+}

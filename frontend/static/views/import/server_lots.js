@@ -1,0 +1,73 @@
+// What the import and the export of a catalogue ask of the server.
+
+import { readAuctions } from '../../connection/reads.js';
+import { read, RequestError } from '../../connection/requests.js';
+import { readReserve } from '../../connection/staff_requests.js';
+import { AUCTIONS_PER_PAGE, REQUEST_TIMEOUT_MS, SLOW_DOWN_MS, SLOW_DOWN_TIMES } from '../../limits.js';
+
+const TOO_OFTEN = 429;
+
+/**
+ * The lots of a sale in catalogue order, or the open ones without a sale.
+ * @param {any} saleId
+ * @returns {Promise<Record<string, any>[]>}
+ */
+export async function readLotsOf(saleId) {
+  const lots = [];
+  const filter = /** @type {any} */ (saleId === null ? { status: 'OPEN' } : { saleId });
+  let after = null;
+  do {
+    const page = await patiently(() => readAuctions({ ...filter, after, limit: AUCTIONS_PER_PAGE }));
+    lots.push(...page.auctions);
+    after = page.next;
+  } while (after !== null);
+  return lots.filter((lot) => (lot.sale_id ?? null) === saleId);
+}
+
+/**
+ * Gives each lot its `reserve`: null if it has none, undefined if the user may not read it.
+ * @param {Record<string, any>[]} lots
+ * @param {string | null} saleId
+ * @param {{account: unknown, isOperator: boolean}} identity
+ */
+export async function addReserves(lots, saleId, { account, isOperator }) {
+  const secret = lots.filter((lot) => lot.reserve_met !== undefined);
+  for (const lot of lots) lot.reserve = lot.reserve_met === undefined ? null : undefined;
+  if (secret.length === 0 || account === null) return;
+  const { reserves } = await read(`api/reserves${saleId === null ? '' : `?sale_id=${saleId}`}`,
+    /** @type {any} */ ({ timeoutMs: REQUEST_TIMEOUT_MS })).catch((error) => {
+    if (error.status === 403) return { reserves: {} };
+    throw error;
+  });
+  for (const lot of secret) {
+    lot.reserve = reserves[lot.id];
+    // It is in the archive.
+    if (isOperator) lot.reserve ??= await patiently(() => readReserve(lot.id));
+  }
+}
+
+/**
+ * Repeats a request after a pause if the server asks for fewer of them.
+ * @template T
+ * @param {() => Promise<T>} request
+ * @returns {Promise<T>}
+ */
+export async function patiently(request) {
+  for (let times = 1; ; times += 1) {
+    try {
+      return await request();
+    } catch (error) {
+      const isTooOften = error instanceof RequestError && error.status === TOO_OFTEN;
+      if (!isTooOften || times === SLOW_DOWN_TIMES) throw error;
+    }
+    await new Promise((resolve) => { setTimeout(resolve, SLOW_DOWN_MS); });
+  }
+}
+
+/**
+ * True if the requests after this one would fail, too.
+ * @param {unknown} error
+ */
+export function stopsImport(error) {
+  return error instanceof RequestError && (error.isTemporary || [401, TOO_OFTEN].includes(error.status));
+}

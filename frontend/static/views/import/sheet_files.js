@@ -1,0 +1,52 @@
+// Opens the file or the pasted cells of an import.
+
+import { importModule } from '../../connection/modules.js';
+import { textOfFile } from '../../format/csv.js';
+import { formatWhole } from '../../format/locale.js';
+import { readCsv } from '../../format/sheets/csv_lines.js';
+import { IMPORT_COLUMNS, IMPORT_FILE_BYTES, IMPORT_LINES } from '../../limits.js';
+import { texts } from '../../texts/staff_texts.js';
+
+/** @typedef {import('../../format/sheets/csv_lines.js').Sheet} Sheet */
+
+// For a title, notes and the names of the columns.
+const MORE_LINES = 20;
+const tooLarge = () => texts.selling.fileTooLarge(formatWhole(IMPORT_FILE_BYTES / 1024 / 1024));
+
+/**
+ * Resolves with the sheets, or with a sentence.
+ * @param {File} file
+ * @returns {Promise<Sheet[] | string>}
+ */
+export async function sheetsOfFile(file) {
+  if (file.size > IMPORT_FILE_BYTES) return tooLarge();
+  const bytes = await file.arrayBuffer().then((buffer) => new Uint8Array(buffer), () => null);
+  if (bytes === null) return texts.importing.otherFormat;
+  const beginning = String.fromCharCode(...bytes.subarray(0, 4));
+  if (['\xd0\xcf\x11\xe0', '%PDF'].includes(beginning)) return texts.importing.otherFormat;
+  if (beginning !== 'PK\x03\x04') return sheetsOfText(textOfFile(bytes));
+  const module = await importModule('format/sheets/workbook.js');
+  if (module === null) return texts.errors.unreachable;
+  const sheets = await module.readWorkbook(bytes);
+  if (sheets === 'too_large') return texts.importing.workbookTooLarge;
+  return sheets === 'unreadable' ? texts.importing.otherFormat : sheets;
+}
+
+/**
+ * @param {string} text
+ * @returns {Sheet[] | string}
+ */
+export function sheetsOfText(text) {
+  if (text.length > IMPORT_FILE_BYTES) return tooLarge();
+  if (text.includes('\0')) return texts.importing.otherFormat;
+  return [readCsv(text, IMPORT_LINES + MORE_LINES)];
+}
+
+/**
+ * A sentence if the sheet is beyond a limit, or else ''.
+ * @param {import('./cell_reader.js').Grid} grid
+ */
+export function excessOf({ lines, columns }) {
+  if (lines.length > IMPORT_LINES) return texts.selling.importLinesMost(formatWhole(IMPORT_LINES));
+  return columns.length > IMPORT_COLUMNS ? texts.importing.columnsMost(IMPORT_COLUMNS) : '';
+}

@@ -1,0 +1,38 @@
+// `npm run vendor` copies the dashboard's libraries from node_modules to frontend/static/vendor.
+// They are published as UMD, and get a frame that makes them modules.
+
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+
+export const VENDOR = new URL('../../frontend/static/vendor/', import.meta.url);
+const SCRIPTS = {
+  'papaparse.js': 'papaparse/papaparse.min.js',
+  'fflate.js': 'fflate/umd/index.js',
+  'read-excel-file.js': 'read-excel-file/bundle/read-excel-file.min.js',
+};
+// The last two are within the bundle of read-excel-file.
+const LICENSED = ['papaparse', 'fflate', 'read-excel-file', 'saxen', 'worker-f'];
+
+const published = (path) => readFile(new URL(`node_modules/${path}`, import.meta.url), 'utf8');
+
+// Returns the content of each file, by its name.
+export async function vendorFiles() {
+  const files = { 'LICENSES.txt': '' };
+  for (const [name, path] of Object.entries(SCRIPTS)) {
+    const script = (await published(path)).replace(/\/\/# sourceMappingURL=.*/, '');
+    files[name] = `const module = { exports: {} }, exports = module.exports;\n${script}\n`
+      + 'export default module.exports;\n';
+  }
+  for (const name of LICENSED) {
+    const { version } = JSON.parse(await published(`${name}/package.json`));
+    files['LICENSES.txt'] += `${name} ${version}\n\n${await published(`${name}/LICENSE`)}\n\n`;
+  }
+  return files;
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  await mkdir(VENDOR, { recursive: true });
+  for (const [name, text] of Object.entries(await vendorFiles())) {
+    await writeFile(new URL(name, VENDOR), text);
+  }
+}
