@@ -756,5 +756,6 @@ export default {
     behind: (count, number) => `${number} ${count === 1 ? 'weicht' : 'weichen'} von der Datei ab.`,
     haveAccounts: (done, all) => `${done} von ${all} Gästen sind gespeichert.`,
     areSold: (done, all) => `${done} von ${all} Losen sind verkauft wie in der Datei.`,
+    percentWanted: 'Schreiben Sie einen Prozentsatz von 0 bis 100.',
   },
 };

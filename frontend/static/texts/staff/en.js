@@ -740,5 +740,6 @@ export default {
       (count === 1 ? '1 differs from the file.' : `${number} differ from the file.`)),
     haveAccounts: (done, all) => `${done} of ${all} guests are saved.`,
     areSold: (done, all) => `${done} of ${all} lots are sold as in the file.`,
+    percentWanted: 'Write a percentage from 0 to 100.',
   },
 };

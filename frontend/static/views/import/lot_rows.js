@@ -120,7 +120,7 @@ function readTexts(sheet, cells, { people }) {
     fields.hammer_tax_percent = isNothing(percent) ? null : Number(percent);
     // A spreadsheet stores 19 % as 0.19.
     const isPercent = /^(?:0(?:\.0+)?|[1-9]\d?(?:\.\d{1,3})?|100)$/.test(percent);
-    if (!isNothing(percent) && !isPercent) cells.refuse('hammer_tax_percent', texts.invoicing.percentWanted);
+    if (!isNothing(percent) && !isPercent) cells.refuse('hammer_tax_percent', texts.importing.percentWanted);
   }
   return fields;
 }
