@@ -1,8 +1,8 @@
 # Whole production processes on simulated machines (world.h).
 gavel_combine_sources(sources simulate_server
-  ../seed_runner.cpp accounts.cpp checks.cpp clients.cpp findings.cpp guests.cpp operator.cpp
-  organiser.cpp people_checks.cpp sim_database.cpp sim_disk.cpp sim_mail_server.cpp sim_network.cpp
-  simulate_server.cpp world.cpp)
+  ../seed_runner.cpp accounts.cpp checks.cpp clients.cpp findings.cpp guests.cpp house_writer.cpp
+  operator.cpp organiser.cpp people_checks.cpp sim_database.cpp sim_disk.cpp sim_mail_server.cpp
+  sim_network.cpp simulate_server.cpp treasurer.cpp world.cpp)
 add_executable(simulate_server ${sources})
 target_link_libraries(simulate_server PRIVATE gavel_runner ${GAVEL_MALLOC})
 

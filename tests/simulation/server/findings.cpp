@@ -29,6 +29,9 @@ const char* name_of(Check check) {
                                      "erased_are_gone",
                                      "wins_are_mailed",
                                      "sales_add_up",
+                                     "invoices_add_up",
+                                     "numbers_have_no_gaps",
+                                     "payments_are_kept",
                                      "progress",
                                      "membership_changes",
                                      "deterministic"};
@@ -76,6 +79,9 @@ constexpr struct {
     {"records_stay_in_memory", 1},
     {"deleted_keep_records", 1},
     {"mails_get_one_attempt", 1},
+    {"invoices_keep_lost_lots", 1},
+    {"empty_invoices_take_numbers", 1},
+    {"payments_replace_earlier", 1},
     {"needs_every_participant", 2},
     {"change_without_majority", 2},
     {"forgets_acknowledged", 13},
@@ -111,6 +117,11 @@ bool needs_coordinators(PlantedBug bug) {
     return bug == Bug::lock_forgets_condition || bug == Bug::lock_outlives_deadline ||
            bug == Bug::key_is_free_until_commit || bug == Bug::late_commit_succeeds ||
            bug == Bug::locks_are_waited_out || bug == Bug::needs_every_participant;
+}
+
+bool needs_sales(PlantedBug bug) {
+    return bug >= PlantedBug::invoices_keep_lost_lots &&
+           bug <= PlantedBug::payments_replace_earlier;
 }
 
 bool needs_database(PlantedBug bug) {
@@ -163,6 +174,9 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::records_stay_in_memory: return check == Check::people_are_kept;
         case PlantedBug::deleted_keep_records: return check == Check::erased_are_gone;
         case PlantedBug::mails_get_one_attempt: return check == Check::wins_are_mailed;
+        case PlantedBug::invoices_keep_lost_lots: return check == Check::invoices_add_up;
+        case PlantedBug::empty_invoices_take_numbers: return check == Check::numbers_have_no_gaps;
+        case PlantedBug::payments_replace_earlier: return check == Check::payments_are_kept;
         case PlantedBug::change_without_majority:
         case PlantedBug::needs_every_participant: return check == Check::progress;
         case PlantedBug::forgets_acknowledged:

@@ -33,6 +33,9 @@ enum class Check : std::uint8_t {
     erased_are_gone,          // no disk has a former name, or anything about a deleted person
     wins_are_mailed,          // a winner with an address gets a mail about each lot
     sales_add_up,             // sales have their lots, corrections and totals, and proofs that hold
+    invoices_add_up,          // buyers' totals = consignors' totals + income + tax + free lines
+    numbers_have_no_gaps,     // of invoices and credit notes
+    payments_are_kept,        // each acknowledged payment is there once, and no other
     progress,                 // after the faults every client's writes are accepted
     membership_changes,       // nodes join and leave on request; a node with an old disk ends
     deterministic,            // the same seed gives the same run
@@ -79,6 +82,10 @@ enum class PlantedBug : std::uint8_t {
     records_stay_in_memory,    // records are acknowledged without a write: people_are_kept
     deleted_keep_records,   // the log still names the record of a deleted account: erased_are_gone
     mails_get_one_attempt,  // a deferred or failed mail is given up: wins_are_mailed
+    // In invoices:
+    invoices_keep_lost_lots,      // a voided lot stays with its buyer: invoices_add_up
+    empty_invoices_take_numbers,  // numbers_have_no_gaps
+    payments_replace_earlier,     // payments_are_kept
     // In two-phase commit:
     needs_every_participant,  // a participant that does not answer is not left out: progress
     // In Raft:
@@ -100,7 +107,8 @@ std::uint64_t quick_seed_of(PlantedBug bug);
 // The bug can occur only in a world with accounts, or with coordinators of two-phase commit.
 bool needs_accounts(PlantedBug bug);
 bool needs_coordinators(PlantedBug bug);
-// The same for a log in a database.
+// The same for sales, and for a log in a database.
+bool needs_sales(PlantedBug bug);
 bool needs_database(PlantedBug bug);
 // True when a failure of this check shows the bug.
 bool breaks(PlantedBug bug, Check check);

@@ -10,24 +10,23 @@ namespace gavel::server_simulation {
 
 using nlohmann::json;
 
-void Organiser::next_write() {
-    is_waiting_ = false;
-    world_.script().after(world_.queue().between(200'000, 2'000'000), [this] {
-        if (world_.is_over()) return;
-        if (needs_sale_) {
-            const json sale{{"name", "Gala"},
-                            {"currency", "EUR"},
-                            {"terms", "Pay."},
-                            {"rehearsal", true},
-                            {"defaults", {{"increments", 1}, {"proxy", true}}}};
-            return write("POST", "/sales", sale, [this](const json& answer) {
-                sales_.push_back(answer["sale"]["id"]);
-                needs_sale_ = false;
-                lots_.clear();
-            });
-        }
-        if (lots_.size() >= 2 && world_.queue().happens(0.65)) return change_lot();
-        change_sale();
+void Organiser::act() {
+    if (!needs_sale_) {
+        return lots_.size() >= 2 && world_.queue().happens(0.65) ? change_lot() : change_sale();
+    }
+    const json fees{{"premium", {{{"below", 20}, {"percent", 22.5}}, {{"percent", 15}}}},
+                    {"premium_tax_percent", 19},
+                    {"hammer_tax_percent", 7},
+                    {"commission", {{{"percent", 12.5}}}},
+                    {"lot_fee", 0.5},
+                    {"commission_tax_percent", 19}};
+    const json sale{{"name", "Gala"},  {"currency", "EUR"},
+                    {"terms", "Pay."}, {"rehearsal", world_.queue().happens(0.5)},
+                    {"fees", fees},    {"defaults", {{"increments", 1}, {"proxy", true}}}};
+    writer_.write("POST", "/sales", sale, [this](const json& answer) {
+        sales_.push_back(answer["sale"]["id"]);
+        needs_sale_ = false;
+        lots_.clear();
     });
 }
 
@@ -35,29 +34,32 @@ void Organiser::change_sale() {
     const std::string path = "/sales/" + sales_.back();
     const std::int64_t choice = lots_.size() < 2 ? 0 : world_.queue().random(20);
     if (choice < 2) {
-        const json lot{{"sale_id", sales_.back()},
-                       {"name", "lot " + std::to_string(writes_)},
-                       {"starting_bid", 5}};
-        write("POST", "/auctions", lot, [this](const json& answer) {
+        json lot{{"sale_id", sales_.back()},
+                 {"name", "lot " + std::to_string(writer_.writes())},
+                 {"starting_bid", 5}};
+        if (lots_.size() % 2 == 0) lot["seller"] = consignor;
+        writer_.write("POST", "/auctions", lot, [this](const json& answer) {
             lots_.push_back(answer["auction"]["id"]);
             ++lot_counts_[sales_.back()];
         });
     } else if (choice < 15) {
-        write("POST",
-              path + (choice < 9    ? "/open"
-                      : choice < 11 ? "/pause"
-                                    : "/resume"),
-              json::object());
+        writer_.write("POST",
+                      path + (choice < 9    ? "/open"
+                              : choice < 11 ? "/pause"
+                                            : "/resume"),
+                      json::object());
     } else if (choice == 15) {
-        write("POST", path + "/terms/accept", {{"bidder", "p0"}});
+        writer_.write("POST", path + "/terms/accept", {{"bidder", "p0"}});
     } else if (choice < 18) {
         // Years ahead by every clock of the world.
-        write("PATCH", path,
-              {{"closes_at", 1'900'000'000 + writes_}, {"interval_seconds", choice}});
+        writer_.write(
+            "PATCH", path,
+            {{"closes_at", 1'900'000'000 + writer_.writes()}, {"interval_seconds", choice}});
     } else if (choice == 18) {
-        write("POST", path + "/close", json::object(), [this](const json&) { needs_sale_ = true; });
+        writer_.write("POST", path + "/close", json::object(),
+                      [this](const json&) { needs_sale_ = true; });
     } else {
-        write("DELETE", path, json::object(), [this](const json&) {
+        writer_.write("DELETE", path, json::object(), [this](const json&) {
             sales_.pop_back();
             needs_sale_ = true;
         });
@@ -68,52 +70,25 @@ void Organiser::change_lot() {
     EventQueue& queue = world_.queue();
     const std::string id = lots_[static_cast<std::size_t>(queue.random(std::ssize(lots_)))];
     const std::string bidder = "p" + std::to_string(queue.random(2));
-    const std::size_t amount = writes_ + 5;
+    const std::size_t amount = writer_.writes() + 5;
     const std::int64_t choice = queue.random(12);
     if (choice < 6) {
-        return write("POST", "/auctions/" + id + "/bid",
-                     {{"bidder", bidder}, {choice < 3 ? "amount" : "max_amount", amount}});
+        return writer_.write("POST", "/auctions/" + id + "/bid",
+                             {{"bidder", bidder}, {choice < 3 ? "amount" : "max_amount", amount}});
     }
     json correction{{"kind", "void_bid"}, {"bidder", bidder}};
     if (choice == 9) correction = {{"kind", "award"}, {"bidder", bidder}, {"price", amount}};
     if (choice == 10) correction = {{"kind", "void_result"}};
     if (choice == 11) correction = {{"kind", "amend"}, {"category", bidder}};
     correction["reason"] = "other";
-    write("POST", "/auctions/" + id + "/corrections", correction, [this, id](const json&) {
+    writer_.write("POST", "/auctions/" + id + "/corrections", correction, [this, id](const json&) {
         ++corrections_[id];
         ++world_.statistics().workload["corrections"];
     });
 }
 
-void Organiser::write(const std::string& method, const std::string& target, const json& body,
-                      const Then& accepted) {
-    ++writes_;
-    is_waiting_ = true;
-    send(method, target, json_text(body), accepted);
-}
-
-void Organiser::send(const std::string& method, const std::string& target, const std::string& body,
-                     const Then& accepted) {
-    const auto& nodes = world_.auction_nodes();
-    const auto any = static_cast<std::size_t>(world_.queue().random(std::ssize(nodes)));
-    ServiceRequest request{method, target, body, {}, ""};
-    request.headers.set("Idempotency-Key", "sale " + std::to_string(writes_));
-    request.headers.set("Gavel-Client", "organiser");
-    request.idempotent = true;
-    world_.send(nodes[any], std::move(request), [=, this](const ServiceResult& result) {
-        const int status = result.ok() ? result.response.status : 0;
-        world_.trace("ORGANISER gets " + std::to_string(status) + " for " + target + " " + body);
-        if (status == 0 || status >= 500) {
-            world_.script().after(500'000, [=, this] { send(method, target, body, accepted); });
-            return;
-        }
-        if (status < 300 && accepted) accepted(try_parse_json(result.response.body));
-        next_write();
-    });
-}
-
 void Organiser::check() const {
-    if (is_waiting_) return world_.report(Check::progress, "the organiser waits for an outcome");
+    if (!is_idle()) return world_.report(Check::progress, "the organiser waits for an outcome");
     const auto all = world_.read("g1:8000", "/api/sales");
     if (!all) return;
     if ((*all)["sales"].size() != sales_.size()) {

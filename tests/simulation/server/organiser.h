@@ -1,47 +1,44 @@
 #pragma once
 
 #include <cstddef>
-#include <functional>
 #include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
+#include "tests/simulation/server/house_writer.h"
+
 namespace gavel::server_simulation {
 
-class World;
-
 // Runs one sale after the other in a world without accounts: adds lots, opens, pauses, moves and
-// closes the sale, enters bids, and corrects them. Repeats each write until it knows the outcome.
+// closes the sale, enters bids, and corrects them.
 class Organiser {
   public:
-    explicit Organiser(World& world) : world_(world) {}
+    // Of every second lot.
+    static constexpr const char* consignor = "s0";
 
-    void begin() { next_write(); }
-    bool is_idle() const { return !is_waiting_; }
+    explicit Organiser(World& world)
+        : world_(world), writer_(world, "organiser", [this] { act(); }) {}
+
+    void begin() { writer_.pause(); }
+    bool is_idle() const { return writer_.is_idle(); }
+    const std::vector<std::string>& sales() const { return sales_; }
     // After the run: Check::sales_add_up.
     void check() const;
 
   private:
-    using Then = std::function<void(const nlohmann::json& answer)>;
-
-    void next_write();
+    void act();
     void change_sale();
     void change_lot();
-    void write(const std::string& method, const std::string& target, const nlohmann::json& body,
-               const Then& accepted = {});
-    void send(const std::string& method, const std::string& target, const std::string& body,
-              const Then& accepted);
     void check_lot(const nlohmann::json& lot) const;
 
     World& world_;
+    HouseWriter writer_;
     std::vector<std::string> sales_;  // that were not discarded
     bool needs_sale_ = true;
     std::vector<std::string> lots_;                   // of the last sale
     std::map<std::string, std::size_t> lot_counts_;   // by sale
     std::map<std::string, std::size_t> corrections_;  // by lot
-    std::size_t writes_ = 0;
-    bool is_waiting_ = false;
 };
 
 }  // namespace gavel::server_simulation

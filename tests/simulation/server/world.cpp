@@ -224,7 +224,7 @@ void World::remove_auction_node(const std::string& name) {
 }
 
 void World::build() {
-    if (queue_.happens(0.3) || needs_accounts(bug_)) {
+    if ((queue_.happens(0.3) && !needs_sales(bug_)) || needs_accounts(bug_)) {
         accounts_ = std::make_unique<Accounts>(*this);
         guests_ = std::make_unique<Guests>(*this);
     }
@@ -308,8 +308,11 @@ std::optional<Finding> World::run() {
     }
     for (const auto& client : clients_) client->start();
     for (const auto& subscriber : subscribers_) subscriber->start();
-    const bool has_sales = !accounts_ && bug_ == PlantedBug::none;
-    if (has_sales) organiser_.begin();
+    const bool has_sales = !accounts_ && (bug_ == PlantedBug::none || needs_sales(bug_));
+    if (has_sales) {
+        organiser_.begin();
+        treasurer_.begin();
+    }
     script_.at(second_us, [this] { operator_.upload_images(); });
     script_.at(5 * second_us, [this] { operator_.settle_lots(); });
     script_.at(8 * second_us, [this] { next_fault(); });
@@ -327,7 +330,7 @@ std::optional<Finding> World::run() {
         for (const auto& client : clients_) {
             if (!client->is_idle()) return false;
         }
-        return organiser_.is_idle() && (!guests_ || guests_->are_idle());
+        return organiser_.is_idle() && treasurer_.is_idle() && (!guests_ || guests_->are_idle());
     };
     while (!finding_ && !is_idle() && queue_.now_us() < over_us + 20 * second_us) {
         queue_.run_until(queue_.now_us() + 100'000);
@@ -335,6 +338,7 @@ std::optional<Finding> World::run() {
     run_until(queue_.now_us() + 2 * second_us);  // the followers of the log catch up
     if (!finding_) check_log(*this);
     if (!finding_ && has_sales) organiser_.check();
+    if (!finding_ && has_sales) treasurer_.check();
     statistics_.events = queue_.events();
     statistics_.simulated_us = static_cast<std::uint64_t>(queue_.now_us());
     return finding_;

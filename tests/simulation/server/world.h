@@ -20,6 +20,7 @@
 #include "tests/simulation/server/sim_host.h"
 #include "tests/simulation/server/sim_mail_server.h"
 #include "tests/simulation/server/sim_network.h"
+#include "tests/simulation/server/treasurer.h"
 
 namespace gavel::server_simulation {
 
@@ -213,6 +214,7 @@ class World {
     std::map<std::string, std::unique_ptr<ServiceClient>> links_;  // of the operator
     Operator operator_{*this};
     Organiser organiser_{*this};
+    Treasurer treasurer_{*this, organiser_};
 };
 
 }  // namespace gavel::server_simulation

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <utility>
+
+namespace gavel::server_simulation {
+
+class World;
+
+// Sends the house's writes to the auction nodes, one after the other. Repeats each until it knows
+// the outcome.
+class HouseWriter {
+  public:
+    using Then = std::function<void(const nlohmann::json& answer)>;
+
+    // `next` is called a moment after each outcome, until the run is over. It must write or pause.
+    HouseWriter(World& world, std::string name, std::function<void()> next)
+        : world_(world), name_(std::move(name)), next_(std::move(next)) {}
+
+    void pause();
+    void write(const std::string& method, const std::string& target, const nlohmann::json& body,
+               const Then& accepted = {});
+    bool is_idle() const { return !is_waiting_; }
+    std::size_t writes() const { return writes_; }
+
+  private:
+    void send(const std::string& method, const std::string& target, const std::string& body,
+              const Then& accepted);
+
+    World& world_;
+    const std::string name_;
+    const std::function<void()> next_;
+    std::size_t writes_ = 0;
+    bool is_waiting_ = false;
+};
+
+}  // namespace gavel::server_simulation

@@ -1,0 +1,153 @@
+#include "tests/simulation/server/treasurer.h"
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+
+#include "common/base/json.h"
+#include "tests/simulation/server/world.h"
+
+namespace gavel::server_simulation {
+
+using nlohmann::json;
+
+namespace {
+
+std::int64_t cents_of(const json& amount) {
+    return std::llround(amount.get<double>() * 100);
+}
+
+// Those of a rehearsal begin with "R".
+std::uint64_t document_number(const json& number) {
+    return number.is_string() ? std::stoull(number.get<std::string>().substr(1))
+                              : number.get<std::uint64_t>();
+}
+
+}  // namespace
+
+void Treasurer::act() {
+    EventQueue& queue = world_.queue();
+    const auto& sales = organiser_.sales();
+    if (sales.empty()) return writer_.pause();
+    const std::string id = sales[static_cast<std::size_t>(queue.random(std::ssize(sales)))];
+    const std::string invoices = "/sales/" + id + "/invoices/";
+    const std::string invoice = invoices + "p" + std::to_string(queue.random(2));
+    const std::string statement = "/sales/" + id + "/statements/" + Organiser::consignor;
+    read_report(id);
+    const std::int64_t choice = queue.random(16);
+    if (choice < 5) return pay(invoice + "/payments", choice == 0);
+    if (choice < 7) return pay(statement + "/payouts", false);
+    if (choice < 11) {
+        return writer_.write("POST", (choice < 9 ? invoices : invoice + "/") + "issue",
+                             json::object());
+    }
+    if (choice < 13) {
+        return writer_.write("POST", invoice + "/lines",
+                             {{"kind", choice == 11 ? "shipping" : "discount"},
+                              {"amount", 1.25},
+                              {"tax_percent", 19}});
+    }
+    if (choice == 13) return writer_.write("DELETE", invoice + "/lines/1", json::object());
+    if (choice == 14) return writer_.write("PATCH", invoice, {{"tax_exempt", queue.happens(0.5)}});
+    writer_.write("PATCH", statement, {{"commission", {{{"percent", queue.random(30)}}}}});
+}
+
+// No two payments have the same amount.
+void Treasurer::pay(const std::string& target, bool is_refund) {
+    const auto count = static_cast<std::int64_t>(writer_.writes());
+    const std::int64_t cents = is_refund ? -1 - count : 200 + count;
+    writer_.write("POST", target,
+                  {{"amount", static_cast<double>(cents) / 100}, {"method", "cash"}},
+                  [=, this](const json&) {
+                      paid_cents_[target].push_back(cents);
+                      ++world_.statistics().workload["payments"];
+                  });
+}
+
+// Of any node, at whichever entry it is.
+void Treasurer::read_report(const std::string& sale_id) {
+    const auto& nodes = world_.auction_nodes();
+    const auto any = static_cast<std::size_t>(world_.queue().random(std::ssize(nodes)));
+    world_.send(nodes[any], {"GET", "/sales/" + sale_id + "/report"},
+                [this](const ServiceResult& result) {
+                    if (!result.ok() || result.response.status != 200) return;
+                    check_report(parse_json(result.response.body)["report"]);
+                });
+}
+
+// buyers' totals = consignors' totals + the house's income + tax + free lines
+void Treasurer::check_report(const json& report) const {
+    ++world_.statistics().checks;
+    std::int64_t rest = cents_of(report["total"]) - cents_of(report["consignors"]["total"]);
+    for (const char* part : {"income", "donation", "shipping", "charge", "discount"}) {
+        rest -= cents_of(report[part]);
+    }
+    for (const json& rate : report["taxes"]) rest -= cents_of(rate["tax"]);
+    if (rest != 0) world_.report(Check::invoices_add_up, json_text(report));
+}
+
+void Treasurer::check() const {
+    if (!is_idle()) return world_.report(Check::progress, "the treasurer waits for an outcome");
+    std::vector<std::uint64_t> house_numbers;
+    for (const std::string& id : organiser_.sales()) {
+        const std::string path = "/sales/" + id;
+        const auto sale = world_.read("g1:8000", "/api" + path);
+        const auto report = world_.read("g1:8000", "/api" + path + "/report");
+        const auto invoices = world_.read("g2:8000", "/api" + path + "/invoices");
+        const auto statements = world_.read("g2:8000", "/api" + path + "/statements");
+        if (!sale || !report || !invoices || !statements) return;
+        check_report((*report)["report"]);
+        if ((*report)["report"]["hammer"] != (*sale)["sale"]["total"]) {
+            world_.report(Check::invoices_add_up, json_text(*report) + " of " + json_text(*sale));
+        }
+        std::vector<std::uint64_t> rehearsal_numbers;
+        for (const json& invoice : (*invoices)["invoices"]) {
+            check_payments(path + "/invoices/" + invoice["bidder"].get<std::string>() + "/payments",
+                           invoice["payments"]);
+            for (const json& document : invoice["documents"]) {
+                (invoice.contains("rehearsal") ? rehearsal_numbers : house_numbers)
+                    .push_back(document_number(document["number"]));
+                ++world_.statistics().workload["documents"];
+            }
+        }
+        check_numbers(rehearsal_numbers);
+        for (const json& statement : (*statements)["statements"]) {
+            check_payments(path + "/statements/" + Organiser::consignor + "/payouts",
+                           statement["payouts"]);
+        }
+        std::int64_t cash = 0;  // also of a party that the lists lack
+        for (const auto& [target, amounts] : paid_cents_) {
+            if (!target.starts_with(path + "/")) continue;
+            for (const std::int64_t cents : amounts) {
+                cash += target.ends_with("/payouts") ? -cents : cents;
+            }
+        }
+        if (cash != cents_of((*report)["report"]["cash"])) {
+            world_.report(Check::payments_are_kept,
+                          std::to_string(cash) + " cents are not in " + json_text(*report));
+        }
+    }
+    check_numbers(house_numbers);
+}
+
+void Treasurer::check_payments(const std::string& target, const json& payments) const {
+    std::vector<std::int64_t> shown;
+    for (const json& payment : payments) shown.push_back(cents_of(payment["amount"]));
+    const auto made = paid_cents_.find(target);
+    const auto expected = made == paid_cents_.end() ? std::vector<std::int64_t>() : made->second;
+    if (shown == expected) return;
+    world_.report(Check::payments_are_kept, target + " has acknowledged the cents " +
+                                                json_text(json(expected)) + ", and shows " +
+                                                json_text(payments));
+}
+
+void Treasurer::check_numbers(std::vector<std::uint64_t> numbers) const {
+    std::sort(numbers.begin(), numbers.end());
+    for (std::size_t i = 0; i < numbers.size(); ++i) {
+        if (numbers[i] == i + 1) continue;
+        return world_.report(Check::numbers_have_no_gaps,
+                             "the documents have the numbers " + json_text(json(numbers)));
+    }
+}
+
+}  // namespace gavel::server_simulation

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <vector>
+
+#include "tests/simulation/server/house_writer.h"
+#include "tests/simulation/server/organiser.h"
+
+namespace gavel::server_simulation {
+
+// Keeps the invoices of the organiser's sales while their results change: adds and removes lines,
+// issues documents, takes payments, refunds, and pays the consignor.
+class Treasurer {
+  public:
+    Treasurer(World& world, const Organiser& organiser)
+        : world_(world), organiser_(organiser), writer_(world, "treasurer", [this] { act(); }) {}
+
+    void begin() { writer_.pause(); }
+    bool is_idle() const { return writer_.is_idle(); }
+    // After the run: invoices_add_up, numbers_have_no_gaps and payments_are_kept.
+    void check() const;
+
+  private:
+    void act();
+    void pay(const std::string& target, bool is_refund);
+    void read_report(const std::string& sale_id);
+    void check_report(const nlohmann::json& report) const;
+    void check_payments(const std::string& target, const nlohmann::json& payments) const;
+    void check_numbers(std::vector<std::uint64_t> numbers) const;
+
+    World& world_;
+    const Organiser& organiser_;
+    HouseWriter writer_;
+    std::map<std::string, std::vector<std::int64_t>> paid_cents_;  // by the target of the write
+};
+
+}  // namespace gavel::server_simulation
