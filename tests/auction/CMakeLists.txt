@@ -19,5 +19,5 @@ gavel_unit_test(ruled_auction_test
   LINKS gavel_auction gavel_host)
 
 gavel_unit_test(sale_test
-  SOURCES sales_test.cpp corrections_test.cpp sale_properties_test.cpp
+  SOURCES sales_test.cpp corrections_test.cpp invoices_test.cpp sale_properties_test.cpp
   LINKS gavel_auction_house)

@@ -23,6 +23,15 @@ inline SaleDetails evening(std::int64_t now_us = start_us) {
             .interval_seconds = 60};
 }
 
+// A premium of 20 % below 1,000 and 15 % above, a commission of 10 % and 2, and 20 % tax on both.
+inline Fees house_fees() {
+    return {.premium = {{money(1'000).units, 20'000}, {0, 15'000}},
+            .premium_tax = 20'000,
+            .commission = {{0, 10'000}},
+            .lot_fee_units = money(2).units,
+            .commission_tax = 20'000};
+}
+
 inline Command steer(SaleId id, SaleStep step) {
     return {.action = SteerSale{id, step}};
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "services/auction/book/ledger/positions.h"
 #include "services/auction/house/live_book.h"
 #include "tests/auction/rules/reference_auction.h"
 #include "tests/auction/sale_commands.h"
@@ -22,6 +23,8 @@ class RandomSales {
         for (int i = 0; i < 2; ++i) {
             SaleDetails details = evening();
             details.is_rehearsal = i == 0;
+            details.fees = house_fees();
+            details.fees.hammer_tax = 7'125;
             if (below(3) == 0) details.closes_at_us = 0;
             sales_.push_back(apply({.action = CreateSale{details}}).auction_id);
             add_lot(sales_.back());
@@ -56,6 +59,7 @@ class RandomSales {
             const auto step = static_cast<SaleStep>(below(choice == 99 ? 5 : 3));
             apply(steer(sale, step));
         }
+        if (below(2) == 0) bill(sale, lot.id, bidder);
         compare();
     }
 
@@ -85,11 +89,48 @@ class RandomSales {
     Outcome apply(Command command) {
         command.time_us = now_us_;
         REQUIRE(decode(encode(command)) == command);
-        return live_.apply(command);
+        const Outcome outcome = live_.apply(command);
+        for (const auto& [id, sale] : book().sales().all()) check_sums(sale);
+        return outcome;
+    }
+
+    // buyers' totals = consignors' totals + the house's income + tax + free lines
+    void check_sums(const Sale& sale) const {
+        const SaleReport report = report_of(sale);
+        Units rest = report.total - report.consignors.total() - report.income;
+        for (const auto& [percent, sum] : report.taxes) rest -= sum.tax;
+        for (auto kind = static_cast<std::size_t>(LineKind::donation); kind < line_kinds.size();
+             ++kind) {
+            rest -= report.lines.at(kind);
+        }
+        REQUIRE(static_cast<std::int64_t>(rest) == 0);
+        REQUIRE(static_cast<std::int64_t>(report.lines[0]) == book().sales().total_units(sale));
+    }
+
+    void bill(SaleId id, AuctionId lot, const std::string& buyer) {
+        const std::int64_t choice = below(6);
+        const std::int64_t units = (1 + below(5'000)) * Money::units_per_whole / 100;
+        if (choice == 0) {
+            apply({.action = AddInvoiceLine{id, buyer, static_cast<LineKind>(2 + below(4)),
+                                            Money{units}, 19'000}});
+        } else if (choice == 1) {
+            apply({.action = RecordPayment{id, buyer, below(4) == 0 ? -units : units}});
+        } else if (choice == 2) {
+            apply({.action = SetPartyTerms{id, buyer, below(2) == 0}});
+        } else if (choice == 3) {
+            apply({.action = MarkSettlement{{lot}, below(3) != 0, {}, buyer}});
+        } else if (apply({.action = IssueInvoices{id, buyer}}).code == OutcomeCode::accepted) {
+            const Sale& sale = *book().sales().find(id);
+            const Party& party = sale.ledger.party(PartyId::of(buyer));
+            Units rest = position_of(sale, party).total();
+            for (const Document& document : party.documents) rest -= document.charges.total();
+            REQUIRE(static_cast<std::int64_t>(rest) == 0);
+        }
     }
 
     void add_lot(SaleId sale) {
         AuctionRules rules = proxy_rules();
+        if (below(2) == 0) rules.seller = "cy";
         rules.retractions = below(2) == 0;
         if (below(2) == 0) rules.reserve = money(50 + below(100));
         if (below(2) == 0) rules.soft_close = SoftClose{600, 300, 100};

@@ -137,15 +137,19 @@ class Rehearsal {
         };
         std::string lot_id;
         fill("<auction_id>", [&] { return lot_id = lot(needs_owner ? who.number : 0); });
+        std::string sale_path;
         fill("<sale_id>", [&] {
             const json sale =
                 done("POST", "/api/sales", {{"name", "Gala"}, {"currency", "EUR"}})["sale"];
             std::string id = sale["id"];
+            sale_path = "/api/sales/" + id;
             if (key.ends_with("/pause") || key.ends_with("/resume"))
                 done("POST", "/api/sales/" + id + "/open", json::object());
             return id;
         });
-        fill("<account>", [&] { return std::to_string((has_account ? who : spare()).number); });
+        const bool needs_guest = key.ends_with("<account>/email");
+        fill("<account>",
+             [&] { return std::to_string((has_account && !needs_guest ? who : spare()).number); });
         fill("<token_id>", [&] { return (has_account ? who : spare()).token_id; });
         fill("<link_id>", [&] { return (has_account ? who : spare()).token_id; });
         fill("<session_id>", [&] { return (has_account ? who : spare()).token_id; });
@@ -174,6 +178,30 @@ class Rehearsal {
         if (key == "POST /api/sales") return with({{"name", "Gala"}, {"currency", "EUR"}});
         if (key == "PATCH /api/sales/<sale_id>") return with({{"name", "Spring gala"}});
         if (key.ends_with("/terms/accept")) return with(named);
+        if (key == "POST /api/auctions/bulk") {
+            return with({{"auctions", {{{"name", "Lamp"}, {"starting_bid", 50}}}}});
+        }
+        if (key == "GET /api/reserves") {
+            const json sale = done("POST", "/api/sales", {{"name", "Gala"}, {"currency", "EUR"}});
+            return {path + "?sale_id=" + sale["sale"]["id"].get<std::string>()};
+        }
+        const json donation{{"kind", "donation"}, {"amount", 5}};
+        const json cash{{"amount", 5}, {"method", "cash"}};
+        if (key.ends_with("/lines")) return with(donation);
+        if (key.ends_with("/payments") || key.ends_with("<line_id>")) {
+            const std::size_t end = path.find('/', (sale_path + "/invoices/").size());
+            done("POST", path.substr(0, end) + "/lines", donation);
+            fill("<line_id>", [] { return "1"; });
+            return with(route.method == "POST" ? cash : nothing);
+        }
+        if (key.ends_with("/payouts")) return with(cash, 409);  // nothing was consigned
+        if (key.starts_with("PATCH /api/sales/<sale_id>/invoices"))
+            return with({{"tax_exempt", true}});
+        if (key.starts_with("PATCH /api/sales/<sale_id>/statements"))
+            return with({{"commission", nullptr}});
+        if (key.ends_with("<account>/address")) return with({{"address", "1 Quay Street"}});
+        if (needs_guest)
+            return with({{"email", "guest" + std::to_string(++addresses_) + "@example.com"}});
         if (key == of_lot + "corrections") {
             return with({{"kind", "award"},
                          {"reason", "other"},
@@ -279,6 +307,7 @@ class Rehearsal {
     }
 
     const AccessMode mode_;
+    int addresses_ = 0;
     int images_ = 0;  // a removed one cannot be uploaded again
 };
 
@@ -350,19 +379,25 @@ TEST_CASE("route table: each command of the Go dialect admits the callers of its
 
 TEST_CASE("route table: only operators reach the lots, bids and credentials of other accounts") {
     Rehearsal site(AccessMode::accounts);
-    const std::set<std::string> about_one_account{"PATCH /api/auctions/<auction_id>",
-                                                  "POST /api/auctions/<auction_id>/close",
-                                                  "POST /api/auctions/<auction_id>/bid",
-                                                  "POST /api/auctions/<auction_id>/bids/bulk",
-                                                  "POST /api/auctions/<auction_id>/buy_now",
-                                                  "POST /api/auctions/<auction_id>/offer/accept",
-                                                  "POST /api/auctions/<auction_id>/offer/decline",
-                                                  "PATCH /api/accounts/<account>",
-                                                  "DELETE /api/accounts/<account>",
-                                                  "POST /api/accounts/<account>/sign_out",
-                                                  "DELETE /api/sessions/<session_id>",
-                                                  "DELETE /api/links/<link_id>",
-                                                  "DELETE /api/tokens/<token_id>"};
+    const std::set<std::string> about_one_account{
+        "PATCH /api/auctions/<auction_id>",
+        "POST /api/auctions/<auction_id>/close",
+        "POST /api/auctions/<auction_id>/bid",
+        "POST /api/auctions/<auction_id>/bids/bulk",
+        "POST /api/auctions/<auction_id>/buy_now",
+        "POST /api/auctions/<auction_id>/offer/accept",
+        "POST /api/auctions/<auction_id>/offer/decline",
+        "PATCH /api/accounts/<account>",
+        "PUT /api/accounts/<account>/address",
+        "GET /api/sales/<sale_id>/invoices/<account>",
+        "POST /api/sales/<sale_id>/invoices/<account>/lines",
+        "GET /api/sales/<sale_id>/invoices/<account>/payment_codes",
+        "GET /api/sales/<sale_id>/statements/<account>",
+        "DELETE /api/accounts/<account>",
+        "POST /api/accounts/<account>/sign_out",
+        "DELETE /api/sessions/<session_id>",
+        "DELETE /api/links/<link_id>",
+        "DELETE /api/tokens/<token_id>"};
     const Kind seller{"seller", Kind::cookie, Role::seller};
     const Visitor stranger = site.visitor(seller);
     const Visitor manager = site.visitor({"operator", Kind::cookie, Role::manager});
