@@ -27,6 +27,25 @@ namespace gavel::accounts {
 // The accounts service (README.md). Answers other services of the installation only: it knows no
 // rights, and they have checked the caller. Created, used and destroyed on the loop's thread;
 // borrows the host and the clients.
+//
+//   GET /names?numbers=42,57&emails=1&public=1    {names: {"42": "Ann"}, emails?}, of at most 1,000
+//   PUT /names/<account> {name}       {name} as RFC 8266 normalises it; 400 if empty or too long
+//   PUT /names/<account>/address      the postal address
+//   DELETE /names/<account>           204 once the leader has erased a deleted account's person
+//   GET /sign_in?account=             {sign_in, challenge, provider, account?}: the ways to sign in
+//   POST /sign_in/mail {email, client, account?, language?}    202; 429 for a client over its quota
+//   POST /sign_in/provider {secret}   {url} of the provider's page
+//   POST /sign_in                     {sealed, link, cookie}, {passkey} or {code, state, secret}
+//                                     give {account, proof}; a new person gets an account
+//   PATCH /sign_in/<account>          {email: null}, {language}, {messages} or {passkeys}; 204
+//   PUT /sign_in/<account>/email      the first address of a guest
+//   POST /mails, /pushes {id, account, kind, notices}
+//                                     {result, reason}: sent, skipped, refused, deferred or failed
+//   POST /mails/reminders {accounts}  {reminded}: those with an address
+//   POST /audit {rows}; GET /audit/rows?after=    204; {rows, last} for another machine
+//   GET /backup                       a copy of the database, without deleted content
+//   /mails/server, /mails/test, /unsubscribe/<key>, /push, GET /audit: as below /api
+//   PUT /sign_in/<account>, POST /messages: for a cluster that still has release 0.2
 class AccountsService : public JSONRequestHandler {
   public:
     struct Options {

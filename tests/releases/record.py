@@ -3,7 +3,31 @@
 
     tests/releases/record.py 0.3 build/release/gavel
 
-It needs the packages of the tests, and PostgreSQL."""
+It needs the packages of the tests, and PostgreSQL.
+
+NAME.tar.xz has the data. NAME.json.xz has requests with the release's responses, proofs, webhook
+messages, and the metrics of each port. Beside them are openapi.json.xz and help.txt.
+
+    machine      all services in one process
+    coordinated  the same with two-phase commit
+    cluster      three Raft nodes, separate services and a coordinator, after a kill
+    export       the output of `gavel export`
+    joined       from 0.2: three machines that joined with JOIN, after a kill
+    pruned       from 0.2: a pruned log with compressed blocks and its backup, after a kill
+    backup       from 0.2: the output of `gavel backup`
+    postgresql   from 0.2: a dump of the log, and the data folder
+
+The responses come from two runs of the release on copies of the folder. A value that differs
+between them is stored as {"$varies": KIND}. `repeats` are earlier writes with their idempotency
+keys. `writes` are new ones, whose results depend on stored secrets such as maximums, sealed bids
+and sign-in links.
+
+Keys, credentials and lots expire, so libfaketime starts the servers at the date of the recording,
+15 January 2026. The log has the URLs of nodes and webhooks, so these have fixed ports from 31000
+on. A test is skipped if another program uses them.
+
+Two things are in no recording: the snapshot file of a single machine of 0.1, which needs 200,000
+entries, and a transaction that is undecided at the stop."""
 
 from __future__ import annotations
 
