@@ -15,6 +15,10 @@ if(GAVEL_SANITIZE STREQUAL "thread")
       RaftCrashes.test_a_rolling_restart_loses_no_bid)
 endif()
 
+if(GAVEL_SANITIZE)  # the class Archive needs libfaketime, which does not work with sanitizers
+  set(cases_of_invoice_records Restarts Treasury)
+endif()
+
 # raft_: clusters of three or five nodes.
 foreach(name ${concurrent_tests} access access_control accounts backup bad_clients benchmark command_line
         compatibility demo
@@ -22,6 +26,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         lots monitoring
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
         postgres_settings receipts restore people mails sales replacement_drill
+        import invoices invoice_records invoice_sums payments
         raft_disks raft_elections raft_members raft_partitions)
   set(labels system)
   if(name IN_LIST concurrent_tests)
@@ -46,6 +51,12 @@ endforeach()
 set_tests_properties(system_bad_clients system_raft_crashes PROPERTIES COST 100)
 set_tests_properties(system_package PROPERTIES TIMEOUT 600)  # it boots five systems
 set_tests_properties(system_replacement_drill PROPERTIES TIMEOUT 900)  # it starts 24 machines
+
+# Sales through the book, for a comparison with Python's decimal.
+add_executable(invoice_sums invoice_sums.cpp)
+target_link_libraries(invoice_sums PRIVATE gavel_auction gavel_host ${GAVEL_MALLOC})
+set_tests_properties(system_invoice_sums PROPERTIES
+  ENVIRONMENT "INVOICE_SUMS_BIN=$<TARGET_FILE:invoice_sums>")
 
 # The log of a house with years of auctions; also for evaluation/run_benchmarks.
 add_executable(write_history write_history.cpp)

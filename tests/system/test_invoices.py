@@ -1,0 +1,317 @@
+#!/usr/bin/env python3
+"""Invoices, payments and statements are right to the cent, and private."""
+
+from __future__ import annotations
+
+import csv
+import json
+from concurrent.futures import ThreadPoolExecutor
+
+from harness.accounts import ACCOUNTS, Person, cards, people, sign_in
+from harness.gavel_process import OPERATOR
+from harness.invoices import FEES, InvoicesTest, invoice_path, statement_path
+from harness.program import main
+from harness.sse import StreamReader
+
+
+class OneHouseTest(InvoicesTest):
+    """The tests of a class share a server. Each has its own sale and two guests."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.gavel = cls.shared_platform(environment=ACCOUNTS)
+
+    def setUp(self) -> None:
+        self.ann, self.bob = people(self.gavel, 2)
+        self.gala = self.sale()
+        self.anns, self.bobs = (invoice_path(self.gala, one) for one in (self.ann, self.bob))
+
+
+class Sums(OneHouseTest):
+    def test_a_sale_from_the_hammer_to_a_report_without_open_balances(self) -> None:
+        gala, anns, bobs = self.gala, self.anns, statement_path(self.gala, self.bob)
+        self.sold(gala, self.ann, 1250, seller=self.bob.name)
+        second = self.sold(gala, self.ann, 33.33)
+        self.ask("POST", f"/auctions/{self.open_lot(gala, seller=self.bob.name)}/close")
+        self.ask("POST", anns + "/lines", {"kind": "donation", "amount": 25}, 200, self.ann.headers)
+        self.assert_has(self.invoice(anns), number=None, needs_issue=True, hammer=1283.33,
+                        premium=244.17, tax=48.83, total=1601.33, paid=0, balance=1601.33)
+        [first] = self.issue(anns)["documents"]
+        self.assertCountEqual([(line["kind"], line["amount"]) for line in first["lines"]],
+                              [("hammer", 1250), ("premium", 237.5), ("hammer", 33.33),
+                               ("premium", 6.67), ("donation", 25)])
+        self.assert_has(self.pay(anns, 1000), needs_issue=False, paid=1000, balance=601.33)
+        self.correct(second, "void_result")
+        invoice = self.issue(anns)
+        self.assert_has(invoice, number=first["number"], total=1560, balance=560)
+        self.assertEqual(invoice["documents"][0], first)
+        self.assert_has(invoice["documents"][1], kind="credit_note", number=first["number"] + 1,
+                        hammer=-33.33, premium=-6.67, tax=-1.33, total=-41.33)
+        statement = self.ask("GET", bobs)["statement"]
+        self.assert_has(statement, hammer=1250, commission=127, tax=25.4, total=1097.6)
+        self.assertEqual([(lot["sold"], lot["commission"]) for lot in statement["lots"]],
+                         [(True, 127), (False, 0)])
+        report = self.ask("GET", f"/sales/{gala}/report")["report"]
+        self.assertCountEqual([(row["as"], row["balance"]) for row in report["open_balances"]],
+                              [("buyer", 560), ("consignor", 1097.6)])
+        self.pay(anns, -100)
+        self.pay(anns, 660, "card")
+        self.ask("POST", bobs + "/payouts", {"amount": 1097.6, "method": "transfer"})
+        report = self.ask("GET", f"/sales/{gala}/report")["report"]
+        self.assert_has(report, total=1560, balance=0, income=364.5, cash=900, open_balances=[])
+        self.assertIn({"percent": 20, "net": 364.5, "tax": 72.9}, report["taxes"])
+        self.assertEqual([list(row.values()) for row in report["methods"][:3]],
+                         [["cash", 1000, 100, 0, 900], ["card", 660, 0, 0, 660],
+                          ["transfer", 0, 0, 1097.6, -1097.6]])
+
+    def test_yen_have_no_decimals(self) -> None:
+        sale = self.sale(currency="JPY", fees={
+            "premium": [{"percent": 10}], "premium_tax_percent": 10, "hammer_tax_percent": 10})
+        self.sold(sale, self.ann, 1005)
+        path = invoice_path(sale, self.ann)
+        self.assert_has(self.invoice(path), premium=101, tax=111, total=1217)
+        self.ask("POST", path + "/payments", {"amount": 0.5, "method": "cash"}, 400)
+
+    def test_a_lot_a_buyer_and_a_consignor_can_have_their_own_terms(self) -> None:
+        self.sold(self.gala, self.ann, 10, seller=self.bob.name, hammer_tax_percent=7)
+        self.ask("POST", self.anns + "/lines", {"kind": "shipping", "amount": 5, "tax_percent": 20})
+        invoice = self.ask("POST", self.anns + "/lines", {"kind": "discount", "amount": 1})
+        self.assert_has(invoice["invoice"], tax=2.1, total=18.1)
+        self.assert_has(self.ask("DELETE", self.anns + "/lines/1")["invoice"], tax=1.1, total=12.1)
+        self.assert_has(self.ask("PATCH", self.anns, {"tax_exempt": True})["invoice"],
+                        tax=0, total=11)
+        path = statement_path(self.gala, self.bob)
+        own = self.ask("PATCH", path, {"commission": [{"percent": 100}]})["statement"]
+        self.assert_has(own, has_own_commission=True, commission=12, total=-4.4)
+        self.assert_has(self.ask("POST", path + "/payouts", {"amount": -4.4, "method": "cash"})
+                        ["statement"], balance=0)
+        self.assert_has(self.ask("PATCH", path, {"commission": None})["statement"],
+                        has_own_commission=False, total=6.4, balance=10.8)
+
+    def test_numbers_have_no_gaps_across_sales_and_a_rehearsal_takes_none(self) -> None:
+        trial, later = self.sale(rehearsal=True), self.sale()
+        numbers = []
+        for sale in (self.gala, trial, later):
+            for buyer in (self.ann, self.bob):
+                self.sold(sale, buyer, 10)
+            for count in (2, 0):
+                self.assertEqual(self.ask("POST", f"/sales/{sale}/invoices/issue", {}),
+                                 {"issued": count})
+            self.assertEqual(len(self.issue(invoice_path(sale, self.ann))["documents"]), 1)
+            numbers += [invoice["number"] for invoice in
+                        self.ask("GET", f"/sales/{sale}/invoices?lines=0")["invoices"]]
+        first = numbers[0]
+        self.assertEqual(numbers, [first, first + 1, "R1", "R2", first + 2, first + 3])
+        self.sold(self.gala, self.ann, 20)
+        self.assert_has(self.issue(self.anns)["documents"][1], kind="invoice", number=first + 4,
+                        total=24.8)
+        self.ask("DELETE", f"/sales/{trial}", status=204)
+        own = self.ask("GET", "/me/invoices", headers=self.ann.headers)["invoices"]
+        self.assertEqual([invoice["sale_id"] for invoice in own], [later, self.gala])
+
+    def test_a_wrong_value_is_named_and_changes_nothing(self) -> None:
+        self.sold(self.gala, self.ann, 100, seller=self.bob.name)
+        self.pay(self.anns, 24)
+        sale, bobs = f"/sales/{self.gala}", statement_path(self.gala, self.bob)
+        payments, lines = self.anns + "/payments", self.anns + "/lines"
+        wrong: list[tuple[str, str, dict, int, str]] = [
+            ("POST", path, {"amount": amount, **more}, 400, "amount")
+            for path, more in ((payments, {"method": "cash"}), (lines, {"kind": "charge"}))
+            for amount in (0, None, "many", True, 0.001, 1e12, -1e12)]
+        wrong += [
+            ("POST", payments, {"amount": 100.01, "method": "cash"}, 409, "amount"),
+            ("POST", payments, {"amount": -24.01, "method": "cash"}, 409, "amount"),
+            ("POST", payments, {"amount": 1, "method": "gold"}, 400, "method"),
+            ("POST", lines, {"kind": "discount", "amount": 124.01}, 409, "amount"),
+            ("POST", lines, {"kind": "discount", "amount": -1}, 400, "amount"),
+            ("POST", lines, {"kind": "hammer", "amount": 1}, 400, "kind"),
+            ("POST", bobs + "/payouts", {"amount": 85.61, "method": "cash"}, 409, "amount"),
+            ("POST", bobs + "/payouts", {"amount": -1, "method": "cash"}, 409, "amount"),
+            ("PATCH", self.anns, {"tax_exempt": 1}, 400, "tax_exempt"),
+            ("PATCH", sale, {"fees": {"lot_fee": 0.001}}, 400, "lot_fee"),
+            ("PATCH", sale, {"fees": {"premium": [{"below": 5, "percent": 1}]}}, 400, "premium"),
+            ("PATCH", sale, {"fees": {**FEES, "premium": [{"percent": 20}]}}, 409, "premium")]
+        for percent in (-1, 100.001, 0.0001, "5"):
+            wrong += [
+                ("POST", lines, {"kind": "charge", "amount": 1, "tax_percent": percent}, 400,
+                 "tax_percent"),
+                ("PATCH", sale, {"fees": {"hammer_tax_percent": percent}}, 400, "hammer_tax"),
+                ("PATCH", sale, {"fees": {"premium": [{"percent": percent}]}}, 400, "percent"),
+                ("PATCH", bobs, {"commission": [{"percent": percent}]}, 400, "percent")]
+        before = self.papers(self.gala), self.ask("GET", sale)
+        for method, path, body, status, field in wrong:
+            with self.subTest(path=path, body=body):
+                self.assertIn(field, self.ask(method, path, body, status)["error"])
+        self.assertEqual((self.papers(self.gala), self.ask("GET", sale)), before)
+        self.ask("PATCH", sale, {"fees": {**FEES, "premium": [{"percent": 15}]}})
+        self.assert_has(self.invoice(self.anns), total=118, balance=94)
+
+
+class Desk(OneHouseTest):
+    def test_of_two_clerks_who_take_the_same_payment_one_is_refused(self) -> None:
+        self.sold(self.gala, self.ann, 100)
+        clerks = people(self.gavel, 2, "clerk")
+        for paid in (10, 20, 30):
+            seen = self.gavel.call("GET", "/api" + self.anns, None, OPERATOR).headers["etag"]
+            self.sold(self.gala, self.bob, 5)  # another buyer's change is no conflict
+
+            def take(clerk: Person, seen: str = seen) -> int:
+                return self.gavel.call("POST", f"/api{self.anns}/payments",
+                                       {"amount": 10, "method": "cash"},
+                                       {**clerk.headers, "If-Match": seen}).status
+
+            with ThreadPoolExecutor(2) as pool:
+                statuses = list(pool.map(take, clerks))
+            self.assertCountEqual(statuses, [200, 412])
+            invoice = self.invoice(self.anns)
+            self.assertEqual((invoice["paid"], invoice["payments"][-1]["by"]),
+                             (paid, clerks[statuses.index(200)].name))
+
+    def test_a_payment_is_refused_after_a_win_that_the_clerk_has_not_seen(self) -> None:
+        seen = self.gavel.call("GET", "/api" + self.anns, None, OPERATOR).headers["etag"]
+        self.sold(self.gala, self.ann, 100)
+        self.ask("POST", self.anns + "/payments", {"amount": 1, "method": "cash"}, 412,
+                 {**OPERATOR, "If-Match": seen})
+
+    def test_a_repeated_request_has_one_effect(self) -> None:
+        self.sold(self.gala, self.ann, 100, seller=self.bob.name)
+        for path, body in ((self.anns + "/lines", {"kind": "charge", "amount": 6}),
+                           (self.anns + "/payments", {"amount": 130, "method": "card"}),
+                           (self.anns + "/payments", {"amount": -5, "method": "card"}),
+                           (f"/sales/{self.gala}/invoices/issue", {}),
+                           (statement_path(self.gala, self.bob) + "/payouts",
+                            {"amount": 5, "method": "cash"})):
+            key = {**OPERATOR, "Idempotency-Key": f"{path} {body}"}
+            self.assertEqual(self.ask("POST", path, body, 200, key),
+                             self.ask("POST", path, body, 200, key))
+        self.assert_has(self.invoice(self.anns), total=130, paid=125)
+
+    def test_the_settlement_is_a_view_of_the_invoices_and_a_mark_names_its_payer(self) -> None:
+        lamp, vase = (self.sold(self.gala, self.ann, 100, lot_number=number)
+                      for number in ("7", "12A"))
+        self.ask("PUT", f"/accounts/{self.ann.number}/email", {"email": "ann@example.org"}, 204)
+        mark = {"auctions": [vase], "paid": True}
+        refused = self.gavel.call("POST", "/api/settlement", {**mark, "bidder": self.bob.name},
+                                  OPERATOR)
+        self.assertEqual((refused.status, refused.code), (409, "other_winner"))
+        self.assert_has(self.invoice(self.anns), payments=[])
+        self.ask("POST", "/settlement", {**mark, "bidder": self.ann.name})
+        self.assert_has(self.invoice(self.anns)["payments"][0], amount=124, method="other")
+        self.pay(self.anns, 24)
+        query = f"/settlement?sale_id={self.gala}"
+        [winner] = self.ask("GET", query)["winners"]
+        self.assertEqual(winner["sums"], [{"currency": "GBP", "total": 248, "owed": 100}])
+        table = self.gavel.call("GET", f"/api{query}&format=csv", None, OPERATOR).body
+        head, *rows = csv.reader(table.decode("utf-8-sig").splitlines())
+        self.assertEqual(head, ["lot", "title", "winner", "name", "amount", "currency", "paid",
+                                "collected", "lot_number", "email"])
+        self.assertEqual([(row[0], bool(row[6]), *row[8:]) for row in rows],
+                         [(lamp, False, "7", "ann@example.org"),
+                          (vase, True, "12A", "ann@example.org")])
+        self.ask("POST", "/settlement", {**mark, "paid": False})
+        self.assert_has(self.invoice(self.anns), paid=24, balance=224)
+
+    def test_a_mark_for_the_first_winner_is_refused_after_an_accepted_offer(self) -> None:
+        lot = self.open_lot(self.gala)
+        for person, amount in ((self.bob, 50), (self.ann, 100)):
+            self.ask("POST", f"/auctions/{lot}/bid", {"amount": amount}, 200, person.headers)
+        self.ask("POST", f"/auctions/{lot}/close")
+        self.issue(self.anns)
+        self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.bob.name})
+        self.ask("POST", f"/auctions/{lot}/offer/accept", {}, 200, self.bob.headers)
+        self.ask("POST", "/settlement", {"auctions": [lot], "paid": True, "bidder": self.ann.name},
+                 409)
+        self.assert_has(self.invoice(self.bobs), total=62, balance=62)
+        self.assert_has(self.issue(self.anns)["documents"][1], kind="credit_note", total=-124)
+
+
+class Privacy(OneHouseTest):
+    def test_each_role_has_its_rights(self) -> None:
+        consignor, clerk, auditor, operator = (
+            people(self.gavel, 1, role)[0] for role in ("seller", "clerk", "auditor", "operator"))
+        self.sold(self.gala, self.ann, 100, seller=consignor.name)
+        sale, anns, own = f"/sales/{self.gala}", self.anns, statement_path(self.gala, consignor)
+        desk, staff = [clerk, operator], [clerk, auditor, operator]
+        payment = {"amount": 1, "method": "cash"}
+        for method, path, body, allowed in (
+                ("GET", sale + "/invoices", None, staff),
+                ("GET", sale + "/statements", None, staff),
+                ("GET", sale + "/report", None, staff),
+                ("GET", anns, None, [self.ann, *staff]),
+                ("GET", anns + "/payment_codes", None, [self.ann, *staff]),
+                ("GET", own, None, [consignor, *staff]),
+                ("POST", anns + "/lines", {"kind": "donation", "amount": 1}, [self.ann, *desk]),
+                ("POST", anns + "/lines", {"kind": "discount", "amount": 1}, desk),
+                ("DELETE", anns + "/lines/1", None, [clerk]),
+                ("PATCH", anns, {"tax_exempt": True}, desk),
+                ("POST", anns + "/payments", payment, desk),
+                ("POST", anns + "/issue", {}, desk),
+                ("POST", sale + "/invoices/issue", {}, desk),
+                ("PATCH", own, {"commission": []}, [operator]),
+                ("POST", own + "/payouts", payment, [operator])):
+            with self.subTest(method=method, path=path, body=body):
+                self.ask(method, path, body, 401, {})
+                for person in (self.ann, self.bob, consignor, auditor, clerk, operator):
+                    if (method, person) != ("DELETE", operator):  # the clerk has removed the line
+                        self.ask(method, path, body, 200 if person in allowed else 403,
+                                 person.headers)
+        self.ask("GET", f"{sale}/invoices/999999", None, 403, self.bob.headers)
+        self.assertEqual(self.ask("GET", "/me/invoices", headers=self.bob.headers),
+                         {"invoices": [], "statements": []})
+        for headers in ({}, self.ann.headers, consignor.headers):
+            self.assertEqual(set(self.ask("GET", sale, headers=headers)["sale"]["fees"]),
+                             {"premium", "premium_tax_percent"})
+        self.assertEqual(self.ask("GET", sale, headers=clerk.headers)["sale"]["fees"], FEES)
+
+    def test_no_public_answer_event_or_proof_changes_with_an_invoice(self) -> None:
+        gavel = self.gavel = self.platform()  # without accounts, more is public
+        sale = self.sale()
+        lot = self.open_lot(sale)
+        self.assert_answer(gavel.bid(lot, "Ann Lee", 100), 200)
+        self.ask("POST", f"/auctions/{lot}/close")
+
+        def public() -> list:
+            paths = ("/auctions", f"/auctions/{lot}", f"/auctions/{lot}/proof", "/sales",
+                     f"/sales/{sale}", "/settlement/me?bidder=Ann%20Lee")
+            answers = [gavel.call("GET", "/api" + path) for path in paths]
+            self.assertEqual({answer.status for answer in answers}, {200})
+            return [*(answer.text for answer in answers), answers[1].headers["etag"],
+                    gavel.settled_history(), gavel.notices(kinds="won,lost,corrected,offered")]
+
+        before, path = public(), f"/sales/{sale}/invoices/Ann%20Lee"
+        with StreamReader(gavel.ports["gateway"], "/api/updates/stream?notices=1") as stream:
+            stream.snapshot()
+            self.ask("POST", path + "/lines", {"kind": "donation", "amount": 7})
+            self.issue(path)
+            self.pay(path, 31)
+            self.ask("POST", "/settlement", {"auctions": [lot], "paid": True, "collected": True})
+            self.assert_has(self.invoice(path), account=None, paid=131, balance=0)
+            self.assertEqual(public(), before)
+            self.ask("GET", path, None, 401, {})
+            self.ask("GET", "/notifications?kinds=invoice_paid", None, 400, {})
+            later = gavel.create()["id"]
+            stream.wait(lambda _: stream.of_type("auction"), 10, "the later lot")
+            self.assertEqual([event.json["id"] for event in stream.of_type("auction", "notice")],
+                             [later])
+
+    def test_buyers_and_consignors_do_not_see_each_others_names(self) -> None:
+        buyer, consignor = (sign_in(self.gavel, cards(self.gavel, 1, role)[0]["link"], name)
+                            for role, name in (("bidder", "Bea Buyer"), ("seller", "Con Signor")))
+        lot = self.sold(self.gala, buyer, 100, seller=consignor.name)
+        self.issue(invoice_path(self.gala, buyer))
+        numbers = f"/accounts?numbers={buyer.number},{consignor.number}"
+
+        def names_for(headers: dict) -> list[str]:
+            paths = (numbers, "/me/invoices", "/settlement/me", f"/auctions/{lot}")
+            text = json.dumps([self.ask("GET", path, headers=headers) for path in paths])
+            return [name for name in ("Bea Buyer", "Con Signor") if name in text]
+
+        self.assertEqual(names_for(dict(buyer.headers)), ["Bea Buyer"])
+        self.assertEqual(names_for(dict(consignor.headers)), ["Con Signor"])
+        self.assertEqual([row["name"] for row in self.ask("GET", numbers)["accounts"]],
+                         ["Bea Buyer", "Con Signor"])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+"""A buyer gets the invoice by mail and pays from a phone; a program records the payment."""
+
+from __future__ import annotations
+
+import hmac
+import json
+import re
+import shutil
+import subprocess
+
+from harness.accounts import ACCOUNTS, people, sign_in, with_token
+from harness.gavel_process import ROOT, clean_environment, die_with_the_test, free_port
+from harness.http_client import call
+from harness.invoices import InvoicesTest, invoice_path
+from harness.machines import MachinesTest
+from harness.mail_server import link_in, text_of
+from harness.program import main
+from harness.waiting import wait_for
+from harness.webhook_receiver import Receiver
+
+IBAN = "DE89370400440532013000"
+LINK = "https://pay.example.org/{amount}?c={cents}&u={currency}&r={reference}"
+
+
+class Mails(InvoicesTest, MachinesTest):
+    def mail(self, address: str, subject: str) -> str:
+        return text_of(wait_for(lambda: [mail for mail in self.server.mails_to(address)
+                                         if mail["Subject"] == subject], 40, subject)[0])
+
+    def test_documents_are_mailed_in_the_buyers_language_and_reminders_have_the_balance(self):
+        gavel = self.gavel = self.machine()
+        self.ask("PUT", "/house", {"name": "Riverside"})
+        ann = self.guest(gavel, "ann@example.org")
+        bob = self.guest(gavel, "bob@example.org", language="de")
+        trial, gala = self.sale(rehearsal=True), self.sale()
+        self.sold(trial, ann, 5)
+        self.issue(invoice_path(trial, ann))
+        self.ask("DELETE", f"/sales/{trial}", status=204)
+        self.sold(gala, ann, 100)
+        vase = self.sold(gala, bob, 50, name="Vase")
+        self.pay(invoice_path(gala, ann), 24)
+        self.ask("POST", f"/sales/{gala}/invoices/issue", {})
+        self.assertIn("Lot 1, Lamp: GBP 100.00\nPremium on lot 1: GBP 20.00\nTax 20 %: GBP 4.00\n"
+                      "Total: GBP 124.00\n\nPaid in this sale: GBP 24.00\n"
+                      f"Open balance: GBP 100.00\nReference: {gala}-{ann.number}\n",
+                      self.mail("ann@example.org", "Invoice 1 from Riverside"))
+        self.assertIn("Summe: 62,00 GBP", self.mail("bob@example.org", "Rechnung 2 von Riverside"))
+        self.correct(vase, "void_result")
+        self.issue(invoice_path(gala, bob))
+        self.assertIn("Summe: -62,00 GBP",
+                      self.mail("bob@example.org", "Rechnungskorrektur 3 von Riverside"))
+        self.assert_has(self.ask("POST", "/settlement/reminders", {}, 202), reminded=1)
+        self.mail("ann@example.org", "Please pay GBP 100.00")
+        [invoice] = [mail for mail in self.server.mails_to("ann@example.org")
+                     if mail["Subject"].startswith("Invoice")]
+        self.assertEqual(sign_in(gavel, link_in(invoice)).number, ann.number)
+
+
+class Providers(InvoicesTest):
+    def setUp(self) -> None:
+        self.gavel = self.platform(environment={**ACCOUNTS, "WEBHOOK_ALLOW_PRIVATE": "1"})
+        [self.ann] = people(self.gavel, 1)
+        self.gala = self.sale(currency="EUR")
+        self.anns = invoice_path(self.gala, self.ann)
+        self.lamp = self.sold(self.gala, self.ann, 100)
+
+    def codes(self, path: str) -> dict[str, str]:
+        codes = self.ask("GET", path + "/payment_codes", headers=self.ann.headers)["codes"]
+        for code in codes:
+            self.assertEqual(code["qr"][0][:8], "11111110", "a QR code begins with its finder")
+        return {code["kind"]: code["text"] for code in codes}
+
+    def receiver(self, **fields: list[str]) -> Receiver:
+        receiver = Receiver()
+        self.addCleanup(receiver.close)
+        self.ask("POST", "/webhooks", {"url": receiver.url, **fields}, 201)
+        return receiver
+
+    def test_the_link_and_the_transfer_code_have_the_balance_and_the_reference(self) -> None:
+        self.assertEqual(self.codes(self.anns), {})
+        for field, wrong in (("iban", IBAN[:-1] + "1"), ("payment_link", "javascript:pay()")):
+            self.assertIn(field, self.ask("PUT", "/house", {field: wrong}, 400)["error"])
+        self.ask("PUT", "/house", {"name": "Haus Müller", "iban": IBAN, "payment_link": LINK})
+        reference = self.pay(self.anns, 123.5)["reference"]
+        self.assertEqual(self.codes(self.anns), {
+            "link": f"https://pay.example.org/0.50?c=50&u=EUR&r={reference}",
+            "epc": f"BCD\n002\n1\nSCT\n\nHaus Müller\n{IBAN}\nEUR0.50\n\n\n{reference}"})
+        self.pay(self.anns, 0.5)
+        self.assertEqual(self.codes(self.anns), {})
+        yen, trial = self.sale(currency="JPY"), self.sale(currency="EUR", rehearsal=True)
+        for sale in (yen, trial):
+            self.sold(sale, self.ann, 100)
+        self.assertEqual(self.codes(invoice_path(trial, self.ann)), {})
+        self.assertEqual(self.codes(invoice_path(yen, self.ann)), {
+            "link": f"https://pay.example.org/124?c=124&u=JPY&r={yen}-{self.ann.number}"})
+
+    def test_only_webhooks_that_request_them_get_issued_and_paid_invoices(self) -> None:
+        others, receiver = self.receiver(), self.receiver(kinds=["invoice_issued", "invoice_paid"])
+        self.issue(self.anns)
+        self.pay(self.anns, 24)
+        self.pay(self.anns, 100)
+        self.correct(self.lamp, "void_result")
+        self.issue(self.anns)
+        wait_for(lambda: len(receiver.messages) >= 3, 10, "three messages")
+        messages = sorted((json.loads(message["body"]) for message in receiver.messages),
+                          key=lambda message: message["position"])
+        self.assertEqual([(one["type"], one["data"]["number"], one["data"]["amount"])
+                          for one in messages], [("invoice.issued", 1, 124),
+                                                 ("invoice.paid", 1, 124),
+                                                 ("invoice.issued", 2, -124)])
+        self.assert_has(messages[0]["data"], sale_id=self.gala, recipient=self.ann.name)
+        self.sold(self.gala, self.ann, 5)
+        wait_for(lambda: ("auction.won", self.ann.name) in others.events(), 10, "the later win")
+        self.assertNotIn("invoice", str(others.events()))
+
+    def start_example(self) -> int:
+        """The program of the manual, with the secret "s". Returns its port."""
+        node = shutil.which("node")
+        if node is None:
+            self.skipTest("the package nodejs is not installed")
+        page = (ROOT / "docs/invoices.md").read_text()
+        source = re.findall(r"# Connecting a payment provider\n.*?```js\n(.*?)```", page, re.S)[0]
+        clerk = with_token(self.gavel, people(self.gavel, 1, "clerk")[0])
+        port = free_port()
+        program = subprocess.Popen(
+            [node, "--input-type=module", "--eval", source], preexec_fn=die_with_the_test, env={
+                **clean_environment(), "GAVEL_URL": self.gavel.environment["GATEWAY_URL"],
+                "GAVEL_TOKEN": clerk.headers["Authorization"].split()[1],
+                "PROVIDER_SECRET": "s", "PORT": str(port)})
+        self.addCleanup(program.wait)
+        self.addCleanup(program.kill)
+        return port
+
+    def test_the_example_of_the_manual_records_each_confirmation_once(self) -> None:
+        port, reference = self.start_example(), self.invoice(self.anns)["reference"]
+
+        def confirm(number: int, amount: float, secret: bytes = b"s") -> int | None:
+            body = json.dumps({"id": number, "reference": reference, "amount": amount}).encode()
+            signature = {"X-Signature": hmac.new(secret, body, "sha256").hexdigest()}
+            try:
+                return call(port, "POST", "/", body, signature).status
+            except ConnectionRefusedError:
+                return None
+
+        self.assertEqual(wait_for(lambda: confirm(1, 24, b"wrong"), 20, "it listens"), 401)
+        self.assertEqual([confirm(1, 24), confirm(1, 24), confirm(2, 101), confirm(3, 100),
+                          confirm(3, 100)], [200, 200, 409, 200, 200])
+        self.assertEqual([(payment["amount"], payment["method"]) for payment in
+                          self.invoice(self.anns)["payments"]], [(24, "card"), (100, "card")])
+
+
+if __name__ == "__main__":
+    main()
