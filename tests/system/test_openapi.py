@@ -14,6 +14,7 @@ from harness.gavel_process import ROOT, Platform, free_port
 from harness.http_client import Answer
 from harness.openapi import ACCEPT, Description
 from harness.images import image_file
+from harness.invoices import FEES
 from harness.raft_test import RaftTest
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
@@ -112,6 +113,10 @@ class OpenAPI(SystemTest):
         self.receiver = Receiver()
         self.addCleanup(self.receiver.close)
         made = self.walk("POST", "/api/webhooks", 201, {"url": self.receiver.url})
+        self.treasurer = Receiver()
+        self.addCleanup(self.treasurer.close)
+        self.walk("POST", "/api/webhooks", 201,
+                  {"url": self.treasurer.url, "kinds": ["invoice_issued", "invoice_paid"]})
         with StreamReader(self.gavel.ports["gateway"], "/api/updates/stream?notices=1") as stream:
             one = self.walk_auctions()
             self.walk_bids(one)
@@ -119,6 +124,7 @@ class OpenAPI(SystemTest):
             self.walk_reads(one)
             self.walk_settlement(one)
             self.walk_sales()
+            self.walk_invoices()
             self.walk_images()
             stream.wait(lambda events: any(event.type == "notice" for event in events), 10,
                         "a notice")
@@ -127,6 +133,7 @@ class OpenAPI(SystemTest):
                                   event.json)
         self.api.checked.add(("GET", "/api/updates/stream"))
         self.walk_webhooks(str(made.json["webhook"]["id"]))
+        self.walk_invoice_messages()
         self.walk_mails()
         self.walk_accounts()
         self.assertEqual(set(self.api.operations) - self.api.checked, set())
@@ -218,7 +225,9 @@ class OpenAPI(SystemTest):
             self.walk("GET", "/api/notifications", 400, query=query)
         self.walk("PUT", "/api/house", 200, {
             "name": "Riverside", "currency": "EUR", "time_zone": "Europe/Berlin", "language": "de",
-            "bidder_names": "shown", "staff_sign_in": "any"})
+            "bidder_names": "shown", "staff_sign_in": "any", "address": "1 Quay",
+            "tax_number": "DE 123", "payment_link": "https://pay.example.org/{amount}",
+            "iban": "DE89370400440532013000"})
         self.walk("PUT", "/api/house", 400, {"currency": "euro"})
         self.walk("GET", "/api/house", 200)
         for path in ("/api/me", "/api/cluster", "/api/status", "/api/transactions", "/livez",
@@ -292,6 +301,60 @@ class OpenAPI(SystemTest):
         self.walk("DELETE", one, 204, **sale)
         self.walk("GET", lot, 200, **vase)
 
+    def walk_invoices(self) -> None:
+        [consignor] = people(self.gavel, 1, "seller")
+        for is_rehearsal in (True, False):
+            sale = self.walk("POST", "/api/sales", 201, {
+                "name": "Gala", "currency": "EUR", "rehearsal": is_rehearsal,
+                "fees": {**FEES, "hammer_tax_percent": 7}}).json["sale"]["id"]
+            self.walk("POST", "/api/sales/{sale_id}/open", 200, {}, sale_id=sale)
+            row = {"sale_id": sale, "name": "Vase", "starting_bid": 10, "reserve": 20,
+                   "seller": consignor.name, "hammer_tax_percent": 5}
+            made = self.walk("POST", "/api/auctions/bulk", 200, {"auctions": [row, {}]})
+            for refused in ([{}], []):
+                self.walk("POST", "/api/auctions/bulk", 400, {"auctions": refused})
+            self.walk("POST", "/api/auctions/bulk", 409, {"auctions": [{**row, "lot_number": "1"}]},
+                      headers={"Accept": "application/json"})
+            self.walk("GET", "/api/reserves", 200, query=f"?sale_id={sale}")
+            lot = made.json["results"][0]["response"]["auction"]["id"]
+            self.walk("POST", "/api/auctions/{auction_id}/bid", 200, {"amount": 100},
+                      auction_id=lot)
+            self.walk("POST", "/api/auctions/{auction_id}/close", 200, {}, auction_id=lot)
+            self.walk("POST", "/api/settlement", 200,
+                      {"auctions": [lot], "collected": True, "bidder": self.operator.name})
+            self.walk_papers(sale, consignor)
+
+    def walk_papers(self, sale_id: str, consignor: Person) -> None:
+        sale = "/api/sales/{sale_id}"
+        invoice, statement = sale + "/invoices/{account}", sale + "/statements/{account}"
+        cash = {"amount": 1, "method": "cash"}
+        for method, path, status, body in (
+                ("PUT", "/api/accounts/{account}/address", 204, {"address": "2 Old Road"}),
+                ("POST", invoice + "/lines", 200, {"kind": "shipping", "amount": 5}),
+                ("POST", sale + "/invoices/issue", 200, {}),
+                ("DELETE", invoice + "/lines/{line_id}", 200, None),
+                ("PATCH", invoice, 200, {"tax_exempt": True}),
+                ("POST", invoice + "/issue", 200, {}),
+                ("GET", invoice + "/payment_codes", 200, None),
+                ("POST", invoice + "/payments", 200, {**cash, "amount": 120}),
+                ("POST", invoice + "/payments", 409, cash),
+                ("PATCH", statement, 200, {"commission": [{"percent": 5}]}),
+                ("POST", statement + "/payouts", 200, cash),
+                *(("GET", path, 200, None)
+                  for path in (invoice, statement, sale + "/report", "/api/me/invoices"))):
+            party = consignor if path.startswith(statement) else self.operator
+            self.walk(method, path, status, body, sale_id=sale_id, account=party.number, line_id=1)
+        for path in (sale + "/invoices", sale + "/statements"):
+            for query in ("", "?lines=0"):
+                self.walk("GET", path, 200, query=query, sale_id=sale_id)
+        self.walk("GET", "/api/me/invoices", 200, headers=dict(consignor.headers))
+
+    def walk_invoice_messages(self) -> None:
+        wait_for(lambda: len(self.treasurer.messages) == 3, 10, "two documents and a payment")
+        described = self.api.document["webhooks"]["invoice"]["post"]["requestBody"]["content"]
+        for message in self.treasurer.messages:
+            self.api.validate(described["application/json"]["schema"], json.loads(message["body"]))
+
     def walk_images(self) -> None:
         images, image = "/api/images", "/api/images/{sha256}"
         stored = self.walk("POST", images, 201, image_file(1)).json["hash"]
@@ -353,6 +416,8 @@ class OpenAPI(SystemTest):
         self.walk("GET", accounts, 200)
         some = self.walk("GET", accounts, 200, query=f"?numbers={ann},{bob}")
         self.assertEqual(len(some.json["accounts"]), 2)
+        self.walk("PUT", account + "/email", 204, {"email": "first@example.org"}, account=ann)
+        self.walk("PUT", account + "/email", 409, {"email": "second@example.org"}, account=ann)
         self.walk("DELETE", account, 204, account=ann)
         poster = self.walk("POST", "/api/links", 201, {"uses": 10, "limit": 50}).json["id"]
         self.walk("POST", "/api/links", 201, {"account": self.operator.number})
