@@ -122,6 +122,14 @@ def measure(url: str, small_url: str,
     return results
 
 
+def print_results(results: list[tuple[str, float, float]]) -> int:
+    """Returns the exit status."""
+    print("| measure | result | limit |\n|---|--:|--:|")
+    for name, result, limit in results:
+        print(f"| {name} | {result:.1f} | {limit:g} |")
+    return 0 if all(result <= limit for _, result, limit in results) else 1
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -139,10 +147,7 @@ def main() -> int:
                                                      settings=settings)).url
 
         results = measure(start(), start(), options)
-    print("| measure | result | limit |\n|---|--:|--:|")
-    for name, result, limit in results:
-        print(f"| {name} | {result:.1f} | {limit:g} |")
-    return 0 if all(result <= limit for _, result, limit in results) else 1
+    return print_results(results)
 
 
 if __name__ == "__main__":
