@@ -155,6 +155,7 @@ export const SLOW_DOWN_TIMES = 5;
 export const ADDRESS_BYTES = 500;
 export const INVOICES_POLL_MS = 5_000;
 export const BUYERS_SHOWN = 50;
+export const FEE_TIERS = 20;
 
 export const PROOF_FILE_BYTES = 64 * 1024 * 1024;
 export const RECEIPT_FILE_BYTES = 64 * 1024;

@@ -366,7 +366,7 @@ scenario('each role can open only its own pages', async (dashboard) => {
     await joinAs(other, 'auditor', 'Ada');
     assert.deepEqual(await sections(other), ['auctions', 'history', 'operators']);
     const pages = other.page.getByRole('navigation', { name: 'Operators' }).getByRole('link');
-    await expectText(pages, 'Status\nAudit log');
+    await expectText(pages, 'Report\nStatus\nAudit log');
     await other.go('#/auctions');
     await expectCount(other.page.locator('.bid-form:visible'), 0);
   });

@@ -117,7 +117,7 @@ const TRANSACTIONS = { transactions: [
 const PAGES = ['auctions', 'auctions?q=zzz', 'mine', 'mine/bids', 'sell', 'history', 'verify',
   'account', 'operators', 'operators/people', 'operators/cards', 'operators/poster',
   'operators/audit', 'operators/house', 'operators/mails', 'operators/status', 'operators/desk',
-  'operators/sales/new', 'in'];
+  'operators/sales/new', 'operators/checkout', 'in'];
 
 for (const [device, viewport, colorScheme] of [
   ['phone', { width: 390, height: 844 }, 'light'],

@@ -288,7 +288,7 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   const refused = refusalsOf(dashboard);
   await page.getByRole('link', { name: 'Desk' }).click();
   await expectText(page.getByRole('navigation', { name: 'Operators' }).getByRole('link'),
-    'Bid entry\nPayment\nPeople\nCards\nPoster');
+    'Bid entry\nCheckout\nPayment\nPeople\nCards\nPoster');
   await page.getByRole('link', { name: 'People' }).click();
   const people = rowsOf(dashboard, 'People');
   await expectText(people.filter({ hasText: 'Carl' }), /Clerk/);

@@ -1,6 +1,7 @@
-// The staff's requests about sales and lots. Each throws a RequestError, whose message explains the
-// refusals that only these requests get.
+// The staff's requests about sales, lots and invoices. Each throws a RequestError, whose message
+// explains the refusals that only these requests get.
 
+import { MARKS_A_REQUEST } from '../limits.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/staff_texts.js';
 import { read, reasonIn, RequestError } from './requests.js';
@@ -23,6 +24,11 @@ const REFUSALS = {
   not_sold: texts.correcting.notSold,
   reserve_rises: texts.correcting.reserveRises,
   not_own_entry: texts.correcting.notOwnEntry,
+  fees_rise: texts.fees.rise,
+  above_balance: texts.checkout.aboveBalance,
+  above_paid: texts.checkout.abovePaid,
+  above_total: texts.checkout.aboveTotal,
+  other_winner: texts.checkout.otherWinner,
 };
 
 /**
@@ -150,7 +156,33 @@ export function correct(id, correction, onRetry, tag = null) {
 }
 
 /**
- * True if a correction was refused because the lot has changed since its tag.
+ * @param {string[]} ids of lots with one winner
+ * @param {{bidder: string, paid?: boolean, collected?: boolean}} marks bidder: that winner
+ * @param {() => void} onRetry
+ */
+export async function markLots(ids, marks, onRetry) {
+  for (let from = 0; from < ids.length; from += MARKS_A_REQUEST) {
+    const auctions = ids.slice(from, from + MARKS_A_REQUEST);
+    await send('POST', 'api/settlement', { auctions, ...marks }, onRetry);
+  }
+}
+
+/**
+ * Changes an invoice or a statement.
+ * @param {string} method
+ * @param {string} path
+ * @param {Fields | null} fields
+ * @param {() => void} onRetry
+ * @param {string | null} [tag] of the state that the user saw; see isOutdated()
+ * @returns {Promise<any>} the answer
+ */
+export async function changePaper(method, path, fields, onRetry, tag = null) {
+  const headers = tag === null ? {} : { 'If-Match': tag };
+  return (await explained(write(method, path, fields, onRetry, null, headers))).answer;
+}
+
+/**
+ * True if a request was refused because its lot, invoice or statement has changed since its tag.
  * @param {unknown} error
  */
 export function isOutdated(error) {

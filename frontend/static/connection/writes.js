@@ -71,6 +71,11 @@ export function salePath(saleId) {
   return `api/sales/${encodeURIComponent(saleId)}`;
 }
 
+// list: invoices or statements. party: the number of an account, or a name without one.
+export function paperPath(saleId, list, party) {
+  return `${salePath(saleId)}/${list}/${encodeURIComponent(party)}`;
+}
+
 // Idempotency keys of requests without an answer. If the user sends the same request again, it has
 // the same key.
 const unansweredKeys = new Map();

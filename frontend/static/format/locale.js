@@ -122,6 +122,14 @@ export function formatTenths(number) {
   return Number.isFinite(number) ? withTenths().format(number) : '–';
 }
 
+const percent = lazily((to) => new Intl.NumberFormat(to, {
+  style: 'unit', unit: 'percent', maximumFractionDigits: 3,
+}));
+
+export function formatPercent(number) {
+  return percent().format(number);
+}
+
 const eitherOf = lazily((to) => new Intl.ListFormat(to, { type: 'disjunction' }));
 
 // "a, b or c"
@@ -156,6 +164,20 @@ export function formatTime(unixSeconds) {
 export function formatFullTime(unixSeconds) {
   const date = dateOf(unixSeconds);
   return date === null ? '' : fullTime().format(date);
+}
+
+const dayIn = lazily((to, timeZone) => {
+  try {
+    return new Intl.DateTimeFormat(to, { dateStyle: 'medium', timeZone });
+  } catch {
+    return new Intl.DateTimeFormat(to, { dateStyle: 'medium' }); // the browser lacks this zone
+  }
+});
+
+// timeZone: undefined for that of the device.
+export function formatDay(unixSeconds, timeZone) {
+  const date = dateOf(unixSeconds);
+  return date === null ? '' : dayIn(timeZone).format(date);
 }
 
 // For the axis of a chart that spans `spanSeconds`.

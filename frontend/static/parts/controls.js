@@ -5,16 +5,7 @@ import { texts } from '../texts/staff_texts.js';
 import { element } from './element.js';
 import { Field } from './field.js';
 
-/**
- * @param {string} textContent
- * @param {() => unknown} onClick
- * @returns {HTMLButtonElement}
- */
-export function button(textContent, onClick, className = 'button') {
-  const node = element('button', { className, type: 'button', textContent });
-  node.addEventListener('click', onClick);
-  return node;
-}
+export { button } from './button.js';
 
 /**
  * @param {string} name

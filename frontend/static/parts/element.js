@@ -40,6 +40,14 @@ export function setText(node, text) {
   if (node.textContent !== text) node.textContent = text;
 }
 
+// The focus stays on a control with the same name.
+export function replaceKeepingFocus(node, ...children) {
+  const { activeElement } = document;
+  const name = node.contains(activeElement) ? activeElement.name : '';
+  node.replaceChildren(...children);
+  if (name) node.querySelector(`[name="${CSS.escape(name)}"]`)?.focus();
+}
+
 export function setData(node, name, value) {
   if (node.dataset[name] !== value) node.dataset[name] = value;
 }

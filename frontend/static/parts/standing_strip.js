@@ -5,6 +5,7 @@ import { shortened } from '../format/text.js';
 import { displayName } from '../state/account_names.js';
 import { texts } from '../texts/texts.js';
 import { element, setData, setText } from './element.js';
+import { costWords } from './fee_words.js';
 
 const NAME_SHOWN = 40;
 
@@ -18,18 +19,18 @@ export class StandingStrip {
 
   // most: the user's highest offer, or null if it is unknown. isVoided: the house has voided a bid
   // of the user.
-  draw(auction, most = null, isVoided = false) {
+  draw(auction, most = null, isVoided = false, fees = {}) {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null;
     if (standing === null) return;
     setData(this.root, 'standing', standing);
     const isAlone = standing === 'outbid' && auction.highest_bidder === '';
     setText(this.root,
-      isVoided && isAlone ? texts.lot.ownVoided : sentenceFor(standing, auction, most));
+      isVoided && isAlone ? texts.lot.ownVoided : sentenceFor(standing, auction, most, fees));
   }
 }
 
-function sentenceFor(standing, auction, most) {
+function sentenceFor(standing, auction, most, fees) {
   const { rules, cancelled, current_bid: price, highest_bidder: leader, currency } = auction;
   if (cancelled || auction.isVoided || rules?.outcome === 'UNSOLD') return texts.lot.unsoldWords;
   const money = (amount) => formatMoneyBriefly(amount, currency);
@@ -44,7 +45,10 @@ function sentenceFor(standing, auction, most) {
       ? texts.lot.noBids : texts.lot.outbidWords(money(price), other);
     case 'waiting': return most === null
       ? texts.lot.waitingWords : texts.lot.waitingMostWords(money(most));
-    case 'won': return texts.lot.wonWords(paid);
+    case 'won': {
+      const cost = costWords(rules?.price ?? price, fees, currency);
+      return cost === null ? texts.lot.wonWords(paid) : texts.invoice.won(cost);
+    }
     default: return texts.lot.lostWords(paid, other);
   }
 }

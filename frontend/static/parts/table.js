@@ -1,6 +1,6 @@
 // A table. On phones each row becomes a block, in which the cells have the names of their columns.
 
-import { element } from './element.js';
+import { element, replaceKeepingFocus } from './element.js';
 
 export class Table {
   #columns;
@@ -33,10 +33,7 @@ export class Table {
 
   // rows: from row(). The focus stays on a control with the same name.
   show(rows) {
-    const { activeElement } = document;
-    const name = this.#body.contains(activeElement) ? activeElement.name : '';
-    this.#body.replaceChildren(...rows);
-    if (name) this.focus(name);
+    replaceKeepingFocus(this.#body, ...rows);
   }
 
   focus(name) {

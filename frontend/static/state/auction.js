@@ -49,6 +49,8 @@ export function readAuction(raw, before) {
     estimate_low: Number.isFinite(raw.estimate_low) ? raw.estimate_low : null,
     estimate_high: Number.isFinite(raw.estimate_high) ? raw.estimate_high : null,
     donor: text(raw.donor),
+    // null: that of the sale
+    hammer_tax_percent: Number.isFinite(raw.hammer_tax_percent) ? raw.hammer_tax_percent : null,
     starting_bid: Number.isFinite(raw.starting_bid) ? raw.starting_bid : raw.current_bid,
     current_bid: isSoldLater ? price : raw.current_bid,
     highest_bidder: text(isSoldLater ? winner : leader),

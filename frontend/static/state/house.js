@@ -11,8 +11,9 @@ export class House {
   #profile = readProfile(loadJson(HOUSE));
   #listeners = new Set();
 
-  // { name, terms, payment, opening_hours, currency, logo, accent, time_zone, language,
-  // bidder_names, staff_sign_in }; the first four are '' if missing, the others null.
+  // { name, terms, payment, opening_hours, address, tax_number, payment_link, iban }, which are ''
+  // if missing, and { currency, logo, accent, time_zone, language, bidder_names, staff_sign_in },
+  // which are null.
   get profile() { return this.#profile; }
   get name() { return this.#profile.name || 'Gavel'; }
   get currency() { return this.#profile.currency; }
@@ -41,6 +42,10 @@ function readProfile(raw) {
     terms: text(raw?.terms),
     payment: text(raw?.payment),
     opening_hours: text(raw?.opening_hours),
+    address: text(raw?.address),
+    tax_number: text(raw?.tax_number),
+    payment_link: text(raw?.payment_link),
+    iban: text(raw?.iban),
     currency: formatted(raw?.currency, /^[A-Z]{3}$/),
     logo: formatted(raw?.logo, HASH),
     accent: formatted(raw?.accent, COLOUR),

@@ -16,6 +16,7 @@ import { REFRESH_RETRY_MS, SALES_DELAY_MS } from '../limits.js';
  * @property {number | null} closes_at
  * @property {number} interval_seconds
  * @property {Record<string, any>} defaults
+ * @property {import('./fees.js').Fees} [fees]
  * @property {number} lot_count
  * @property {number} open_lots
  * @property {number} total

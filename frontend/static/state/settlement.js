@@ -20,11 +20,12 @@ export function isCollected({ settlement }) {
   return settlement?.collected_at !== undefined;
 }
 
-// The prices of these lots, as [{ currency, amount }]; currency is null for the default.
+// The debts for these unpaid lots, as [{ currency, amount }]; currency is null for the default. In
+// a sale, a debt includes fees and part payments.
 export function sumsOf(lots) {
   const sums = new Map();
-  for (const { price = 0, currency = null } of lots) {
-    sums.set(currency, (sums.get(currency) ?? 0) + price);
+  for (const { price = 0, owed = price, currency = null } of lots) {
+    sums.set(currency, (sums.get(currency) ?? 0) + owed);
   }
   return [...sums].map(([currency, amount]) => ({ currency, amount }));
 }

@@ -32,6 +32,8 @@ const BY_CODE = {
   edited: texts.errors.edited,
   sale_paused: texts.errors.salePaused,
   terms_not_accepted: texts.errors.termsNotAccepted,
+  invoice_full: texts.errors.invoiceFull,
+  has_address: texts.errors.hasAddress,
 };
 
 // The server's sentences for these have details, such as the amount that is left.

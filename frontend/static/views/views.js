@@ -7,6 +7,7 @@ import { ScrollMemory } from '../parts/scroll_memory.js';
 import { texts } from '../texts/texts.js';
 
 const WITH_SALES = ['tables.css', 'sales.css'];
+const WITH_INVOICES = ['tables.css', 'invoices.css'];
 const DEFERRED = {
   auction: { file: 'auction/auction_page.js', view: 'AuctionPage', style: 'auction_page.css' },
   bids: { file: 'receipts/bids_page.js', view: 'BidsPage', style: 'tables.css' },
@@ -15,7 +16,7 @@ const DEFERRED = {
   history: { file: 'history/history_page.js', view: 'HistoryPage', style: 'tables.css' },
   sales: { file: 'sales/sales_page.js', view: 'SalesPage', style: WITH_SALES },
   sale: { file: 'sales/sale_page.js', view: 'SalePage', style: WITH_SALES },
-  saleForm: { file: 'sales/sale_form.js', view: 'SaleForm', style: 'forms.css' },
+  saleForm: { file: 'sales/sale_form.js', view: 'SaleForm', style: ['forms.css', 'tiers.css'] },
   desk: { file: 'desk/desk_page.js', view: 'DeskPage', style: WITH_SALES },
   status: { file: 'operators/operators_page.js', view: 'OperatorsPage', style: 'tables.css' },
   people: { file: 'operators/people_page.js', view: 'PeoplePage', style: 'tables.css' },
@@ -38,7 +39,13 @@ const DEFERRED = {
   settlement: {
     file: 'operators/settlement_page.js', view: 'SettlementPage', style: 'tables.css',
   },
-  purchases: { file: 'settlement/purchases_page.js', view: 'PurchasesPage', style: 'tables.css' },
+  purchases: { file: 'settlement/purchases_page.js', view: 'PurchasesPage', style: WITH_INVOICES },
+  checkout: { file: 'checkout/buyers_page.js', view: 'BuyersPage', style: WITH_INVOICES },
+  consignors: {
+    file: 'checkout/consignors_page.js', view: 'ConsignorsPage',
+    style: [...WITH_INVOICES, 'tiers.css'],
+  },
+  report: { file: 'checkout/report_page.js', view: 'ReportPage', style: WITH_INVOICES },
   guests: {
     file: 'import/import_pages.js', view: 'GuestImportPage', style: ['forms.css', 'cards.css'],
   },
@@ -51,7 +58,7 @@ const SECTIONS = [
 ];
 const OPERATORS_VIEWS = [
   'status', 'desk', 'settlement', 'people', 'cards', 'poster', 'labels', 'house', 'mails', 'audit',
-  'recovery', 'guests', 'results',
+  'recovery', 'guests', 'results', 'checkout', 'consignors', 'report',
 ];
 
 // Everybody may open the views and sections that are missing here.
@@ -60,6 +67,9 @@ const RIGHTS = {
   bids: (identity) => identity.mayBid,
   purchases: (identity) => identity.mayBid,
   settlement: (identity) => identity.isAtDesk,
+  checkout: (identity) => identity.isAtDesk,
+  consignors: (identity) => identity.isAtDesk,
+  report: (identity) => identity.isAtDesk || identity.mayAudit,
   sell: (identity) => identity.maySell,
   operators: (identity) => mayOpen('status', identity) || identity.isAtDesk,
   status: (identity) => identity.isOpenMode || identity.mayAudit,

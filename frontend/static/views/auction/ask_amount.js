@@ -22,12 +22,14 @@ export async function askAmount({ problem: question, choices }, currency) {
   return answer === '' ? null : Number(answer);
 }
 
-// For the current price of a Dutch lot. Resolves with true if the user wants to buy.
-export function confirmPurchase(price, currency) {
+// For the current price of a Dutch lot. Resolves with true if the user wants to buy. cost: the
+// price with its fees in words, or null.
+export function confirmPurchase(price, currency, cost) {
   const written = formatMoneyBriefly(price, currency);
   return confirm({
     title: texts.bid.sureToBuy(written),
-    body: element('p', { textContent: texts.actions.buyWarning }),
+    body: element('p', {}, texts.actions.buyWarning,
+      cost === null ? '' : ` ${texts.actions.youPay(cost)}`),
     action: texts.bid.buyFor(written),
   });
 }

@@ -8,9 +8,11 @@ import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { ConfirmedAction } from '../../parts/confirmed_action.js';
 import { element, setText } from '../../parts/element.js';
+import { costWords } from '../../parts/fee_words.js';
 import { Field } from '../../parts/field.js';
 import { displayName } from '../../state/account_names.js';
 import { hasBids, isOpen } from '../../state/auction.js';
+import { feesOf } from '../../state/fees.js';
 import { isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { identifyBidder } from './ask_name.js';
@@ -18,6 +20,7 @@ import { withTerms } from './ask_terms.js';
 
 export class AuctionActions {
   #identity;
+  #sales;
   #buy;
   #retract;
   #retracted = new Field(texts.actions.bidder, element('input', {
@@ -26,7 +29,8 @@ export class AuctionActions {
   #close;
   #cancel;
 
-  constructor(id, { identity, store }) {
+  constructor(id, { identity, store, sales }) {
+    this.#sales = sales;
     this.#identity = identity;
     this.#buy = new ConfirmedAction({
       action: texts.actions.buy, title: texts.actions.buyTitle, busyWords: texts.actions.buying,
@@ -70,10 +74,11 @@ export class AuctionActions {
     const name = shortened(auction.name, TEXT_SHOWN);
     const open = isOpen(auction) && !isScheduled(auction);
     const price = formatMoneyBriefly(rules?.buy_now_price, currency);
+    const cost = costWords(rules?.buy_now_price, feesOf(auction, this.#sales), currency);
     this.#buy.draw({
       possible: open && rules?.can_buy_now === true && identity.mayBid
         && !isPaused(auction) && !isSeller(auction, identity),
-      name, action: texts.actions.buyFor(price), outcome: texts.actions.youPay(price),
+      name, action: texts.actions.buyFor(price), outcome: texts.actions.youPay(cost ?? price),
     });
     const { control } = this.#retracted;
     if (!control.isConnected) control.value = auction.highest_bidder; // the dialog is closed

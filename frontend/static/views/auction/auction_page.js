@@ -11,6 +11,7 @@ import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
 import { isOpen, voidedAt } from '../../state/auction.js';
+import { feesOf } from '../../state/fees.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
 import { NO_SALE } from '../../state/sales.js';
@@ -192,13 +193,14 @@ class Parts {
     setText(this.#donor, auction.donor === '' ? '' : texts.lot.donor(auction.donor));
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
+    const fees = feesOf(auction, this.#model.sales);
     this.#standing.draw(auction, this.#highestOffer(auction),
-      voidedAt(auction, this.#model.identity) > 0);
+      voidedAt(auction, this.#model.identity) > 0, fees);
     this.#price.draw(auction);
     this.#time.draw(auction);
     this.#bidForm.draw(auction);
     this.#seller.draw(auction, this.#model.identity);
-    this.#rules.draw(auction);
+    this.#rules.draw(auction, fees);
     this.#corrections.draw(auction, changes.all || changes.people);
     this.#actions.draw(auction);
     this.#selling.draw(auction);

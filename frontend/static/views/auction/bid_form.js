@@ -9,10 +9,12 @@ import {
   BID_CHANGED_MS, DOUBLE_PRESS_MS, FAR_ABOVE, NEXT_BIDS_SHOWN, TEXT_SHOWN,
 } from '../../limits.js';
 import { element, newId, setText } from '../../parts/element.js';
+import { costWords } from '../../parts/fee_words.js';
 import { statusLine } from '../../parts/form_status.js';
 import { saleStateOf } from '../../parts/sale_words.js';
 import { displayName } from '../../state/account_names.js';
 import { isOpen, voidedAt } from '../../state/auction.js';
+import { feesOf } from '../../state/fees.js';
 import { nextBids } from '../../state/next_bids.js';
 import { highestOffer } from '../../state/receipts.js';
 import { fallenPrice, isPaused, isScheduled, isSealed, isSeller } from '../../state/rules.js';
@@ -41,6 +43,7 @@ export class BidForm {
     name: 'amount', inputMode: 'decimal', autocomplete: 'off', maxLength: 40, required: true,
   });
   #submit = element('button', { className: 'button button-primary' });
+  #cost = element('p', { className: 'bid-cost' });
   #hint = element('p', { className: 'form-hint' });
   #status = statusLine();
   #isFormOpen = false;
@@ -55,16 +58,19 @@ export class BidForm {
     const id = newId('amount');
     this.#amount.id = id;
     this.#label.htmlFor = id;
+    this.#cost.id = `${id}-cost`;
+    this.#next[0].root.setAttribute('aria-describedby', this.#cost.id);
     this.#hint.id = `${id}-hint`;
     this.#status.id = `${id}-status`;
-    this.#amount.setAttribute('aria-describedby', `${this.#hint.id} ${this.#status.id}`);
+    this.#amount.setAttribute('aria-describedby',
+      `${this.#cost.id} ${this.#hint.id} ${this.#status.id}`);
     this.#guest.setAttribute('aria-label', texts.bid.guestLabel);
     this.#form = element('form', { className: 'bid-form', noValidate: true },
       this.#guest, this.#label, this.#amount, this.#submit);
     // The button for the lowest valid bid, for the most prominent place.
     this.main = element('div', { className: 'bid-main' }, this.#next[0].root, this.#signIn,
       this.#leading);
-    this.root = element('div', { className: 'bid-box' },
+    this.root = element('div', { className: 'bid-box' }, this.#cost,
       element('div', { className: 'bid-choices' },
         ...this.#next.slice(1).map(({ root }) => root), this.#other),
       this.#form, this.#hint, this.#status);
@@ -119,6 +125,7 @@ export class BidForm {
     this.#submit.classList.toggle('button-primary', isFormFirst);
     this.#next[0].root.classList.toggle('button-primary', !isFormFirst);
     this.#drawWords(auction);
+    setText(this.#cost, open ? this.#costInWords() ?? '' : '');
     this.#showStatus();
   }
 
@@ -137,6 +144,17 @@ export class BidForm {
     const words = takesMost ? texts.bid.bidUpTo : texts.bid.bidAmount;
     setText(this.#submit,
       amount === undefined ? texts.bid.bid : words(formatMoneyBriefly(amount, currency)));
+  }
+
+  // Of the typed amount, or else of the lowest valid bid, or of the price at which the user leads.
+  #costInWords() {
+    const { current_bid: price, currency } = this.#auction;
+    const typed = this.#form.hidden ? undefined : this.#readAmount().amount;
+    return this.#costOf(typed ?? (this.#leads ? price : this.#nextAmounts()[0] ?? price), currency);
+  }
+
+  #costOf(amount, currency) {
+    return costWords(amount, feesOf(this.#auction, this.#model.sales), currency);
   }
 
   // Sellers cannot bid on their lots, but operators can enter the bid of a guest there.
@@ -270,7 +288,7 @@ export class BidForm {
   // Asks before a purchase, a bid against the user's own, and an amount that looks like an error.
   async #isMeant(amount) {
     const { currency, rules } = this.#auction;
-    if (rules?.dutch) return confirmPurchase(amount, currency);
+    if (rules?.dutch) return confirmPurchase(amount, currency, this.#costOf(amount, currency));
     if (this.#leads && !rules?.proxy) {
       return confirmBid(amount, currency, texts.bid.againstYourself);
     }

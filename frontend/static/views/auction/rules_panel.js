@@ -4,6 +4,7 @@ import { formatFullTime, formatMoney, formatSpan } from '../../format/locale.js'
 import { shortened } from '../../format/text.js';
 import { SOFT_CLOSE_MAX_TIMES, TEXT_SHOWN } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
+import { feeSentences } from '../../parts/fee_words.js';
 import { displayName } from '../../state/account_names.js';
 import { hasBids, isOpen } from '../../state/auction.js';
 import {
@@ -20,8 +21,9 @@ export class RulesPanel {
       element('h3', { textContent: texts.rules.title }), this.#list);
   }
 
-  draw(auction) {
-    const sentences = auction.rules === null ? [] : sentencesOf(auction);
+  draw(auction, fees = {}) {
+    const sentences = auction.rules === null ? []
+      : [...sentencesOf(auction), ...feeSentences(fees, auction.currency)];
     this.root.hidden = sentences.length === 0;
     const drawn = sentences.join('\n');
     if (drawn === this.#drawn) return;

@@ -62,11 +62,7 @@ export class GuestField extends Field {
     const number = /^#?(\d+)$/.exec(text)?.[1];
     if (text === '') return [];
     if (number !== undefined) return this.#guests.filter((one) => one.number === Number(number));
-    const words = wordsOf(text);
-    return this.#guests.filter(({ name }) => {
-      const parts = wordsOf(name ?? '');
-      return words.every((word) => parts.some((part) => part.startsWith(word)));
-    });
+    return this.#guests.filter(({ name }) => hasName(name ?? '', text));
   }
 
   async #update() {
@@ -74,6 +70,16 @@ export class GuestField extends Field {
     this.#guests = (await readAccounts()).filter(({ state }) => state !== 'deleted');
     this.draw();
   }
+}
+
+/**
+ * True if each word of the text begins a word of the name.
+ * @param {string} name
+ * @param {string} text
+ */
+export function hasName(name, text) {
+  const parts = wordsOf(name);
+  return wordsOf(text).every((word) => parts.some((part) => part.startsWith(word)));
 }
 
 /**

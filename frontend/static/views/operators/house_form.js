@@ -11,6 +11,7 @@ import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_
 import { isDarkEnough } from '../../state/house.js';
 import { texts } from '../../texts/staff_texts.js';
 import { ImageField } from '../selling/image_field.js';
+import { HouseBilling } from './house_billing.js';
 import { HouseChoices } from './house_choices.js';
 import { OperatorsHead } from './operators_head.js';
 
@@ -32,6 +33,7 @@ export class HouseForm {
     textField('payment', texts.room.payment, 3),
     textField('terms', texts.room.terms, 8),
   ];
+  #billing = new HouseBilling();
   #choices = new HouseChoices();
   #form;
   #status;
@@ -44,7 +46,7 @@ export class HouseForm {
     const form = element('form', { className: 'house-form', noValidate: true },
       this.#name.root, this.#logo.root,
       element('div', { className: 'field-row' }, this.#currency.root, this.#accent.root),
-      ...this.#texts.map(({ root }) => root), ...this.#choices.rows,
+      ...this.#texts.map(({ root }) => root), ...this.#billing.rows, ...this.#choices.rows,
       element('button', { className: 'button button-primary', textContent: texts.selling.save }),
       statusLine());
     this.#form = form;
@@ -85,6 +87,7 @@ export class HouseForm {
     this.#accent.control.value = profile.accent ?? USUAL_ACCENT;
     this.#logo.images = profile.logo === null ? [] : [{ large: profile.logo, small: profile.logo }];
     for (const { control } of this.#texts) control.value = profile[control.name];
+    this.#billing.show(profile);
     this.#choices.show(profile);
     this.#status.show('');
   }
@@ -95,6 +98,7 @@ export class HouseForm {
     return [
       isShort(this.#name, HOUSE_NAME_BYTES),
       this.#logo.check(),
+      this.#billing.check(),
       this.#currency.showProblem(/^([A-Za-z]{3})?$/.test(this.#currency.value.trim())
         ? null : texts.selling.currencyWanted),
       this.#accent.showProblem(isDarkEnough(this.#accent.value)
@@ -121,6 +125,7 @@ export class HouseForm {
       accent: accent === USUAL_ACCENT ? null : accent,
       logo: this.#logo.images[0]?.small ?? null,
       ...Object.fromEntries(this.#texts.map(({ control }) => [control.name, control.value.trim()])),
+      ...this.#billing.values,
       ...this.#choices.values,
     };
   }

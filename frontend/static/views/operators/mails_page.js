@@ -29,7 +29,7 @@ import { panelWithTable } from './table_panel.js';
 const KINDS = new Map([
   ['won', texts.mails.won], ['outbid', texts.mails.outbid], ['lost', texts.mails.withdrawn],
   ['offered', texts.mails.offered], ['unpaid', texts.mails.unpaid],
-  ['prolonged', texts.mails.prolonged],
+  ['prolonged', texts.mails.prolonged], ['invoice_issued', texts.mails.invoice],
 ]);
 
 export class MailsPage {

@@ -6,7 +6,8 @@ import { texts } from '../../texts/staff_texts.js';
 import { mayOpen } from '../views.js';
 
 const PAGES = {
-  sales: texts.staff.title, desk: texts.desk.title, settlement: texts.settlement.title,
+  sales: texts.staff.title, desk: texts.desk.title, checkout: texts.checkout.title,
+  report: texts.checkout.report, settlement: texts.settlement.title,
   people: texts.operators.people, cards: texts.operators.cards, poster: texts.operators.poster,
   labels: texts.room.labels,
   house: texts.room.house, mails: texts.mails.title, status: texts.operators.status,
@@ -34,7 +35,11 @@ export class OperatorsHead {
   }
 
   draw() {
-    for (const { name, link } of this.#links) link.hidden = !mayOpen(name, this.#identity);
+    // The desk finds the report in the checkout.
+    const isElsewhere = (name) => name === 'report' && mayOpen('checkout', this.#identity);
+    for (const { name, link } of this.#links) {
+      link.hidden = !mayOpen(name, this.#identity) || isElsewhere(name);
+    }
     this.#nav.hidden = this.#links.filter(({ link }) => !link.hidden).length < 2;
   }
 }

@@ -3,14 +3,15 @@
 import { readSettlement } from '../../connection/reads.js';
 import { Refresh } from '../../connection/refresh.js';
 import { RequestError } from '../../connection/requests.js';
+import { markLots } from '../../connection/staff_requests.js';
 import { changeAuction, write } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
-import { MARKS_A_REQUEST } from '../../limits.js';
+import { INVOICES_POLL_MS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { confirm } from '../../parts/confirmation.js';
 import { button } from '../../parts/controls.js';
-import { element, setText } from '../../parts/element.js';
+import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
@@ -49,6 +50,8 @@ export class SettlementPage {
   #list = element('div');
   #paper = element('div', { className: 'paper' });
   #winners = [];
+  #readAt = 0;
+  #isPoll = false;
   #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
 
   constructor(model) {
@@ -91,7 +94,14 @@ export class SettlementPage {
     this.#refresh.close();
   }
 
-  tick() {}
+  // Payments and marks in a sale are private, and have no events.
+  tick() {
+    if (document.hidden || performance.now() < this.#readAt + INVOICES_POLL_MS) return;
+    this.#readAt = performance.now();
+    if (!this.#winners.some(({ lots }) => lots.some((lot) => lot.sale_id))) return;
+    this.#isPoll = true;
+    this.#refresh.now();
+  }
 
   // Reads the winners again after the end of an auction, a mark of another operator, or the answer
   // to an offer.
@@ -109,13 +119,17 @@ export class SettlementPage {
 
   async #read() {
     const { id } = this.#sale;
+    const before = this.#isPoll ? JSON.stringify(this.#winners) : null;
+    this.#isPoll = false;
     const winners = await readSettlement(id);
     if (id !== this.#sale.id) return;
+    this.#readAt = performance.now();
     // Nobody owes anything for a rehearsal, so its lots are only in its own list.
     this.#winners = winners.map((winner) => (
       { ...winner, lots: winner.lots.filter((lot) => id !== null || !lot.rehearsal) }
     )).filter(({ lots }) => lots.length > 0);
-    this.#show();
+    // Drawing takes the focus from buttons without a name.
+    if (JSON.stringify(this.#winners) !== before) this.#show();
   }
 
   #show() {
@@ -126,10 +140,7 @@ export class SettlementPage {
     const wanted = searchable(this.#search.value.trim());
     const found = this.#winners.filter((winner) => CHOICES[this.#choice.value](winner)
       && searchable(`${winner.name} ${winner.bidder} ${winner.email ?? ''}`).includes(wanted));
-    const { activeElement } = document;
-    const focused = this.#list.contains(activeElement) ? activeElement.name : '';
-    this.#list.replaceChildren(...found.map((winner) => this.#winner(winner)));
-    if (focused) this.#list.querySelector(`[name="${CSS.escape(focused)}"]`)?.focus();
+    replaceKeepingFocus(this.#list, ...found.map((winner) => this.#winner(winner)));
   }
 
   #winner(winner) {
@@ -145,8 +156,8 @@ export class SettlementPage {
     table.show(lots.map((lot) => table.row([
       dataText(titleOf(lot, this.#model.store)),
       lot.price === undefined ? '' : formatMoney(lot.price, lot.currency ?? null),
-      isSold ? this.#mark(lot, 'paid', isPaid(lot)) : '',
-      isSold ? this.#mark(lot, 'collected', isCollected(lot)) : '',
+      isSold ? this.#mark(bidder, lot, 'paid', isPaid(lot)) : '',
+      isSold ? this.#mark(bidder, lot, 'collected', isCollected(lot)) : '',
       this.#next(lot),
     ])));
     const head = element('div', { className: 'panel-head' },
@@ -162,16 +173,17 @@ export class SettlementPage {
     const unpaid = winner.lots.filter((lot) => !isPaid(lot));
     const state = element('span', { textContent: unpaid.length === 0
       ? texts.settlement.paid : texts.settlement.owes(sumWords(unpaid)) });
-    const pay = button(texts.settlement.payAll, () => this.#change(unpaid, { paid: true }));
+    const pay = button(texts.settlement.payAll,
+      () => this.#change(unpaid, { bidder: winner.bidder, paid: true }));
     pay.name = `pay-${winner.bidder}`;
     pay.hidden = unpaid.length === 0;
     return [state, pay, button(texts.operators.print, () => this.#print([winner]))];
   }
 
-  #mark(lot, name, checked) {
+  #mark(bidder, lot, name, checked) {
     const box = element('input', { type: 'checkbox', name: `${name}-${lot.auction_id}`, checked });
     box.ariaLabel = `${texts.settlement[name]}: ${lot.name}`;
-    box.addEventListener('change', () => this.#change([lot], { [name]: box.checked }));
+    box.addEventListener('change', () => this.#change([lot], { bidder, [name]: box.checked }));
     return box;
   }
 
@@ -202,12 +214,7 @@ export class SettlementPage {
   }
 
   #change(lots, marks) {
-    return this.#send(async (onRetry) => {
-      for (let from = 0; from < lots.length; from += MARKS_A_REQUEST) {
-        const auctions = lots.slice(from, from + MARKS_A_REQUEST).map((lot) => lot.auction_id);
-        await write('POST', 'api/settlement', { auctions, ...marks }, onRetry);
-      }
-    });
+    return this.#send((onRetry) => markLots(lots.map((lot) => lot.auction_id), marks, onRetry));
   }
 
   // Returns the result in words.
@@ -235,6 +242,7 @@ export class SettlementPage {
       if (!(error instanceof RequestError)) throw error;
       showError(this.#status, error);
     }
+    this.#isPoll = false; // a refused mark must be drawn again
     await this.#refresh.now();
   }
 

@@ -20,11 +20,13 @@ import { noteRehearsal } from './next_steps.js';
 /** @typedef {{name: string, which: string, end: string, rehearsal: boolean}} Entries */
 
 const UNFINISHED = 'gavel.copy';
-const OF_SALE = ['currency', 'time_zone', 'interval_seconds', 'listed', 'defaults', 'terms'];
+const OF_SALE = [
+  'currency', 'time_zone', 'interval_seconds', 'listed', 'defaults', 'terms', 'fees',
+];
 const OF_LOT = [
   'name', 'description', 'category', 'images', 'starting_bid', 'estimate_low', 'estimate_high',
   'donor', 'seller', 'format', 'increments', 'proxy', 'retractions', 'soft_close', 'dutch',
-  'buy_now_price', 'buy_now_policy',
+  'buy_now_price', 'buy_now_policy', 'hammer_tax_percent',
 ];
 const KEY_WITH_OTHER_CONTENT = 422; // the lot was copied, and its original has changed since
 const TOO_OFTEN = 429;

@@ -16,6 +16,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../operators/house_choices.js';
 import { OperatorsHead } from '../operators/operators_head.js';
 import { RuleOptions } from '../selling/rule_options.js';
+import { FeeFields } from './fee_fields.js';
 
 /** @typedef {import('./sale_field.js').Sale & {terms?: string}} Sale */
 
@@ -42,6 +43,7 @@ export class SaleForm {
   #listed = check('listed', texts.staff.listed, true);
   #rehearsal = check('rehearsal', texts.staff.rehearsal);
   #rules;
+  #fees = new FeeFields();
   #button = element('button', { className: 'button button-primary' });
   #form;
   #status;
@@ -61,7 +63,7 @@ export class SaleForm {
       this.#heading, this.#name.root, row(this.#currency, this.#zone),
       row(this.#opens, this.#closes), this.#interval.root, this.#terms.root,
       element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
-      this.#listed.root, this.#rehearsal.root, this.#button, statusLine());
+      this.#fees.root, this.#listed.root, this.#rehearsal.root, this.#button, statusLine());
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -126,6 +128,7 @@ export class SaleForm {
       this.#listed.control.checked = sale.listed;
     }
     this.#rules.sale = sale;
+    this.#fees.show(sale);
     this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
     this.#opens.control.disabled = sale !== null && sale.state !== 'PREVIEW';
     this.#rehearsal.root.hidden = sale !== null;
@@ -163,6 +166,7 @@ export class SaleForm {
     const isCode = /^[A-Z]{3}$/.test(currency);
     this.#rules.saleCurrency = isCode ? currency : null;
     if (this.#id === null || this.#rules.differsFromSale) fields.defaults = this.#rules.read();
+    if (this.#fees.hasChanged) fields.fees = this.#fees.read(isCode ? currency : null);
     const isRight = [
       this.#name.showProblem(name === '' ? texts.staff.nameWanted : tooLong(name, SALE_NAME_BYTES)),
       this.#currency.showProblem(isCode ? null : texts.selling.currencyWanted),

@@ -82,7 +82,9 @@ export class SalePage {
       [texts.room.screen, hashOf(['screen'], query)],
       [texts.staff.enterBids, hashOf(['operators', 'desk'], query)],
       [texts.importing.results, hashOf(['operators', 'results'], query)],
-      [texts.staff.takePayments, hashOf(['operators', 'settlement'], query)],
+      [texts.staff.takePayments, hashOf(['operators', 'checkout'], query)],
+      [texts.checkout.consignors, hashOf(['operators', 'consignors'], query)],
+      [texts.checkout.report, hashOf(['operators', 'report'], query)],
     ].map(([textContent, href]) => element('a', { href, textContent })));
   }
 

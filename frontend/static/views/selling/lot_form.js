@@ -15,6 +15,7 @@ import { AmountField } from '../../parts/amount_field.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { PercentField } from '../../parts/percent_field.js';
 import { hashOf } from '../../parts/router.js';
 import { countCategories } from '../../state/list_order.js';
 import { loadJson, saveText } from '../../state/storage.js';
@@ -30,7 +31,7 @@ const NAME_SHOWN = 80;
 // These differ from lot to lot. The others stay for the next one.
 const OF_ONE_LOT = [
   'name', 'description', 'starting_bid', 'reserve', 'buy_now_price', 'estimate_low',
-  'estimate_high', 'donor', 'lot_number',
+  'estimate_high', 'donor', 'lot_number', 'hammer_tax_percent',
 ];
 
 export class LotForm {
@@ -44,6 +45,7 @@ export class LotForm {
   #number = new Field(texts.selling.lotNumber, element('input', {
     name: 'lot_number', autocomplete: 'off', maxLength: 16,
   }));
+  #tax = new PercentField(texts.fees.hammerTax, 'hammer_tax_percent', texts.fees.lotTaxHint);
   #images = new ImageField();
   #name = new Field(texts.selling.name, element('input', { name: 'name', autocomplete: 'off' }));
   #category;
@@ -75,7 +77,7 @@ export class LotForm {
       this.#images.root, this.#name.root, this.#number.root, this.#category.root,
       this.#categories, this.#description.root,
       element('div', { className: 'field-row' }, this.#start.root, this.#end.root),
-      ...this.#catalogue.nodes, this.#options.root,
+      ...this.#catalogue.nodes, this.#tax.root, this.#options.root,
       element('div', { className: 'form-end' }, this.#button, statusLine(), this.#link));
     this.root = element('div', { className: 'lot-form' }, this.#form, this.#preview.root);
     this.#status = new FormStatus(this.#form);
@@ -188,6 +190,8 @@ export class LotForm {
       this.#end.control.value = this.#sale === null ? localTimeOf(eveningAfter(now, DAYS)) : '';
     }
     this.#number.root.hidden = this.#sale === null;
+    const hasFees = Object.keys(this.#sale?.fees ?? {}).length > 0 || this.#tax.value !== '';
+    this.#tax.root.hidden = this.#sale === null || !hasFees || !this.#model.identity.isOperator;
     this.#number.setHint(this.#purpose.kind === 'edit' ? '' : texts.selling.lotNumberHint);
     this.#options.root.dispatchEvent(new Event('input')); // shows the fields that exist now
     this.#update();
@@ -302,6 +306,7 @@ export class LotForm {
     const start = this.#start.read({ currency });
     const { at, problem } = this.#readEnd();
     const number = this.#sale === null ? '' : this.#number.value.trim();
+    const tax = this.#tax.root.hidden ? null : this.#tax.read();
     const right = [
       this.#images.check(),
       this.#number.showProblem(number === '' || LOT_NUMBER.test(number)
@@ -309,7 +314,7 @@ export class LotForm {
       this.#name.showProblem(name === '' ? texts.selling.nameWanted : tooLong(name, NAME_BYTES)),
       this.#category.showProblem(tooLong(category, CATEGORY_BYTES)),
       this.#description.showProblem(tooLong(description, DESCRIPTION_BYTES)),
-      start !== undefined,
+      start !== undefined, tax !== undefined,
       this.#end.showProblem(problem),
     ].every(Boolean);
     const rules = this.#options.read();
@@ -319,6 +324,7 @@ export class LotForm {
     for (const [field, value] of Object.entries(catalogue)) {
       if (value !== null || this.#purpose.kind === 'edit') fields[field] = value;
     }
+    if (tax !== null || this.#purpose.kind === 'edit') fields.hammer_tax_percent = tax;
     if (number !== '') fields.lot_number = number;
     if (category !== '' || this.#purpose.kind === 'edit') fields.category = category;
     if (at !== null || this.#purpose.kind === 'edit') fields.closes_at = at;
@@ -353,6 +359,7 @@ function valuesOf(raw, kind) {
   if (kind === 'edit') {
     values.closes_at = raw.closing_time === 0 ? '' : localTimeOf(raw.closing_time);
     values.lot_number = raw.lot_number ?? '';
+    values.hammer_tax_percent = String(raw.hammer_tax_percent ?? '');
     values.seller = raw.seller ?? '';
     values.reserve = raw.reserve === null ? '' : formatForField(raw.reserve, raw.currency ?? null);
   }

@@ -6,14 +6,19 @@ import { RequestError } from '../../connection/requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { element, setText } from '../../parts/element.js';
+import { costWords } from '../../parts/fee_words.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
+import { feesOf } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
+import { OwnPapers } from './own_papers.js';
+import { clearPapers } from './papers.js';
 import { statement } from './statement.js';
 
 export class PurchasesPage {
   title = texts.settlement.purchases;
   #model;
+  #papers;
   #status = statusLine();
   #offers = element('div');
   #statement = element('div');
@@ -25,12 +30,16 @@ export class PurchasesPage {
 
   constructor(model) {
     this.#model = model;
-    this.#print.addEventListener('click', () => window.print());
+    this.#papers = new OwnPapers(model, () => this.#show());
+    this.#print.addEventListener('click', () => {
+      clearPapers();
+      window.print();
+    });
     this.root = element('div', { className: 'view sheet paper-view' },
       element('a', { className: 'back', href: '#/mine', textContent: `← ${texts.receipts.back}` }),
       element('div', { className: 'paper' },
         element('h2', { className: 'page-title', textContent: texts.settlement.purchases }),
-        this.#statement),
+        this.#papers.root, this.#statement),
       this.#offers, this.#status, this.#print);
     model.identity.listen((renamed) => { if (renamed) this.#refresh.now(); });
     model.house.listen(() => this.#show());
@@ -39,15 +48,18 @@ export class PurchasesPage {
 
   open() {
     this.#refresh.open();
+    this.#papers.open();
   }
 
   close() {
     this.#refresh.close();
+    this.#papers.close();
+    clearPapers();
   }
 
   tick() {}
 
-  // Each mark and each offer is a change of an auction.
+  // Each offer, and each mark outside a sale, is a change of an auction.
   draw({ ids }) {
     const lots = this.#answer?.winners.flatMap((winner) => winner.lots) ?? [];
     const offers = this.#answer?.offers ?? [];
@@ -67,9 +79,11 @@ export class PurchasesPage {
 
   #show() {
     if (this.#answer === null) return;
-    const lots = this.#answer.winners.flatMap((winner) => winner.lots);
+    const won = this.#answer.winners.flatMap((winner) => winner.lots);
+    // An account has an invoice for the lots of each sale.
+    const lots = won.filter((lot) => !lot.sale_id || this.#model.identity.account === null);
     this.#print.hidden = lots.length === 0;
-    this.#statement.replaceChildren(...(lots.length === 0
+    this.#statement.replaceChildren(...(won.length === 0 && this.#papers.isEmpty
       ? [element('p', { className: 'empty', textContent: texts.settlement.nothingWon })]
       : this.#statements(lots)));
     this.#offers.replaceChildren(...this.#answer.offers.map((lot) => this.#offer(lot)));
@@ -78,6 +92,7 @@ export class PurchasesPage {
   // One for each sale, the newest first, and one for the lots without a sale.
   #statements(lots) {
     const { sales } = this.#model;
+    if (lots.length === 0) return [];
     const saleOf = (lot) => sales.find(lot.sale_id ?? null) ?? null;
     if (lots.every((lot) => saleOf(lot) === null)) return [statement(lots, this.#model)];
     return [null, ...sales.all].reverse().flatMap((sale) => {
@@ -90,6 +105,9 @@ export class PurchasesPage {
 
   #offer(lot) {
     const { price, ends_at: end } = lot.settlement.offer;
+    const { currency = null, auction_id: id } = lot;
+    const { store, sales } = this.#model;
+    const cost = costWords(price, feesOf(store.auction(id) ?? lot, sales), currency);
     const answer = (name, textContent, className) => {
       const button = element('button', { className, type: 'button', textContent });
       button.addEventListener('click', () => this.#answerOffer(lot, name));
@@ -98,7 +116,7 @@ export class PurchasesPage {
     return element('section', { className: 'panel lot-offer' },
       element('h3', { className: 'data', textContent: lot.name }),
       element('p', { textContent: texts.settlement.offered(
-        formatMoney(price, lot.currency ?? null), formatFullTime(end)) }),
+        cost ?? formatMoney(price, currency), formatFullTime(end)) }),
       element('div', { className: 'table-end' },
         answer('accept', texts.settlement.accept, 'button button-primary'),
         answer('decline', texts.settlement.decline, 'button')));
@@ -115,6 +133,7 @@ export class PurchasesPage {
       if (!(error instanceof RequestError)) throw error;
       showError(this.#status, error);
     }
+    this.#papers.refresh();
     this.#refresh.now();
   }
 }

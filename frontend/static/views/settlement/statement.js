@@ -15,13 +15,16 @@ export function statement(lots, { store, house }) {
     { name: texts.settlement.state }, { name: texts.settlement.price, isNumber: true },
   ]);
   table.show(lots.map((lot) => table.row([
-    dataText(titleOf(lot, store)), stateOf(lot), formatMoney(lot.price, lot.currency ?? null),
+    dataText(titleOf(lot, store)), isPrivate(lot) ? '' : stateOf(lot),
+    formatMoney(lot.price, lot.currency ?? null),
   ])));
   const owed = lots.filter((lot) => !isPaid(lot));
+  const sum = owed.length === 0 ? texts.settlement.allPaid : texts.settlement.toPay(sumWords(owed));
   const { payment, opening_hours: hours } = house.profile;
   return element('div', { className: 'statement' }, table.root,
-    element('p', { className: 'statement-sum', textContent: owed.length === 0
-      ? texts.settlement.allPaid : texts.settlement.toPay(sumWords(owed)) }),
+    element('p', {
+      className: 'statement-sum', textContent: lots.some(isPrivate) ? texts.invoice.atDesk : sum,
+    }),
     ...[payment, hours].filter((text) => text !== '').map((textContent) => (
       element('p', { className: 'house-text data', textContent }))));
 }
@@ -34,6 +37,11 @@ export function sumWords(lots) {
 export function titleOf({ auction_id: id, name, lot_number: inSale }, store) {
   const number = inSale || lotNumberOf(store.auction(id) ?? {});
   return number === '' ? name : `${number}. ${name}`;
+}
+
+// Without an account, nobody can see the fees and payments for a lot of a sale.
+function isPrivate(lot) {
+  return lot.sale_id !== undefined && lot.owed === undefined;
 }
 
 function stateOf(lot) {

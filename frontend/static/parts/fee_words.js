@@ -1,0 +1,54 @@
+// The fees of a sale, and a price with these fees, in words.
+
+import { formatMoneyBriefly, formatPercent } from '../format/locale.js';
+import { costOf } from '../state/fees.js';
+import { texts } from '../texts/texts.js';
+
+/** @typedef {import('../state/fees.js').Fees} Fees */
+
+const money = /** @type {(amount: number, currency: string | null) => string} */ (
+  formatMoneyBriefly);
+
+/**
+ * "£100, £124 with premium and tax"; null if nothing is added to the price.
+ * @param {number} price
+ * @param {Fees} fees
+ * @param {string | null} currency
+ * @returns {string | null}
+ */
+export function costWords(price, fees, currency) {
+  if (!Number.isFinite(price)) return null;
+  const { premium, tax, total } = costOf(price, fees, currency);
+  if (premium === 0 && tax === 0) return null;
+  const withPremium = tax === 0 ? texts.invoice.withPremium : texts.invoice.withBoth;
+  return (premium === 0 ? texts.invoice.withTax : withPremium)(
+    money(price, currency), money(total, currency));
+}
+
+/**
+ * "20% up to £1,000, 15% above"
+ * @param {import('../state/fees.js').Tier[]} tiers
+ * @param {string | null} currency
+ */
+export function tierWords(tiers, currency) {
+  return tiers.map(({ below, percent }, i) => {
+    const rate = formatPercent(percent);
+    if (below === undefined) return i === 0 ? rate : texts.invoice.tierAbove(rate);
+    return texts.invoice.tierUpTo(rate, money(below, currency));
+  }).join(', ');
+}
+
+/**
+ * @param {Fees} fees
+ * @param {string | null} currency
+ * @returns {string[]}
+ */
+export function feeSentences(fees, currency) {
+  const { premium = [], premium_tax_percent: onPremium, hammer_tax_percent: onHammer } = fees;
+  const hasPremium = premium.some(({ percent }) => percent > 0);
+  return [
+    hasPremium && texts.invoice.premiumRule(tierWords(premium, currency)),
+    hasPremium && onPremium && texts.invoice.premiumTaxRule(formatPercent(onPremium)),
+    onHammer && texts.invoice.hammerTaxRule(formatPercent(onHammer)),
+  ].filter(Boolean);
+}

@@ -1,0 +1,63 @@
+// The cost of a lot for its buyer, rounded as in services/auction/rules/invoice_sums.h. Invoices
+// have the server's sums; this is for prices that nobody has bid yet.
+
+import { decimalsOf } from '../format/locale.js';
+import { AMOUNT_DECIMALS } from '../limits.js';
+
+/** @typedef {{below?: number, percent: number}} Tier */
+/**
+ * @typedef {object} Fees of a sale; only the staff gets the last three
+ * @property {Tier[]} [premium]
+ * @property {number} [premium_tax_percent]
+ * @property {number} [hammer_tax_percent]
+ * @property {Tier[]} [commission]
+ * @property {number} [lot_fee]
+ * @property {number} [commission_tax_percent]
+ */
+
+const UNITS_IN_ONE = 10 ** AMOUNT_DECIMALS;
+const HUNDRED_PERCENT = 100_000n;
+
+const unitsOf = (/** @type {number} */ amount) => BigInt(Math.round(amount * UNITS_IN_ONE));
+const rateOf = (/** @type {number} */ percent) => BigInt(Math.round(percent * 1_000));
+
+/**
+ * Those of the sale, with the lot's own tax rate.
+ * @param {{sale_id?: string | null, hammer_tax_percent?: number | null}} lot
+ * @param {import('./sales.js').Sales} sales
+ * @returns {Fees}
+ */
+export function feesOf(lot, sales) {
+  const fees = sales.find(lot.sale_id ?? null)?.fees ?? {};
+  return { ...fees, hammer_tax_percent: lot.hammer_tax_percent ?? fees.hammer_tax_percent };
+}
+
+/**
+ * @param {number} price
+ * @param {Fees} fees
+ * @param {string | null} currency
+ * @returns {{premium: number, tax: number, total: number}}
+ */
+export function costOf(price, fees, currency) {
+  const step = 10n ** BigInt(AMOUNT_DECIMALS - decimalsOf(currency));
+  const divisor = HUNDRED_PERCENT * step;
+  const rounded = (/** @type {bigint} */ product) => ((product + divisor / 2n) / divisor) * step;
+  const hammer = unitsOf(price);
+  let product = 0n;
+  let from = 0n;
+  for (const { below = price, percent } of fees.premium ?? []) {
+    const to = unitsOf(Math.min(below, price));
+    product += (to - from) * rateOf(percent);
+    from = to;
+  }
+  const premium = rounded(product);
+  const onHammer = rateOf(fees.hammer_tax_percent ?? 0);
+  const onPremium = rateOf(fees.premium_tax_percent ?? 0);
+  // Tax is rounded once for each rate.
+  const tax = onHammer === onPremium ? rounded((hammer + premium) * onHammer)
+    : rounded(hammer * onHammer) + rounded(premium * onPremium);
+  const amountOf = (/** @type {bigint} */ units) => Number(units) / UNITS_IN_ONE;
+  return {
+    premium: amountOf(premium), tax: amountOf(tax), total: amountOf(hammer + premium + tax),
+  };
+}

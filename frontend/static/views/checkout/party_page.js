@@ -1,0 +1,175 @@
+// Lists the buyers or the consignors of a sale, and opens one of them by number or name.
+
+import { read, RequestError } from '../../connection/requests.js';
+import { salePath } from '../../connection/writes.js';
+import { formatWhole } from '../../format/locale.js';
+import { BIDDER_BYTES, BUYERS_SHOWN, REQUEST_TIMEOUT_MS } from '../../limits.js';
+import { button, textInput } from '../../parts/controls.js';
+import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { texts } from '../../texts/staff_texts.js';
+import { hasName } from '../desk/guest_field.js';
+import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { printPapers } from '../settlement/papers.js';
+import { CheckoutFrame } from './checkout_frame.js';
+import { PartyPanel } from './party_panel.js';
+
+/** @typedef {import('../settlement/bill_tables.js').Paper} Paper */
+
+const NUMBER = /^#?0*(\d{1,15})$/;
+
+export class PartyPage {
+  #kind;
+  #frame;
+  #search;
+  #list = element('div');
+  #actions = element('div', { className: 'bill-actions' },
+    button(texts.settlement.printAll, () => this.#printAll()), statusLine());
+  /** @type {Paper[] | null} without their lines; null until they are read */
+  #parties = null;
+  #opened = 0;
+
+  status = new FormStatus(this.#actions);
+
+  /**
+   * @param {import('../sales/sale_field.js').Model} model
+   * @param {import('./party_panel.js').Kind} kind
+   */
+  constructor(model, kind) {
+    this.#kind = kind;
+    this.title = kind.title;
+    this.#search = new Field(kind.party, textInput('party', {
+      maxLength: BIDDER_BYTES, enterKeyHint: 'search',
+    }), texts.checkout.findHint);
+    this.panel = new PartyPanel(model, kind, {
+      changed: () => this.#frame.refresh(), finished: () => this.#goToSearch(),
+    });
+    this.#frame = new CheckoutFrame(model, kind.page, {
+      member: kind.list, query: '?lines=0', show: (parties) => this.#take(parties),
+    });
+    const form = element('form', { className: 'party-search', noValidate: true },
+      this.#search.root);
+    form.addEventListener('input', () => this.#drawList());
+    form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      this.#open(() => this.#wanted());
+    });
+    this.#frame.body.className = 'parties';
+    this.#frame.body.append(form, this.panel.root,
+      element('div', { className: 'party-list' }, this.#list, this.#actions));
+    this.root = this.#frame.root;
+  }
+
+  /** The path of the list. */
+  get path() { return `${salePath(this.#frame.sale?.id)}/${this.#kind.list}`; }
+
+  /** @param {{query: URLSearchParams}} address */
+  open({ query }) {
+    this.#frame.open(query);
+    // After the heading of a new view has got the focus.
+    queueMicrotask(() => this.#goToSearch());
+  }
+
+  close() {
+    this.#frame.close();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#frame.draw();
+  }
+
+  /** @param {HTMLElement} action a button for all parties */
+  addAction(action) {
+    this.#actions.prepend(action);
+  }
+
+  /** @param {Paper[] | null} parties null for another sale */
+  #take(parties) {
+    this.#parties = parties;
+    if (parties === null) {
+      this.#opened += 1;
+      this.panel.close();
+      this.status.show('');
+      this.#search.control.value = '';
+      this.#search.clear();
+    } else this.panel.compareWith(parties);
+    this.#drawList();
+  }
+
+  /** A number must be exact: 1 does not find 12. */
+  get #found() {
+    const text = this.#search.value.trim();
+    const number = NUMBER.exec(text)?.[1];
+    return (this.#parties ?? []).filter(({ account, name, bidder }) => (
+      number === undefined ? hasName(name ?? bidder, text) : String(account ?? bidder) === number));
+  }
+
+  #drawList() {
+    const { title, party, none } = this.#kind;
+    const found = this.#found.sort((a, b) => Number(a.balance === 0) - Number(b.balance === 0));
+    const rows = found.slice(0, BUYERS_SHOWN).map((one) => {
+      const link = button(partyWords(one), () => this.#open(async () => one.account ?? one.bidder),
+        'link-button data');
+      link.name = `party-${one.bidder}`;
+      return [link, moneyOf(one.balance, one.currency)];
+    });
+    let note = this.#parties?.length === 0 ? none : '';
+    if (found.length > rows.length) {
+      note = texts.checkout.firstShown(formatWhole(rows.length), formatWhole(found.length));
+    }
+    this.#actions.hidden = !this.#parties?.length;
+    replaceKeepingFocus(this.#list,
+      rows.length === 0 ? '' : billTable(title, [party, texts.invoice.balance], rows),
+      element('p', { className: 'empty', textContent: note }));
+  }
+
+  /**
+   * The server also knows the numbers of guests who have bought nothing.
+   * @returns {Promise<string | number>}
+   */
+  async #wanted() {
+    const text = this.#search.value.trim();
+    const number = NUMBER.exec(text)?.[1];
+    if (number !== undefined) return number;
+    if (text === '') throw new RequestError(texts.checkout.findHint);
+    // Somebody with the same name may have won since the last poll.
+    const opened = this.#opened;
+    const answer = await read(`${this.path}?lines=0`);
+    if (opened === this.#opened) this.#take(answer[this.#kind.list]);
+    const found = this.#found;
+    if (found.length === 1) return found[0].account ?? found[0].bidder;
+    throw new RequestError(found.length === 0 ? texts.desk.noGuest : texts.desk.severalGuests);
+  }
+
+  /** @param {() => Promise<string | number>} find */
+  async #open(find) {
+    this.#opened += 1;
+    const opened = this.#opened;
+    this.panel.close();
+    this.#search.clear();
+    try {
+      const party = await find();
+      if (opened === this.#opened) await this.panel.open(this.#frame.sale?.id ?? '', party);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (opened !== this.#opened) return;
+      this.#search.showProblem(error.status === 404 ? texts.desk.noGuest : error.message);
+      this.#goToSearch();
+    }
+  }
+
+  #goToSearch() {
+    this.#search.control.focus();
+    this.#search.control.select();
+  }
+
+  #printAll() {
+    this.status.follow(async () => {
+      const answer = await read(this.path, { timeoutMs: REQUEST_TIMEOUT_MS });
+      await printPapers(answer[this.#kind.list].flatMap(this.#kind.pages));
+    }, () => '');
+  }
+}

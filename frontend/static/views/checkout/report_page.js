@@ -1,0 +1,150 @@
+// The treasurer's report of a sale: on the screen, on paper and as CSV, all from the same sections.
+
+import { CSV_BEGIN, csvLine } from '../../format/csv.js';
+import { formatPercent, formatWhole } from '../../format/locale.js';
+import { button } from '../../parts/controls.js';
+import { element, setText } from '../../parts/element.js';
+import { saleNameOf } from '../../parts/sale_words.js';
+import { saveFile } from '../../parts/save_file.js';
+import { dataText } from '../../parts/table.js';
+import { texts } from '../../texts/staff_texts.js';
+import { billTable, FREE_LINES, METHODS, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { letter, printPapers } from '../settlement/papers.js';
+import { CheckoutFrame } from './checkout_frame.js';
+
+/** @typedef {import('../settlement/bill_tables.js').Row} Row */
+/** @typedef {Row & Record<'taxes' | 'methods' | 'open_balances', Row[]>} Report */
+/** @typedef {{heads: string[], rows: any[][], sums?: any[][]}} Section a row: words, amounts */
+
+export class ReportPage {
+  title = texts.checkout.report;
+  #model;
+  #frame;
+  /** @type {Report | null} */
+  #report = null;
+  #headline = element('p', { className: 'headline' });
+  #tables = element('div', { className: 'report' });
+  #actions = element('div', { className: 'bill-actions' },
+    button(texts.settlement.csv, () => this.#save()),
+    button(texts.operators.print, () => this.#print()));
+
+  /** @param {import('../sales/sale_field.js').Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#frame = new CheckoutFrame(model, 'report', {
+      member: 'report', show: (report) => this.#show(report),
+    });
+    this.#frame.body.append(this.#headline, this.#actions, this.#tables);
+    this.root = this.#frame.root;
+  }
+
+  /** @param {{query: URLSearchParams}} address */
+  open({ query }) {
+    this.#frame.open(query);
+  }
+
+  close() {
+    this.#frame.close();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#frame.draw();
+  }
+
+  /** @param {Report | null} report */
+  #show(report) {
+    this.#report = report;
+    this.#actions.hidden = report === null;
+    setText(this.#headline, report === null ? texts.shell.loading : summaryOf(report));
+    this.#tables.replaceChildren(...(report === null ? [] : tablesOf(report)));
+  }
+
+  #save() {
+    const [report, { sale }] = [this.#report, this.#frame];
+    if (report === null || sale === null) return;
+    const lines = [
+      [texts.invoice.sale, saleNameOf(sale)], [texts.staff.currency, report.currency],
+      ...sectionsOf(report).flatMap(({ heads, rows, sums = [] }) => [[], heads, ...rows, ...sums]),
+    ];
+    // With lines of one length, a spreadsheet recognises the separator.
+    const width = lines.reduce((most, { length }) => Math.max(most, length), 0);
+    const text = lines.map((cells) => csvLine(Array.from({ length: width }, (_, i) => cells[i])));
+    saveFile(new Blob([CSV_BEGIN, ...text], { type: 'text/csv' }), texts.checkout.reportFile);
+  }
+
+  #print() {
+    const [report, { sale }] = [this.#report, this.#frame];
+    if (report === null || sale === null) return;
+    const paper = { sale_id: sale.id, sale_name: sale.name, rehearsal: sale.rehearsal };
+    printPapers([letter(this.#model, { title: this.title, paper },
+      element('p', { textContent: summaryOf(report) }), ...tablesOf(report))]);
+  }
+}
+
+/** @param {Report} report */
+function summaryOf({ open_balances: { length }, unissued }) {
+  const open = length === 0 ? texts.checkout.noneOpen
+    : texts.checkout.someOpen(formatWhole(length));
+  return unissued === 0 ? open : `${open} ${texts.checkout.unissued(formatWhole(unissued))}`;
+}
+
+/** @param {Report} report */
+function tablesOf(report) {
+  const cellsOf = (/** @type {any[]} */ [words, ...amounts]) => (
+    [dataText(words), ...amounts.map((amount) => moneyOf(amount, report.currency))]);
+  return sectionsOf(report).map(({ heads, rows, sums = [] }) => {
+    // A table with many columns scrolls on phones, also by keyboard.
+    const box = element('div', { className: 'report-table' },
+      billTable(heads[0], heads, rows.map(cellsOf), sums.map(cellsOf)));
+    if (heads.length > 3) box.tabIndex = 0;
+    return box;
+  });
+}
+
+/**
+ * Fees that the sale does not have are left out.
+ * @param {Report} report
+ * @returns {Section[]}
+ */
+function sectionsOf(report) {
+  const { consignors, taxes, methods } = report;
+  const { amount, hammer, total, balance } = texts.invoice;
+  const unlessZero = (/** @type {any[][]} */ ...rows) => (
+    rows.filter(([, ...amounts]) => amounts.some((one) => one !== 0)));
+  const openOf = (/** @type {string} */ role) => report.open_balances
+    .filter(({ as }) => as === role).map((open) => [partyWords(open), open.balance]);
+  return [{
+    heads: [texts.checkout.buyers, amount],
+    rows: [[hammer, report.hammer], ...unlessZero([texts.checkout.premium, report.premium],
+      ...Object.entries(FREE_LINES).map(([kind, words]) => [words, report[kind]]),
+      [texts.checkout.tax, report.tax])],
+    sums: [[total, report.total], [texts.settlement.paid, report.paid], [balance, report.balance]],
+  }, {
+    heads: [texts.checkout.consignors, amount],
+    rows: unlessZero([hammer, consignors.hammer],
+      [texts.invoice.commission, -consignors.commission], [texts.checkout.tax, -consignors.tax]),
+    sums: [
+      [total, consignors.total], [texts.checkout.paidOutSum, consignors.paid],
+      [balance, consignors.balance],
+    ],
+  }, {
+    heads: [texts.room.house, amount],
+    rows: [[texts.checkout.income, report.income], [texts.checkout.cashBox, report.cash]],
+  }, {
+    heads: [texts.checkout.byRate, texts.checkout.net, texts.checkout.tax],
+    rows: taxes.every(({ percent }) => percent === 0) ? []
+      : taxes.map(({ percent, net, tax }) => [formatPercent(percent), net, tax]),
+  }, {
+    heads: [
+      texts.checkout.byMethod, texts.checkout.received, texts.checkout.refunded,
+      texts.checkout.paidOutSum, texts.checkout.remains,
+    ],
+    rows: unlessZero(...methods.map((one) => (
+      [METHODS[one.method], one.received, one.refunded, one.paid_out, one.net]))),
+  },
+  { heads: [texts.checkout.openOfBuyers, amount], rows: openOf('buyer') },
+  { heads: [texts.checkout.openOfConsignors, amount], rows: openOf('consignor') },
+  ].filter(({ rows }) => rows.length > 0);
+}

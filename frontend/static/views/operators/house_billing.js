@@ -1,0 +1,70 @@
+// The fields of the house form that invoices need: address, tax number, payment link and IBAN.
+
+import { bytesOf } from '../../format/text.js';
+import { ADDRESS_BYTES, HOUSE_NAME_BYTES } from '../../limits.js';
+import { textInput } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { texts } from '../../texts/staff_texts.js';
+
+export class HouseBilling {
+  #fields = {
+    address: new Field(texts.invoice.address, element('textarea', { name: 'address', rows: 3 }),
+      texts.fees.addressHint),
+    tax_number: new Field(texts.invoice.taxNumber, textInput('tax_number')),
+    iban: new Field(texts.invoice.iban, textInput('iban', { maxLength: 50 }), texts.fees.ibanHint),
+    payment_link: new Field(texts.fees.link, textInput('payment_link', {
+      inputMode: 'url', maxLength: ADDRESS_BYTES,
+    }), texts.fees.linkHint),
+  };
+
+  rows = [
+    this.#fields.address.root,
+    element('div', { className: 'field-row' },
+      this.#fields.tax_number.root, this.#fields.iban.root),
+    this.#fields.payment_link.root,
+  ];
+
+  /** @param {Record<string, any>} profile */
+  show(profile) {
+    for (const [name, field] of Object.entries(this.#fields)) {
+      field.control.value = profile[name];
+      field.clear();
+    }
+  }
+
+  /**
+   * The members of the profile that are set.
+   * @returns {Record<string, string>}
+   */
+  get values() {
+    return Object.fromEntries(Object.entries(this.#fields).map(([name, { value }]) => (
+      [name, name === 'iban' ? value.replace(/\s/g, '').toUpperCase() : value.trim()]
+    )).filter(([, value]) => value !== ''));
+  }
+
+  /** Returns false after showing the problems. */
+  check() {
+    const { address = '', tax_number: number = '', iban, payment_link: link } = this.values;
+    const tooLong = (/** @type {string} */ text, /** @type {number} */ most) => (
+      bytesOf(text).length > most ? texts.selling.tooLong : null);
+    const fields = this.#fields;
+    return [
+      fields.address.showProblem(tooLong(address, ADDRESS_BYTES)),
+      fields.tax_number.showProblem(tooLong(number, HOUSE_NAME_BYTES)),
+      fields.iban.showProblem(!iban || isIban(iban) ? null : texts.fees.ibanWanted),
+      fields.payment_link.showProblem(!link || /^https:\/\/[!-~]+$/.test(link)
+        ? null : texts.fees.linkWanted),
+    ].every(Boolean);
+  }
+}
+
+/**
+ * The check digits of ISO 13616.
+ * @param {string} text
+ */
+function isIban(text) {
+  if (!/^[A-Z]{2}\d{2}[A-Z\d]{11,30}$/.test(text)) return false;
+  const digits = [...text.slice(4), ...text.slice(0, 4)].map((sign) => parseInt(sign, 36));
+  return BigInt(digits.join('')) % 97n === 1n;
+}

@@ -1,0 +1,204 @@
+// The user's invoices and statements. They are private and have no events, so they are polled.
+
+import { Poll } from '../../connection/poll.js';
+import { RequestError } from '../../connection/requests.js';
+import { paperPath, write } from '../../connection/writes.js';
+import { INVOICES_POLL_MS } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { button } from '../../parts/button.js';
+import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { showStatus, statusLine } from '../../parts/form_status.js';
+import { texts } from '../../texts/texts.js';
+import { askForAddress } from './address_dialog.js';
+import {
+  chargesTable, documentWords, moneyOf, paymentsTable, proceedsTable,
+} from './bill_tables.js';
+import {
+  factList, ibanWords, invoicePages, printPapers, saleWords, statementPage, textBlock,
+} from './papers.js';
+import { codeFigure, readPaymentCodes } from './payment_codes.js';
+
+/** @typedef {import('./bill_tables.js').Paper} Paper */
+/** @typedef {import('./payment_codes.js').Code} Code */
+/** @typedef {{invoices: Paper[], statements: Paper[]}} Answer */
+
+export class OwnPapers {
+  #model;
+  #onChange;
+  #status = statusLine();
+  #list = element('div');
+  /** @type {Answer} */
+  #answer = { invoices: [], statements: [] };
+  /** @type {Map<Paper, Code[]>} of the invoices in #answer */
+  #codes = new Map();
+  #isOpen = false;
+  #poll = new Poll('api/me/invoices', {
+    isAnswer: (/** @type {any} */ answer) => (
+      Array.isArray(answer.invoices) && Array.isArray(answer.statements)),
+    show: (/** @type {Answer | null | undefined} */ answer) => this.#take(answer),
+    pauseMs: INVOICES_POLL_MS,
+  });
+
+  root = element('div', {}, this.#status, this.#list);
+
+  /**
+   * @param {import('./bill_tables.js').Model} model
+   * @param {() => void} onChange
+   */
+  constructor(model, onChange) {
+    this.#model = model;
+    this.#onChange = onChange;
+    let number = model.identity.account?.number;
+    model.identity.listen(() => {
+      if (number === model.identity.account?.number) return;
+      number = model.identity.account?.number;
+      this.#take(undefined);
+      this.refresh();
+    });
+    model.house.listen(() => this.#draw());
+  }
+
+  get isEmpty() { return this.#answer.invoices.length + this.#answer.statements.length === 0; }
+
+  open() {
+    this.#isOpen = true;
+    this.refresh();
+  }
+
+  close() {
+    this.#isOpen = false;
+    this.refresh();
+  }
+
+  refresh() {
+    this.#poll.stop();
+    if (this.#isOpen && this.#model.identity.account !== null) this.#poll.start();
+  }
+
+  /** @param {Answer | null | undefined} answer see Poll */
+  #take(answer = { invoices: [], statements: [] }) {
+    showStatus(this.#status, answer === null ? texts.errors.unreachable : '', 'refused');
+    if (answer === null) return;
+    if (JSON.stringify(answer) !== JSON.stringify(this.#answer)) {
+      this.#answer = answer;
+      this.#codes = new Map();
+      this.#draw();
+      this.#onChange();
+    }
+    this.#readCodes();
+  }
+
+  async #readCodes() {
+    const codes = this.#codes;
+    const open = this.#answer.invoices.filter((one) => one.balance > 0 && !codes.has(one));
+    try {
+      for (const invoice of open) {
+        codes.set(invoice, await readPaymentCodes(invoice));
+        if (codes.get(invoice)?.length) this.#draw();
+      }
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error; // the next poll tries again
+    }
+  }
+
+  #draw() {
+    replaceKeepingFocus(this.#list, ...this.#answer.invoices.map((one) => this.#invoice(one)),
+      ...this.#answer.statements.map((one) => this.#statement(one)));
+  }
+
+  /** @param {Paper} invoice */
+  #invoice(invoice) {
+    const { currency, balance, documents } = invoice;
+    const model = this.#model;
+    const titles = documents.map(documentWords);
+    const { payment, opening_hours: hours } = model.house.profile;
+    return section(invoice, invoice.needs_issue ? [...titles, texts.invoice.preliminary] : titles,
+      balanceWords(balance, currency, texts.settlement.allPaid),
+      ...(balance > 0 ? this.#waysToPay(invoice) : []),
+      chargesTable(invoice, currency, (line) => (line.collected_at === undefined ? []
+        : [' ', element('span', { className: 'badge', textContent: texts.settlement.collected })])),
+      invoice.payments.length + documents.length === 0 ? '' : paymentsTable(invoice, model),
+      ...textBlock(balance > 0 ? payment : ''), ...textBlock(hours),
+      this.#actions(invoice, 'invoice', () => invoicePages(invoice, model),
+        [texts.invoice.donate, () => askForDonation(invoice)]));
+  }
+
+  /** @param {Paper} invoice */
+  #waysToPay(invoice) {
+    const codes = this.#codes.get(invoice) ?? [];
+    const href = codes.find(({ kind, text }) => kind === 'link' && /^https:/.test(text))?.text;
+    const { iban } = this.#model.house.profile;
+    return [
+      href === undefined ? '' : element('a', {
+        className: 'button button-primary', href, target: '_blank', rel: 'noopener noreferrer',
+        textContent: texts.invoice.payOnline(moneyOf(invoice.balance, invoice.currency)),
+      }),
+      ...codes.filter(({ kind }) => kind === 'epc').map(codeFigure),
+      factList([
+        [texts.invoice.iban, invoice.rehearsal ? '' : ibanWords(iban)],
+        [texts.invoice.reference, invoice.reference],
+      ]),
+    ];
+  }
+
+  /** @param {Paper} statement */
+  #statement(statement) {
+    return section(statement, [texts.invoice.statement],
+      balanceWords(-statement.balance, statement.currency, texts.invoice.settled),
+      proceedsTable(statement),
+      statement.payouts.length === 0 ? '' : paymentsTable(statement, this.#model),
+      this.#actions(statement, 'statement', () => [statementPage(statement, this.#model)]));
+  }
+
+  /**
+   * @param {Paper} paper
+   * @param {string} kind
+   * @param {() => HTMLElement[]} pages
+   * @param {[string, () => Promise<unknown>][]} more
+   */
+  #actions(paper, kind, pages, ...more) {
+    /** @type {typeof more} */
+    const all = [
+      ...more, [texts.invoice.address, () => askForAddress(paper, true)],
+      [texts.operators.print, () => printPapers(pages())],
+    ];
+    return element('div', { className: 'bill-actions' }, ...all.map(([words, act], i) => (
+      Object.assign(button(words, () => act().then(() => this.refresh())),
+        { name: `${kind}-${paper.sale_id}-${i}` }))));
+  }
+}
+
+/**
+ * @param {Paper} paper
+ * @param {string[]} titles
+ * @param {string} balance
+ * @param {(Node | string)[]} content
+ */
+function section(paper, titles, balance, ...content) {
+  return element('section', { className: 'panel own-paper' },
+    element('div', {}, element('h3', { className: 'data', textContent: saleWords(paper) }),
+      element('p', { className: 'label', textContent: titles.join(' · ') })),
+    element('p', { className: 'bill-balance', textContent: balance }), ...content);
+}
+
+/**
+ * @param {number} debt of the user
+ * @param {string} currency
+ * @param {string} none
+ */
+function balanceWords(debt, currency, none) {
+  const words = debt > 0 ? texts.settlement.toPay : texts.invoice.owedToYou;
+  return debt === 0 ? none : words(moneyOf(Math.abs(debt), currency));
+}
+
+/** @param {Paper} invoice */
+function askForDonation({ sale_id: saleId, account, currency }) {
+  const field = new AmountField(texts.invoice.amount, { name: 'amount' }, texts.invoice.donateHint);
+  return askAndSend({
+    title: texts.invoice.donation, action: texts.invoice.donate, content: [field.root],
+    read: () => field.read({ currency }) ?? null,
+    send: (amount, onRetry) => write('POST', `${paperPath(saleId, 'invoices', account)}/lines`,
+      { kind: 'donation', amount }, onRetry),
+  });
+}

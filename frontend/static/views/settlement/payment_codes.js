@@ -1,0 +1,28 @@
+// The QR codes with which a buyer pays: the house's payment link, and a transfer in euros (EPC).
+
+import { read } from '../../connection/requests.js';
+import { paperPath } from '../../connection/writes.js';
+import { element } from '../../parts/element.js';
+import { qrCode } from '../../parts/qr_code.js';
+import { texts } from '../../texts/texts.js';
+
+/** @typedef {{kind: 'link' | 'epc', text: string, qr: string[]}} Code */
+
+/**
+ * Throws a RequestError.
+ * @param {import('./bill_tables.js').Row} invoice
+ * @returns {Promise<Code[]>}
+ */
+export async function readPaymentCodes({ sale_id: saleId, account, bidder }) {
+  return (await read(`${paperPath(saleId, 'invoices', account ?? bidder)}/payment_codes`)).codes;
+}
+
+/**
+ * @param {Code} code
+ * @returns {HTMLElement}
+ */
+export function codeFigure({ kind, qr }) {
+  const textContent = kind === 'epc' ? texts.invoice.transferCode : texts.invoice.linkCode;
+  return element('figure', { className: 'payment-code' },
+    qrCode(qr, textContent), element('figcaption', { textContent }));
+}
