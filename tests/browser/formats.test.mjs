@@ -181,15 +181,18 @@ test('CSV files are read in the encodings of spreadsheets', async () => {
     'Mac Roman with other line ends': [...macRoman(names.replaceAll('\r', '\n'))],
   };
   const read = await inPage(async (all) => {
-    const { readCsv, textOfFile } = await import('/format/csv.js');
-    return all.map((bytes) => readCsv(textOfFile(new Uint8Array(bytes))).map(({ cells }) => cells));
+    const { textOfFile } = await import('/format/csv.js');
+    const { readCsv } = await import('/format/sheets/csv_lines.js');
+    return all.map((bytes) => (
+      readCsv(textOfFile(new Uint8Array(bytes))).lines.map(({ cells }) => cells)));
   }, Object.values(files));
   Object.keys(files).forEach((encoding, i) => assert.deepEqual(
     read[i], [['Jörg Müller', '1'], ['Zoë', '2'], ['José', '3']], encoding));
 
   const [polish] = await inPage(async (bytes) => {
-    const { readCsv, textOfFile } = await import('/format/csv.js');
-    return readCsv(textOfFile(new Uint8Array(bytes)))[0].cells;
+    const { textOfFile } = await import('/format/csv.js');
+    const { readCsv } = await import('/format/sheets/csv_lines.js');
+    return readCsv(textOfFile(new Uint8Array(bytes))).lines[0].cells;
   }, [0xa3, ...Buffer.from('ukasz;5')], { languages: ['pl-PL'] }); // windows-1250
   assert.equal(polish, 'Łukasz');
 });

@@ -1,23 +1,32 @@
-// Many lots from a spreadsheet and its pictures.
+// Lots from a spreadsheet and its pictures, in a house without accounts. sheets.test.mjs has the
+// ways to write a file, and import_sale.test.mjs the imports of an operator.
 
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { test } from 'node:test';
+import { cp, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 
-import { readLots } from '../../frontend/static/views/selling/import_rows.js';
+import { IMPORT_FILE_BYTES, IMPORT_LINES } from '../../frontend/static/limits.js';
+import { faultsOn } from './axe.mjs';
 import { expectCount, expectText } from './expect.mjs';
 import { scenarios } from './scenarios.mjs';
+import { hugeWorkbook, workbookOf } from './sheets.mjs';
 
 const { scenario } = scenarios();
 
 const CATALOGUE = new URL('../../evaluation/catalogue/', import.meta.url);
 const vase = await readFile(new URL('celadon-vase-480.webp', CATALOGUE));
 const picture = (name) => ({ name, mimeType: 'image/webp', buffer: vase });
-const sheet = (text) => ({ name: 'lots.csv', mimeType: 'text/csv', buffer: Buffer.from(text) });
+const sheet = (content, name = 'lots.csv') => (
+  { name, mimeType: '', buffer: Buffer.from(content) });
 
 const lines = (dashboard) => dashboard.importForm.locator('tbody tr');
 const choose = (dashboard, ...files) => (
   dashboard.importForm.getByLabel('Choose files').setInputFiles(files));
+
+async function press(dashboard, name, status) {
+  await dashboard.importForm.getByRole('button', { name, exact: true }).click();
+  await expectText(dashboard.statusOf(dashboard.importForm), status);
+}
 
 scenario('lots from a spreadsheet have a preview and a result for each line',
   async (dashboard, gavel) => {
@@ -31,25 +40,38 @@ scenario('lots from a spreadsheet have a preview and a result for each line',
     await expectCount(lines(dashboard), 4);
     await expectText(lines(dashboard).nth(0), /^2\s+Blue vase\s+\$1,250\.50\s+Dec 30.*1\s+Ready$/s);
     await expectText(lines(dashboard).nth(2),
-      /much: Write the amount in digits.*third\.webp is not among the chosen files\.$/s);
+      /“much”: Write the amount in digits.*third\.webp is not among the chosen files\.$/s);
     await expectText(dashboard.importForm.locator('.note'), 'Not used: Shelf.');
-    await dashboard.importForm.getByRole('button', { name: 'Sell 3 lots' }).click();
-    await expectText(dashboard.statusOf(dashboard.importForm), '3 of 3 lots are for sale.');
+    assert.deepEqual(await faultsOn(dashboard.page), []);
+    await press(dashboard, 'Sell 3 lots', '3 of 4 lots are for sale.');
     await expectText(lines(dashboard).nth(0), /See the lot$/);
     const made = async () => (await gavel.auctions()).filter(({ name }) => name.endsWith(' vase'));
     assert.deepEqual((await made()).map(({ name, images }) => [name, images.length]).sort(),
       [['Blue vase', 1], ['Red vase', 2], ['Red vase', 2]]);
 
     // A repeated import creates nothing, also in a browser that does not know these lots.
-    await choose(dashboard, file);
-    await expectText(lines(dashboard).nth(0), /For sale already$/);
-    await expectCount(dashboard.importForm.getByRole('button', { name: /^Sell/ }), 0);
     await dashboard.page.evaluate(() => localStorage.removeItem('gavel.created'));
     await dashboard.page.reload();
-    await choose(dashboard, file, picture('Vase.webp'), picture('other.webp'));
-    await dashboard.importForm.getByRole('button', { name: 'Sell 3 lots' }).click();
-    await expectText(dashboard.statusOf(dashboard.importForm), '3 of 3 lots are for sale.');
-    assert.equal((await made()).length, 3);
+    await choose(dashboard, file);
+    await expectText(lines(dashboard).filter({ hasText: 'Unchanged' }).locator('th'),
+      'Blue vase\nRed vase\nRed vase');
+    await expectCount(dashboard.importForm.getByRole('button', { name: /^(Sell|Update)/ }), 0);
+  });
+
+scenario('a folder gives each lot its own picture, also with equal names',
+  async (dashboard, gavel) => {
+    const folder = join(gavel.dataDirectory, 'hats');
+    await cp(new URL('celadon-vase-480.webp', CATALOGUE), join(folder, 'felt/1.webp'));
+    await cp(new URL('atlas-library-480.webp', CATALOGUE), join(folder, 'straw/1.webp'));
+    await writeFile(join(folder, 'lots.csv'), 'Title,Price,Image\nHat 1,5,felt/1.webp\n'
+      + 'Hat 2,5,straw/1.webp\nHat 3,5,felt/1.webp');
+    await dashboard.go('#/sell/import');
+    await dashboard.importForm.getByLabel('Choose a folder').setInputFiles(folder);
+    await press(dashboard, 'Sell 3 lots', '3 of 3 lots are for sale.');
+    const all = await gavel.auctions();
+    const [felt, straw, again] = [1, 2, 3].map((n) => (
+      all.find(({ name }) => name === `Hat ${n}`).images[0].large));
+    assert.deepEqual([felt === again, felt === straw], [true, false]);
   });
 
 scenario('the template can be imported, and other files give a message', async (dashboard) => {
@@ -57,49 +79,84 @@ scenario('the template can be imported, and other files give a message', async (
   await dashboard.go('#/sell/import');
   const template = await dashboard.download(
     form.getByRole('button', { name: 'Download a template' }));
-  await choose(dashboard, sheet(template.text), picture('clock-1.jpg'), picture('clock-2.jpg'));
-  await expectText(lines(dashboard), /^2\s+Brass ship’s clock\s+\$120\.00\s.*2\s+Ready$/s);
-  for (const [name, text, message] of [
-    ['lots.xlsx', 'PK', 'Save the spreadsheet as CSV first, then choose that file.'],
-    ['lots.csv', 'Lamp,5', /^The first line must name the columns/],
-    ['lots.csv', 'Title,Price\n', 'There are no lots below the names of the columns.'],
-    ['lots.csv', `Title,Price\n${'Lamp,5\n'.repeat(1_001)}`, 'At most 1,000 lines at once.'],
-    ['lots.csv', 'x'.repeat(2 * 1024 * 1024 + 1), 'The file is larger than 2 MB.'],
+  for (const [file, message] of [
+    [sheet('PK\x03\x04', 'lots.xlsx'), /^This file cannot be read\. Save it as \.xlsx/],
+    [sheet('Lamp,5'), /^No column is known to have Title or Starting bid\./],
+    [sheet([0xd0, 0xcf, 0x11, 0xe0], 'lots.xls'), /^This file cannot be read/],
+    [sheet('Title,Price\n'), 'There is nothing below the names of the columns.'],
+    [sheet(hugeWorkbook(1_000), 'lots.xlsx'), /^This workbook is too large/],
+    [sheet(`Title,Price\n${'Lamp,5\n'.repeat(IMPORT_LINES + 1)}`), 'At most 20,000 lines at once.'],
   ]) {
-    await choose(dashboard, { name, mimeType: '', buffer: Buffer.from(text) });
+    await choose(dashboard, file);
     await expectText(form.getByRole('alert'), message);
   }
+  await form.evaluate((node, size) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([new Uint8Array(size)], 'lots.csv'));
+    node.dispatchEvent(new DragEvent('drop', { dataTransfer }));
+  }, IMPORT_FILE_BYTES + 1);
+  await expectText(form.getByRole('alert'), 'The file is larger than 32 MB.');
+  await choose(dashboard, sheet(template.text), picture('clock-1.jpg'), picture('clock-2.jpg'));
+  await expectText(lines(dashboard), /^2\s+Brass ship’s clock\s+\$120\.00\s.*2\s+Ready$/s);
 });
 
 scenario('one answer says which day is meant in all lines', async (dashboard) => {
   await dashboard.go('#/sell/import');
   await choose(dashboard, sheet('Title;Price;Ends\nA;5;03/04/2098\nB;5;05/06/2098 18:00\n'));
-  await expectText(lines(dashboard).first(), /03\/04\/2098: Which day is meant\?$/);
+  await expectText(lines(dashboard).first(), /“03\/04\/2098”: Which day is meant\?$/);
   await dashboard.importForm.getByRole('button', { name: /^Apr 3, 2098/ }).click();
   await expectText(lines(dashboard).first(), /Apr 3.*Ready$/s);
   await expectText(lines(dashboard).last(), /Jun 5.*Ready$/s);
 });
 
-test('lots are read as people and spreadsheets write them', () => {
-  const read = (text) => {
-    const { rows, problem } = readLots(text, {
-      currency: 'EUR', now: 0, end: { at: null, timeOfDay: '20:00' }, decimal: null, order: null,
+scenario('the seller assigns columns, and answers a question before any lot is sold',
+  async (dashboard) => {
+    const { importForm: form } = dashboard;
+    const sell = form.getByRole('button', { name: 'Sell 1 lot' });
+    await dashboard.go('#/sell/import');
+    await choose(dashboard, sheet('Thing,Start price,Opening bid\nSextant,30,45'));
+    await expectText(form.getByRole('alert'), /^No column is known to have Title\./);
+    await form.getByLabel('Thing').selectOption('Title');
+    await expectText(lines(dashboard), /Sextant\s+\$30\.00/);
+    await expectCount(sell, 0);
+    await form.getByRole('button', { name: 'Opening bid: 45' }).click();
+    await expectText(lines(dashboard), /Sextant\s+\$45\.00/);
+    await expectText(form.locator('.note'), 'Not used: Start price.');
+    await expectCount(sell, 1);
+  });
+
+// The scenario also fails for a violation of the content security policy.
+scenario('workbooks and pasted cells are read by libraries that load only then',
+  async (dashboard, gavel) => {
+    const { page, importForm: form } = dashboard;
+    const libraries = () => page.evaluate(() => performance.getEntriesByType('resource')
+      .flatMap(({ name }) => /\/vendor\/(.*)\.js/.exec(name)?.[1] ?? []).sort());
+    await page.evaluate(() => performance.setResourceTimingBufferSize(2_000));
+    await dashboard.go('#/sell');
+    await dashboard.createForm.waitFor();
+    assert.deepEqual(await libraries(), []);
+    await dashboard.go('#/sell/import');
+    await form.getByLabel('Or paste cells').evaluate((node) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData('text/plain', 'Title\tPrice\r\nSledge, red\t€75\r\nScarf\t£8\r\n');
+      node.dispatchEvent(new ClipboardEvent('paste', { clipboardData }));
     });
-    return problem ?? rows.map(({ fields, images, problems }) => [
-      fields.name, fields.starting_bid,
-      fields.closes_at && new Date(fields.closes_at * 1_000 - new Date(fields.closes_at * 1_000)
-        .getTimezoneOffset() * 60_000).toISOString().slice(0, 16), images.length, problems.length,
-    ]);
-  };
-  const expected = [['Uhr', 1200.5, '2098-12-30T18:30', 2, 0], ['Vase', 80, '2098-12-31T20:00', 0, 0]];
-  for (const text of [
-    'Titel;Startgebot;Endet;Bilder\nUhr;1.200,50;30.12.2098 18:30;a.jpg, b.jpg\nVase;80,00;31.12.2098;',
-    '\n;;;\nUnsere Auktion;;;\n\nTITEL;Startpreis (EUR)*;Ende;Fotos\n'
-      + 'Uhr;€ 1 200,50;30. Dezember 2098 um 18.30 Uhr;a|b\n\nVase;80;31-Dec-2098;\n;;;\n',
-    'Pictures\tTitle\tEnds\tStarting_bid\n"a.jpg\nb.jpg"\tUhr\t12/30/2098 6:30 PM\t1,200.50\n'
-      + '\tVase\t12/31/2098\t$80'.replace('$', '€'),
-    'name,price,end date,photos\nUhr,"1,200.50",72684.770833,a;b\nVase,80.00,72685,',
-  ]) assert.deepEqual(read(text), expected, text);
-  assert.deepEqual(read('Title,Price\nLamp,5\nTotal,5')[1].at(-1), 1);
-  assert.match(read('Lamp,5'), /must name the columns/);
-});
+    await press(dashboard, 'Sell 2 lots', '2 of 2 lots are for sale.');
+    assert.deepEqual(await libraries(), ['papaparse']);
+
+    // The library would read a sheet of this size in a worker.
+    const notes = Array.from({ length: 600 }, (_, i) => [`Note ${i} `.repeat(200)]);
+    await choose(dashboard, sheet(workbookOf({
+      Notes: notes,
+      Garden: [['Title', 'Price', 'Ends'], ['Bird bath', 35.5, new Date('2098-05-20T19:15Z')]],
+      Kitchen: [['Title', 'Price'], ['Whisk', 2]],
+    }), 'lots.xlsx'));
+    await expectText(lines(dashboard).first(),
+      /Bird bath\s+\$35\.50\s+May 20, 2098.*7:15.*Ready$/s);
+    await form.getByLabel('Sheet', { exact: true }).selectOption('Kitchen');
+    await press(dashboard, 'Sell 1 lot', '1 of 1 lots are for sale.');
+    assert.deepEqual(await libraries(), ['fflate', 'papaparse', 'read-excel-file']);
+    assert.deepEqual((await gavel.auctions()).filter(({ name }) => /^(S|W|Bird)/.test(name))
+      .map(({ name, starting_bid: start, currency = null }) => [name, start, currency]).sort(),
+    [['Scarf', 8, 'GBP'], ['Sledge, red', 75, 'EUR'], ['Whisk', 2, null]]);
+  });

@@ -270,15 +270,17 @@ scenario('bulk bids reject incomplete forms and large files', async (dashboard, 
 
 test('CSV is read and written with the quotes, separators and line ends of spreadsheets',
   async () => {
-    const { csvLine, readCsv } = await import('../../frontend/static/format/csv.js');
-    const cells = (text) => readCsv(text).map((line) => line.cells);
+    const { csvLine } = await import('../../frontend/static/format/csv.js');
+    const { readCsv } = await import('../../frontend/static/format/sheets/csv_lines.js');
+    const cells = (text) => readCsv(text).lines.map((line) => line.cells);
     assert.deepEqual(cells('a,1\nb,2'), [['a', '1'], ['b', '2']]);
     assert.deepEqual(cells('a;1,5\r\nb;2,5\r\n'), [['a', '1,5'], ['b', '2,5']]);
     assert.deepEqual(cells('a\t1,5'), [['a', '1,5']]);
     assert.deepEqual(cells('"a, ""b""\nc", 1'), [['a, "b"\nc', '1']]);
     assert.deepEqual(cells('\n \n'), []);
-    assert.deepEqual(cells('"open, 1'), [['open, 1']]);
-    assert.deepEqual(readCsv('a\n\n"b\nc"\nd').map(({ number }) => number), [1, 3, 5]);
+    assert.deepEqual(readCsv('"open, 1\nb, 2').lines.map((line) => line.hasOpenQuote),
+      [true, false]);
+    assert.deepEqual(readCsv('a\n\n"b\nc"\nd').lines.map(({ number }) => number), [1, 3, 5]);
     assert.equal(csvLine(['=1+1', 'a"b', null, 2.5, '-x', 'é, ü']),
       '\'=1+1,"a""b",,2.5,\'-x,"é, ü"\r\n');
   });

@@ -13,7 +13,11 @@ const SCRIPTS = {
 // The last two are within the bundle of read-excel-file.
 const LICENSED = ['papaparse', 'fflate', 'read-excel-file', 'saxen', 'worker-f'];
 
-const published = (path) => readFile(new URL(`node_modules/${path}`, import.meta.url), 'utf8');
+// With the line ends that git keeps.
+async function published(path) {
+  const text = await readFile(new URL(`node_modules/${path}`, import.meta.url), 'utf8');
+  return text.replaceAll('\r\n', '\n');
+}
 
 // Returns the content of each file, by its name.
 export async function vendorFiles() {

@@ -86,7 +86,9 @@ export function readWrittenTime(text, { order = null, timeOfDay, day = '', now =
   const written = text.trim().replace(/\s+/g, ' ');
   const [, local, zone] = ZONED.exec(written) ?? [];
   const offset = offsetOf(zone);
-  if (offset !== null) return inZone(readWrittenTime(local, { order, timeOfDay, day, now }), offset);
+  if (offset !== null) {
+    return inZone(readWrittenTime(local, { order, timeOfDay, day, now }), offset);
+  }
   if (day !== '' && !/^\d+\.\d+$/.test(written) && clockIn(written) !== null) {
     return readLocalTime(`${day}T${clockIn(written)}`);
   }
@@ -121,7 +123,8 @@ const WITHOUT_YEAR = new RegExp('^(\\d{1,2}(?:st|nd|rd|th)?\\.?[- ]\\p{L}{3,}\\.
   + '(?:,? ((?:(?:at|um) )?\\d{1,2}(?:[:.]\\d\\d| ?[aApP]| Uhr).*))?$', 'u');
 
 // A time of day, and then its zone.
-const ZONED = /^(.*\d:\d\d(?:\.\d+)?(?: ?[ap]\.?m\.?| Uhr)?) ?([a-z]{1,4}|(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?)$/i;
+const ZONED = new RegExp('^(.*\\d:\\d\\d(?:\\.\\d+)?(?: ?[ap]\\.?m\\.?| Uhr)?)'
+  + ' ?([a-z]{1,4}|(?:UTC|GMT)?[+-]\\d\\d?(?::?\\d\\d)?)$', 'i');
 // Hours ahead of UTC. Names that several zones have, such as IST, are left out; CST is that of
 // America, as in spreadsheets.
 const ZONES = {

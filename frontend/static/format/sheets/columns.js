@@ -25,15 +25,34 @@
  * @typedef {{field: string, choices: {column: Column, field: string | null}[]}} Doubt
  */
 
+/**
+ * Changes the guess by the rules of one kind of sheet.
+ * @typedef {(columns: Column[], isGuessed: (column: Column) => boolean) => Doubt[]} Refine
+ */
+
 const LINES_ABOVE_NAMES = 20; // a title and notes, for example
 const VALUES_SEEN = 200;
+const NAME_SEEN = 200; // characters
+
+/**
+ * The columns of a sheet with their fields, and the questions about them.
+ * @param {import('./csv_lines.js').Sheet} sheet
+ * @param {{fields: Fields, refine?: Refine}} kind
+ * @param {Map<number, string | null>} chosen the fields that the user has given to columns
+ */
+export function gridOf({ lines, separator }, { fields, refine }, chosen = new Map()) {
+  const grid = { ...findColumns(lines, fields), separator };
+  const doubts = assignColumns(grid.columns, fields, chosen);
+  doubts.push(...refine?.(grid.columns, ({ index }) => !chosen.has(index)) ?? []);
+  return { grid, doubts };
+}
 
 /**
  * Without case, accents, blanks, signs, notes in brackets, and the number of one of many.
  * @param {Cell} name
  */
-export function plainName(name) {
-  return String(name).replace(/\(.*?\)|\[.*?\]/g, '').toLowerCase()
+function plainName(name) {
+  return String(name).slice(0, NAME_SEEN).replace(/\(.*?\)|\[.*?\]/g, '').toLowerCase()
     .replace(/[äöü]/g, (letter) => `${letter.normalize('NFD')[0]}e`).replaceAll('ß', 'ss')
     .replace(/#|№/g, 'number').normalize('NFD')
     .replace(/[\s_](?:in\s+)?(?:eur|euro|usd|gbp|chf|each|en|de)\W*$|\sin\s*\p{Sc}$/u, '')
@@ -57,17 +76,26 @@ function meaningsOf(fields) {
 }
 
 /**
+ * Returns a function that says whether a cell is one of their names.
+ * @param {Fields} fields
+ */
+export function nameTest(fields) {
+  const meanings = meaningsOf(fields);
+  return (/** @type {Cell} */ cell) => meanings.has(plainName(cell));
+}
+
+/**
  * The line with the most known names names the columns. Without any, the first one does unless it
  * has a number.
  * @param {Line[]} lines
  * @param {Fields} fields
  * @returns {{columns: Column[], lines: Line[], width: number}} the columns have no fields yet
  */
-export function findColumns(lines, fields) {
-  const meanings = meaningsOf(fields);
+function findColumns(lines, fields) {
+  const isName = nameTest(fields);
   const isNumber = (/** @type {Cell} */ cell) => /^\W*\d[\d\s.,]*\W*$/.test(String(cell));
   const scores = lines.slice(0, LINES_ABOVE_NAMES).map(({ cells }) => (
-    new Set(cells.map(plainName).filter((name) => meanings.has(name))).size
+    new Set(cells.filter(isName).map(plainName)).size
     - cells.filter(isNumber).length));
   const best = Math.max(...scores);
   const first = best > 0 || scores[0] === 0 ? Math.max(scores.indexOf(best), 0) : -1;
@@ -101,16 +129,21 @@ function valuesAt(lines, index) {
  * @param {Map<number, string | null>} chosen by the user
  * @returns {Doubt[]}
  */
-export function assignColumns(columns, fields, chosen) {
+function assignColumns(columns, fields, chosen) {
   const meanings = meaningsOf(fields);
   const order = Object.keys(fields);
   for (const column of columns) {
     const field = chosen.get(column.index) ?? null;
     column.field = field !== null && field in fields ? field : null;
   }
-  const candidates = columns.filter(({ index }) => !chosen.has(index)).flatMap((column) => (
-    (meanings.get(plainName(column.name)) ?? []).map((meaning) => ({ column, ...meaning }))
-  )).filter(({ column, field, rank }) => rank === 0 || (fields[field].fits?.(column.values) ?? true))
+  const candidates = columns
+    .filter(({ index }) => !chosen.has(index))
+    .flatMap((column) =>
+      (meanings.get(plainName(column.name)) ?? []).map((meaning) => ({ column, ...meaning })),
+    )
+    .filter(
+      ({ column, field, rank }) => rank === 0 || (fields[field].fits?.(column.values) ?? true),
+    )
     .map((one) => ({ ...one, rank: one.rank + (one.column.values.length === 0 ? 9 : 0) }))
     .sort((a, b) => a.rank - b.rank || order.indexOf(a.field) - order.indexOf(b.field));
   const taken = new Map();
@@ -124,8 +157,15 @@ export function assignColumns(columns, fields, chosen) {
   return [...taken.values()].flatMap(({ column, field, rank }) => {
     const rivals = candidates.filter((other) => other.field === field && other.rank === rank
       && other.column.field === null && String(other.column.values) !== String(column.values));
-    return rivals.length === 0 ? []
-      : { field, choices: [column, ...rivals.map((rival) => rival.column)].map((one) => ({ column: one, field })) };
+    return rivals.length === 0
+      ? []
+      : {
+          field,
+          choices: [column, ...rivals.map((rival) => rival.column)].map((one) => ({
+            column: one,
+            field,
+          })),
+        };
   });
 }
 
@@ -135,5 +175,8 @@ export function assignColumns(columns, fields, chosen) {
  * @returns {string}
  */
 export function letterOf(index) {
-  return (index < 26 ? '' : letterOf(Math.floor(index / 26) - 1)) + String.fromCharCode(65 + (index % 26));
+  return (
+    (index < 26 ? '' : letterOf(Math.floor(index / 26) - 1)) +
+    String.fromCharCode(65 + (index % 26))
+  );
 }

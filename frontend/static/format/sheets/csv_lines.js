@@ -22,23 +22,25 @@ import { FORMULA } from '../csv.js';
 const Papa = /** @type {any} */ (papaparse);
 const NO_QUOTE = '\0';
 const LINES_COMPARED = 100;
+const LAST_COLUMN = 16_384; // of a spreadsheet
 
 /**
  * @param {string} file
  * @param {number} most the reading stops after more lines than this
+ * @param {(cell: string) => boolean} isName whether a column can have this name
  * @returns {Sheet}
  */
-export function readCsv(file, most = Infinity) {
+export function readCsv(file, most = Infinity, isName = () => false) {
   let text = file.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
   const named = /^"?sep=(.)"?[^\n]*/i.exec(text); // a line for Excel
-  const separator = named?.[1] ?? separatorOf(text);
+  const separator = named?.[1] ?? separatorOf(text, isName);
   text = text.slice(named?.[0].length ?? 0);
   /** @type {Line[]} */
   const lines = [];
   let number = 1;
   /** @type {(cells: string[], written: string, hasOpenQuote?: boolean) => void} */
   const add = (cells, written, hasOpenQuote = false) => {
-    const plain = cells.map(withoutGuard);
+    const plain = cells.slice(0, LAST_COLUMN).map(withoutGuard);
     if (plain.some((cell) => cell !== '')) lines.push({ number, cells: plain, hasOpenQuote });
     number += written.split('\n').length - 1;
   };
@@ -56,7 +58,8 @@ export function readCsv(file, most = Infinity) {
         const isWrong = errors.length > 0;
         const written = isWrong ? firstLineOf(rest.slice(from)) : rest.slice(from, meta.cursor);
         from += written.length;
-        if (isWrong || isLiteral) add(asWritten(written, separator), written, hasOddQuotes(written));
+        if (isWrong || isLiteral)
+          add(asWritten(written, separator), written, hasOddQuotes(written));
         else add(withQuotesAfterBlanks(data, written, separator), written);
         if (isWrong) text = rest.slice(from);
         if (isWrong || lines.length > most) parser.abort();
@@ -111,15 +114,20 @@ function withoutGuard(cell) {
 }
 
 /**
- * The sign that most lines contain. A comma may also be a decimal sign, so it comes late.
+ * The sign between the names of the columns, or else the one that most lines contain. A comma may
+ * also be a decimal sign, so it comes late.
  * @param {string} text
+ * @param {(cell: string) => boolean} isName
  */
-function separatorOf(text) {
-  const lines = text.slice(0, 1_000 * LINES_COMPARED)
-    .replace(/(^|[\t;,|]) *"[^"]*(?:""[^"]*)*"(?= *(?:$|[\t;,|]))/gm, '$1')
+function separatorOf(text, isName) {
+  const start = text.slice(0, 1_000 * LINES_COMPARED);
+  const unquoted = start.replace(/(^|[\t;,|]) *"[^"]*(?:""[^"]*)*"(?= *(?:$|[\t;,|]))/gm, '$1')
     .split('\n', LINES_COMPARED);
-  const linesWith = (/** @type {string} */ sign) => (
-    lines.filter((line) => line.includes(sign)).length);
-  return ['\t', ';', ',', '|']
-    .reduce((best, sign) => (linesWith(sign) > linesWith(best) ? sign : best));
+  const scores = ['\t', ';', ',', '|'].map((sign) => {
+    const names = Math.max(...start.split('\n', LINES_COMPARED).map((line) => (
+      new Set(line.split(sign).filter(isName)).size)));
+    const lines = unquoted.filter((line) => line.includes(sign)).length;
+    return { sign, names: names > 1 ? names : 0, lines };
+  });
+  return scores.sort((a, b) => b.names - a.names || b.lines - a.lines)[0].sign;
 }

@@ -3,8 +3,9 @@
 import { WORKBOOK_CELLS, WORKBOOK_UNPACKED_BYTES } from '../../limits.js';
 import fflate from '../../vendor/fflate.js';
 import readExcelFile from '../../vendor/read-excel-file.js';
+import { currenciesOf, withShownCells } from './shown_cells.js';
 
-const { strFromU8, Unzip, UnzipInflate, unzipSync, zipSync } = /** @type {any} */ (fflate);
+const { strFromU8, strToU8, Unzip, UnzipInflate, unzipSync, zipSync } = /** @type {any} */ (fflate);
 // A piece unpacks to at most a thousand times its size.
 const PIECE_BYTES = 8 * 1024;
 const LAST_ROW = 1_048_576;
@@ -19,7 +20,14 @@ export async function readWorkbook(bytes) {
   let sheets;
   try {
     const parts = unpacked(bytes);
-    if (parts === null || !Object.values(parts).every(hasFewCells)) return 'too_large';
+    if (parts === null) return 'too_large';
+    const currencies = currenciesOf(strFromU8(parts['xl/styles.xml'] ?? new Uint8Array()));
+    for (const [name, part] of Object.entries(parts)) {
+      const xml = strFromU8(part);
+      if (!hasFewCells(xml)) return 'too_large';
+      const shown = withShownCells(xml, currencies);
+      if (shown !== xml) parts[name] = strToU8(shown);
+    }
     // The library unpacks without a limit, and in a worker that the page's policy forbids.
     sheets = await /** @type {any} */ (readExcelFile)(zipSync(parts, { level: 0 }));
   } catch {
@@ -74,13 +82,13 @@ function unpacked(bytes) {
 
 /**
  * The library fills the rectangle up to the farthest cell, so one far cell could take gigabytes.
- * @param {Uint8Array} part
+ * @param {string} xml
  */
-function hasFewCells(part) {
+function hasFewCells(xml) {
   let rows = 0;
   let columns = 0;
   const places = /<(?:\w+:)?(?:c|row)\s[^<>]*?\br=["']([A-Z]*)(\d+)["'][^<>]*>/g;
-  for (const [tag, letters, row] of strFromU8(part).matchAll(places)) {
+  for (const [tag, letters, row] of xml.matchAll(places)) {
     if (Number(row) > LAST_ROW) return false;
     if (letters === '' || tag.endsWith('/>')) continue;
     rows = Math.max(rows, Number(row));
@@ -96,7 +104,7 @@ function hasFewCells(part) {
  * @returns {string | number}
  */
 function cellOf(value) {
-  if (typeof value === 'number') return Number(value.toPrecision(15)); // as the spreadsheet shows it
+  if (typeof value === 'number') return Number(value.toPrecision(15)); // as the sheet shows it
   if (!(value instanceof Date)) return String(value ?? '').trim();
   const written = new Date(Math.round(value.getTime() / MINUTE_MS) * MINUTE_MS).toISOString();
   const [day, time] = [written.slice(0, 10), written.slice(11, 16)];

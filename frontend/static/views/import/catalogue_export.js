@@ -57,8 +57,10 @@ export async function saveCatalogue(sale, identity) {
   await addReserves(lots, sale.id, identity);
   save(lots.map((lot, i) => {
     const inTurn = sale.closes_at === null ? 0 : sale.closes_at + i * sale.interval_seconds;
-    const hasOwnEnd = lot.status === 'OPEN' && lot.closing_time > 0 && Math.abs(lot.closing_time - inTurn) >= 1;
-    const hasOwnStep = Number.isFinite(lot.increments) && lot.increments !== sale.defaults.increments;
+    const hasOwnEnd =
+      lot.status === 'OPEN' && lot.closing_time > 0 && Math.abs(lot.closing_time - inTurn) >= 1;
+    const hasOwnStep =
+      Number.isFinite(lot.increments) && lot.increments !== sale.defaults.increments;
     return {
       ...lot, increments: hasOwnStep ? lot.increments : null,
       closes_at: hasOwnEnd ? timeOf(lot.closing_time) : null,

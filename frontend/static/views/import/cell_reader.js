@@ -28,6 +28,7 @@ import { texts } from '../../texts/staff_texts.js';
 const CELL_SHOWN = 40;
 const NOTHING = /^(?:[-–—]+|n\/?a|none|no|keine?r?|nein|ohne)$/i;
 const ZERO = /^\D*0+(?:[.,](?:0*|[-–—]+))?\D*$/;
+const WITH_POINT = /^(\d+)\.0$/;
 const read = /** @type {(text: string, options: object) => any} */ (readAmount);
 
 /** @param {Column} column */
@@ -63,13 +64,18 @@ export class SheetReader {
     this.grid = grid;
     this.amounts = amounts;
     for (const column of grid.columns) {
-      if (column.field !== null) this.#columns.set(column.field, [...this.columns(column.field), column]);
+      if (column.field !== null) {
+        this.#columns.set(column.field, [...this.columns(column.field), column]);
+      }
     }
     const textsOf = (/** @type {string[]} */ fields) => new Set(fields.flatMap((field) => (
       this.columns(field).flatMap(({ index }) => grid.lines.map(({ cells }) => cells[index]))
     )).filter((cell) => typeof cell === 'string'));
     this.decimal = decimalSignIn(textsOf(amounts)) ?? answers.decimal ?? null;
     this.order = dateOrderIn(textsOf(times)) ?? answers.order ?? null;
+    // Some programs write each whole number as 12.0, also the numbers of lots and cards.
+    this.withPoint = new Set(grid.columns.filter(({ values }) => (
+      values.every((cell) => WITH_POINT.test(String(cell))))));
     const regular = grid.lines.filter(({ cells }) => cells.length === grid.width).length;
     this.isRegular = 2 * regular >= grid.lines.length;
   }
@@ -105,7 +111,12 @@ export class CellReader {
   cell(field) { return this.cells(field)[0] ?? ''; }
 
   /** @param {string} field */
-  cells(field) { return this.#sheet.columns(field).map(({ index }) => this.#cells[index] ?? ''); }
+  cells(field) {
+    return this.#sheet.columns(field).map((column) => {
+      const cell = this.#cells[column.index] ?? '';
+      return this.#sheet.withPoint.has(column) ? String(cell).replace(WITH_POINT, '$1') : cell;
+    });
+  }
 
   /**
    * @param {string} field
@@ -191,9 +202,13 @@ export class CellReader {
     const [price] = this.#sheet.columns(amounts[0]);
     const next = columns.find(({ index }) => index === price?.index + 1);
     // "1,500" without quotes, before a column of words.
-    const isSplit = separator === ',' && next !== undefined && cells.length < width + 1
-      && /^\D*\d{1,3}$/.test(cells[price.index]) && /^\d{3}(?:\.\d\d)?$/.test(cells[next.index])
-      && (next.name === '' || ['name', 'description', 'category', 'donor'].includes(next.field ?? ''));
+    const isSplit =
+      separator === ',' &&
+      next !== undefined &&
+      cells.length < width + 1 &&
+      /^\D*\d{1,3}$/.test(cells[price.index]) &&
+      /^\d{3}(?:\.\d\d)?$/.test(cells[next.index]) &&
+      (next.name === '' || ['name', 'description', 'category', 'donor'].includes(next.field ?? ''));
     if (isWide) this.problems.push(texts.importing.moreCells(cells.length, width));
     else if (isSplit) this.refuse(amounts[0], texts.importing.splitAmount(cells[next.index]));
     const isLine = (/** @type {string[]} */ parts) => parts.length === width && price !== undefined

@@ -12,7 +12,10 @@ const SAMPLE_SHOWN = 24;
 
 /** @param {import('../../format/sheets/columns.js').Column} column */
 export function samplesOf({ values }) {
-  return values.slice(0, SAMPLES).map((value) => shortened(String(value), SAMPLE_SHOWN)).join(' · ');
+  return values
+    .slice(0, SAMPLES)
+    .map((value) => shortened(String(value), SAMPLE_SHOWN))
+    .join(' · ');
 }
 
 export class ColumnPanel {
@@ -34,7 +37,9 @@ export class ColumnPanel {
    */
   show(columns, fields, note) {
     const focused = /** @type {any} */ (document.activeElement)?.name;
-    const labels = Object.fromEntries(Object.entries(fields).map(([key, { label }]) => [key, label]));
+    const labels = Object.fromEntries(
+      Object.entries(fields).map(([key, { label }]) => [key, label]),
+    );
     this.root.hidden = columns.length === 0;
     this.#list.replaceChildren(...columns.map((column) => {
       const control = select(`column_${column.index}`, { '': texts.importing.notUsed, ...labels });

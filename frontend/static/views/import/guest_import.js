@@ -17,7 +17,8 @@ import { patiently } from './server_lots.js';
 /** @typedef {import('./import_form.js').Row & {account?: Account, fields: Guest}} GuestRow */
 
 // What common/mail accepts: ASCII without quotes and comments.
-const ADDRESS = /^[\w!#$%&'*+/=?^`{|}~-]+(?:\.[\w!#$%&'*+/=?^`{|}~-]+)*@[a-z\d-]+(?:\.[a-z\d-]+)+$/i;
+const ADDRESS =
+  /^[\w!#$%&'*+/=?^`{|}~-]+(?:\.[\w!#$%&'*+/=?^`{|}~-]+)*@[a-z\d-]+(?:\.[a-z\d-]+)+$/i;
 const NO_LIMIT = /^(?:any|unlimited|no limit|unbegrenzt|ohne limit)$/i;
 
 export const BIDDER_NUMBER_NAMES = 'bidder number, bidder no, bid no, bid number, paddle, '
@@ -34,7 +35,8 @@ export class GuestImport {
   fields = {
     name: {
       label: texts.operators.name,
-      names: ['full name, guest full name, guest name, bidder name', 'name, guest, bidder, gast, bieter',
+      names: ['full name, guest full name, guest name, bidder name',
+        'name, guest, bidder, gast, bieter',
         'last name, last, surname, family name, guest last name, nachname, familienname'],
       fits: (values) => !areNumbers(values),
     },
@@ -44,7 +46,8 @@ export class GuestImport {
     },
     email: {
       label: texts.account.email,
-      names: ['email, email address, email primary, primary email, mail, email adresse, mailadresse'],
+      names: ['email, email address, email primary, primary email, mail, '
+        + 'email adresse, mailadresse'],
     },
     limit: {
       label: texts.account.limit, fits: areAmounts,
@@ -78,8 +81,11 @@ export class GuestImport {
       columns.find((one) => one.field === wanted && isGuessed(one))));
     if (first && /full/i.test(name?.name ?? '')) first.field = null;
     if (first && !columns.some(({ field }) => field === 'name')) first.field = 'name';
-    return column === undefined || column.values.length === 0 ? []
-      : [{ field: 'number', choices: [{ column, field: 'number' }, { column, field: null }] }];
+    if (column === undefined) return [];
+    const isCard = column.values.some((cell) => this.#people.find(cell)[0]?.role === 'bidder');
+    if (!isCard) column.field = null;
+    const choices = ['number', null].map((field) => ({ column, field }));
+    return isCard ? [{ field: 'number', choices }] : [];
   };
 
   async load() {
@@ -94,7 +100,11 @@ export class GuestImport {
     const seen = new Map();
     const lines = grid.lines.map((line) => {
       const cells = new CellReader(sheet, line);
-      return { cells, guest: this.#read(cells), account: /** @type {Account | undefined} */ (undefined) };
+      return {
+        cells,
+        guest: this.#read(cells),
+        account: /** @type {Account | undefined} */ (undefined),
+      };
     });
     // A name finds only the accounts that no card or address has found.
     for (const line of lines) line.account = this.#byCardOrAddress(line.cells, line.guest);
@@ -103,9 +113,13 @@ export class GuestImport {
       const account = known ?? this.#people.find(guest.name).find((one) => (
         !claimed.has(one) && one.role === 'bidder' && !(one.email && guest.email)));
       claimed.add(account);
-      for (const [field, key] of Object.entries({ email: guest.email?.toLowerCase(), number: account })) {
+      for (const [field, key] of Object.entries({
+        email: guest.email?.toLowerCase(),
+        number: account,
+      })) {
         if (key === undefined) continue;
-        if (seen.has(key) && cells.problems.length === 0) cells.refuse(field, texts.importing.sameAs(seen.get(key)));
+        if (seen.has(key) && cells.problems.length === 0)
+          cells.refuse(field, texts.importing.sameAs(seen.get(key)));
         seen.set(key, seen.get(key) ?? cells.line);
       }
       return this.#rowOf(cells, account ? guest : { limit: usualLimit, ...guest }, account);
@@ -116,15 +130,20 @@ export class GuestImport {
   /** @param {CellReader} cells */
   #read(cells) {
     /** @type {Guest & {name: string}} */
-    const guest = { name: `${cells.text('first_name')} ${cells.text('name')}`.replace(/\s+/g, ' ').trim() };
+    const guest = {
+      name: `${cells.text('first_name')} ${cells.text('name')}`.replace(/\s+/g, ' ').trim(),
+    };
     const problem = nameProblem(guest.name);
     if (problem !== null) cells.refuse('name', problem);
     if (!isNothing(cells.cell('email'))) {
       [guest.email] = cells.text('email').replace(/^.*<|>$|^mailto:/g, '').split(/\s*[,;]\s*/);
-      if (!ADDRESS.test(guest.email) || guest.email.length > 254) cells.refuse('email', texts.importing.emailWanted);
+      if (!ADDRESS.test(guest.email) || guest.email.length > 254) {
+        cells.refuse('email', texts.importing.emailWanted);
+      }
     }
     if (NO_LIMIT.test(cells.text('limit'))) guest.limit = null;
-    else if (!isNothing(cells.cell('limit'))) guest.limit = cells.amount('limit', null, { zero: true });
+    else if (!isNothing(cells.cell('limit')))
+      guest.limit = cells.amount('limit', null, { zero: true });
     return guest;
   }
 
@@ -137,7 +156,9 @@ export class GuestImport {
     if (isNothing(cells.cell('number'))) return owner;
     const [holder] = this.#people.find(cells.cell('number'));
     if (holder === undefined) cells.refuse('number', texts.desk.noGuest);
-    else if (owner !== undefined && owner !== holder) cells.refuse('email', texts.importing.emailTaken(owner.number));
+    else if (owner !== undefined && owner !== holder) {
+      cells.refuse('email', texts.importing.emailTaken(owner.number));
+    }
     return holder;
   }
 
@@ -162,20 +183,29 @@ export class GuestImport {
     };
     if (account !== undefined) {
       if (name !== account.name) change('name', account.name ?? '–', name);
-      if (limit !== undefined && limit !== account.limit) change('limit', limitOf(account.limit), limitOf(limit));
+      if (limit !== undefined && limit !== account.limit)
+        change('limit', limitOf(account.limit), limitOf(limit));
       if (email && !account.email) change('email', '–', email);
       else if (email && plainPerson(email) !== plainPerson(account.email ?? '')) {
         cells.refuse('email', texts.importing.hasEmail);
       }
-      if (account.role !== 'bidder' && words.length > 0) cells.problems.push(texts.importing.noGuest(account.number));
+      if (account.role !== 'bidder' && words.length > 0) {
+        cells.problems.push(texts.importing.noGuest(account.number));
+      }
     }
     const isChanged = words.length > 0 ? 'changed' : 'unchanged';
     const isWrong = cells.problems.length > 0;
     return {
-      line: cells.line, account, fields, words: () => (isWrong ? cells.problems : words),
+      line: cells.line,
+      account,
+      fields,
+      words: () => (isWrong ? cells.problems : words),
       state: isWrong ? 'wrong' : account === undefined ? 'new' : isChanged,
-      cells: () => [account ? `${name} #${account.number}` : name ?? '', email ?? account?.email ?? '',
-        limitOf(limit === undefined ? account?.limit : limit)],
+      cells: () => [
+        account ? `${name} #${account.number}` : (name ?? ''),
+        email ?? account?.email ?? '',
+        limitOf(limit === undefined ? account?.limit : limit),
+      ],
     };
   }
 
@@ -200,14 +230,16 @@ export class GuestImport {
    */
   async apply(rows, { attempt, onRetry }) {
     /** @type {(method: string, path: string, fields: object) => Promise<any>} */
-    const send = (method, path, fields) => patiently(() => write(method, `api/accounts${path}`, fields, onRetry));
+    const send = (method, path, fields) =>
+      patiently(() => write(method, `api/accounts${path}`, fields, onRetry));
     /** @type {any[]} */
     const cards = [];
     try {
       for (const row of rows) {
         await attempt(row, async () => {
           const { email, ...fields } = row.fields;
-          const card = row.account ?? (await send('POST', '', { count: 1, limit: 0 })).answer.accounts[0];
+          const card =
+            row.account ?? (await send('POST', '', { count: 1, limit: 0 })).answer.accounts[0];
           if (Object.keys(fields).length > 0) await send('PATCH', `/${card.number}`, fields);
           if (row.account === undefined) cards.push({ ...card, ...fields });
           if (email !== undefined) await send('PUT', `/${card.number}/email`, { email });

@@ -6,7 +6,7 @@
 
 import { RequestError } from '../../connection/requests.js';
 import { formatChoices, formatWhole } from '../../format/locale.js';
-import { assignColumns, findColumns } from '../../format/sheets/columns.js';
+import { gridOf } from '../../format/sheets/columns.js';
 import { button, check, select } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -19,7 +19,6 @@ import { RowTable } from './row_table.js';
 import { stopsImport } from './server_lots.js';
 import { excessOf, sheetsOfFile, sheetsOfText } from './sheet_files.js';
 
-/** @typedef {import('../../format/sheets/columns.js').Column} Column */
 /** @typedef {import('../../format/sheets/columns.js').Doubt} Doubt */
 /** @typedef {import('../../format/sheets/csv_lines.js').Sheet} Sheet */
 /** @typedef {import('./cell_reader.js').Grid} Grid */
@@ -40,7 +39,7 @@ import { excessOf, sheetsOfFile, sheetsOfText } from './sheet_files.js';
  * @property {() => void} onRetry
  * @property {(row: Row, result: Result) => void} finish
  * @property {(row: Row, problem: string) => void} refuse
- * @property {(row: Row, send: () => Promise<Result>) => Promise<void>} attempt does one of these two
+ * @property {(row: Row, send: () => Promise<Result>) => Promise<void>} attempt calls one of them
  */
 
 /**
@@ -53,7 +52,7 @@ import { excessOf, sheetsOfFile, sheetsOfText } from './sheet_files.js';
  * @property {Node} [hint]
  * @property {Node[]} [options]
  * @property {(file: File) => string | null} [takeFile]
- * @property {(columns: Column[], isGuessed: (column: Column) => boolean) => Doubt[]} [refine]
+ * @property {import('../../format/sheets/columns.js').Refine} [refine]
  * @property {() => Promise<void>} load reads what the server has
  * @property {(grid: Grid, answers: import('./cell_reader.js').Answers) => {rows: Row[],
  *   question: import('./cell_reader.js').Question | null, note?: string, isBlocked?: boolean}} plan
@@ -71,7 +70,12 @@ const SHEET_FILE = /\.(?:csv|tsv|xlsx)$/i;
  * @param {(files: File[]) => void} onFiles
  */
 export function fileButton(words, properties, onFiles) {
-  const input = element('input', { type: 'file', multiple: true, className: 'visually-hidden', ...properties });
+  const input = element('input', {
+    type: 'file',
+    multiple: true,
+    className: 'visually-hidden',
+    ...properties,
+  });
   input.addEventListener('input', (/** @type {Event} */ event) => event.stopPropagation());
   input.addEventListener('change', () => {
     onFiles([...input.files]);
@@ -114,13 +118,32 @@ export class ImportForm {
     this.#consent.root.hidden = true;
     const paste = new Field(texts.importing.paste, element('textarea', { name: 'cells', rows: 1 }));
     const accept = `.csv,.tsv,.txt,.xlsx,text/csv${kind.takeFile ? ',image/*' : ''}`;
-    const drop = element('div', { className: 'import-drop' }, element('p', { textContent: kind.words }),
-      element('div', { className: 'import-buttons' },
-        fileButton(texts.importing.chooseFiles, { accept }, (files) => this.take(files)), ...kind.buttons ?? []),
-      paste.root, kind.hint ?? '', this.#problem);
-    this.root = element('form', { id, className: 'import-form', noValidate: true, autocomplete: 'off' },
-      drop, ...kind.options ?? [], this.#sheet.root, this.#columns.root, this.#question, this.#table.root,
-      this.#consent.root, element('div', { className: 'form-end' }, this.#button, statusLine()));
+    const drop = element(
+      'div',
+      { className: 'import-drop' },
+      element('p', { textContent: kind.words }),
+      element(
+        'div',
+        { className: 'import-buttons' },
+        fileButton(texts.importing.chooseFiles, { accept }, (files) => this.take(files)),
+        ...(kind.buttons ?? []),
+      ),
+      paste.root,
+      kind.hint ?? '',
+      this.#problem,
+    );
+    this.root = element(
+      'form',
+      { id, className: 'import-form', noValidate: true, autocomplete: 'off' },
+      drop,
+      ...(kind.options ?? []),
+      this.#sheet.root,
+      this.#columns.root,
+      this.#question,
+      this.#table.root,
+      this.#consent.root,
+      element('div', { className: 'form-end' }, this.#button, statusLine()),
+    );
     this.#status = new FormStatus(this.root);
     this.#listen(paste.control);
   }
@@ -129,7 +152,9 @@ export class ImportForm {
 
   /** @param {HTMLTextAreaElement} paste */
   #listen(paste) {
-    this.root.addEventListener('dragover', (/** @type {DragEvent} */ event) => event.preventDefault());
+    this.root.addEventListener('dragover', (/** @type {DragEvent} */ event) =>
+      event.preventDefault(),
+    );
     this.root.addEventListener('drop', (/** @type {DragEvent} */ event) => {
       event.preventDefault();
       this.take([...event.dataTransfer?.files ?? []]);
@@ -137,10 +162,10 @@ export class ImportForm {
     // A field would take seconds to lay out thousands of lines.
     paste.addEventListener('paste', (event) => {
       event.preventDefault();
-      this.#use(sheetsOfText(event.clipboardData?.getData('text/plain') ?? ''));
+      this.#use(sheetsOfText(event.clipboardData?.getData('text/plain') ?? '', this.#kind.fields));
     });
     this.root.addEventListener('input', (/** @type {Event} */ { target }) => {
-      if (target === paste) this.#use(sheetsOfText(paste.value));
+      if (target === paste) this.#use(sheetsOfText(paste.value, this.#kind.fields));
       else if (target === this.#consent.control) this.#drawButton();
       else if (target === this.#sheet.control) this.#begin();
       else this.preview();
@@ -160,9 +185,18 @@ export class ImportForm {
     const taken = files.map((file) => this.#kind.takeFile?.(file) ?? null);
     const others = files.filter((file, i) => taken[i] === null && !file.name.startsWith('.')
       && (!isFolder || (SHEET_FILE.test(file.name) && this.#sheets.length === 0)));
-    if (others.length > 1) await this.#use(texts.importing.oneSheet(others.map(({ name }) => name).slice(0, 3).join(', ')));
-    else if (others.length === 1) await this.#use(await sheetsOfFile(others[0]));
-    else this.preview();
+    if (others.length > 1) {
+      await this.#use(
+        texts.importing.oneSheet(
+          others
+            .map(({ name }) => name)
+            .slice(0, 3)
+            .join(', '),
+        ),
+      );
+    } else if (others.length === 1) {
+      await this.#use(await sheetsOfFile(others[0], this.#kind.fields));
+    } else this.preview();
     const problem = taken.find(Boolean);
     if (problem) setText(this.#problem, problem);
   }
@@ -172,14 +206,18 @@ export class ImportForm {
     if (this.busy) return;
     const isProblem = typeof sheets === 'string';
     this.#sheets = isProblem ? [] : sheets;
-    const known = this.#sheets.map(({ lines }) => this.#gridOf({ lines, name: '' }, new Map()).grid.columns
-      .filter(({ field }) => field !== null).length);
-    this.#sheet.control.replaceChildren(...this.#sheets.map(({ name }, i) => new Option(name, String(i))));
+    const known = this.#sheets.map((sheet) => (
+      gridOf(sheet, this.#kind).grid.columns.filter(({ field }) => field !== null).length));
+    this.#sheet.control.replaceChildren(
+      ...this.#sheets.map(({ name }, i) => new Option(name, String(i))),
+    );
     this.#sheet.control.selectedIndex = known.indexOf(Math.max(...known));
     this.#sheet.root.hidden = this.#sheets.length < 2;
     this.#isLoaded = false;
     this.#begin();
-    if (isProblem || sheets.length === 0) setText(this.#problem, isProblem ? sheets : texts.importing.noLines);
+    if (isProblem || sheets.length === 0) {
+      setText(this.#problem, isProblem ? sheets : texts.importing.noLines);
+    }
     await this.reload();
   }
 
@@ -219,27 +257,19 @@ export class ImportForm {
     this.#plan();
   }
 
-  /**
-   * @param {Sheet} sheet
-   * @param {Map<number, string | null>} chosen
-   */
-  #gridOf({ lines, separator }, chosen) {
-    const { fields } = this.#kind;
-    const grid = { ...findColumns(lines, fields), separator };
-    const doubts = assignColumns(grid.columns, fields, chosen);
-    doubts.push(...this.#kind.refine?.(grid.columns, ({ index }) => !chosen.has(index)) ?? []);
-    return { grid, doubts };
-  }
-
   #plan() {
     const sheet = this.#isLoaded ? this.#sheets[this.#sheet.control.selectedIndex] : undefined;
-    const { grid, doubts } = this.#gridOf(sheet ?? { name: '', lines: [] }, this.#chosen);
+    const { grid, doubts } = gridOf(sheet ?? { name: '', lines: [] }, this.#kind, this.#chosen);
     const { fields, required } = this.#kind;
-    const lacking = required.filter((wanted) => !grid.columns.some(({ field }) => field === wanted));
+    const lacking = required.filter(
+      (wanted) => !grid.columns.some(({ field }) => field === wanted),
+    );
     let problem = excessOf(grid);
     const isReadable = problem === '' && grid.lines.length > 0;
     if (isReadable && lacking.length > 0) {
-      problem = texts.importing.columnsWanted(formatChoices(lacking.map((field) => fields[field].label)));
+      problem = texts.importing.columnsWanted(
+        formatChoices(lacking.map((field) => fields[field].label)),
+      );
     } else if (sheet !== undefined && grid.lines.length === 0) problem = texts.importing.noLines;
     setText(this.#problem, problem);
     const { rows = [], question = null, note = '', isBlocked = false } = (
@@ -258,7 +288,9 @@ export class ImportForm {
    */
   #assign(index, field) {
     for (const [other, taken] of this.#chosen) {
-      if (field !== null && taken === field && !this.#kind.fields[field].isMany) this.#chosen.set(other, null);
+      if (field !== null && taken === field && !this.#kind.fields[field].isMany) {
+        this.#chosen.set(other, null);
+      }
     }
     this.#chosen.set(index, field);
     this.preview();
@@ -277,16 +309,25 @@ export class ImportForm {
       (this.#question.querySelector('button') ?? this.#button).focus();
     })];
     if (doubt !== undefined) {
-      this.#question.replaceChildren(texts.importing.whichColumn(this.#kind.fields[doubt.field].label),
-        ...doubt.choices.flatMap(({ column, field }) => choice(
-          field === null ? texts.importing.noColumn : `${nameOf(column)}: ${samplesOf(column)}`,
-          () => this.#assign(column.index, field))));
+      this.#question.replaceChildren(
+        texts.importing.whichColumn(this.#kind.fields[doubt.field].label),
+        ...doubt.choices.flatMap(({ column, field }) =>
+          choice(
+            field === null ? texts.importing.noColumn : `${nameOf(column)}: ${samplesOf(column)}`,
+            () => this.#assign(column.index, field),
+          ),
+        ),
+      );
     } else {
-      this.#question.replaceChildren(question?.words ?? '', ...(question?.choices ?? []).flatMap(({ words, answer }) => (
-        choice(words, () => {
-          Object.assign(this.#answers, answer);
-          this.preview();
-        }))));
+      this.#question.replaceChildren(
+        question?.words ?? '',
+        ...(question?.choices ?? []).flatMap(({ words, answer }) =>
+          choice(words, () => {
+            Object.assign(this.#answers, answer);
+            this.preview();
+          }),
+        ),
+      );
     }
   }
 
@@ -295,7 +336,9 @@ export class ImportForm {
   }
 
   get #ready() {
-    return this.#pending.filter(({ needsConsent }) => !needsConsent || this.#consent.control.checked);
+    return this.#pending.filter(
+      ({ needsConsent }) => !needsConsent || this.#consent.control.checked,
+    );
   }
 
   #drawButton() {
@@ -321,13 +364,15 @@ export class ImportForm {
         // Nobody knows which requests have arrived, so the next attempt must look first.
         this.#isLoaded = await this.#kind.load().then(() => true, () => false);
         if (error instanceof RequestError) {
-          error.message += ` ${this.#isLoaded ? texts.importing.goOn : texts.importing.chooseAgain}`;
+          const { goOn, chooseAgain } = texts.importing;
+          error.message += ` ${this.#isLoaded ? goOn : chooseAgain}`;
         }
         throw error;
       } finally {
         this.#plan();
       }
-    }, () => this.#kind.resultWords(this.#rows.filter(({ line, state }) => line !== null && state !== 'skipped')));
+    }, () => this.#kind.resultWords(
+      this.#rows.filter(({ line, state }) => line !== null && state !== 'skipped')));
   }
 
   /**
@@ -341,7 +386,10 @@ export class ImportForm {
       this.#results.set(line, result);
       const { size } = this.#results;
       if (count < 1_000 || size % 100 === 0) {
-        this.#status.show(texts.importing.progress(formatWhole(size), formatWhole(count)), 'waiting');
+        this.#status.show(
+          texts.importing.progress(formatWhole(size), formatWhole(count)),
+          'waiting',
+        );
       }
     };
     /** @type {Progress['refuse']} */

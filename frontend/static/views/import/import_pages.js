@@ -30,7 +30,13 @@ export class GuestImportPage {
       cards.push(...made);
       panel.show(cardsOf(cards, model), cards[0].link);
     }), 'guest-import');
-    this.root = element('div', { className: 'view sheet print-view' }, this.#head.root, this.#form.root, panel.root);
+    this.root = element(
+      'div',
+      { className: 'view sheet print-view' },
+      this.#head.root,
+      this.#form.root,
+      panel.root,
+    );
   }
 
   open() { this.#form.reload(); }

@@ -14,7 +14,9 @@ export function mostly(fits) {
     || values.length === 0;
 }
 
-export const areNumbers = mostly((cell) => /^#?[a-z]{0,2}[-.]?\d+[-.]?\d*[a-z]{0,2}$/i.test(String(cell)));
+export const areNumbers = mostly((cell) =>
+  /^#?[a-z]{0,2}[-.]?\d+[-.]?\d*[a-z]{0,2}$/i.test(String(cell)),
+);
 export const areAmounts = mostly((cell) => isNothing(cell) || isAmount(cell));
 const areWords = (/** @type {Cell[]} */ values) => !areNumbers(values);
 const areEstimates = (/** @type {Cell[]} */ values) => values.every((cell) => (
@@ -103,7 +105,8 @@ export const LOT_FIELDS = {
     label: texts.selling.description,
     names: [
       'description, lot description, item description, long description, package description, '
-        + 'beschreibung, artikelbeschreibung, losbeschreibung', 'details, desc, text, short description',
+        + 'beschreibung, artikelbeschreibung, losbeschreibung',
+      'details, desc, text, short description',
     ],
   },
   category: {
@@ -175,7 +178,8 @@ export function refineLotColumns(columns, isGuessed, isAccount) {
   const minimum = columns.find((column) => column.field === null && isGuessed(column)
     && /^(?:min(?:imum)?\.?\W*bid|mindestgebot)/i.test(column.name) && column.values.length > 0);
   const seller = guessed('seller');
-  const isOfOtherHouse = seller !== undefined && seller.values.length > 0 && !seller.values.some(isAccount);
+  const isOfOtherHouse =
+    seller !== undefined && seller.values.length > 0 && !seller.values.some(isAccount);
   return [
     ...either(!columns.some(({ field }) => field === 'reserve') && minimum, 'reserve'),
     ...either(isOfOtherHouse && seller, 'seller'),

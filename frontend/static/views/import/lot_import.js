@@ -48,14 +48,17 @@ export class LotImport {
   #pictures = new PictureFiles();
   /** @type {Map<Blob, import('./picture_files.js').Hashes>} for lines with the same picture */
   #uploaded = new Map();
-  /** @type {Map<string, number>} those that this page has sent, and cannot read without an account */
+  /** @type {Map<string, number>} sent by this page, which may be unable to read them */
   #reserves = new Map();
   #chosen = element('span');
   #forget = button(texts.importing.forgetPictures, () => {
     this.#pictures.clear();
     this.#form.preview();
   });
-  #end = new Field(texts.importing.end, element('input', { type: 'datetime-local', name: 'closes_at' }));
+  #end = new Field(
+    texts.importing.end,
+    element('input', { type: 'datetime-local', name: 'closes_at' }),
+  );
   #replace = check('replace_pictures', texts.importing.replacePictures);
   #options;
   #form;
@@ -86,7 +89,8 @@ export class LotImport {
   /** @param {import('../sales/sale_field.js').Sale | null} sale it stays during an import */
   set sale(sale) {
     if (this.#form.busy) return;
-    const summaryOf = (/** @type {any} */ one) => JSON.stringify([one?.id, one?.currency, one?.defaults]);
+    const summaryOf = (/** @type {any} */ one) =>
+      JSON.stringify([one?.id, one?.currency, one?.defaults]);
     const isOther = summaryOf(sale) !== summaryOf(this.#sale);
     this.#sale = sale;
     if (!isOther) return;
@@ -115,8 +119,12 @@ export class LotImport {
    * @param {File} file
    */
   takeFile(file) {
-    if (!file.type.startsWith('image/') && !/\.(?:hei[cf]|jpe?g|png|webp)$/i.test(file.name)) return null;
-    if (this.#pictures.size >= IMPORT_IMAGES) return texts.importing.picturesMost(formatWhole(IMPORT_IMAGES));
+    if (!file.type.startsWith('image/') && !/\.(?:hei[cf]|jpe?g|png|webp)$/i.test(file.name)) {
+      return null;
+    }
+    if (this.#pictures.size >= IMPORT_IMAGES) {
+      return texts.importing.picturesMost(formatWhole(IMPORT_IMAGES));
+    }
     this.#pictures.add(file);
     this.#showPictures(this.#pictures.size);
     return '';
@@ -156,7 +164,8 @@ export class LotImport {
       isOwn: (lot) => (sale !== null && identity.isOperator) || this.#isOwn(lot),
     });
     this.#showPictures(usedPictures);
-    this.#replace.root.hidden = usedPictures === 0 || !rows.some(({ line, lot }) => line !== null && lot?.images);
+    this.#replace.root.hidden =
+      usedPictures === 0 || !rows.some(({ line, lot }) => line !== null && lot?.images);
     const hasNumbers = grid.columns.some(({ field }) => field === 'lot_number');
     return {
       rows, question, isBlocked: rules === null,
@@ -243,7 +252,9 @@ export class LotImport {
       [batch, bytes] = [[], 0];
     }
     const { identity } = this.#model;
-    if (identity.account === null) for (const id of ids.slice(-CREATED_KEPT)) identity.addCreated(id);
+    if (identity.account === null) {
+      for (const id of ids.slice(-CREATED_KEPT)) identity.addCreated(id);
+    }
   }
 
   /**
@@ -252,7 +263,12 @@ export class LotImport {
    * @param {Progress} progress
    */
   async #send(batch, progress) {
-    const results = await patiently(() => createLots(batch.map(([, fields]) => fields), progress.onRetry));
+    const results = await patiently(() =>
+      createLots(
+        batch.map(([, fields]) => fields),
+        progress.onRetry,
+      ),
+    );
     const ids = results.flatMap((result, i) => {
       const [row, { reserve }] = batch[i];
       if (result instanceof RequestError) {
@@ -275,7 +291,9 @@ export class LotImport {
     for (const picture of fields.images) {
       if (picture instanceof Blob && !this.#uploaded.has(picture)) {
         const { large, small } = await shrinkImage(picture);
-        const hashes = await Promise.all([large, small].map((blob) => patiently(() => uploadImage(blob, () => {}))));
+        const hashes = await Promise.all(
+          [large, small].map((blob) => patiently(() => uploadImage(blob, () => {}))),
+        );
         this.#uploaded.set(picture, { large: hashes[0], small: hashes[1] });
       }
       images.push(this.#uploaded.get(picture) ?? picture);
@@ -288,7 +306,9 @@ export class LotImport {
 
   #showEnd() {
     const isAlone = this.#sale === null;
-    this.#end.control.value = isAlone ? localTimeOf(eveningAfter(this.#model.clock.now(), DAYS)) : '';
+    this.#end.control.value = isAlone
+      ? localTimeOf(eveningAfter(this.#model.clock.now(), DAYS))
+      : '';
     this.#end.setHint(isAlone ? texts.importing.endHint : texts.selling.endsWithSale);
   }
 
@@ -297,8 +317,13 @@ export class LotImport {
     const { size } = this.#pictures;
     this.hint.hidden = size === 0;
     this.#replace.root.hidden = true;
-    setText(this.#chosen, [texts.importing.picturesChosen(size, formatWhole(size)),
-      ...(size > used ? [texts.importing.picturesUnused(formatWhole(size - used))] : [])].join(' '));
+    setText(
+      this.#chosen,
+      [
+        texts.importing.picturesChosen(size, formatWhole(size)),
+        ...(size > used ? [texts.importing.picturesUnused(formatWhole(size - used))] : []),
+      ].join(' '),
+    );
   }
 }
 

@@ -12,7 +12,7 @@ import { plainPerson } from './people.js';
 import { addTo, plainNumber } from './picture_files.js';
 
 /** @typedef {import('./lot_rows.js').ReadLot} ReadLot */
-/** @typedef {Record<string, any>} Lot of the server, with its `reserve`; undefined if it is secret */
+/** @typedef {Record<string, any>} Lot of the server; a secret `reserve` is undefined */
 
 /**
  * @typedef {object} Target
@@ -55,15 +55,28 @@ export function planLots(lines, target) {
     const fields = newFields(line, target);
     line.cells.problems.push(...line.images.problems);
     checkRules(line, { ...sale?.defaults, ...fields }, fields, target);
-    if (line.cells.problems.length === 0 && (room -= 1) < 0) line.cells.problems.push(texts.importing.noRoom);
+    if (line.cells.problems.length === 0 && (room -= 1) < 0) {
+      line.cells.problems.push(texts.importing.noRoom);
+    }
     if (sale !== null && line.cells.problems.length === 0) fields.lot_number ??= numbers.next();
     return rowOf(line, 'new', fields, [], target);
   });
   const found = new Set(matches.values());
   const missing = lots.filter((lot) => !found.has(lot) && !isWithdrawn(lot) && target.isOwn(lot));
-  return [...rows, ...missing.map((lot) => /** @type {LotRow} */ ({
-    line: null, state: 'missing', lot, fields: {}, words: () => [], cells: () => cellsOf(lot, lot.images?.length ?? 0),
-  }))];
+  return [
+    ...rows,
+    ...missing.map(
+      (lot) =>
+        /** @type {LotRow} */ ({
+          line: null,
+          state: 'missing',
+          lot,
+          fields: {},
+          words: () => [],
+          cells: () => cellsOf(lot, lot.images?.length ?? 0),
+        }),
+    ),
+  ];
 }
 
 /** @param {Lot} lot */
@@ -72,7 +85,8 @@ function isWithdrawn(lot) {
 }
 
 /**
- * By number, or else by title. Of lots with one title, those with the same starting bid go first.
+ * By number, or else by title. Of lots with one title, those that are the same as their line go
+ * first, then those with the same starting bid.
  * @param {ReadLot[]} lines
  * @param {Target} target
  */
@@ -80,28 +94,46 @@ function matchLots(lines, { lots, sale }) {
   /** @type {Map<ReadLot, Lot>} */
   const matches = new Map();
   const free = new Set(lots.filter((lot) => !isWithdrawn(lot)));
-  /** @type {((one: Record<string, any>) => string)[]} */
-  const keys = [
-    ({ lot_number: number }) => (sale === null ? '' : plainNumber(number ?? '')),
-    ({ name, starting_bid: start }) => `${start} ${plainPerson(name)}`,
-    ({ name }) => plainPerson(name),
-  ];
-  for (const keyOf of keys) {
+  /** @type {(some: ReadLot[], keyOf: (one: Record<string, any>) => string) => void} */
+  const match = (some, keyOf) => {
     /** @type {Map<string, Lot[]>} */
     const byKey = new Map();
     for (const lot of [...free].reverse()) addTo(byKey, keyOf(lot), lot);
     byKey.delete('');
-    for (const line of byKey.size === 0 ? [] : lines) {
-      const lot = line.isTotal || matches.has(line) ? undefined : byKey.get(keyOf(line.fields))?.pop();
-      if (lot === undefined) continue;
+    for (const line of byKey.size === 0 ? [] : some) {
+      const lot = !line.isTotal && !matches.has(line) && byKey.get(keyOf(line.fields))?.pop();
+      if (!lot) continue;
       matches.set(line, lot);
       free.delete(lot);
     }
+  };
+  if (sale !== null) match(lines, ({ lot_number: number }) => plainNumber(number ?? ''));
+  /** @type {Map<string, ReadLot[]>} by the names of their fields */
+  const alike = new Map();
+  for (const line of lines.filter(({ cells }) => cells.problems.length === 0)) {
+    addTo(alike, Object.keys(line.fields).filter((name) => name !== 'lot_number').join(), line);
   }
+  for (const [names, some] of [...alike].sort(([a], [b]) => b.length - a.length)) {
+    match(some, (one) => JSON.stringify(names.split(',').map((name) => comparable(name, one))));
+  }
+  match(lines, ({ name, starting_bid: start }) => `${start} ${plainPerson(name)}`);
+  match(lines, ({ name }) => plainPerson(name));
   return matches;
 }
 
-/** The lot numbers of a sale. The page numbers new lots, so that the server can take many at once. */
+/**
+ * The value of a field as exactly as a file can have it.
+ * @param {string} name
+ * @param {Lot} one or the fields of a line
+ */
+function comparable(name, one) {
+  if (name === 'closes_at') return Math.ceil((one.closing_time ?? one.closes_at) / 60);
+  if (name === 'lot_number') return plainNumber(one.lot_number);
+  const value = one[name] ?? null;
+  return typeof value === 'string' ? value.replace(/\r\n?/g, '\n').trim() || null : value;
+}
+
+/** The lot numbers of a sale. The page numbers new lots, so the server can take many at once. */
 class Numbers {
   /** @type {Map<string, number>} */
   #lines = new Map();
@@ -113,7 +145,9 @@ class Numbers {
    * @param {Lot[]} lots
    */
   constructor(lines, lots) {
-    this.#withdrawn = new Set(lots.filter(isWithdrawn).map((lot) => plainNumber(lot.lot_number ?? '')));
+    this.#withdrawn = new Set(
+      lots.filter(isWithdrawn).map((lot) => plainNumber(lot.lot_number ?? '')),
+    );
     for (const { lot_number: number } of [...lots, ...lines.map(({ fields }) => fields)]) {
       this.#last = Math.max(this.#last, Number(/^\d{1,9}(?!\d)/.exec(number ?? '')?.[0] ?? 0));
     }
@@ -167,7 +201,9 @@ function changedRow(line, lot, target) {
   const changes = {};
   for (const [name, value] of Object.entries(line.fields)) {
     const counts = name !== 'lot_number' || target.sale !== null;
-    if (counts && value !== undefined && !isSame(name, value, lot)) changes[name] = value;
+    if (!counts || value === undefined) continue;
+    const isSecret = name === 'reserve' && lot.reserve === undefined;
+    if (isSecret || comparable(name, line.fields) !== comparable(name, lot)) changes[name] = value;
   }
   const present = lot.images ?? [];
   const isOther = (/** @type {any} */ picture, /** @type {number} */ i) => (
@@ -181,8 +217,9 @@ function changedRow(line, lot, target) {
   const needsConsent = names.length > 0 && !isEditable(auction);
   const amendable = isOpen(auction) ? AMENDABLE : AMENDABLE.slice(0, 4);
   for (const name of needsConsent ? names : []) {
-    if (!amendable.includes(name) || !target.mayCorrect) cells.refuse(name, texts.importing.isFinal);
-    else if (name === 'reserve' && changes.reserve > (lot.reserve ?? 0)) {
+    if (!amendable.includes(name) || !target.mayCorrect) {
+      cells.refuse(name, texts.importing.isFinal);
+    } else if (name === 'reserve' && changes.reserve > (lot.reserve ?? 0)) {
       cells.refuse(name, texts.correcting.reserveRises);
     }
   }
@@ -193,22 +230,15 @@ function changedRow(line, lot, target) {
   const words = () => names.map((name) => texts.importing.change(
     LOT_FIELDS[name]?.label ?? texts.staff.currency, valueWords(name, lot, target),
     valueWords(name, { ...lot, ...changes }, target)));
-  const row = rowOf(line, names.length === 0 ? 'unchanged' : 'changed', changes, words, target, lot);
+  const row = rowOf(
+    line,
+    names.length === 0 ? 'unchanged' : 'changed',
+    changes,
+    words,
+    target,
+    lot,
+  );
   return { ...row, needsConsent };
-}
-
-/**
- * @param {string} name
- * @param {any} value
- * @param {Lot} lot
- */
-function isSame(name, value, lot) {
-  // A file has minutes.
-  if (name === 'closes_at') return Math.ceil(lot.closing_time / 60) === Math.ceil(value / 60);
-  if (name === 'lot_number') return plainNumber(value) === plainNumber(lot.lot_number);
-  if (name === 'reserve' && lot.reserve === undefined) return false;
-  const present = typeof lot[name] === 'string' ? lot[name].replace(/\r\n?/g, '\n').trim() : lot[name];
-  return value === (present === '' ? null : present ?? null);
 }
 
 /**
@@ -256,8 +286,9 @@ function checkRules({ cells }, lot, given, { now, sale }) {
   // In an open sale, the lots after the first end later.
   const last = isOwn ? end : end + (sale?.interval_seconds ?? 0) * (sale?.lot_count ?? 0);
   if (last <= now) cells.refuse('closes_at', texts.selling.endPassed);
-  else if (end <= (lot.opens_at ?? sale?.opens_at ?? 0)) cells.refuse('closes_at', texts.selling.endBeforeOpening);
-  else if (end > now + DURATION_MAX_SECONDS) cells.refuse('closes_at', texts.selling.endTooLate);
+  else if (end <= (lot.opens_at ?? sale?.opens_at ?? 0)) {
+    cells.refuse('closes_at', texts.selling.endBeforeOpening);
+  } else if (end > now + DURATION_MAX_SECONDS) cells.refuse('closes_at', texts.selling.endTooLate);
   else if (lot.soft_close?.hard_end && end > lot.soft_close.hard_end) {
     cells.refuse('closes_at', texts.importing.afterHardEnd);
   }
@@ -276,12 +307,19 @@ function rowOf({ cells, fields: written, images }, state, fields, words, { sale,
   const isWrong = cells.problems.length > 0 && state !== 'skipped';
   const shown = { currency: sale?.currency, ...lot, ...written, ...fields };
   const notes = () => [
-    ...cells.notes, ...images.notes,
-    ...(state === 'new' && written.seller ? [`${LOT_FIELDS.seller.label}: ${people.nameOf(written.seller)}`] : []),
+    ...cells.notes,
+    ...images.notes,
+    ...(state === 'new' && written.seller
+      ? [`${LOT_FIELDS.seller.label}: ${people.nameOf(written.seller)}`]
+      : []),
   ];
   return {
-    line: cells.line, state: isWrong ? 'wrong' : state, lot, fields,
-    words: () => (isWrong ? cells.problems : [...(Array.isArray(words) ? words : words()), ...notes()]),
+    line: cells.line,
+    state: isWrong ? 'wrong' : state,
+    lot,
+    fields,
+    words: () =>
+      isWrong ? cells.problems : [...(Array.isArray(words) ? words : words()), ...notes()],
     cells: () => cellsOf(shown, images.count || (lot?.images?.length ?? 0)),
   };
 }

@@ -30,11 +30,20 @@ const AMOUNTS = [
   'starting_bid', 'reserve', 'increments', 'buy_now_price', 'estimate_low', 'estimate_high',
 ];
 const TEXTS = { description: DESCRIPTION_BYTES, category: CATEGORY_BYTES, donor: DONOR_BYTES };
-const TOTAL = '(?:(?:sub|grand)[- ]?)?totals?|sum|(?:zwischen|gesamt|end)?summe|(?:ins)?gesamt|übertrag';
+const TOTAL =
+  '(?:(?:sub|grand)[- ]?)?totals?|sum|(?:zwischen|gesamt|end)?summe|(?:ins)?gesamt|übertrag';
 const ONLY_TOTAL = new RegExp(`^(?:${TOTAL}):?$`, 'i');
 const WITH_TOTAL = new RegExp(`^(?:${TOTAL})[\\s:]|\\s(?:${TOTAL}):?$`, 'i');
 /** @type {Record<string, string>} The signs that only one currency has. */
-const SIGNS = { '€': 'EUR', '£': 'GBP', '₹': 'INR', '₺': 'TRY', '₪': 'ILS', '₴': 'UAH', '₽': 'RUB' };
+const SIGNS = {
+  '€': 'EUR',
+  '£': 'GBP',
+  '₹': 'INR',
+  '₺': 'TRY',
+  '₪': 'ILS',
+  '₴': 'UAH',
+  '₽': 'RUB',
+};
 const CODES = new Set(Intl.supportedValuesOf('currency'));
 
 /**
@@ -42,8 +51,13 @@ const CODES = new Set(Intl.supportedValuesOf('currency'));
  * @param {string | number} text
  */
 function currencyIn(text) {
-  return String(text).replace(/\beuro\b/i, 'EUR').match(/\p{Sc}|\b[A-Z]{3}(?![A-Za-z])/gu)
-    ?.map((sign) => SIGNS[sign] ?? sign).find((code) => code.length === 1 || CODES.has(code)) ?? null;
+  return (
+    String(text)
+      .replace(/\beuro\b/i, 'EUR')
+      .match(/\p{Sc}|\b[A-Z]{3}(?![A-Za-z])/gu)
+      ?.map((sign) => SIGNS[sign] ?? sign)
+      .find((code) => code.length === 1 || CODES.has(code)) ?? null
+  );
 }
 
 /**
@@ -54,7 +68,9 @@ function currencyIn(text) {
 export function readLots(grid, answers, reading) {
   const sheet = new SheetReader(grid, answers, AMOUNTS, ['closes_at']);
   const rows = grid.lines.map((line) => new CellReader(sheet, line));
-  const finder = reading.pictures.finder(rows.flatMap((cells) => cells.cells('images').map(String)));
+  const finder = reading.pictures.finder(
+    rows.flatMap((cells) => cells.cells('images').map(String)),
+  );
   const named = new Set(rows.map((cells) => currencyOf(sheet, cells)));
   named.delete(null);
   // A file with one sign is in that currency, also where a cell lacks it.
@@ -110,7 +126,8 @@ function readTexts(sheet, cells, { people }) {
   for (const [field, most] of Object.entries(TEXTS)) {
     if (sheet.has(field)) fields[field] = cells.text(field, most) || null;
   }
-  const number = cells.text('lot_number').replace(/^(?:#|lo[st]\s+)\s*/i, '') + cells.text('lot_suffix');
+  const number =
+    cells.text('lot_number').replace(/^(?:#|lo[st]\s+)\s*/i, '') + cells.text('lot_suffix');
   if (number !== '') fields.lot_number = number;
   if (sheet.has('seller')) {
     fields.seller = isNothing(cells.cell('seller')) ? null : people.read(cells, 'seller');
@@ -120,7 +137,9 @@ function readTexts(sheet, cells, { people }) {
     fields.hammer_tax_percent = isNothing(percent) ? null : Number(percent);
     // A spreadsheet stores 19 % as 0.19.
     const isPercent = /^(?:0(?:\.0+)?|[1-9]\d?(?:\.\d{1,3})?|100)$/.test(percent);
-    if (!isNothing(percent) && !isPercent) cells.refuse('hammer_tax_percent', texts.importing.percentWanted);
+    if (!isNothing(percent) && !isPercent) {
+      cells.refuse('hammer_tax_percent', texts.importing.percentWanted);
+    }
   }
   return fields;
 }
@@ -136,9 +155,14 @@ function readAmounts(sheet, cells, currency) {
   const [, low, high] = RANGE.exec(cells.text('estimate_low')) ?? [];
   for (const field of AMOUNTS.slice(1)) {
     if (!sheet.has(field)) continue;
-    fields[field] = cells.optionalAmount(field, currency, field === 'estimate_low' ? low : undefined);
+    fields[field] = cells.optionalAmount(
+      field,
+      currency,
+      field === 'estimate_low' ? low : undefined,
+    );
   }
-  if (high !== undefined) fields.estimate_high ??= cells.optionalAmount('estimate_low', currency, high);
+  if (high !== undefined)
+    fields.estimate_high ??= cells.optionalAmount('estimate_low', currency, high);
   if (fields.increments === null) delete fields.increments; // the form's, or the sale's
   if (fields.reserve && fields.reserve <= (fields.starting_bid ?? 0)) {
     if (fields.reserve !== fields.starting_bid) cells.notes.push(texts.importing.reserveTooLow);
@@ -163,7 +187,9 @@ function readEnd(cells, { day, timeOfDay, now }) {
   if (date === '' && time === '') return null;
   const options = { day, timeOfDay, now };
   const clock = /^\d{1,2}\.\d\d$/.test(time) ? time.replace('.', ':') : time;
-  if (date === '' || time === '') return cells.time(date === '' ? 'end_time' : 'closes_at', date || clock, options);
+  if (date === '' || time === '') {
+    return cells.time(date === '' ? 'end_time' : 'closes_at', date || clock, options);
+  }
   const days = /^\d{5}$/.test(date)
     ? new Date(Date.UTC(1899, 11, 30 + Number(date))).toISOString().slice(0, 10) : date;
   return cells.time('closes_at', `${days.replace(/[ T]0?0:00(?::00)?$/, '')} ${clock}`, options);
@@ -174,14 +200,16 @@ function readEnd(cells, { day, timeOfDay, now }) {
  * @param {ReadLot[]} lots
  */
 function findTotals(lots) {
-  const cents = (/** @type {ReadLot} */ { fields }) => Math.round((fields.starting_bid ?? 0) * 10_000);
+  const cents = (/** @type {ReadLot} */ { fields }) =>
+    Math.round((fields.starting_bid ?? 0) * 10_000);
   const hasNumbers = lots.some(({ fields }) => fields.lot_number !== undefined);
   let sum = 0;
   const starts = [0]; // the sums at which a group of lines may begin
   for (const lot of lots) {
     const { name, lot_number: number } = lot.fields;
     const words = name === '' ? number ?? '' : name;
-    const isSum = () => starts.includes(sum - cents(lot)) || (hasNumbers && (number === undefined || name === ''));
+    const isSum = () =>
+      starts.includes(sum - cents(lot)) || (hasNumbers && (number === undefined || name === ''));
     lot.isTotal = ONLY_TOTAL.test(words) || (WITH_TOTAL.test(words) && isSum());
     if (lot.isTotal) starts.push(sum);
     else sum += cents(lot);

@@ -77,7 +77,8 @@ export class PictureFinder {
    */
   constructor(files, cells) {
     const { compare } = new Intl.Collator('en', { numeric: true });
-    for (const file of files.sort((a, b) => compare(withoutEnding(a.name), withoutEnding(b.name)))) {
+    files.sort((a, b) => compare(withoutEnding(a.name), withoutEnding(b.name)));
+    for (const file of files) {
       const [name] = partsOf(file.name);
       for (const key of new Set([name, withoutEnding(name)])) addTo(this.#byName, key, file);
       const stem = plainNumber(withoutEnding(name).replace(/^lo[st][-_ ]?/, ''));
@@ -131,7 +132,8 @@ export class PictureFinder {
     const isElsewhere = (/** @type {File} */ file) => partsOf(file.webkitRelativePath ?? '')
       .some((part, i) => i > 0 && i < wanted.length && part !== wanted[i]);
     const isShared = new Set(this.#paths.get(wanted[0])).size > 1;
-    const fitting = files.length === 1 && !isShared ? files : files.filter((file) => !isElsewhere(file));
+    const fitting =
+      files.length === 1 && !isShared ? files : files.filter((file) => !isElsewhere(file));
     if (fitting.length === 0) return texts.importing.pictureMissing(name);
     const isCertain = fitting.length === 1 && (!isShared || fitting[0].webkitRelativePath);
     return isCertain ? fitting[0] : texts.importing.equalNames(name);

@@ -15,7 +15,8 @@ import { People } from './people.js';
 import { plainNumber } from './picture_files.js';
 import { patiently, readLotsOf } from './server_lots.js';
 
-/** @typedef {import('./import_form.js').Row & {id: string, bidder?: string, price?: number}} ResultRow */
+/** @typedef {import('./import_form.js').Row} Row */
+/** @typedef {Row & {id: string, bidder?: string, price?: number}} ResultRow */
 
 export class ResultImport {
   words = texts.importing.resultWords;
@@ -56,7 +57,9 @@ export class ResultImport {
   async load() {
     const id = this.#saleOf();
     const lots = id === null ? [] : await readLotsOf(id);
-    this.#lots = new Map(lots.map((lot) => [plainNumber(lot.lot_number), readAuction(lot, undefined)]));
+    this.#lots = new Map(
+      lots.map((lot) => [plainNumber(lot.lot_number), readAuction(lot, undefined)]),
+    );
     this.#people = new People(await readAccounts(), this.#model.identity.isOpenMode);
   }
 
@@ -72,7 +75,11 @@ export class ResultImport {
       seen.set(number, seen.get(number) ?? cells.line);
       return this.#rowOf(cells, this.#lots.get(number));
     });
-    return { rows, question: sheet.question, note: this.#saleOf() === null ? texts.importing.numbersNeedSale : '' };
+    return {
+      rows,
+      question: sheet.question,
+      note: this.#saleOf() === null ? texts.importing.numbersNeedSale : '',
+    };
   };
 
   /**
@@ -102,11 +109,16 @@ export class ResultImport {
       return { ...row, state: 'wrong', words: () => cells.problems };
     }
     const present = lot.rules.price ?? lot.current_bid;
-    if (isSold(lot) && lot.highest_bidder.toLowerCase() === bidder?.toLowerCase() && present === price) {
+    if (
+      isSold(lot) &&
+      lot.highest_bidder.toLowerCase() === bidder?.toLowerCase() &&
+      present === price
+    ) {
       return { ...row, state: 'unchanged', words: () => [] };
     }
     const doubts = [
-      isSold(lot) && texts.importing.replaces(this.#people.nameOf(lot.highest_bidder), money(present)),
+      isSold(lot)
+        && texts.importing.replaces(this.#people.nameOf(lot.highest_bidder), money(present)),
       price < lot.current_bid && texts.correcting.belowPrice,
       lot.rules.reserve_met === false && texts.correcting.reserveNotMet,
       price > (account?.limit ?? Infinity) && texts.correcting.overLimit,
@@ -143,7 +155,9 @@ export class ResultImport {
     for (const row of rows) {
       const { id, bidder, price, needsConsent: force } = row;
       await attempt(row, async () => {
-        await patiently(() => correct(id, { kind: 'award', reason: 'paper_bid', bidder, price, force }, onRetry));
+        await patiently(() =>
+          correct(id, { kind: 'award', reason: 'paper_bid', bidder, price, force }, onRetry),
+        );
         return { words: texts.account.saved };
       });
     }

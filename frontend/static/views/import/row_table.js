@@ -31,7 +31,13 @@ export class RowTable {
     this.#shown += IMPORT_ROWS_SHOWN;
     this.#draw();
   });
-  root = element('div', { className: 'import-rows', hidden: true }, this.#counts, this.#table, this.#more);
+  root = element(
+    'div',
+    { className: 'import-rows', hidden: true },
+    this.#counts,
+    this.#table,
+    this.#more,
+  );
 
   /** @param {{name: string, isNumber?: boolean}[]} columns the first one names the row */
   constructor(columns) {
@@ -62,7 +68,8 @@ export class RowTable {
     )).filter(({ rows }) => rows.length > 0);
     const chosen = groups.find(({ state }) => state === this.#filter);
     // In a long file, what needs a look comes first.
-    const all = this.#rows.length > IMPORT_ROWS_SHOWN ? groups.flatMap(({ rows }) => rows) : this.#rows;
+    const all =
+      this.#rows.length > IMPORT_ROWS_SHOWN ? groups.flatMap(({ rows }) => rows) : this.#rows;
     const rows = chosen?.rows ?? all;
     this.root.hidden = this.#rows.length === 0;
     this.#more.hidden = rows.length <= this.#shown;
@@ -76,9 +83,13 @@ export class RowTable {
       count.ariaPressed = String(state === chosen?.state);
       return count;
     }));
-    const head = [{ name: texts.importing.line }, ...this.#columns, { name: texts.importing.result }]
-      .map((/** @type {any} */ { name, isNumber }) => (
-        element('th', { scope: 'col', textContent: name, className: isNumber ? 'number' : '' })));
+    const head = [
+      { name: texts.importing.line },
+      ...this.#columns,
+      { name: texts.importing.result },
+    ].map((/** @type {any} */ { name, isNumber }) =>
+      element('th', { scope: 'col', textContent: name, className: isNumber ? 'number' : '' }),
+    );
     this.#table.replaceChildren(element('table', { className: 'table' },
       element('thead', {}, element('tr', {}, ...head)),
       element('tbody', {}, ...rows.slice(0, this.#shown).map((row) => this.#rowOf(row)))));
@@ -90,14 +101,31 @@ export class RowTable {
     const done = this.#results.get(row.line);
     const state = row.state === 'new' ? texts.selling.ready : STATES[row.state];
     const lines = done ? [done.words] : [...(row.state === 'wrong' ? [] : [state]), ...row.words()];
-    const result = element('td', { className: 'import-result data' }, ...lines.map((textContent) => (
-      done?.href ? element('a', { href: done.href, textContent }) : element('div', { textContent }))));
+    const result = element(
+      'td',
+      { className: 'import-result data' },
+      ...lines.map((textContent) =>
+        done?.href
+          ? element('a', { href: done.href, textContent })
+          : element('div', { textContent }),
+      ),
+    );
     result.dataset.outcome = this.#stateOf(row) === 'wrong' ? 'refused' : 'none';
-    return element('tr', {},
-      element('td', { className: 'line-number', textContent: row.line === null ? '' : formatWhole(row.line) }),
+    return element(
+      'tr',
+      {},
+      element('td', {
+        className: 'line-number',
+        textContent: row.line === null ? '' : formatWhole(row.line),
+      }),
       element('th', { scope: 'row', className: 'data', textContent: shortened(title, TEXT_SHOWN) }),
-      ...others.map((textContent, i) => (
-        element('td', { textContent, className: this.#columns[i + 1].isNumber ? 'number' : 'data' }))),
-      result);
+      ...others.map((textContent, i) =>
+        element('td', {
+          textContent,
+          className: this.#columns[i + 1].isNumber ? 'number' : 'data',
+        }),
+      ),
+      result,
+    );
   }
 }

@@ -3,7 +3,12 @@
 import { readAuctions } from '../../connection/reads.js';
 import { read, RequestError } from '../../connection/requests.js';
 import { readReserve } from '../../connection/staff_requests.js';
-import { AUCTIONS_PER_PAGE, REQUEST_TIMEOUT_MS, SLOW_DOWN_MS, SLOW_DOWN_TIMES } from '../../limits.js';
+import {
+  AUCTIONS_PER_PAGE,
+  REQUEST_TIMEOUT_MS,
+  SLOW_DOWN_MS,
+  SLOW_DOWN_TIMES,
+} from '../../limits.js';
 
 const TOO_OFTEN = 429;
 
@@ -15,9 +20,12 @@ const TOO_OFTEN = 429;
 export async function readLotsOf(saleId) {
   const lots = [];
   const filter = /** @type {any} */ (saleId === null ? { status: 'OPEN' } : { saleId });
+  /** @type {any} */
   let after = null;
   do {
-    const page = await patiently(() => readAuctions({ ...filter, after, limit: AUCTIONS_PER_PAGE }));
+    const page = await patiently(() =>
+      readAuctions({ ...filter, after, limit: AUCTIONS_PER_PAGE }),
+    );
     lots.push(...page.auctions);
     after = page.next;
   } while (after !== null);
@@ -69,5 +77,7 @@ export async function patiently(request) {
  * @param {unknown} error
  */
 export function stopsImport(error) {
-  return error instanceof RequestError && (error.isTemporary || [401, TOO_OFTEN].includes(error.status));
+  return (
+    error instanceof RequestError && (error.isTemporary || [401, TOO_OFTEN].includes(error.status))
+  );
 }

@@ -3,10 +3,12 @@
 import { importModule } from '../../connection/modules.js';
 import { textOfFile } from '../../format/csv.js';
 import { formatWhole } from '../../format/locale.js';
+import { nameTest } from '../../format/sheets/columns.js';
 import { readCsv } from '../../format/sheets/csv_lines.js';
 import { IMPORT_COLUMNS, IMPORT_FILE_BYTES, IMPORT_LINES } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
+/** @typedef {import('../../format/sheets/columns.js').Fields} Fields */
 /** @typedef {import('../../format/sheets/csv_lines.js').Sheet} Sheet */
 
 // For a title, notes and the names of the columns.
@@ -16,15 +18,16 @@ const tooLarge = () => texts.selling.fileTooLarge(formatWhole(IMPORT_FILE_BYTES 
 /**
  * Resolves with the sheets, or with a sentence.
  * @param {File} file
+ * @param {Fields} fields
  * @returns {Promise<Sheet[] | string>}
  */
-export async function sheetsOfFile(file) {
+export async function sheetsOfFile(file, fields) {
   if (file.size > IMPORT_FILE_BYTES) return tooLarge();
   const bytes = await file.arrayBuffer().then((buffer) => new Uint8Array(buffer), () => null);
   if (bytes === null) return texts.importing.otherFormat;
   const beginning = String.fromCharCode(...bytes.subarray(0, 4));
   if (['\xd0\xcf\x11\xe0', '%PDF'].includes(beginning)) return texts.importing.otherFormat;
-  if (beginning !== 'PK\x03\x04') return sheetsOfText(textOfFile(bytes));
+  if (beginning !== 'PK\x03\x04') return sheetsOfText(textOfFile(bytes), fields);
   const module = await importModule('format/sheets/workbook.js');
   if (module === null) return texts.errors.unreachable;
   const sheets = await module.readWorkbook(bytes);
@@ -34,12 +37,13 @@ export async function sheetsOfFile(file) {
 
 /**
  * @param {string} text
+ * @param {Fields} fields
  * @returns {Sheet[] | string}
  */
-export function sheetsOfText(text) {
+export function sheetsOfText(text, fields) {
   if (text.length > IMPORT_FILE_BYTES) return tooLarge();
   if (text.includes('\0')) return texts.importing.otherFormat;
-  return [readCsv(text, IMPORT_LINES + MORE_LINES)];
+  return [readCsv(text, IMPORT_LINES + MORE_LINES, nameTest(fields))];
 }
 
 /**

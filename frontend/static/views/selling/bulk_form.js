@@ -145,7 +145,7 @@ export class BulkForm {
 }
 
 // An amount with a comma must be quoted, otherwise it is read as two cells.
-function readLine({ number, cells }, identity, notation) {
+function readLine({ number, cells, hasOpenQuote }, identity, notation) {
   const [written = '', text = '', ...more] = cells;
   const account = identity.readBidder(written);
   const bidder = account ?? written;
@@ -154,7 +154,8 @@ function readLine({ number, cells }, identity, notation) {
     line: number, bidder, amount, outcome: null, problem: problem ?? null, choices,
     shown: amount === undefined ? text : formatMoney(amount, notation.currency),
   };
-  if (bidder === '') row.problem = texts.selling.noBidder;
+  if (hasOpenQuote) row.problem = texts.importing.openQuote;
+  else if (bidder === '') row.problem = texts.selling.noBidder;
   else if (account === null) row.problem = texts.selling.sellerWanted;
   else if (bytesOf(bidder).length > BIDDER_BYTES) row.problem = texts.selling.tooLong;
   else if (text === '') row.problem = texts.selling.noAmount;

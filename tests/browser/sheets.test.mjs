@@ -1,0 +1,313 @@
+// How the import reads spreadsheets, without a browser. SEED=n repeats or varies the random tests.
+
+import assert from 'node:assert/strict';
+import { readdir, readFile } from 'node:fs/promises';
+import { test } from 'node:test';
+
+import { textOfFile } from '../../frontend/static/format/csv.js';
+import { localTimeOf } from '../../frontend/static/format/dates.js';
+import { readWorkbook } from '../../frontend/static/format/sheets/workbook.js';
+import { catalogueIn, hugeWorkbook, packed, workbookOf, workbookParts } from './sheets.mjs';
+import { VENDOR, vendorFiles } from './vendor.mjs';
+
+const SEED = Number(process.env.SEED ?? 1);
+const lot = (name, start, fields = {}) => ({ name, starting_bid: start, ...fields });
+const local = (utc) => localTimeOf(Date.parse(`${utc}Z`) / 1_000);
+
+// The sheet gives these lots, and the page has no question.
+function expectLots(sheet, expected, options) {
+  const { lots, doubts, question } = catalogueIn(sheet, options);
+  assert.deepEqual({ lots, doubts, question }, { lots: expected, doubts: [], question: null });
+}
+
+const problemsIn = (sheet, options) => (
+  catalogueIn(sheet, options).lots.map(({ problems = '' }) => problems));
+
+function randomOf(seed) {
+  let state = seed;
+  const below = (count) => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return Math.floor((state / 2 ** 32) * count);
+  };
+  return { below, pick: (items) => items[below(items.length)] };
+}
+
+// ---- Columns ----------------------------------------------------------------------
+
+test('a specific name beats a general one wherever it stands', () => {
+  expectLots('Lot,Title,Starting bid\n7,Stool,25\n8,Easel,9',
+    [lot('Stool', 25, { lot_number: '7' }), lot('Easel', 9, { lot_number: '8' })]);
+  expectLots('Lot,Starting bid\nStool,25', [lot('Stool', 25)]);
+  expectLots('Name,Item,Starting bid\nMill Farm,Cheese box,18', [lot('Cheese box', 18)]);
+  expectLots('Title,Price,Starting bid\nBoat trip,240,70', [lot('Boat trip', 70)]);
+  expectLots('STARTING_BID , price,  item   name\n70,240,Boat trip', [lot('Boat trip', 70)]);
+  expectLots('Nr.;Titel;Mindestgebot\n4;Truhe;180', [lot('Truhe', 180, { lot_number: '4' })]);
+});
+
+test('the names of the columns show the separator', () => {
+  expectLots('Fair, 2031\nTitle|Price\nHarp|1,200.50', [lot('Harp', 1200.5)]);
+  expectLots('Title,Price,Details\nA,1,x; y\nB,2,z; w',
+    [lot('A', 1, { description: 'x; y' }), lot('B', 2, { description: 'z; w' })]);
+});
+
+test('two plausible readings of a column are a question', () => {
+  const asked = (text) => catalogueIn(text).doubts.map(({ field, choices }) => (
+    [field, ...choices.map((choice) => choice.field && choice.column.name)]));
+  assert.deepEqual(asked('Title,Start price,Opening bid\nHarp,5,6'),
+    [['starting_bid', 'Start price', 'Opening bid']]);
+  assert.deepEqual(asked('Title,Starting bid,Minimum bid\nHarp,5,60'),
+    [['reserve', 'Minimum bid', null]]);
+  assert.deepEqual(asked('Title,Price,Consignor\nHarp,5,C-17'), [['seller', 'Consignor', null]]);
+});
+
+test('the templates of other products need no assignment', () => {
+  const all = {
+    name: 'Loom', description: 'Ash', starting_bid: 20, lot_number: '3', estimate_low: 40,
+    estimate_high: 60, images: 'a.jpg', reserve: 30, increments: 2, category: 'Craft',
+    donor: 'Mill Farm', buy_now_price: 90, closes_at: '2031-05-20T18:00',
+  };
+  // Each column has the value of this field; others have a value of their own.
+  for (const [names, values] of [
+    ['LotNum,Title,Description,LowEst,HighEst,StartPrice,ImageFile.1',
+      'lot_number name description estimate_low estimate_high starting_bid images'],
+    ['Lot Number,Lot Ext,Lot Title,Lot Description,Lo Est,Hi Est,Starting Bid',
+      'lot_number  name description estimate_low estimate_high starting_bid'],
+    ['Lot Number,Sale Order,Title,Description,Presale Estimate Min Each,Presale Estimate Max Each,'
+      + 'Reserve Each,Start Bid Each,Seller Code,Image URL',
+    'lot_number 1 name description estimate_low estimate_high reserve starting_bid S4 images'],
+    ['LotNum,Lead,Description,StartBid,BidIncrement,Images,Category',
+      'lot_number name description starting_bid increments images category'],
+    ['TYPE,LOTNUMBER,DONOR,URL,TITLE_EN,DESCRIPTION_EN,VALUATION_EN,STARTBID,INCREMENT,COST,PRICE',
+      'SILENT lot_number donor x.org name description estimate_low starting_bid increments 4 7'],
+    ['Item Name,Item Number,Description,Start', 'name lot_number description starting_bid'],
+    ['product_title,start_price,end_date,reserve_price,buy_now_price,bid_increment,images',
+      'name starting_bid closes_at reserve buy_now_price increments images'],
+    ['Item #,Item Name,Item Description,Value,Minimum Bid',
+      'lot_number name description estimate_low starting_bid'],
+    ['Lot Number,Lot Title,Lot Description,Starting Bid,Bid Increment,Buy Now Price',
+      'lot_number name description starting_bid increments buy_now_price'],
+  ]) {
+    const fields = values.split(' ');
+    expectLots(`${names}\n${fields.map((field) => all[field] ?? field)}`,
+      [Object.fromEntries(Object.entries(all).filter(([field]) => fields.includes(field)))],
+      { pictures: ['a.jpg'] });
+  }
+});
+
+test('a lot number keeps its letter, and loses the point that a program gave to all', () => {
+  const numbers = (text) => catalogueIn(text).lots.map(({ lot_number: number }) => number);
+  assert.deepEqual(numbers('Lot no,Lot Ext,Title,Price\n5,B,Jug,1\n6C,,Cup,1'), ['5B', '6C']);
+  assert.deepEqual(numbers('Lot,Title,Price\n1.0,Jug,1\n2.0,Cup,1'), ['1', '2']);
+  assert.deepEqual(numbers('Lot,Title,Price\n1.0,Jug,1\n1.1,Cup,1'), ['1.0', '1.1']);
+});
+
+// ---- Cells ------------------------------------------------------------------------
+
+test('lots are read as people and spreadsheets write them', () => {
+  const expected = [
+    lot('Uhr', 1200.5, { closes_at: '2098-12-30T18:30', images: 'a.jpg b.jpg' }),
+    lot('Vase', 80, { closes_at: '2098-12-31T20:00' }),
+  ];
+  for (const text of [
+    'Titel;Startgebot;Endet;Bilder\nUhr;1.200,50;30.12.2098 18:30;a.jpg, b.jpg\n'
+      + 'Vase;80,00;31.12.2098;',
+    '\n;;;\nUnsere Auktion;;;\n\nTITEL;Startpreis (EUR)*;Ende;Fotos\n'
+      + 'Uhr;€ 1 200,50;30. Dezember 2098 um 18.30 Uhr;a|b\n\nVase;80;31-Dec-2098;\n;;;\n',
+    'Pictures\tTitle\tEnds\tStarting_bid\n"a.jpg\nb.jpg"\tUhr\t12/30/2098 6:30 PM\t1,200.50\n'
+      + '\tVase\t12/31/2098\t€80',
+    'name,price,end date,photos\nUhr,"1,200.50",72684.770833,a;b\nVase,80.00,72685,',
+  ]) expectLots(text, expected, { currency: 'EUR', pictures: ['a.jpg', 'b.jpg'] });
+});
+
+test('an end is read from one column or two, with a zone, or without its day or year', () => {
+  for (const [names, cells, end] of [
+    ['Closing date', '2031-05-20 19:15', '2031-05-20T19:15'],
+    ['End date,End time', '2031-05-20,19:15', '2031-05-20T19:15'],
+    ['End time,End date', '7:15 PM,5/20/2031', '2031-05-20T19:15'],
+    ['Ends', '19:15', '2030-06-08T19:15'],
+    ['Ends', '2031-05-20 19:15:00+02:00', local('2031-05-20T17:15')],
+    ['Ends', '1/20/2031 7:15 PM PST', local('2031-01-21T03:15')],
+    ['Ends', '"Sept 20, 2031"', '2031-09-20T20:00'],
+    ['Ends', '20-May', '2031-05-20T20:00'],
+  ]) expectLots(`Title,Price,${names}\nOboe,8,${cells}`, [lot('Oboe', 8, { closes_at: end })]);
+  assert.deepEqual(problemsIn('Title,Price,Ends\nOboe,8,soon'),
+    ['Ends “soon”: Write it like 2031-03-14 21:30.']);
+});
+
+test('a reserve of 0, a dash or the starting bid is none', () => {
+  expectLots('Title,Starting bid,Reserve\nA,9,0\nB,9,9\nC,9,-\nD,9,$0.00\nE,9,12',
+    [...[...'ABCD'].map((name) => lot(name, 9)), lot('E', 9, { reserve: 12 })]);
+});
+
+test('pictures match by path, name or lot number, and a web address blocks no lot', () => {
+  const pictures = (text, ...files) => catalogueIn(text, { pictures: files }).lots
+    .map(({ images, problems, notes }) => problems ?? images ?? notes);
+  assert.deepEqual(pictures('Title,Price,Image 1,Image 2\nA,5,front.jpg,BACK', 'back.jpg',
+    'front.jpg'), ['front.jpg back.jpg']);
+  assert.deepEqual(pictures('Lot,Title,Price\n1,A,5\n12,B,5', '12-2.jpg', '012.jpg', 'lot 1.png'),
+    ['lot 1.png', '012.jpg 12-2.jpg']);
+  const hats = 'Title,Price,Pictures\nA,5,felt/1.jpg\nB,5,straw\\1.jpg';
+  assert.deepEqual(pictures(hats, 'all/straw/1.jpg', 'all/felt/1.jpg'),
+    ['all/felt/1.jpg', 'all/straw/1.jpg']);
+  for (const words of pictures(hats, '1.jpg')) assert.match(words, /several pictures have this/);
+  assert.deepEqual(pictures('Title,Price,Image\nA,5,https://example.org/a.jpg'),
+    ['A picture at a web address is left out. Download it, and choose the file.']);
+});
+
+// ---- No wrong lot in silence --------------------------------------------------------
+
+test('a comma in an amount without quotes refuses its line', () => {
+  assert.deepEqual(problemsIn('Title,Starting bid\nOrgan,$2,400\nBench,$30'), [
+    'This line has 3 cells, but there are 2 columns. A cell with the separator in it needs '
+      + 'quotation marks.', '']);
+  assert.deepEqual(problemsIn('Title,Price,Description\nOrgan,2,400\nBench,30,Oak'), [
+    'Price “2”: The next cell is 400. An amount with a comma needs quotation marks.', '']);
+});
+
+test('an open quote refuses its line and swallows no other', () => {
+  const open = 'A quotation mark in this line is not closed.';
+  const head = 'Title,Starting bid,Description\nMap,4,"Old town\n';
+  assert.deepEqual(problemsIn(`${head}Kite,6,Red\nDrum,7,Loud`), [open, '', '']);
+  assert.deepEqual(problemsIn(`${head}Kite,6,Red\nDrum,7,"Loud, round"`), [open, '', '']);
+  assert.deepEqual(problemsIn(`${head}Kite,6,Red\nRuler,7,12"`), [open]);
+  expectLots('Title\tStarting bid\n"Night Train" first pressing\t45\nRuler, 12"\t3',
+    [lot('"Night Train" first pressing', 45), lot('Ruler, 12"', 3)]);
+});
+
+test('the sign of a currency is kept, or refused where another one is set', () => {
+  const text = 'Title,Starting bid\nSledge,€75\nScarf,£8';
+  expectLots(text, [lot('Sledge', 75, { currency: 'EUR' }), lot('Scarf', 8, { currency: 'GBP' })]);
+  const [sledge, scarf] = problemsIn(text, { currency: 'GBP' });
+  assert.match(sledge, /^Starting bid “€75”: .*GBP/);
+  assert.equal(scarf, '');
+  assert.match(problemsIn('Title,Price (EUR)\nSledge,75', { currency: 'GBP' })[0], /GBP/);
+});
+
+test('totals are no lots', () => {
+  const text = 'Title,Price\nAle,6\nPerry,7\nSubtotal,13\nTotal drinks,13\nTotal Recall,4\nSum,17';
+  expectLots(text, [lot('Ale', 6), lot('Perry', 7),
+    lot('Total Recall', 4, { notes: 'If this is a total, delete its line.' })]);
+});
+
+// ---- Workbooks ----------------------------------------------------------------------
+
+test('a workbook gives its sheets, with numbers, times and the numbers of its rows', async () => {
+  const sheets = await readWorkbook(workbookOf({
+    Empty: [],
+    Lots: [[], ['Title', 'Price', 'End date', 'End time'], [],
+      ['Bell & rope', 1.125, new Date('2031-05-20Z'), new Date('1899-12-30T19:15Z')],
+      ['Gong', 0.1 + 0.2, new Date('2031-05-21Z')]],
+  }));
+  assert.deepEqual(sheets.map(({ name, lines }) => [name, lines.map(({ number }) => number)]),
+    [['Lots', [2, 4, 5]]]);
+  expectLots(sheets[0], [lot('Bell & rope', 1.125, { closes_at: '2031-05-20T19:15' }),
+    lot('Gong', 0.3, { closes_at: '2031-05-21T20:00' })]);
+});
+
+test('a workbook keeps its errors and the currencies of its formats', async () => {
+  const [sheet] = await readWorkbook(workbookOf({
+    Lots: [['Title', 'Price', 'Reserve'], ['A', 5, { error: '#REF!' }],
+      ...[0, 1, 2, 3].map((format) => ['B', { number: 1250.5, format }])],
+  }));
+  const [broken, ...others] = catalogueIn(sheet).lots;
+  assert.match(broken.problems, /^Reserve “#REF!”: Write the amount in digits/);
+  assert.deepEqual(others, [...['EUR', 'GBP', 'CHF'].map((currency) => (
+    lot('B', 1250.5, { currency }))), lot('B', 1250.5)]);
+});
+
+test('a small workbook that would fill the memory is refused', async () => {
+  assert.ok(hugeWorkbook().length < 2 ** 21);
+  assert.equal(await readWorkbook(hugeWorkbook()), 'too_large');
+  assert.equal(await readWorkbook(hugeWorkbook(1_000)), 'too_large', 'with a false size');
+  for (const [from, to] of [['r="B1"', 'r="XFD1000000"'], ['row r="1"', 'row r="999999999"']]) {
+    const parts = workbookParts({ Lots: [['a', 'b']] });
+    parts['xl/worksheets/1.xml'] = parts['xl/worksheets/1.xml'].replace(from, to);
+    assert.equal(await readWorkbook(packed(parts)), 'too_large', to);
+  }
+  assert.equal(await readWorkbook(packed({ 'content.xml': '<a/>' })), 'unreadable');
+});
+
+// ---- Random files -------------------------------------------------------------------
+
+const NAMES = {
+  lot_number: ['Lot', 'Lot #', 'Los-Nr.'], name: ['Title', 'ITEM NAME', 'Bezeichnung'],
+  description: ['Description', 'Beschreibung'], reserve: ['Reserve', 'Mindestpreis'],
+  starting_bid: ['Starting bid', 'start_price', 'Startgebot'], closes_at: ['Ends', 'Enddatum'],
+};
+const WORDS = ['oak', 'Müller', '12"', '"Rex"', 'a, b', 'c; d', 'e|f', "it's", '東京', '<b>', '1,5'];
+const TIMES = [
+  (y, m, d, h) => `${y}-${m}-${d} ${h}:05`, (y, m, d, h) => `${d}.${m}.${y} ${h}:05 Uhr`,
+  (y, m, d, h) => `${Number(m)}/${d}/${y} ${h % 12 || 12}:05 ${h < 12 ? 'AM' : 'PM'}`,
+  (y, m, d, h) => `${d}/${m}/${y % 100} ${h}:05:00`,
+];
+
+test('random catalogues in random dialects are read back', async () => {
+  for (let seed = SEED * 1_000; seed < SEED * 1_000 + 300; seed += 1) {
+    const { below, pick } = randomOf(Math.imul(seed, 2_654_435_761));
+    const words = (gap) => Array.from({ length: 2 + below(3) }, () => pick(WORDS)).join(gap);
+    const lots = Array.from({ length: 1 + below(8) }, (_, i) => ({
+      lot_number: `${i + 1}${pick(['', 'A'])}`, name: words(' '),
+      description: words(pick([' ', '\n'])), starting_bid: (1 + below(999_999)) / 100,
+      reserve: 10_000 + below(9_999_999) / 4,
+      closes_at: `2031-0${1 + below(9)}-${13 + below(15)}T${10 + below(14)}:05`,
+    }));
+    const fields = Object.keys(NAMES).map((f) => [below(1_000), f]).sort().map(([, f]) => f);
+    const money = new Intl.NumberFormat(pick(['en', 'de', 'fr', 'de-CH', 'en-IN']), {
+      useGrouping: pick([true, false]), ...pick([{}, { style: 'currency', currency: 'EUR' }]),
+    });
+    const [time, separator] = [pick(TIMES), pick([',', ';', '\t', '|', 'workbook'])];
+    const cellOf = (field, value) => {
+      if (field === 'closes_at') return time(...value.split(/\D/));
+      return typeof value === 'number' && separator !== 'workbook' ? money.format(value) : value;
+    };
+    const rows = [...pick([[], [['Spring fair, 2031'], []]]), fields.map((f) => pick(NAMES[f])),
+      ...lots.flatMap((one) => [fields.map((f) => cellOf(f, one[f])), ...pick([[], [], [[]]])])];
+    const quotesAll = pick([true, false]);
+    const quoted = (cell) => (quotesAll || /["\n]/.test(cell) || cell.includes(separator)
+      ? `"${cell.replaceAll('"', '""')}"` : cell);
+    const text = pick(['', '\ufeff'])
+      + rows.map((row) => row.map(String).map(quoted).join(separator))
+        .join(pick(['\n', '\r\n', '\r']));
+    const [sheet] = separator === 'workbook' ? await readWorkbook(workbookOf({ Lots: rows }))
+      : [textOfFile(Buffer.from(text, text[0] === '\ufeff' ? pick(['utf8', 'utf16le']) : 'utf8'))];
+    assert.deepEqual(catalogueIn(sheet, { currency: 'EUR' }).lots, lots, `${seed}:\n${text}`);
+  }
+});
+
+const PIECES = [...',;\t|"\n\r \\/.:-#€$0189', '""', 'Title', 'Price', 'Ends', 'End time', 'Lot',
+  'Estimate', 'Image', 'Total', 'sep=', 'May', 'PM', 'UTC', '99999', '0.999999', '2031-02-30',
+  '__proto__', 'constructor', '\ud800', '<c r="', 'ZZZ', '</v>', ' t="e"', ' s="2"'];
+
+test('damaged files give lots or messages, and never an error or an invalid lot', async () => {
+  const { below, pick } = randomOf(SEED);
+  const damaged = (text) => Array.from({ length: 1 + below(6) }).reduce((before) => {
+    const at = below(before.length);
+    return before.slice(0, at) + pick(PIECES) + before.slice(at + below(4));
+  }, text);
+  const rows = [['Lot', 'Title', 'Price', 'Estimate', 'Ends', 'End time', 'Image'],
+    [1, 'Jug', '"1,200.50"', '40-60', '20 May', '7:15 PM EST', 'a/b.jpg'],
+    [2, 'Cup', '€5', '', 47_988, 0.75, 'http://example.org/c.jpg']];
+  for (let i = 0; i < 1_000; i += 1) {
+    const name = pick(['xl/worksheets/1.xml', 'xl/styles.xml', 'xl/workbook.xml']);
+    const parts = i % 10 === 0 ? workbookParts({ Lots: rows }) : null;
+    const text = damaged(parts?.[name] ?? rows.join('\n'));
+    const sheets = parts ? await readWorkbook(packed({ ...parts, [name]: text })) : [text];
+    for (const sheet of typeof sheets === 'string' ? [] : sheets) {
+      assert.doesNotThrow(() => {
+        for (const one of catalogueIn(sheet, { pictures: ['b.jpg'] }).lots) {
+          assert.ok(one.problems || (one.name !== '' && one.starting_bid > 0));
+        }
+      }, text);
+    }
+  }
+});
+
+// ---- Libraries ----------------------------------------------------------------------
+
+test('the libraries of the dashboard are those that npm installs', async () => {
+  const files = await vendorFiles();
+  assert.deepEqual((await readdir(VENDOR)).sort(), Object.keys(files).sort());
+  for (const [name, text] of Object.entries(files)) {
+    assert.ok(await readFile(new URL(name, VENDOR), 'utf8') === text, `${name}: npm run vendor`);
+  }
+});
