@@ -40,6 +40,7 @@ from typing import Callable, Iterator
 OUR_FOLDERS = ("common", "services", "frontend", "consensus", "evaluation", "tests")
 SKIPPED_FOLDERS = {"node_modules", "__pycache__", "build", "data"}
 RECORDINGS = re.compile(r"tests/releases/\d")  # as a release wrote them
+VENDOR = "frontend/static/vendor/"  # as npm has them
 CPP_SUFFIXES = {".h", ".cpp"}
 TEXT_SUFFIXES = CPP_SUFFIXES | {".cmake", ".css", ".html", ".js", ".json", ".md", ".mjs", ".py",
                                 ".sh", ".svg", ".toml", ".txt", ".yaml", ".yml"}
@@ -313,7 +314,7 @@ def files_of(root: Path) -> Iterator[tuple[str, str]]:
 
     for file in walk(root):
         path = file.relative_to(root).as_posix()
-        if not RECORDINGS.match(path):
+        if not RECORDINGS.match(path) and not path.startswith(VENDOR):
             # Not universal newlines: a carriage return is white space at the end of a line.
             yield path, file.read_bytes().decode("utf-8")
 

@@ -65,6 +65,9 @@ std::string warning_for_create(const nlohmann::json& create) {
     }
     const bool is_whole_auction = create.contains("status");
     for (const auto& [name, value] : create.items()) {
+        if (name == "hammer_tax_percent" && !is_empty(value) && !create.contains("sale_id")) {
+            add(name, "only a lot of a sale has it");
+        }
         const std::string_view meant = meant_field(name);
         const bool is_harmless = meant.empty() || name == meant || is_empty(value) ||
                                  (is_whole_auction && name == "closing_time");

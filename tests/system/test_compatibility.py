@@ -54,6 +54,7 @@ class Creates(SystemTest):
                 ("closing_time", 8e9, "use closes_at"),
                 ("reserve_price", 80, "use reserve"),
                 ("Buy-Now-Price", 90, "use buy_now_price"),
+                ("hammer_tax_percent", 7, "only a lot of a sale has it"),
                 ("category", 5, "category must be text"),
                 ("category", "x" * 61, "category is longer than 60 bytes"),
                 ("images", ["a.png"], "an image must be an object"),

@@ -69,6 +69,7 @@ class Lots(InvoicesTest):
             self.assertEqual(self.ask("GET", path, headers=headers), {"reserves": reserves})
         self.assertEqual(self.ask("GET", "/reserves"), {"reserves": {single: 70}})
         self.ask("GET", path, None, 401, {})
+        self.ask("GET", "/reserves?sale_id=5", None, 404)
 
 
 class Guests(InvoicesTest, MachinesTest):

@@ -263,6 +263,9 @@ class Privacy(OneHouseTest):
             self.assertEqual(set(self.ask("GET", sale, headers=headers)["sale"]["fees"]),
                              {"premium", "premium_tax_percent"})
         self.assertEqual(self.ask("GET", sale, headers=clerk.headers)["sale"]["fees"], FEES)
+        for path in ("/api/sales", "/api" + sale):
+            answer = self.gavel.call("GET", path, None, clerk.headers)
+            self.assertEqual(answer.headers.get("cache-control"), "no-store")
 
     def test_no_public_answer_event_or_proof_changes_with_an_invoice(self) -> None:
         gavel = self.gavel = self.platform()  # without accounts, more is public

@@ -77,10 +77,10 @@ std::vector<Route> rest_routes(const APIs& api) {
          &RelayAPI::read_secret},
         {"GET", "/api/reserves", by_log(consignors), api.relay, &RelayAPI::read_secret},
 
-        // Sales
+        // Sales. The staff also reads their commission.
         {"POST", "/api/sales", operators, api.relay, &RelayAPI::write},
-        {"GET", "/api/sales", anybody, api.relay, &RelayAPI::read_linearizable},
-        {"GET", "/api/sales/<sale_id>", anybody, api.relay, &RelayAPI::read_linearizable},
+        {"GET", "/api/sales", anybody, api.relay, &RelayAPI::read_secret},
+        {"GET", "/api/sales/<sale_id>", anybody, api.relay, &RelayAPI::read_secret},
         {"PATCH", "/api/sales/<sale_id>", operators, api.relay, &RelayAPI::write},
         {"DELETE", "/api/sales/<sale_id>", operators, api.relay, &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/open", operators, api.relay, &RelayAPI::write},

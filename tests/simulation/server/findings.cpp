@@ -79,7 +79,7 @@ constexpr struct {
     {"records_stay_in_memory", 1},
     {"deleted_keep_records", 1},
     {"mails_get_one_attempt", 1},
-    {"invoices_keep_lost_lots", 1},
+    {"invoices_keep_lost_lots", 2},
     {"empty_invoices_take_numbers", 1},
     {"payments_replace_earlier", 1},
     {"needs_every_participant", 2},

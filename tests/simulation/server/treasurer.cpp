@@ -132,7 +132,10 @@ void Treasurer::check() const {
 
 void Treasurer::check_payments(const std::string& target, const json& payments) const {
     std::vector<std::int64_t> shown;
-    for (const json& payment : payments) shown.push_back(cents_of(payment["amount"]));
+    for (const json& payment : payments) {
+        // The others come from the operator's marks.
+        if (payment["method"] == "cash") shown.push_back(cents_of(payment["amount"]));
+    }
     const auto made = paid_cents_.find(target);
     const auto expected = made == paid_cents_.end() ? std::vector<std::int64_t>() : made->second;
     if (shown == expected) return;

@@ -68,6 +68,9 @@ class AuctionsHandler : public JSONRequestHandler {
             find_account(request.caller(), book.accounts(), house_.clock().now_us());
         require(AccessMode::accounts, Right::close, caller, Relation::self);
         const SaleId sale_id = read_sale_query(request).value_or(0);
+        if (sale_id != 0 && book.sales().find(sale_id) == nullptr) {
+            throw HTTPError(404, no_sale_message);
+        }
         const std::string own = caller.name();
         std::string body = R"({"reserves":)";
         {
