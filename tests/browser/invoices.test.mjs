@@ -156,10 +156,18 @@ scenario('an operator enters the house’s details and the fees of a sale', asyn
   await press(page, 'Copy');
   await finish(dashboard, 'Make the copy');
   const [, copy] = (await operator.request('GET', '/api/sales')).sales;
+  await eventually(() => assert.ok(page.url().endsWith(copy.id)));
   const { auctions } = await operator.request('GET', `/api/auctions?sale_id=${copy.id}`);
   assert.deepEqual([copy.fees, auctions[0].hammer_tax_percent], [FEES, 7]);
   await operator.request('DELETE', `/api/sales/${copy.id}`);
+
   await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+  await bob.placeBid(lots.Lamp.id, 100);
+  await dashboard.go(`#/operators/sales/${sale.id}/edit`);
+  assert.equal(await field(page, 'For the part of the price above').inputValue(), '1000.00');
+  await field(page, 'Rate in %').fill('16');
+  await press(page, 'Save');
+  await expectText(main(dashboard), /After the first bid, the premium .* cannot rise\./);
 });
 
 scenario('a guest sees the cost before bidding, and then the invoice', async (dashboard) => {
@@ -168,12 +176,14 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   await signInAs(dashboard, ann, 'Ann Lee', `#/auctions/${lots.Rug.id}`);
   await expectText(cost, '€100, €124 with premium and tax');
   await expectText(dashboard.rules, /premium on the price: 20% up to €1,000, 15% above\./);
+  const { y, height } = await cost.boundingBox();
+  assert.ok(y > PHONE.height * 0.75 && y + height < PHONE.height, 'it is fixed with the button');
   await expectUsable(dashboard, 'cost');
   await press(page, 'Other amount');
   await page.keyboard.type('1250');
-  await expectText(cost, '€1,250, €1,535 with premium and tax');
+  await expectText(page.locator('.typed-cost'), '€1,250, €1,535 with premium and tax');
   await dashboard.go(`#/auctions/${lots.Lamp.id}`);
-  await expectText(cost, '€100, €131 with premium and tax');
+  await expectText(cost, '€105, €137.55 with premium and tax');
   // The design's example in yen, a half, and two taxes that are rounded as one.
   assert.deepEqual(await page.evaluate(async () => {
     const { costOf } = await import('./state/fees.js');
@@ -184,7 +194,6 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
 
   await ann.placeBid(lots.Clock.id, 1250);
   await ann.placeBid(lots.Jug.id, 33.33);
-  await bob.placeBid(lots.Lamp.id, 100);
   await operator.request('POST', `/api/sales/${sale.id}/close`, {});
   await dashboard.go(`#/auctions/${lots.Jug.id}`);
   await expectText(dashboard.standing, 'You won: €33.33, €41.33 with premium and tax.');
@@ -220,8 +229,8 @@ scenario('five keyboard actions take a payment, hand over the lots and print', a
   for (const key of ['Tab', 'ArrowDown', 'Enter']) await keyboard.press(key);
   await expectText(status(dashboard), `€1,601.33 taken from Ann Lee #${ann.number} (Card).`);
   await expectFocus(dashboard, 'party');
-  await expectPrinted(dashboard, new RegExp('^Hill & Vale 1 Mill Lane Hilltown Ann Lee 2 High '
-    + 'Street <b>Valeton</b> Date .* Tax number DE 123 .* Invoice 1 .* 2\\. Clock 0% €1,250\\.00 '
+  await expectPrinted(dashboard, new RegExp('^Hill & Vale 1 Mill Lane Hilltown Tax number DE 123 '
+    + 'Ann Lee 2 High Street <b>Valeton</b> Date .* Invoice 1 .* 2\\. Clock 0% €1,250\\.00 '
     + 'Buyer’s premium, lot 2 20% €237\\.50 .* \\(Card\\) -€1,601\\.33 Balance €0\\.00$'));
   assert.deepEqual(await paymentsOf(ann), ['1601.33 card']);
   assert.equal((await invoiceOf(ann)).lines.filter((line) => line.collected_at).length, 2);
@@ -283,6 +292,9 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   await expectText(balance(dashboard), 'Owes €91.00');
   await dashboard.go('#/operators/settlement');
   await expectText(shown(page.locator('.headline')), 'One winner owes €91.00.');
+  const mark = page.waitForRequest((request) => request.method() === 'POST');
+  await field(page, 'Collected: Lamp').click();
+  assert.equal((await mark).postDataJSON().bidder, `#${bob.number}`);
 });
 
 scenario('a credit note, refund and payout leave a report without open balances', async (
@@ -307,8 +319,15 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await press(page, 'Pay out €41.33');
   await expectPrinted(dashboard, /Credit note 2 .* Total -€41\.33 .* Refunded .* Balance €0\.00$/);
   await press(page, `=Bob Lee #${bob.number}`);
+  // The answer is lost twice, and the clerk presses again.
+  await page.route('**/payments', (route) => route.fetch().then(() => route.abort()), { times: 2 });
+  const lost = page.waitForEvent('requestfailed', (request) => request.method() === 'POST');
+  await press(page, 'Take €91.00');
+  await lost;
+  await expectCount(page.locator('.party-panel[aria-busy="true"]'), 0);
   await press(page, 'Take €91.00');
   await expectPrinted(dashboard, /Invoice 3 .* Tax of 7% on €100\.00 €7\.00 .* Balance €0\.00$/);
+  assert.deepEqual(await paymentsOf(bob), ['50 cash', '-10 cash', '91 cash']);
   await press(page, 'Print all');
   await expectPrinted(dashboard, /Invoice 1 Item/, /Credit note 2 Item/, /Invoice 3 Item/);
 
@@ -358,7 +377,7 @@ scenario('a sale without fees has no word about them', async (dashboard) => {
   await operator.request('PUT', '/api/house', { name: 'Hill School' });
   ({ sale } = await operator.request('POST', '/api/sales', { name: 'Fair', currency: 'GBP' }));
   const { id } = await operator.createAuction({
-    name: 'Cake', sale_id: sale.id, starting_bid: 5, seller: `#${cora.number}`,
+    name: 'Cake', sale_id: sale.id, starting_bid: 5, increments: 1, seller: `#${cora.number}`,
   });
   await operator.request('POST', `/api/sales/${sale.id}/open`, {});
   await page.reload();

@@ -784,5 +784,8 @@ export default {
     premiumRule: (rates) => `Zum Preis kommt ein Aufgeld: ${rates}.`,
     premiumTaxRule: (rate) => `Auf das Aufgeld kommen ${rate} Steuer.`,
     hammerTaxRule: (rate) => `Auf den Preis kommen ${rate} Steuer.`,
+    notIssued: 'Noch nicht berechnet',
+    hammerSum: 'Alle Zuschläge',
+    seeInvoice: 'Diese Summe ist die der Rechnung, mit allen Posten und Zahlungen.',
   },
 };

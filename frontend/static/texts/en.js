@@ -759,5 +759,8 @@ export default {
     premiumRule: (rates) => `The buyer pays a premium on the price: ${rates}.`,
     premiumTaxRule: (rate) => `Tax of ${rate} is added to the premium.`,
     hammerTaxRule: (rate) => `Tax of ${rate} is added to the price.`,
+    notIssued: 'Not invoiced yet',
+    hammerSum: 'All hammer prices',
+    seeInvoice: 'This sum is that of the invoice, with all its lines and payments.',
   },
 };

@@ -149,7 +149,7 @@ class Parts {
     this.#receipts = link(hashOf(['mine', 'bids'], { auction: id }), texts.lot.receipts);
     // Fixed to the lower edge of phones.
     this.#bar = element('div', { className: 'bid-bar' },
-      this.#price.root, this.#time.root, this.#bidForm.main);
+      this.#price.root, this.#time.root, this.#bidForm.main, this.#bidForm.cost);
     const title = element('h3', { className: 'visually-hidden', textContent: texts.bid.section });
     this.#sale = element('section', { className: 'sale' }, title,
       this.#standing.root, this.#bar, this.#bidForm.root, this.#actions.buy, this.#seller.root,

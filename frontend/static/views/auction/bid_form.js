@@ -43,7 +43,7 @@ export class BidForm {
     name: 'amount', inputMode: 'decimal', autocomplete: 'off', maxLength: 40, required: true,
   });
   #submit = element('button', { className: 'button button-primary' });
-  #cost = element('p', { className: 'bid-cost' });
+  #typedCost = element('p', { className: 'typed-cost' });
   #hint = element('p', { className: 'form-hint' });
   #status = statusLine();
   #isFormOpen = false;
@@ -51,6 +51,8 @@ export class BidForm {
   // resultFor(auction) returns { words, outcome }; null before the first bid.
   #resultFor = null;
   #isSending = false;
+  // The amount of the main button with its fees. It belongs beside that button.
+  cost = element('p', { className: 'bid-cost' });
 
   constructor(auctionId, model) {
     this.#auctionId = auctionId;
@@ -58,22 +60,23 @@ export class BidForm {
     const id = newId('amount');
     this.#amount.id = id;
     this.#label.htmlFor = id;
-    this.#cost.id = `${id}-cost`;
-    this.#next[0].root.setAttribute('aria-describedby', this.#cost.id);
+    this.cost.id = `${id}-cost`;
+    this.#typedCost.id = `${id}-typed`;
+    this.#next[0].root.setAttribute('aria-describedby', this.cost.id);
     this.#hint.id = `${id}-hint`;
     this.#status.id = `${id}-status`;
     this.#amount.setAttribute('aria-describedby',
-      `${this.#cost.id} ${this.#hint.id} ${this.#status.id}`);
+      `${this.#typedCost.id} ${this.#hint.id} ${this.#status.id}`);
     this.#guest.setAttribute('aria-label', texts.bid.guestLabel);
     this.#form = element('form', { className: 'bid-form', noValidate: true },
       this.#guest, this.#label, this.#amount, this.#submit);
     // The button for the lowest valid bid, for the most prominent place.
     this.main = element('div', { className: 'bid-main' }, this.#next[0].root, this.#signIn,
       this.#leading);
-    this.root = element('div', { className: 'bid-box' }, this.#cost,
+    this.root = element('div', { className: 'bid-box' },
       element('div', { className: 'bid-choices' },
         ...this.#next.slice(1).map(({ root }) => root), this.#other),
-      this.#form, this.#hint, this.#status);
+      this.#form, this.#typedCost, this.#hint, this.#status);
     this.#listen();
   }
 
@@ -125,7 +128,7 @@ export class BidForm {
     this.#submit.classList.toggle('button-primary', isFormFirst);
     this.#next[0].root.classList.toggle('button-primary', !isFormFirst);
     this.#drawWords(auction);
-    setText(this.#cost, open ? this.#costInWords() ?? '' : '');
+    this.#drawCosts(auction);
     this.#showStatus();
   }
 
@@ -146,11 +149,12 @@ export class BidForm {
       amount === undefined ? texts.bid.bid : words(formatMoneyBriefly(amount, currency)));
   }
 
-  // Of the typed amount, or else of the lowest valid bid, or of the price at which the user leads.
-  #costInWords() {
-    const { current_bid: price, currency } = this.#auction;
+  #drawCosts(auction) {
+    const { current_bid: price, currency } = auction;
     const typed = this.#form.hidden ? undefined : this.#readAmount().amount;
-    return this.#costOf(typed ?? (this.#leads ? price : this.#nextAmounts()[0] ?? price), currency);
+    const next = this.#leads ? price : this.#nextAmounts()[0] ?? price;
+    setText(this.cost, isOpen(auction) ? this.#costOf(next, currency) ?? '' : '');
+    setText(this.#typedCost, this.#costOf(typed, currency) ?? '');
   }
 
   #costOf(amount, currency) {

@@ -85,8 +85,8 @@ export class CheckoutFrame {
     const { id } = this.#sale;
     for (const { name, link } of this.#links) {
       link.href = hashOf(['operators', name], { sale: id });
-      link.hidden = !mayOpen(name, this.#model.identity);
     }
+    this.#nav.hidden = !mayOpen('checkout', this.#model.identity); // auditors have only the report
     this.body.hidden = id === null;
     if (id !== null) return;
     setText(this.#note, this.#model.sales.loaded ? texts.checkout.noSale : texts.shell.loading);

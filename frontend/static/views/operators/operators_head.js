@@ -25,7 +25,9 @@ export class OperatorsHead {
     this.#links = Object.entries(PAGES).map(([name, textContent]) => {
       const path = name === 'sales' ? ['operators'] : ['operators', name];
       const link = element('a', { href: hashOf(path), textContent });
-      if (name === page) link.setAttribute('aria-current', 'page');
+      if (name === page || (name === 'report' && page === 'checkout')) {
+        link.setAttribute('aria-current', 'page');
+      }
       return { name, link };
     });
     this.#nav = element('nav', { className: 'tabs' }, ...this.#links.map(({ link }) => link));

@@ -1,6 +1,7 @@
-// The tables of invoices and statements, on the screen and on paper. All sums are the server's.
+// The tables of invoices and statements, on the screen and on paper.
 
 import { formatDay, formatMoney, formatPercent } from '../../format/locale.js';
+import { AMOUNT_DECIMALS } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { tierWords } from '../../parts/fee_words.js';
 import { dataText } from '../../parts/table.js';
@@ -110,7 +111,7 @@ export function proceedsTable(statement) {
     lots.map((lot) => (lot.sold
       ? [dataText(lineWords(lot)), ...ifCommission(money(lot.commission)), money(lot.hammer)]
       : [dataText(lineWords(lot)), texts.lot.unsold])), [
-      ...ifCommission([texts.lot.soldFor, money(hammer)]),
+      ...ifCommission([texts.invoice.hammerSum, money(hammer)]),
       ...ifCommission([texts.invoice.commissionAt(rates), money(-commission)]),
       ...(tax === 0 ? [] : [[taxWords, money(-tax)]]),
       [texts.invoice.total, money(total)],
@@ -128,8 +129,11 @@ export function paymentsTable(paper, model) {
   const [forward, back] = payouts === undefined ? [texts.invoice.payment, texts.invoice.refund]
     : [texts.invoice.payout, texts.invoice.payment];
   const parts = documents.length > 1 || paper.needs_issue ? documents : [];
+  const rest = parts.reduce((left, { total }) => left - total, paper.total);
+  const hasRest = parts.length > 0 && Math.abs(rest) * 10 ** AMOUNT_DECIMALS > 0.5;
   return billTable(texts.invoice.payments, [texts.invoice.payments, texts.invoice.amount], [
     ...parts.map((document) => [documentWords(document), money(document.total)]),
+    ...(paper.needs_issue && hasRest ? [[texts.invoice.notIssued, money(rest)]] : []),
     [texts.invoice.saleTotal, money(paper.total)],
     ...(payouts ?? payments).map(({ amount, method, time }) => [
       (amount > 0 ? forward : back)(dayOf(time, paper, model), METHODS[method]), money(-amount),

@@ -45,7 +45,7 @@ export function invoicePages(invoice, model) {
  */
 export function invoicePage(invoice, issued, model) {
   const { profile } = model.house;
-  const isOpen = invoice.balance > 0;
+  const isOpen = invoice.balance > 0 && !invoice.rehearsal;
   const charges = issued ?? invoice;
   const isExempt = invoice.tax_exempt && charges.lines.every((line) => line.tax_percent === 0);
   return letter(model, {
@@ -82,12 +82,13 @@ export function letter(model, { title, paper, to, from, time, facts = [] }, ...c
   const allFacts = [
     [texts.invoice.date, dayOf(time ?? model.clock.now(), paper, model)],
     [texts.invoice.sale, saleWords(paper)], [texts.invoice.account, String(paper.account ?? '')],
-    [texts.invoice.taxNumber, house.tax_number], ...facts,
+    ...facts,
   ];
   return element('section', { className: 'letter' },
     element('div', { className: 'letter-house' },
       element('div', {}, element('strong', { className: 'data', textContent: house.name ?? '' }),
-        ...textBlock(house.address)),
+        ...textBlock(house.address),
+        ...textBlock(house.tax_number && `${texts.invoice.taxNumber} ${house.tax_number}`)),
       profile.logo === null ? '' : element('img', { src: pathOf(profile.logo), alt: '' })),
     element('div', { className: 'letter-head' },
       element('div', {}, ...textBlock(to && (to.name ?? paper.bidder)), ...textBlock(to?.address)),

@@ -20,13 +20,14 @@ export function statement(lots, { store, house }) {
   ])));
   const owed = lots.filter((lot) => !isPaid(lot));
   const sum = owed.length === 0 ? texts.settlement.allPaid : texts.settlement.toPay(sumWords(owed));
+  const differs = owed.some((lot) => (lot.owed ?? lot.price) !== lot.price);
   const { payment, opening_hours: hours } = house.profile;
   return element('div', { className: 'statement' }, table.root,
     element('p', {
       className: 'statement-sum', textContent: lots.some(isPrivate) ? texts.invoice.atDesk : sum,
     }),
-    ...[payment, hours].filter((text) => text !== '').map((textContent) => (
-      element('p', { className: 'house-text data', textContent }))));
+    ...[differs ? texts.invoice.seeInvoice : '', payment, hours].filter((text) => text !== '')
+      .map((textContent) => element('p', { className: 'house-text data', textContent })));
 }
 
 export function sumWords(lots) {
