@@ -1,5 +1,6 @@
 // Writes workbooks for tests, and reads catalogues without a page.
 
+import { File } from 'node:buffer';
 import { constants, deflateRawSync } from 'node:zlib';
 import { strToU8, Zip, zipSync } from 'fflate';
 
@@ -10,6 +11,8 @@ import { LOT_FIELDS, refineLotColumns } from '../../frontend/static/views/import
 import { readLots } from '../../frontend/static/views/import/lot_rows.js';
 import { People } from '../../frontend/static/views/import/people.js';
 import { PictureFiles } from '../../frontend/static/views/import/picture_files.js';
+
+globalThis.File ??= File; // for the workbook library, in Node 18
 
 const SCHEMAS = 'http://schemas.openxmlformats.org';
 const MAIN = `xmlns="${SCHEMAS}/spreadsheetml/2006/main"`;

@@ -364,8 +364,8 @@ export class ImportForm {
         // Nobody knows which requests have arrived, so the next attempt must look first.
         this.#isLoaded = await this.#kind.load().then(() => true, () => false);
         if (error instanceof RequestError) {
-          const { goOn, chooseAgain } = texts.importing;
-          error.message += ` ${this.#isLoaded ? goOn : chooseAgain}`;
+          const next = this.#isLoaded ? texts.importing.goOn : texts.importing.chooseAgain;
+          error.message += ` ${next}`;
         }
         throw error;
       } finally {
