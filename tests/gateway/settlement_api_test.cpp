@@ -54,9 +54,9 @@ TEST_CASE("the table has the lots of all pages, and no cell is a formula") {
     settlement.auctions.answer(
         200, page("#7",
                   R"({"auction_id":"1","name":"=A1","price":60.5,"currency":"EUR",)"
-                  R"("settlement":{"paid_at":1700000000.5}})",
+                  R"("lot_number":"7A","settlement":{"paid_at":1700000000.5}})",
                   "\"1\""));
-    settlement.names.answer(200, R"({"names":{"7":"Ann \"the\" Hat"}})");
+    settlement.names.answer(200, R"({"names":{"7":"Ann \"the\" Hat"},"emails":{"7":"-a@b.org"}})");
     CHECK(settlement.auctions.waiting() == 0);  // bids pass between two pages
     settlement.scheduler.advance_ms(1);
     CHECK(settlement.auctions.last().target == "/settlement?level=linearizable&limit=250&after=1");
@@ -65,9 +65,9 @@ TEST_CASE("the table has the lots of all pages, and no cell is a formula") {
     CHECK(answer->status == 200);
     CHECK(answer->headers.find("Content-Type") == "text/csv; charset=utf-8");
     CHECK(answer->body ==
-          "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected\r\n"
-          "1,'=A1,#7,\"Ann \"\"the\"\" Hat\",60.5,EUR,2023-11-14 22:13:20,\r\n"
-          "2,\"Lamp;'=1+1\n'-2, old\",bob,,,,,\r\n");
+          "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email\r\n"
+          "1,'=A1,#7,\"Ann \"\"the\"\" Hat\",60.5,EUR,2023-11-14 22:13:20,,7A,'-a@b.org\r\n"
+          "2,\"Lamp;'=1+1\n'-2, old\",bob,,,,,,,\r\n");
 }
 
 TEST_CASE("without a mail server the answer does not say that people were reminded") {

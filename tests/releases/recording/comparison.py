@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import csv
+import io
 import re
 from typing import Any, Iterator, NamedTuple
 
@@ -33,6 +35,12 @@ AUDIT_ROWS = re.compile(r" /api/audit json\.rows$")
 def place_of(request: Request) -> str:
     path = re.sub(r"\d{5,}", "ID", request["path"])
     return f"{request['service']} {request['method']} {path} "
+
+
+def has_same_columns_first(recorded: str, actual: str) -> bool:
+    """A table may gain columns at its end."""
+    before, now = (list(csv.reader(io.StringIO(text, newline=""))) for text in (recorded, actual))
+    return before == [row[:len(before[0])] for row in now]
 
 
 def differences(recorded: Any, actual: Any, place: str,
@@ -67,6 +75,9 @@ def differences(recorded: Any, actual: Any, place: str,
             yield from differences(one, other, place + "[]", is_new_write)
     elif place.endswith(" /api/log/head text"):
         if END_OF_LOG.sub("", recorded) != END_OF_LOG.sub("", actual):
+            yield changed(recorded)
+    elif place.endswith("format=csv text"):
+        if not has_same_columns_first(recorded, actual):
             yield changed(recorded)
     elif recorded != actual and not (MOMENTARY.search(place) or
                                      is_new_write and NEW_WRITE.search(place)):
