@@ -20,7 +20,8 @@ bool is_setting_name(std::string_view text) {
 bool is_known_setting(std::string_view name) {
     const std::string_view help(settings_help);
     const std::string wanted = "  " + std::string(name);
-    for (auto at = help.find(wanted); at != help.npos; at = help.find(wanted, at + 1)) {
+    for (auto at = help.find(wanted); at != std::string_view::npos;
+         at = help.find(wanted, at + 1)) {
         const auto end = at + wanted.size();
         if (end == help.size() || help[end] == ' ' || help[end] == '\n') return true;
     }
@@ -42,9 +43,9 @@ std::string without_quotes(std::string_view text) {
 // A `#` within quotes begins no comment.
 std::string_view without_comment(std::string_view text) {
     const auto first = text.find_first_not_of(" \t");
-    const bool has_quote = first != text.npos && is_quote(text[first]);
-    const auto closing = has_quote ? text.find(text[first], first + 1) : text.npos;
-    const std::size_t from = closing == text.npos ? 0 : closing;
+    const bool has_quote = first != std::string_view::npos && is_quote(text[first]);
+    const auto closing = has_quote ? text.find(text[first], first + 1) : std::string_view::npos;
+    const std::size_t from = closing == std::string_view::npos ? 0 : closing;
     return without_outer_blanks(
         text.substr(0, std::min(text.find(" #", from), text.find("\t#", from))));
 }
@@ -79,7 +80,7 @@ SettingsFile parse_settings_file(std::string_view text, const std::string& path,
         const std::string place = path + " line " + std::to_string(number);
         const auto equals = line.find('=');
         const std::string name(without_outer_blanks(line.substr(0, equals)));
-        if (equals == line.npos || !is_setting_name(name))
+        if (equals == std::string_view::npos || !is_setting_name(name))
             throw ConfigError(place + " must be NAME=VALUE");
         // Ignoring ACCES=accounts would let everybody bid.
         if (!is_known_setting(name)) {
