@@ -221,6 +221,10 @@ scenario('five keyboard actions take a payment, hand over the lots and print', a
   await signIn(dashboard, 'clerk', '#/operators/checkout');
   await expectCount(shown(dashboard.page.locator('.party-list tbody tr')), 2);
   await expectFocus(dashboard, 'party');
+  await dashboard.page.reload();
+  await visit(dashboard, '#/operators/checkout');
+  await expectCount(shown(dashboard.page.locator('.party-list tbody tr')), 2);
+  await expectFocus(dashboard, 'party');
   await keyboard.type(String(ann.number));
   await keyboard.press('Enter');
   await expectFocus(dashboard, 'amount');

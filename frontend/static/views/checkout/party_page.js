@@ -88,6 +88,9 @@ export class PartyPage {
 
   /** @param {Paper[] | null} parties null for another sale */
   #take(parties) {
+    // After a reload the search is hidden until the sale is known.
+    const isIdle = document.activeElement?.matches('body, h2');
+    if (this.#parties === null && parties !== null && isIdle) this.#goToSearch();
     this.#parties = parties;
     if (parties === null) {
       this.#opened += 1;
