@@ -43,6 +43,7 @@ try {
   const { sale } = await operator.request('POST', '/api/sales', {
     name: 'Spring evening', currency: 'GBP', closes_at: Date.now() / 1_000 + 7_200,
     interval_seconds: 60, defaults: { proxy: true, increments: 5 },
+    fees: { premium: [{ percent: 10 }] },
   });
   const auctions = [];
   for (const { name, description, category, images, starting_bid: start } of catalogue) {
@@ -82,9 +83,11 @@ try {
   for (const { id } of auctions.filter(({ name }) => /cuckoo clock|rocking horse/.test(name))) {
     await operator.request('POST', `/api/auctions/${id}/close`, {});
   }
-  await desk.page.getByRole('link', { name: 'Payment', exact: true }).click();
-  await desk.page.getByRole('button', { name: 'Mark as paid' }).first().waitFor();
-  await expectText(desk.page.getByRole('main'), /\p{L} #\d+\s+Owes/u); // the names have arrived
+  await desk.page.getByRole('link', { name: 'Checkout', exact: true }).click();
+  await expectText(desk.page.locator('.party-list'), /Ann #/);
+  await desk.page.keyboard.type(String(bidders[0].number));
+  await desk.page.keyboard.press('Enter');
+  await expectText(desk.page.getByRole('main'), /Total/);
   await save(desk, 'payment');
 } finally {
   await browser.close();
