@@ -89,7 +89,7 @@ class RandomSales {
     Outcome apply(Command command) {
         command.time_us = now_us_;
         REQUIRE(decode(encode(command)) == command);
-        const Outcome outcome = live_.apply(command);
+        Outcome outcome = live_.apply(command);
         for (const auto& [id, sale] : book().sales().all()) check_sums(sale);
         return outcome;
     }
