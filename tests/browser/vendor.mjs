@@ -10,8 +10,10 @@ const SCRIPTS = {
   'fflate.js': 'fflate/umd/index.js',
   'read-excel-file.js': 'read-excel-file/bundle/read-excel-file.min.js',
 };
-// The last two are within the bundle of read-excel-file.
-const LICENSED = ['papaparse', 'fflate', 'read-excel-file', 'saxen', 'worker-f'];
+const LICENSED = ['papaparse', 'fflate', 'read-excel-file'];
+// The bundle of read-excel-file has its own copies of these, and only their licences are needed.
+// So package.json can name the last saxen that installs with Node.js 18.
+const BUNDLED = ['saxen', 'worker-f'];
 
 // With the line ends that git keeps.
 async function published(path) {
@@ -27,9 +29,10 @@ export async function vendorFiles() {
     files[name] = `const module = { exports: {} }, exports = module.exports;\n${script}\n`
       + 'export default module.exports;\n';
   }
-  for (const name of LICENSED) {
+  for (const name of [...LICENSED, ...BUNDLED]) {
     const { version } = JSON.parse(await published(`${name}/package.json`));
-    files['LICENSES.txt'] += `${name} ${version}\n\n${await published(`${name}/LICENSE`)}\n\n`;
+    const title = BUNDLED.includes(name) ? `${name}, within read-excel-file` : `${name} ${version}`;
+    files['LICENSES.txt'] += `${title}\n\n${await published(`${name}/LICENSE`)}\n\n`;
   }
   return files;
 }
