@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <random>
 #include <string>
@@ -232,7 +233,7 @@ class RandomSales {
     LiveBook live_;
     std::int64_t now_us_ = start_us;
     std::vector<SaleId> sales_;
-    std::vector<Lot> lots_;
+    std::deque<Lot> lots_;  // a step keeps its lot while it adds another
 };
 
 }  // namespace
