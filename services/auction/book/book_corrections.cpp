@@ -10,11 +10,6 @@
 namespace gavel::auction {
 namespace {
 
-// The log time by which the rules decide: it stands still during a pause.
-std::int64_t rules_time_us(const Auction& auction, std::int64_t now_us) {
-    return auction.is_paused() ? auction.place->paused_us : now_us;
-}
-
 // The price that everybody sees.
 Money shown_price(const Auction& auction, std::int64_t now_us) {
     const bool falls = auction.rule_state && auction.rule_state->rules.dutch;

@@ -11,6 +11,12 @@
 
 namespace gavel::auction {
 
+// The log time by which the rules decide. It stands still while the lot's sale is paused.
+inline std::int64_t rules_time_us(const Auction& auction, std::int64_t log_us) {
+    if (!auction.place || auction.place->paused_us == 0) return log_us;
+    return auction.place->paused_us;
+}
+
 // Applies the rules (../rules) of one auction at one time: decides an action, and changes the
 // list of bids, the rule state and the closing time. AuctionBook changes the status.
 //
@@ -22,7 +28,7 @@ class RulesEngine {
                 std::uint8_t rules_version = Command::current_rules_version)
         : auction_(auction),
           log_us_(log_us),
-          now_us_((auction.is_paused() ? auction.place->paused_us : log_us) + auction.ahead_us),
+          now_us_(rules_time_us(auction, log_us) + auction.ahead_us),
           affordable_units_(affordable_units),
           rules_version_(rules_version) {}
 
