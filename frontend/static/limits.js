@@ -144,7 +144,7 @@ export const QUOTE_REPAIRS = 100;
 export const IMPORT_ROWS_SHOWN = 200;
 export const LOTS_A_REQUEST = 200;
 export const LOTS_REQUEST_BYTES = 512 * 1024;
-// The server's limits for a sale, and for a seller who is no operator.
+// The server limits the lots of a sale, and the open lots of a seller without the operator role.
 export const SALE_LOTS = 20_000;
 export const OPEN_LOTS_OF_SELLER = 1_000;
 // After the server has asked for fewer requests.

@@ -105,7 +105,7 @@ enum class OutcomeCode : std::uint8_t {
     above_total,    // a discount
     no_such_line,
     invoice_full,  // it has too many lines, payments or documents
-    other_winner,  // a mark names a bidder who has not won the lot
+    other_winner,  // the `bidder` of a MarkSettlement is not the lot's winner
 };
 inline constexpr OutcomeCode last_outcome_code = OutcomeCode::other_winner;
 

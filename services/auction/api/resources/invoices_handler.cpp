@@ -88,7 +88,7 @@ class InvoicesHandler : public JSONRequestHandler {
         return caller;
     }
 
-    // Before the path is looked up, so that no refusal shows who has bought something.
+    // Handlers call this before they look up the buyer, so an error does not reveal who has bought.
     void require_staff_or_own(const JSONRequest& request) const {
         const CallingAccount caller = caller_of(request);
         if (is_active_staff(caller)) return;
