@@ -86,6 +86,14 @@ void Connection::open(int receive_buffer_bytes) {
     if (receive_buffer_bytes > 0) {
         ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVBUF, &receive_buffer_bytes, sizeof(int));
     }
+    if (source_ != 0) {
+        sockaddr_in source{};
+        source.sin_family = AF_INET;
+        source.sin_addr.s_addr = htonl(source_);
+        if (::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&source), sizeof source) != 0) {
+            throw_errno("bind");
+        }
+    }
     if (::connect(socket_.get(), address, server_.address_bytes_) != 0 && errno != EINPROGRESS) {
         throw_errno("connect to " + server_.authority());
     }
@@ -116,8 +124,8 @@ void Connection::stamp_arrivals() {
     stamps_arrivals_ = true;
 }
 
-ssize_t Connection::receive(char* buffer, std::size_t size) {
-    if (!stamps_arrivals_) return ::recv(socket_.get(), buffer, size, 0);
+ssize_t Connection::receive(char* buffer, std::size_t size, int flags) {
+    if (!stamps_arrivals_) return ::recv(socket_.get(), buffer, size, flags);
     iovec bytes{buffer, size};
     alignas(cmsghdr) std::array<char, 64> control;
     msghdr message{};
@@ -125,7 +133,7 @@ ssize_t Connection::receive(char* buffer, std::size_t size) {
     message.msg_iovlen = 1;
     message.msg_control = control.data();
     message.msg_controllen = control.size();
-    const ssize_t got = ::recvmsg(socket_.get(), &message, 0);
+    const ssize_t got = ::recvmsg(socket_.get(), &message, flags);
     if (got <= 0) return got;
     arrived_ns_ = now_ns();
     const cmsghdr* const stamp = CMSG_FIRSTHDR(&message);
@@ -149,16 +157,22 @@ void Connection::on_ready(std::uint32_t events) {
     // One for all connections: what is in it is used up before the next one reads.
     thread_local std::array<char, 256 * 1024> buffer;
     while (socket_.valid() && reads_ && (events & (EPOLLIN | ended)) != 0) {
-        const ssize_t got = receive(buffer.data(), buffer.size());
+        const Reading how = reading();
+        const ssize_t got =
+            receive(buffer.data(), buffer.size(), how == Reading::dropped ? MSG_TRUNC : 0);
         if (got < 0 && errno == EAGAIN) return;
         if (got <= 0) return fail(got == 0 ? "connection closed" : "connection reset");
         const auto bytes = static_cast<std::size_t>(got);
-        const bool unexpected = answer_.state() == ResponseParser::State::complete;
-        if (unexpected || answer_.feed({buffer.data(), bytes}) < bytes ||
-            answer_.state() == ResponseParser::State::failed) {
-            return fail("broken answer");
+        if (how == Reading::parsed) {
+            const bool unexpected = answer_.state() == ResponseParser::State::complete;
+            if (unexpected || answer_.feed({buffer.data(), bytes}) < bytes ||
+                answer_.state() == ResponseParser::State::failed) {
+                return fail("broken answer");
+            }
+            on_answer(answer_);
+        } else if (how == Reading::raw) {
+            on_bytes({buffer.data(), bytes});
         }
-        on_answer(answer_);
         // A short read was all, and further bytes are an event of their own; the end is not.
         if (bytes < buffer.size() && (events & ended) == 0) return;
     }
@@ -284,7 +298,7 @@ class Load::Channel : public Connection {
     friend class Load;
 };
 
-Load::Load(Server& server, Workload& workload, Options options)
+Load::Load(Server& server, Requests& workload, Options options)
     : server_(server), workload_(workload), options_(std::move(options)) {}
 
 Load::~Load() = default;
@@ -385,6 +399,7 @@ void Load::count(const Channel& channel, int status, const std::string& error) {
     --in_flight_;
     if (at_ns < measured_from_ns_ || (measured_to_ns_ != 0 && at_ns >= measured_to_ns_)) return;
     last_answer_ns_ = now;
+    if (options_.on_measured) options_.on_measured(status, now - channel.due_ns);
     const bool accepted = (status >= 200 && status < 300) || status == 304;
     if (accepted || status == 409) {
         ++(accepted ? accepted_ : refused_);

@@ -60,6 +60,11 @@ class Connection {
     bool connected() const { return connected_; }
 
   protected:
+    // Where arriving bytes go: to on_answer(), unparsed to on_bytes(), or nowhere, without a copy.
+    enum class Reading : std::uint8_t { parsed, raw, dropped };
+
+    // The next open() connects from this IPv4 address, given in host byte order.
+    void set_source(std::uint32_t address) { source_ = address; }
     const Server& server() const { return server_; }
     // From now on arrived_ns() is when the newest bytes came to the socket, by the clock of
     // now_ns(). This process may read them later, and clients on other machines would not wait for
@@ -70,22 +75,35 @@ class Connection {
     virtual void on_connected() = 0;
     // Some bytes of the answer have arrived. It may be complete; the next request may be sent here.
     virtual void on_answer(ResponseParser& answer) = 0;
+    virtual Reading reading() const { return Reading::parsed; }
+    virtual void on_bytes(std::string_view /*bytes*/) {}
     // The connection is closed. `why` has two or three words.
     virtual void on_failure(const std::string& why) = 0;
 
   private:
     friend class Server;
     void on_ready(std::uint32_t events);
-    ssize_t receive(char* buffer, std::size_t size);
+    ssize_t receive(char* buffer, std::size_t size, int flags);
     void fail(const std::string& why);
 
     Server& server_;
     FileDescriptor socket_;
     ResponseParser answer_;
+    std::uint32_t source_ = 0;  // 0: the system chooses
     bool stamps_arrivals_ = false;
     std::int64_t arrived_ns_ = 0;
     bool connected_ = false;
     bool reads_ = true;
+};
+
+// The source of a load's requests.
+class Requests {
+  public:
+    virtual ~Requests() = default;
+
+    // The next request; valid until the next call. Empty when there are no more.
+    virtual std::string_view next() = 0;
+    virtual std::uint64_t number() const = 0;  // of the next request, from 0
 };
 
 // The requests of a load, made from templates such as
@@ -95,7 +113,7 @@ class Connection {
 // {auction} is the id of the next auction; {amount} is above all that were sent to this auction
 // before; {number} counts requests from 0; {LOW-HIGH} is a random number of that range, from the
 // same sequence in every run. Other braces mean themselves.
-class Workload {
+class Workload : public Requests {
   public:
     struct Options {
         std::vector<std::string> templates = {};  // used in turn
@@ -112,8 +130,8 @@ class Workload {
     Workload(const std::string& authority, Options options);
 
     // The next request; valid until the next call. Empty when all auctions have had their bids.
-    std::string_view next();
-    std::uint64_t number() const { return number_; }  // of the next request
+    std::string_view next() override;
+    std::uint64_t number() const override { return number_; }
 
   private:
     struct Part {
@@ -159,9 +177,11 @@ class Load {
         std::function<void(std::uint64_t number, std::int64_t due_ns)> on_sent = {};
         std::function<void(std::uint64_t number, int status, const std::string& body)> on_answered =
             {};
+        // For each measured request. The status is 0 without an answer.
+        std::function<void(int status, std::int64_t latency_ns)> on_measured = {};
     };
 
-    Load(Server& server, Workload& workload, Options options);
+    Load(Server& server, Requests& workload, Options options);
     ~Load();
 
     // Opens all connections, then runs the load to its end. Throws std::runtime_error when they
@@ -182,7 +202,7 @@ class Load {
     void count(const Channel& channel, int status, const std::string& error);
 
     Server& server_;
-    Workload& workload_;
+    Requests& workload_;
     const Options options_;
     std::vector<std::unique_ptr<Channel>> channels_;
     std::deque<Channel*> idle_;

@@ -1,6 +1,10 @@
 // Load on an HTTP server, and the latency of its answers as JSON.
 
+#include <iostream>
+
 #include "evaluation/load.h"
+#include "evaluation/real_bids/bid_requests.h"
+#include "evaluation/real_bids/slices.h"
 
 namespace {
 
@@ -28,6 +32,10 @@ Accepted (2xx, 304), refused (409) and failed requests are counted apart.
   --keys               each request has a new Idempotency-Key
   --caller HEADER      "Cookie: ..." or "Authorization: ..."; repeated: in turn. With it, --header
                        applies only to the requests that create the auctions
+  --real-bids FILE     instead of --request: bids as the dashboard sends them, by the accounts and
+                       on the lots of the file: {"cookies": ["gavel=..."], "lots": ["ID"]}
+  --slice N            also prints a line of JSON after every N measured requests, with the
+                       resident memory of the observed processes
 
 for {auction}, which are created first:
   --auctions N         at a time (50)
@@ -45,30 +53,48 @@ struct Settings {
     std::uint64_t auctions = 50;
     std::uint64_t bids_before = 0;
     std::uint64_t spares = 0;
+    std::string real_bids;
+    std::uint64_t slice = 0;
 };
 
-nlohmann::ordered_json measure(const std::string& url, Settings& settings) {
-    auto& [workload_options, load_options, connections, auctions, bids_before, spares] = settings;
+std::unique_ptr<Requests> requests(Server& server, Settings& settings) {
+    if (!settings.real_bids.empty()) {
+        return std::make_unique<BidRequests>(server.authority(), read_house(settings.real_bids));
+    }
+    Workload::Options& workload_options = settings.workload;
     if (workload_options.templates.empty()) {
         workload_options.templates = {
             R"(POST /api/auctions/{auction}/bid {"bidder":"bidder{1-1000}","amount":{amount}})"};
     }
-    Server server(url);
     for (const std::string& text : workload_options.templates) {
         const auto end = text.find("/{auction}");
         if (end == std::string::npos || !workload_options.auctions.empty()) continue;
         const std::string path = text.substr(text.find(' ') + 1, end - text.find(' ') - 1);
         workload_options.auctions =
-            create_auctions(server, path, auctions + spares, bids_before, workload_options.headers);
+            create_auctions(server, path, settings.auctions + settings.spares, settings.bids_before,
+                            workload_options.headers);
     }
     if (!workload_options.callers.empty()) workload_options.headers.clear();
-    workload_options.at_once = auctions;
-    workload_options.first_amount = 2 + bids_before;
-    Workload workload(server.authority(), std::move(workload_options));
-    load_options.connections = connections;
+    workload_options.at_once = settings.auctions;
+    workload_options.first_amount = 2 + settings.bids_before;
+    return std::make_unique<Workload>(server.authority(), std::move(workload_options));
+}
+
+nlohmann::ordered_json measure(const std::string& url, Settings& settings) {
+    Server server(url);
+    const auto workload = requests(server, settings);
+    Load::Options& load_options = settings.load;
+    load_options.connections = settings.connections;
     if (load_options.requests > 0) load_options.warmup_s = load_options.seconds = 0;
-    Load load(server, workload, load_options);
+    Slices slices(settings.slice, load_options.observed, std::cout);
+    if (settings.slice > 0) {
+        load_options.on_measured = [&](int status, std::int64_t latency_ns) {
+            slices.record(status, latency_ns);
+        };
+    }
+    Load load(server, *workload, load_options);
     load.run();
+    slices.finish();
     return load.json();
 }
 
@@ -90,6 +116,8 @@ int main(int argc, char** argv) {
                              {"--spares", &settings.spares},
                              {"--keys", &settings.workload.keys},
                              {"--caller", &settings.workload.callers},
+                             {"--real-bids", &settings.real_bids},
+                             {"--slice", &settings.slice},
                              {"--lean", &settings.workload.lean},
                              {"--header", &settings.workload.headers}};
     return tool_main(help, options, argc, argv,

@@ -76,7 +76,7 @@ std::int64_t now_ns() {
 }
 
 nlohmann::ordered_json Latencies::json() const {
-    std::vector<float> ordered = durations_us_;
+    std::vector<float> ordered(durations_us_.begin(), durations_us_.end());
     std::sort(ordered.begin(), ordered.end());
     nlohmann::ordered_json result;
     for (const auto& [name, share] :

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -26,7 +27,7 @@ class Latencies {
     nlohmann::ordered_json json() const;
 
   private:
-    std::vector<float> durations_us_;
+    std::deque<float> durations_us_;  // a growing vector would pause a long load
 };
 
 // CPU time in user and kernel mode that the processes of this machine have used so far. Throws

@@ -8,6 +8,7 @@ import os
 import resource
 import socket
 import subprocess
+import tempfile
 import time
 import urllib.error
 import urllib.request
@@ -181,22 +182,30 @@ def gavel(executable: str, folder: Path, apart: bool = False, coordinated: bool 
         exchange(f"{gateway}/readyz") for gateway in gateways), start_limit_s)
 
 
-def sign_in(server: Server, link: str) -> str:
-    """The Cookie header of the account that the link signs in."""
-    body = json.dumps({"link": link, "name": "Benchmark"}).encode()
-    with urllib.request.urlopen(f"{server.url}/api/sign_in", body, timeout=60) as answer:
-        return answer.headers["Set-Cookie"].partition(";")[0]
+def node_url(machine: Server) -> str:
+    """Of the Raft node of a Gavel in one process."""
+    return machine.commands["gavel"][1]["AUCTION_SERVICE_URL"]
 
 
-def signed_in(server: Server, bidders: int) -> tuple[str, list[str]]:
-    """The cookies of a new operator and of new bidders, of a Gavel in one process."""
-    (command, environment), = server.commands.values()
-    link = subprocess.run([*command, "link"], env={**os.environ, **environment}, check=True,
-                          capture_output=True, text=True).stdout.strip()
-    operator = sign_in(server, link)
-    cards = exchange(f"{server.url}/api/accounts", {"count": bidders, "limit": 1_000_000_000},
-                     {"Cookie": operator})["accounts"]
-    return operator, [sign_in(server, card["link"]) for card in cards]
+def joined_machines(stack: contextlib.ExitStack, executable: str, settings: dict[str, str],
+                    data: Path | None = None) -> list[Server]:
+    """Three machines with all services, which all vote. The first one leads. `settings` needs a
+    CLUSTER_TOKEN. The stack ends the machines and deletes their data."""
+    machines: list[Server] = []
+    for _ in range(NODES):
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gavel-", dir=data)))
+        machines.append(stack.enter_context(gavel(executable, folder, settings=settings)))
+        port = machines[0].commands["gavel"][1]["ACCOUNTS_SERVICE_PORT"]
+        settings = settings | {"JOIN": node_url(machines[0]),
+                               "ACCOUNTS_SERVICE_URL": f"http://127.0.0.1:{port}"}
+    deadline = time.monotonic() + START_LIMIT_S
+    while time.monotonic() < deadline:
+        answer = exchange(f"{node_url(machines[0])}/raft/members",
+                          headers={"Gavel-Cluster-Token": settings["CLUSTER_TOKEN"]})
+        if [member["role"] for member in answer["members"]] == ["voter"] * NODES:
+            return machines
+        time.sleep(0.05)
+    raise ServerError("not all machines became voters")
 
 
 def gavel_cluster(executable: str, folder: Path) -> Server:

@@ -22,7 +22,6 @@ import re
 import secrets
 import statistics
 import sys
-import tempfile
 import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
@@ -32,6 +31,7 @@ from typing import Any, Callable
 from aiosmtpd.controller import Controller
 
 import servers
+from servers import node_url
 
 TOKEN = secrets.token_urlsafe()
 CLUSTER = {"Gavel-Cluster-Token": TOKEN}
@@ -55,10 +55,6 @@ class Inboxes:
         return re.findall(r"\S+/#/in/\S+", mail.get_body().get_content())[0]
 
 
-def node_url(machine: servers.Server) -> str:
-    return machine.commands["gavel"][1]["AUCTION_SERVICE_URL"]
-
-
 def wait_for(condition: Callable[[], bool], what: str) -> None:
     deadline = time.monotonic() + WAIT_S
     while not condition():
@@ -71,20 +67,7 @@ def start_machines(stack: contextlib.ExitStack, executable: str,
                    mail_port: int) -> list[servers.Server]:
     settings = {"ACCESS": "accounts", "CLUSTER_TOKEN": TOKEN,
                 "MAIL_URL": f"smtp://127.0.0.1:{mail_port}?from=auction@example.org"}
-    machines: list[servers.Server] = []
-    for _ in range(servers.NODES):
-        folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        machines.append(stack.enter_context(servers.gavel(executable, folder, settings=settings)))
-        port = machines[0].commands["gavel"][1]["ACCOUNTS_SERVICE_PORT"]
-        settings |= {"JOIN": node_url(machines[0]),
-                     "ACCOUNTS_SERVICE_URL": f"http://127.0.0.1:{port}"}
-
-    def roles() -> list[str]:
-        answer = servers.exchange(f"{node_url(machines[0])}/raft/members", headers=CLUSTER)
-        return [member["role"] for member in answer["members"]]
-
-    wait_for(lambda: roles() == ["voter"] * servers.NODES, "all machines vote")
-    return machines
+    return servers.joined_machines(stack, executable, settings)
 
 
 def sign_up(machine: servers.Server, inboxes: Inboxes, address: str) -> tuple[int, float]:

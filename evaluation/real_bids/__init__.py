@@ -1,0 +1,1 @@
+"""The experiments of `run_benchmarks` with bids as the dashboard sends them."""

@@ -1,0 +1,305 @@
+// The guests of a sale: each has an event stream, and they outbid each other at a fixed rate.
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cmath>
+#include <cstring>
+#include <future>
+#include <map>
+#include <memory>
+#include <stdexcept>
+#include <tuple>
+#include <utility>
+
+#include "common/base/json.h"
+#include "evaluation/load.h"
+#include "evaluation/real_bids/bid_requests.h"
+
+namespace {
+
+using namespace gavel;
+using namespace gavel::evaluation;
+
+const std::string help = R"(guest_swarm URL --house FILE [OPTION]...
+
+Opens an event stream for each account of the file, then sends real bids in an open loop. Prints as
+JSON the latency of the bids, the time from when a bid was due until the outbid guest had the
+notice, and the accepted bids. The server must be on loopback: the streams come from 127.0.0.2 and
+further addresses.
+
+  --house FILE    as for load_generator --real-bids, and with "bidders": the name of each account,
+                  like "#2"; "stream": its target; "starts_at": the time of the first bid;
+                  "bids_until": for each lot, in rising order. Times are Unix seconds
+  --rate R        bids a second (500)
+  --seconds S     60
+  --settle S      wait so long for the next of the notices that are missing (10)
+)";
+
+constexpr std::size_t opened_at_once = 100;  // a server's queue of new connections is short
+// The server limits the streams of an address.
+constexpr std::size_t guests_of_address = 250;
+constexpr std::uint32_t first_address = 0x7f000002;  // 127.0.0.2
+constexpr std::size_t bid_connections = 256;
+constexpr std::int64_t subscribe_limit_ns = 120 * ns_per_second;
+constexpr std::int64_t look_ns = 20'000'000;
+// A guest begins to read so many bids before its own, since another thread sends that one.
+constexpr std::uint64_t bids_ahead = 50;
+
+struct Settings {
+    std::string house;
+    double rate = 500;
+    double seconds = 60;
+    double settle_s = 10;
+};
+
+// The recipient, the lot's id and the new price.
+using Outbid = std::tuple<std::string, std::string, double>;
+using Arrivals = std::map<Outbid, std::int64_t>;
+
+struct Bid {
+    std::size_t guest = 0;
+    std::size_t lot = 0;
+    std::int64_t due_ns = 0;
+    // The lot in the response. The count is 0 unless the bid was accepted.
+    std::uint64_t bid_count = 0;
+    std::string leader = {};
+    double price = 0;
+};
+
+double unix_seconds() {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    return std::chrono::duration<double>(now).count();
+}
+
+// One guest's event stream. All streams together carry gigabytes, so a guest searches the bytes for
+// its own name without parsing them, and drops them while it has no bid that could be outbid.
+class Guest : public Connection {
+  public:
+    Guest(Server& server, const nlohmann::json& house, std::size_t place, Arrivals& arrivals)
+        : Connection(server),
+          request_("GET " + house.at("stream").get<std::string>() + " HTTP/1.1\r\nHost: " +
+                   server.authority() + "\r\nAccept: text/event-stream\r\nCookie: " +
+                   house.at("cookies").at(place).get<std::string>() + "\r\n\r\n"),
+          name_(house.at("bidders").at(place).get<std::string>()),
+          mark_(R"("recipient":")" + name_ + '"'),
+          arrivals_(arrivals) {
+        set_source(first_address + static_cast<std::uint32_t>(place / guests_of_address));
+        open();
+        stamp_arrivals();
+    }
+
+    const std::string& name() const { return name_; }
+    bool subscribed() const { return subscribed_; }
+    const std::string& failure() const { return failure_; }
+    // Any thread.
+    void expect_bid() { ++standing_bids_; }
+
+  private:
+    void on_connected() override { send(request_); }
+
+    void on_answer(ResponseParser& answer) override {
+        if (answer.state() == ResponseParser::State::head) return;
+        unread_ += answer.take_body();
+        subscribed_ = unread_.find("event: snapshot") != std::string::npos;
+        if (subscribed_) {
+            unread_ = std::string();
+        } else if (answer.state() == ResponseParser::State::complete) {
+            failure_ = "no snapshot, status " + std::to_string(answer.status());
+        }
+    }
+
+    Reading reading() const override {
+        if (!subscribed_) return Reading::parsed;
+        return standing_bids_ > 0 ? Reading::raw : Reading::dropped;
+    }
+
+    // The server ends a chunk of HTTP only after an event, so a line of data is never divided.
+    void on_bytes(std::string_view bytes) override {
+        const auto first_end = bytes.find('\n');
+        unread_ += bytes.substr(0, first_end);
+        if (first_end == std::string_view::npos) return;
+        search(unread_);
+        const auto last_end = bytes.rfind('\n');
+        search(bytes.substr(first_end, last_end - first_end));
+        unread_ = bytes.substr(last_end);
+    }
+
+    void search(std::string_view lines) {
+        while (const void* found =
+                   ::memmem(lines.data(), lines.size(), mark_.data(), mark_.size())) {
+            const auto at =
+                static_cast<std::size_t>(static_cast<const char*>(found) - lines.data());
+            const std::size_t begin = std::min(lines.rfind('{', at), at);
+            const std::size_t end = std::min(lines.find('\n', at), lines.size());
+            take_notice(try_parse_json(lines.substr(begin, end - begin)));
+            lines.remove_prefix(end);
+        }
+    }
+
+    void take_notice(const nlohmann::json& notice) {
+        if (!notice.is_object() || notice.value("kind", "") != "outbid") return;
+        const Outbid outbid{name_, notice.at("auction_id").get<std::string>(),
+                            notice.at("amount").get<double>()};
+        if (arrivals_.try_emplace(outbid, arrived_ns()).second) --standing_bids_;
+    }
+
+    void on_failure(const std::string& why) override { failure_ = why; }
+
+    const std::string request_;
+    const std::string name_;
+    const std::string mark_;
+    Arrivals& arrivals_;
+    std::atomic<std::int64_t> standing_bids_ = 0;  // bids without a notice that they are outbid
+    bool subscribed_ = false;
+    std::string failure_;
+    std::string unread_;  // the beginning of a line
+};
+
+using Guests = std::vector<std::unique_ptr<Guest>>;
+
+Guests subscribe(Server& server, const nlohmann::json& house, Arrivals& arrivals) {
+    const std::size_t wanted = house.at("cookies").size();
+    const std::int64_t limit_ns = now_ns() + subscribe_limit_ns;
+    Guests guests;
+    for (std::size_t ready = 0; ready < wanted;) {
+        while (guests.size() < std::min(wanted, ready + opened_at_once)) {
+            guests.push_back(std::make_unique<Guest>(server, house, guests.size(), arrivals));
+        }
+        server.wait(now_ns() + look_ns);
+        while (ready < guests.size() && guests[ready]->subscribed()) ++ready;
+        const std::string failure = ready < guests.size() ? guests[ready]->failure() : "";
+        if (!failure.empty() || now_ns() > limit_ns) {
+            throw std::runtime_error("only " + std::to_string(ready) + " of " +
+                                     std::to_string(wanted) + " streams began: " + failure);
+        }
+    }
+    return guests;
+}
+
+// Fills `bids`, and returns the figures of the load.
+nlohmann::ordered_json place_bids(const std::string& url, const nlohmann::json& house,
+                                  const Settings& settings, const Guests& guests,
+                                  std::vector<Bid>& bids) {
+    Server server(url);
+    BidRequests requests(server.authority(), house);
+    const auto bids_until = house.at("bids_until").get<std::vector<double>>();
+    for (std::uint64_t number = 0; number < bids_ahead; ++number) {
+        guests[requests.account_of(number)]->expect_bid();
+    }
+    Load::Options options{.connections = std::min(bid_connections, guests.size()),
+                          .rate = settings.rate,
+                          .seconds = settings.seconds};
+    options.on_sent = [&](std::uint64_t number, std::int64_t due_ns) {
+        bids.push_back({requests.account_of(number), requests.last_lot(), due_ns});
+        guests[requests.account_of(number + bids_ahead)]->expect_bid();
+        const auto open = std::upper_bound(bids_until.begin(), bids_until.end(), unix_seconds());
+        requests.leave_out(static_cast<std::size_t>(open - bids_until.begin()));
+    };
+    options.on_answered = [&](std::uint64_t number, int status, const std::string& body) {
+        if (status != 200) return;
+        const nlohmann::json lot = parse_json(body).at("auction");
+        bids[number].bid_count = lot.at("bid_count").get<std::uint64_t>();
+        bids[number].leader = lot.at("highest_bidder").get<std::string>();
+        bids[number].price = lot.at("current_bid").get<double>();
+    };
+    Load load(server, requests, options);
+    load.run();
+    return load.json();
+}
+
+// The notices that the responses imply, each with the time at which its bid was due. A bid outbids
+// the former leader, or a maximum outbids it at once. REQUIRES: the bids were accepted, and are in
+// the order of the log for each lot.
+std::map<Outbid, std::int64_t> expected_notices(const std::vector<Bid>& bids,
+                                                const nlohmann::json& house, const Guests& guests) {
+    std::map<Outbid, std::int64_t> expected;
+    std::map<std::size_t, std::string> leaders;  // by lot
+    for (const Bid& bid : bids) {
+        const std::string& bidder = guests[bid.guest]->name();
+        const std::string former = std::exchange(leaders[bid.lot], bid.leader);
+        const std::string& loser = bid.leader == bidder ? former : bidder;
+        if (loser.empty() || loser == bid.leader) continue;
+        const auto lot = house.at("lots").at(bid.lot).get<std::string>();
+        expected.try_emplace({loser, lot, bid.price}, bid.due_ns);
+    }
+    return expected;
+}
+
+// Returns when all expected notices have arrived, or none has for `settle_s`.
+void settle(Server& server, const std::map<Outbid, std::int64_t>& expected,
+            const Arrivals& arrivals, double settle_s) {
+    std::size_t arrived = arrivals.size();
+    std::int64_t progress_ns = now_ns();
+    for (const auto& entry : expected) {
+        while (!arrivals.contains(entry.first)) {
+            if (now_ns() > progress_ns + std::llround(settle_s * 1e9)) return;
+            server.wait(now_ns() + look_ns);
+            if (std::exchange(arrived, arrivals.size()) != arrivals.size()) progress_ns = now_ns();
+        }
+    }
+}
+
+nlohmann::ordered_json measure(const std::string& url, const Settings& settings) {
+    if (settings.rate == 0 || settings.seconds == 0) {
+        throw std::runtime_error("--rate and --seconds must be above 0");
+    }
+    const nlohmann::json house = read_house(settings.house);
+    Server server(url);
+    Arrivals arrivals;
+    const Guests guests = subscribe(server, house, arrivals);
+    const auto starts_at = house.at("starts_at").get<double>();
+    const double late_s = std::max(unix_seconds() - starts_at, 0.0);
+    while (unix_seconds() < starts_at) server.wait(now_ns() + look_ns);
+
+    // On a thread of their own, the responses do not wait until thousands of streams are read.
+    std::vector<Bid> bids;
+    auto load = std::async(std::launch::async,
+                           [&] { return place_bids(url, house, settings, guests, bids); });
+    while (load.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
+        server.wait(now_ns() + look_ns);
+    }
+    const nlohmann::ordered_json figures = load.get();
+
+    std::erase_if(bids, [](const Bid& bid) { return bid.bid_count == 0; });
+    std::stable_sort(bids.begin(), bids.end(),
+                     [](const Bid& a, const Bid& b) { return a.bid_count < b.bid_count; });
+    const auto expected = expected_notices(bids, house, guests);
+    settle(server, expected, arrivals, settings.settle_s);
+    Latencies latencies;
+    for (const auto& [outbid, due_ns] : expected) {
+        const auto arrival = arrivals.find(outbid);
+        if (arrival != arrivals.end()) latencies.record(arrival->second - due_ns);
+    }
+    std::map<std::string, std::uint64_t> gone;
+    for (const auto& guest : guests) {
+        if (!guest->failure().empty()) ++gone[guest->failure()];
+    }
+    auto accepted = nlohmann::ordered_json::array();
+    for (const Bid& bid : bids) {
+        accepted.push_back({{"lot", bid.lot},
+                            {"bidder", guests[bid.guest]->name()},
+                            {"bid_count", bid.bid_count},
+                            {"leader", bid.leader},
+                            {"price", bid.price}});
+    }
+    return {{"late_seconds", late_s},
+            {"bids", figures},
+            {"notices", expected.size()},
+            {"missing_notices", expected.size() - latencies.count()},
+            {"notice_latency", latencies.json()},
+            {"gone", gone},
+            {"accepted_bids", accepted}};
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+    Settings settings;
+    const Options options = {{"--house", &settings.house},
+                             {"--rate", &settings.rate},
+                             {"--seconds", &settings.seconds},
+                             {"--settle", &settings.settle_s}};
+    return tool_main(help, options, argc, argv,
+                     [&](const std::string& url) { return measure(url, settings); });
+}

@@ -1,0 +1,135 @@
+"""The last minute of a large sale, as an open loop: guests with streams and mails outbid each other
+while the lots end one after another."""
+
+from __future__ import annotations
+
+import json
+import sys
+import time
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
+
+from bench import Bench, Result, number, table
+from real_bids import house, mail_sink
+from real_bids.house import House
+from servers import ServerError
+
+
+class Size(NamedTuple):
+    guests: int
+    lots: int
+    rate: int  # bids a second
+    seconds: float
+    soft_close_s: int  # its window and its extension
+    margin_s: float  # a lot gets no bids in this time before its planned end
+
+
+FULL, QUICK = Size(5_000, 1_000, 500, 60, 5, 1), Size(20, 10, 50, 1, 1, 0.3)
+# The planned ends, as parts of the time with bids. The last bids still have a sixth of the lots.
+FIRST_END, LAST_END = 0.5, 1.1
+PATIENCE_S = 60.0  # for the next end of a lot, and for the next mail
+
+
+def address_of(bidder: str) -> str:
+    return f"guest{bidder.removeprefix('#')}@example.org"
+
+
+def give_addresses(to: House) -> None:
+    def give(guest: house.Guest) -> None:
+        request = urllib.request.Request(
+            f"{to.server.url}/api/accounts/{guest.number}/email",
+            json.dumps({"email": address_of(guest.bidder)}).encode(), {"Cookie": to.operator},
+            method="PUT")
+        urllib.request.urlopen(request, timeout=60).close()
+
+    with ThreadPoolExecutor(house.WRITERS) as pool:
+        list(pool.map(give, to.guests))
+
+
+def run_sale(bench: Bench, of: House, size: Size, starts_at: float) -> tuple[list[str], Result]:
+    """The ids of the lots, and the result of guest_swarm."""
+    sale = of.exchange("/api/sales", {"name": "Gala", "currency": "EUR"})["sale"]["id"]
+    bids_until = [
+        starts_at + size.seconds * (FIRST_END + (LAST_END - FIRST_END) * place / (size.lots - 1))
+        for place in range(size.lots)]
+    soft_close = {"window_seconds": size.soft_close_s, "extension_seconds": size.soft_close_s}
+    lots = of.create_lots([
+        {"name": f"Lot {place + 1}", "sale_id": sale, "soft_close": soft_close,
+         "closes_at": round(until + size.margin_s, 3)} for place, until in enumerate(bids_until)])
+    of.exchange(f"/api/sales/{sale}/open", {})
+    file = of.write(lots, bidders=[guest.bidder for guest in of.guests], starts_at=starts_at,
+                    bids_until=bids_until,
+                    stream=f"/api/updates/stream?lean=1&notices=1&sale_id={sale}")
+    return lots, bench.run("guest_swarm", of.server, "--house", file, "--rate", size.rate,
+                           "--seconds", size.seconds)
+
+
+def ended_lot(of: House, lot: str) -> dict:
+    deadline = time.monotonic() + PATIENCE_S
+    while "outcome" not in (auction := of.exchange(f"/api/auctions/{lot}")["auction"]):
+        if time.monotonic() > deadline:
+            raise ServerError(f"{auction['name']} does not end")
+        time.sleep(0.05)
+    return auction
+
+
+def is_stored(bid: Result, lot: dict) -> bool:
+    """Whether the lot's bids have the bidder, and lead to the state in the bid's response."""
+    so_far = lot["bids"][:bid["bid_count"]]
+    return (len(so_far) == bid["bid_count"]
+            and (so_far[-1]["bidder"], so_far[-1]["amount"]) == (bid["leader"], bid["price"])
+            and any(one["bidder"] == bid["bidder"] for one in so_far))
+
+
+def missing_mails(sink: mail_sink.MailSink, wins: set[tuple[str, str]]) -> int:
+    """Waits while mails about these wins arrive."""
+    missing, deadline = len(wins), time.monotonic() + PATIENCE_S
+    while missing and time.monotonic() < deadline:
+        time.sleep(0.05)
+        if (left := len(wins - sink.wins())) < missing:
+            missing, deadline = left, time.monotonic() + PATIENCE_S
+    return missing
+
+
+def measure(bench: Bench) -> None:
+    size = QUICK if bench.quick else FULL
+    with mail_sink.running() as sink, \
+            bench.gavel(settings=house.SETTINGS | {"MAIL_URL": sink.url}) as server:
+        began = time.monotonic()
+        prepared = house.signed_in(server, size.guests)
+        give_addresses(prepared)
+        # The ends are fixed before the lots and the streams exist. A machine that needs long for
+        # the guests also needs long for these.
+        starts_at = time.time() + 1 + 2 * (time.monotonic() - began)
+        ids, result = run_sale(bench, prepared, size, starts_at)
+        lots = [ended_lot(prepared, one) for one in ids]
+        wins = {(address_of(lot["winner"]), lot["name"]) for lot in lots
+                if lot["outcome"] == "SOLD"}
+        lost_mails = missing_mails(sink, wins)
+    if result["late_seconds"]:
+        print(f"the streams were open {number(result['late_seconds'])} s too late, so the lots "
+              "ended earlier in the load than planned", file=sys.stderr)
+    bids = result["bids"]
+    lost_bids = sum(not is_stored(one, lots[one["lot"]]) for one in result["accepted_bids"])
+    unserved = bids["failed"] + bids["unanswered"]
+    broken_streams = sum(result["gone"].values())
+    name = (f"{number(size.guests)} guests with streams, {number(size.lots)} lots, "
+            f"{size.rate} bids/s")
+    table(f"{name}|number|lost|p50 ms|p99 ms|max ms", [
+        (title, count, lost, *(latency[f"{one}_us"] / 1e3 for one in ("p50", "p99", "max")))
+        for title, count, lost, latency in (
+            ("accepted bids", bids["accepted"], lost_bids, bids["latency"]),
+            ("notices to outbid guests", result["notices"], result["missing_notices"],
+             result["notice_latency"]))
+    ] + [("wins in mails", len(wins), lost_mails, "-", "-", "-")])
+    print(f"\nRefused bids: {bids['refused']}; failed or unanswered: {unserved}; streams that "
+          f"ended: {broken_streams}; extended lots: {sum(lot['extensions'] > 0 for lot in lots)}; "
+          f"mails of all kinds: {sink.mails}.", flush=True)
+    lost = lost_bids + result["missing_notices"] + lost_mails
+    bench.compare(f"last minute, {name}: p99 of a bid", bids["latency"]["p99_us"] / 1e3, "ms")
+    bench.compare("last minute: p99 until the outbid guest has the notice",
+                  result["notice_latency"]["p99_us"] / 1e3, "ms")
+    bench.compare("last minute: lost bids, notices and winners' mails", lost, "")
+    if lost or unserved or broken_streams:
+        raise ServerError("something was lost, or some bids or streams failed")
