@@ -155,12 +155,16 @@ def bid_counts(of: House) -> dict[str, int]:
     return {lot["id"]: lot["bid_count"] for lot in lots}
 
 
-def kill_and_start(server: Server) -> float:
-    """Returns the monotonic time of the start, once the server is ready. The context that has
-    started the server first also ends the new process."""
+def kill(server: Server) -> None:
     for process in server.processes.values():
         process.kill()
         process.wait()
+
+
+def kill_and_start(server: Server) -> float:
+    """Returns the monotonic time of the start, once the server is ready. The context that has
+    started the server first also ends the new process."""
+    kill(server)
     server.start_limit_s = RESTART_LIMIT_S
     began = time.monotonic()
     server.__enter__()
@@ -221,6 +225,10 @@ def measure_one(bench: Bench) -> None:
 
 def measure_cluster(bench: Bench) -> None:
     settings = house.SETTINGS | {"CLUSTER_TOKEN": secrets.token_urlsafe()}
+    if bench.quick:
+        settings["RAFT_HEARTBEAT_MS"] = "100"  # the machines join sooner
     with contextlib.ExitStack() as stack:
         machines = servers.joined_machines(stack, bench.program, settings, bench.data)
         run(bench, "long-run-raft", machines, 3_000_000)
+        for machine in machines:  # an orderly stop of the last ones would wait for a majority
+            kill(machine)
