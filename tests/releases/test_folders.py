@@ -37,6 +37,18 @@ def is_proof(exchange):
     return exchange["request"]["path"].endswith("/proof") and exchange["response"]["status"] == 200
 
 
+def with_certain_attempts(response):
+    """A notifier that begins without its database attempts the oldest deliveries, several at a time,
+    until five failures pause the webhook. How many more were under way by then is chance."""
+    deliveries = response.get("json", {}).get("deliveries")
+    if not deliveries:
+        return response
+    attempt = ("result", "last_attempt", "next_attempt")
+    newer = [{name: value for name, value in one.items()
+              if one["status"] != "pending" or name not in attempt} for one in deliveries[:-5]]
+    return response | {"json": response["json"] | {"deliveries": newer + deliveries[-5:]}}
+
+
 class Folder:
     archive: Path
 
@@ -65,9 +77,12 @@ class Folder:
         sent = exchange["request"]
         # After an import the notifier has to attempt the deliveries before it can show them.
         may_lag = sent["method"] == "GET" and sent["path"].startswith("/api/webhooks")
+        recorded = exchange["response"]
+        if may_lag and self.archive.name.startswith(("backup", "export")):
+            recorded = with_certain_attempts(recorded)
         deadline_s = time.monotonic() + limit_s(10)
         while True:
-            found = list(differences(exchange["response"], response_of(send(gavel, sent)),
+            found = list(differences(recorded, response_of(send(gavel, sent)),
                                      place_of(sent), is_new_write))
             lags = may_lag and accidental(self.archive.parent.name, found)
             if not lags or time.monotonic() > deadline_s:
