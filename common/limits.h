@@ -114,8 +114,9 @@ inline constexpr std::size_t max_prepared_transactions = 10'000;  // further one
 // second limit on, as part of a write.
 inline constexpr std::size_t raft_wal_pages = 1'000;
 inline constexpr std::size_t raft_overdue_wal_pages = 2'000;
-inline constexpr std::size_t raft_wal_bytes = 16 * 1024 * 1024;     // truncated after a checkpoint
-inline constexpr std::size_t raft_snapshot_row_bytes = 256 * 1024;  // continues in the next row
+inline constexpr std::size_t raft_wal_bytes = 16 * 1024 * 1024;      // truncated after a checkpoint
+inline constexpr std::size_t raft_snapshot_row_bytes = 256 * 1024;   // continues in the next row
+inline constexpr std::size_t raft_small_snapshot_bytes = 16 * 1024;  // longer: stored in steps
 // Entries after the snapshot of a single node. Longer logs are replayed while the server runs, and
 // requests get 503 until that is done.
 inline constexpr std::uint64_t raft_replayed_at_once = 500'000;

@@ -1,7 +1,7 @@
 # A core links common/base, and libdeflate for its checksum; its driver links the rest of common.
 gavel_library(gavel_raft FOLDER raft LINKS gavel_base PkgConfig::libdeflate)
 gavel_library(gavel_raft_driver FOLDER raft/driver
-  LINKS gavel_raft gavel_http_client gavel_storage)
+  LINKS gavel_raft gavel_http_client gavel_storage ZLIB::ZLIB)
 gavel_library(gavel_table_log FOLDER table_log LINKS gavel_base)
 gavel_library(gavel_table_log_driver FOLDER table_log/driver
   LINKS gavel_table_log gavel_http_client gavel_log gavel_postgres)

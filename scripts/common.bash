@@ -20,7 +20,7 @@ clang_packages=(clang++:clang libclang-rt-dev)
 # with. Only CI installs them, because the packages start their servers; without them, these tests
 # are skipped.
 server_packages=(nginx:nginx libnginx-mod-nchan caddy:caddy haproxy:haproxy prometheus:prometheus
-    postgresql pgbouncer patroni:patroni etcd:etcd-server)
+    postgresql pgbouncer patroni:patroni etcd:etcd-server redis-server:redis-server)
 lint_packages=(git:git python3:python3 clang-format:clang-format shellcheck:shellcheck
     flake8:flake8 mypy:mypy node:nodejs npm:npm ca-certificates)
 tidy_packages=("${build_packages[@]}" doctest-dev clang++:clang clang-tidy:clang-tidy)

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/bytes.h"
+
 namespace gavel {
 
 // An append-only sequence. It stores its elements in arrays of 1, 2, 4, 8 … elements and never
@@ -49,9 +51,10 @@ class AppendList {
     std::size_t size_ = 0;
 };
 
-// Append-only text, stored in pieces of about 32 KiB. It copies at most one piece when it grows; a
+// Append-only text, stored in pieces of 2 to 32 KiB. It copies at most one piece when it grows; a
 // std::string would copy everything and block the event loop. It consists of records, each of which
-// lies in one piece, so a std::string_view can refer to it. Thread safety: like std::string.
+// lies in one piece, so a std::string_view can refer to it. All pieces but the last are immutable,
+// and copies of the text and snapshots share them. Thread safety: like std::string.
 class AppendText {
   public:
     // A position between two bytes. It stays valid when text is appended.
@@ -63,14 +66,14 @@ class AppendText {
 
     AppendText() = default;
     // All of `text` in one piece.
-    explicit AppendText(std::string text) { pieces_.push_back({0, std::move(text)}); }
+    explicit AppendText(std::string text);
 
     // The string to which the caller appends the next record. It may contain earlier records.
     std::string& next_record();
     // Frees the space for further records.
     void shrink_to_fit();
 
-    std::size_t size() const { return size_before(end()); }
+    std::size_t size() const { return full_bytes() + last_.size(); }
     bool empty() const { return size() == 0; }
     Place end() const;
     std::size_t size_before(Place place) const;
@@ -88,11 +91,12 @@ class AppendText {
     Place advance(Place place, std::size_t bytes) const;
 
     void append_to(std::string& out, Place end) const;
-    // Calls `take` with the text of each piece.
+    // Calls `take` with the Payload of each piece but the last.
     template <class Take>
-    void each_piece(Take take) const {
-        for (const auto& piece : pieces_) take(std::string_view(piece.text));
+    void each_full_piece(Take take) const {
+        for (const auto& piece : full_) take(piece.text);
     }
+    std::string_view last_piece() const { return last_; }
 
     // Compares the text; the pieces may differ.
     bool operator==(const AppendText& other) const;
@@ -100,10 +104,15 @@ class AppendText {
   private:
     struct Piece {
         std::size_t start = 0;  // the number of bytes before this piece
-        std::string text;
+        Payload text;
     };
 
-    std::vector<Piece> pieces_;
+    std::size_t full_bytes() const {
+        return full_.empty() ? 0 : full_.back().start + full_.back().text.size();
+    }
+
+    std::vector<Piece> full_;
+    std::string last_;
 };
 
 }  // namespace gavel

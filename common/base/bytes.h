@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace gavel {
 
@@ -22,6 +23,8 @@ class Payload {
 
     std::string_view view() const { return bytes_ ? std::string_view(*bytes_) : ""; }
     std::size_t size() const { return bytes_ ? bytes_->size() : 0; }
+    // Equal for all copies of a payload, by std::owner_less. It does not keep the bytes.
+    std::weak_ptr<const void> identity() const { return bytes_; }
 
     friend bool operator==(const Payload& a, const Payload& b) {
         return a.bytes_ == b.bytes_ || a.view() == b.view();
@@ -30,6 +33,22 @@ class Payload {
   private:
     std::shared_ptr<const std::string> bytes_;
 };
+
+// Long bytes as a sequence of payloads, which their sources may share.
+using Pieces = std::vector<Payload>;
+
+inline std::size_t size_of(const Pieces& pieces) {
+    std::size_t size = 0;
+    for (const Payload& piece : pieces) size += piece.size();
+    return size;
+}
+
+inline std::string joined(const Pieces& pieces) {
+    std::string bytes;
+    bytes.reserve(size_of(pieces));
+    for (const Payload& piece : pieces) bytes += piece.view();
+    return bytes;
+}
 
 // FNV-1a with 64 bits (draft-eastlake-fnv). Not a cryptographic hash.
 constexpr std::uint64_t fnv1a(std::string_view bytes) {
@@ -52,6 +71,16 @@ class ByteWriter {
     void u32(std::uint32_t value) { number(value); }
     void u64(std::uint64_t value) { number(value); }
     void i64(std::int64_t value) { number(value); }
+    // Seven bits in each byte, the lowest first (LEB128): a small number has few bytes.
+    void varint(std::uint64_t value) {
+        for (; value >= 0x80; value >>= 7) bytes_ += static_cast<char>(value | 0x80);
+        bytes_ += static_cast<char>(value);
+    }
+    // The difference to an earlier value, with its sign in the lowest bit.
+    void step(std::int64_t from, std::int64_t to) {
+        const auto change = static_cast<std::uint64_t>(to) - static_cast<std::uint64_t>(from);
+        varint(change << 1 ^ (0 - (change >> 63)));
+    }
     void text(std::string_view value) {
         u32(static_cast<std::uint32_t>(value.size()));
         bytes_ += value;
@@ -91,6 +120,21 @@ class ByteReader {
     std::uint32_t u32() { return number<std::uint32_t>(); }
     std::uint64_t u64() { return number<std::uint64_t>(); }
     std::int64_t i64() { return number<std::int64_t>(); }
+    std::uint64_t varint() {
+        std::uint64_t value = 0;
+        for (int shift = 0; shift < 64; shift += 7) {
+            const auto byte = static_cast<unsigned char>(take(1).front());
+            value |= std::uint64_t{byte & 0x7fU} << shift;
+            if (byte < 0x80) return value;
+        }
+        throw MalformedBytes("a number is too long");
+    }
+    // The value that ByteWriter::step() has led to.
+    std::int64_t step(std::int64_t from) {
+        const std::uint64_t coded = varint();
+        return static_cast<std::int64_t>(static_cast<std::uint64_t>(from) +
+                                         (coded >> 1 ^ (0 - (coded & 1))));
+    }
     bool flag() {
         const auto value = u8();
         if (value > 1) throw MalformedBytes("a flag is neither 0 nor 1");

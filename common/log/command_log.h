@@ -35,9 +35,10 @@ class StateMachine {
     virtual bool has_room() const { return true; }
     // Replaces the state by a snapshot that was made at `index`.
     virtual void restore(std::uint64_t index, const std::string& state) = 0;
-    // Makes a snapshot of the state at `index`, an applied entry, while further entries are
-    // applied. Passes it to `made` later, or nothing after a failure.
-    using SnapshotMade = std::function<void(std::optional<std::string> state)>;
+    // Makes a snapshot of the state at `index`, the last applied entry, while further entries are
+    // applied. Passes it to `made` later, or nothing after a failure. One at a time. The log need
+    // not store a piece again that is the same Payload as in the snapshot before.
+    using SnapshotMade = std::function<void(std::optional<Pieces> state)>;
     virtual void make_snapshot(std::uint64_t index, SnapshotMade made) = 0;
     // The log has another owner or none, or this process became the owner.
     virtual void owner_changed() = 0;

@@ -62,6 +62,12 @@ struct PackedEntries {
     std::string bytes;
 };
 
+// A part of a snapshot that is stored by itself, so that later snapshots can have it too.
+struct SnapshotRow {
+    std::uint64_t id = 0;
+    std::uint32_t size_bytes = 0;  // before it was compressed
+};
+
 // Work of the core for its driver. The parts may be done in any order.
 struct Ready {
     std::vector<Message> messages;        // to be sent, also while the disk writes
@@ -104,6 +110,22 @@ class RaftStorage {
     // Stores a snapshot of this node's own state machine. The log up to its last entry may be
     // dropped.
     virtual Result save_snapshot(const SnapshotMeta& meta, std::string data) = 0;
+    // The same in short steps, for a long snapshot. The first function stores compressed rows,
+    // without a sync, and appends their ids; the second a snapshot that consists of stored rows.
+    virtual Result add_snapshot_rows(const std::vector<std::string>& /*compressed*/,
+                                     std::vector<std::uint64_t>& /*ids*/) {
+        return Result::failed;
+    }
+    virtual Result save_snapshot_rows(const SnapshotMeta& /*meta*/,
+                                      const std::vector<SnapshotRow>& /*rows*/) {
+        return Result::failed;
+    }
+    // The ids of the rows that are in no stored snapshot. Any thread. Throws like read_entries().
+    virtual std::vector<std::uint64_t> unused_snapshot_rows() const { return {}; }
+    // Deletes the last few of these rows, and removes their ids.
+    virtual Result drop_snapshot_rows(std::vector<std::uint64_t>& /*ids*/) {
+        return Result::failed;
+    }
     // Part of a stored snapshot; "" if it was deleted.
     virtual std::string read_snapshot(Index last_index, std::uint64_t offset,
                                       std::uint64_t bytes) = 0;

@@ -1,5 +1,6 @@
 #include "services/contract/auction_document.h"
 
+#include <algorithm>
 #include <cassert>
 
 #include "common/base/json_text.h"
@@ -15,7 +16,7 @@ namespace {
 // An appended "text"sv needs no call of strlen().
 using namespace std::string_view_literals;
 
-constexpr std::size_t usual_bid_bytes = 64;  // without its bidder
+constexpr std::size_t usual_bid_bytes = 66;  // without its bidder
 constexpr std::size_t tail_bytes = 256;      // more than the text between head and bids
 
 // `rules` are the members of an object.
@@ -36,6 +37,23 @@ std::uint64_t sale_in(std::string_view details) {
     if (!details.starts_with(start)) return 0;
     details.remove_prefix(start.size());
     return parse_number<std::uint64_t>(details.substr(0, details.find('"'))).value_or(0);
+}
+
+// With the comma before it, unless it is the first.
+void append_listed_bid(std::string& out, std::size_t number, const Bid& bid) {
+    if (number > 0) out += ',';
+    out += R"({"bidder":)"sv;
+    append_json_string(out, bid.bidder);
+    out += R"(,"amount":)"sv;
+    append_json_money(out, bid.amount);
+    out += R"(,"timestamp":)"sv;
+    append_json_seconds(out, bid.time_us);
+    if (bid.automatic) out += R"(,"automatic":true)"sv;
+    if (!bid.retracted_by.empty()) {
+        out += R"(,"retracted_by":)"sv;
+        append_json_string(out, bid.retracted_by);
+    }
+    out += '}';
 }
 
 }  // namespace
@@ -67,7 +85,7 @@ void AuctionDocument::describe(const Event& event) {
     if (rules_ == nullptr) {
         rules_ = std::make_unique<Rules>();
         rules_->is_sealed = has_sealed_format(event.rules);
-        rules_->add(event.rule_state, closing_time_us_);
+        rules_->history.note(0, event.rule_state, closing_time_us_);
     }
     rules_->rules = event.rules;
 }
@@ -128,44 +146,29 @@ void AuctionDocument::apply(const Event& event) {
 }
 
 void AuctionDocument::add_bid(const Event& event) {
-    std::string& text = names_.next_record();
-    Bid bid{event.time_us, PackedMoney(event.amount), names_.end()};
-    const std::size_t start = text.size();
-    append_json_string(text, event.bidder);
-    bid.bidder_bytes = static_cast<std::uint32_t>(text.size() - start);
-    if (event.automatic) text += R"(,"automatic":true)"sv;
-    if (!event.retracted_by.empty()) {
-        text += R"(,"retracted_by":)"sv;
-        append_json_string(text, event.retracted_by);
-    }
-    bid.more_bytes = static_cast<std::uint32_t>(text.size() - start) - bid.bidder_bytes;
-    bids_.push_back(bid);
-    // The event loop waits while a reader's first look renders the others.
-    if (bids_.size() > bid_ends_.size() + limits::quickly_rendered_bids) {
-        render_bids(static_cast<std::uint32_t>(bid_ends_.size() + 1));
-    }
+    bids_.push_back(
+        {event.bidder, event.amount, event.time_us, event.automatic, event.retracted_by});
+    note_bid(current().bid_count, event);
+}
+
+void AuctionDocument::note_bid(std::uint32_t bid_count, const Event& bid) {
     if (!has_rules()) return;
-    const bool has_end = event.closing_time_us != 0;
-    rules_->add(event.rule_state, has_end ? event.closing_time_us - moved_by_us_ : 0);
+    const bool has_end = bid.closing_time_us != 0;
+    rules_->history.note(bid_count, bid.rule_state,
+                         has_end ? bid.closing_time_us - moved_by_us_ : 0);
 }
 
-void AuctionDocument::Rules::add(const std::string& rule_state, std::int64_t closing_time_us) {
-    std::string& text = rule_states.next_record();
-    const AppendText::Place start = rule_states.end();
-    text += rule_state;
-    after.push_back({closing_time_us, start, rule_states.end()});
-}
-
-std::string_view AuctionDocument::Rules::rule_state(std::uint32_t bid_count) const {
+std::string AuctionDocument::rule_state(std::uint32_t bid_count) const {
+    const auto& corrected = rules_->corrected;
     if (corrected && corrected->first == bid_count) return corrected->second;
-    return rule_states.between(after[bid_count].start, after[bid_count].end);
+    return rules_->history.after(bid_count).members;
 }
 
 std::int64_t AuctionDocument::closing_time_us(Version version) const {
     const bool closed_early = public_status(version.status) == AuctionStatus::closed;
     if (closed_early && status_since_us_ > 0) return status_since_us_;
     const std::int64_t by_bids_us =
-        has_rules() ? rules_->after[version.bid_count].closing_time_us : 0;
+        has_rules() ? rules_->history.after(version.bid_count).closing_time_us : 0;
     const std::int64_t planned_us = by_bids_us != 0 ? by_bids_us : closing_time_us_;
     return planned_us == 0 ? 0 : planned_us + moved_by_us_;
 }
@@ -177,8 +180,8 @@ void AuctionDocument::append_rules(std::string& out, Version version) const {
     out += is_scheduled ? "SCHEDULED" : is_paused ? "PAUSED" : to_string(version.status);
     out += "\",";
     out += rules_->rules;
-    const std::string_view now = is_over(version.status) ? std::string_view(rules_->result)
-                                                         : rules_->rule_state(version.bid_count);
+    const std::string now =
+        is_over(version.status) ? rules_->result : rule_state(version.bid_count);
     if (now.empty()) return;
     out += ',';
     out += now;
@@ -186,30 +189,20 @@ void AuctionDocument::append_rules(std::string& out, Version version) const {
 
 Money AuctionDocument::price(std::uint32_t bid_count) const {
     assert(bid_count <= bids_.size());
-    return bid_count == 0 ? starting_bid_ : bids_[bid_count - 1].amount.unpack();
+    if (bid_count == 0) return starting_bid_;
+    return bid_count == bids_.size() ? bids_.back().amount : bids_[bid_count - 1].amount;
 }
 
-std::string_view AuctionDocument::highest_bidder_json(std::uint32_t bid_count) const {
+std::string AuctionDocument::highest_bidder_json(std::uint32_t bid_count) const {
     assert(bid_count <= bids_.size());
-    if (bid_count == 0) return "\"\"";
-    const Bid& last = bids_[bid_count - 1];
-    return names_.rest(last.bidder).substr(0, last.bidder_bytes);
+    std::string json;
+    append_json_string(json, bid_count == 0 ? std::string() : bids_[bid_count - 1].bidder);
+    return json;
 }
 
 void AuctionDocument::render_bids(std::uint32_t bid_count) const {
     for (std::size_t number = bid_ends_.size(); number < bid_count; ++number) {
-        const Bid& bid = bids_[number];
-        const std::string_view names = names_.rest(bid.bidder);
-        std::string& text = bids_text_.next_record();
-        if (number > 0) text += ',';
-        text += R"({"bidder":)"sv;
-        text += names.substr(0, bid.bidder_bytes);
-        text += R"(,"amount":)"sv;
-        append_json_money(text, bid.amount.unpack());
-        text += R"(,"timestamp":)"sv;
-        append_json_seconds(text, bid.time_us);
-        text += names.substr(bid.bidder_bytes, bid.more_bytes);
-        text += '}';
+        append_listed_bid(bids_text_.next_record(), number, bids_[number]);
         bid_ends_.push_back(bids_text_.end());
     }
 }
@@ -226,6 +219,10 @@ void AuctionDocument::append_json(std::string& out, Version version, bool withou
 }
 
 void AuctionDocument::append_bid(std::string& out, std::uint32_t number) const {
+    // The text of a bid is five times its other memory, so one long read must not keep all of it.
+    if (number >= std::max(bid_ends_.size(), limits::quickly_rendered_bids)) {
+        return append_listed_bid(out, number, bids_[number]);
+    }
     render_bids(number + 1);
     const AppendText::Place before = number == 0 ? AppendText::Place() : bid_ends_[number - 1];
     out += bids_text_.between(bids_text_.advance(before, 0), bid_ends_[number]);
@@ -238,8 +235,7 @@ void AuctionDocument::append_until_bids(std::string& out, Version version,
     out += R"(,"current_bid":)"sv;
     append_json_money(out, result != nullptr ? result->price : price(version.bid_count));
     out += R"(,"highest_bidder":)"sv;
-    out += result != nullptr ? std::string_view(result->winner_json)
-                             : highest_bidder_json(version.bid_count);
+    out += result != nullptr ? result->winner_json : highest_bidder_json(version.bid_count);
     out += R"(,"duration_seconds":)"sv;
     append_number(out, duration_seconds_);
     out += R"(,"status":")"sv;
@@ -270,14 +266,13 @@ void AuctionDocument::append_until_bids(std::string& out, Version version,
 
 std::size_t AuctionDocument::size_bytes(Version version, bool without_bids) const {
     std::size_t bytes = head_.size() + tail_bytes + settlement_.size();
-    if (version.bid_count > 0) bytes += bids_[version.bid_count - 1].bidder_bytes;
+    if (version.bid_count > 0) bytes += bids_.back().bidder.size();
     if (rules_ != nullptr) {
-        bytes += rules_->rules.size() + rules_->result.size() +
-                 rules_->rule_state(version.bid_count).size();
+        bytes +=
+            rules_->rules.size() + rules_->result.size() + rules_->history.last().members.size();
     }
     if (!without_bids && version.bid_count > 0) {
-        bytes += usual_bid_bytes * version.bid_count +
-                 names_.size_before(bids_[version.bid_count - 1].bidder);
+        bytes += (usual_bid_bytes + bids_.name_bytes() / bids_.size()) * version.bid_count;
     }
     return bytes;
 }

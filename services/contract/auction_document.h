@@ -12,15 +12,17 @@
 #include "common/base/money.h"
 #include "common/http/response.h"
 #include "common/runtime/scheduler.h"
+#include "services/contract/bid_list.h"
 #include "services/contract/event.h"
+#include "services/contract/rule_history.h"
 
 namespace gavel {
 
 // The JSON of one auction, as answers and streams contain it. It follows from the auction's events;
 // a bid is rendered when it is first read, and later answers copy its text. Bids are only appended,
-// so the auction can be rendered as it was after any number of bids. An edit replaces the whole
-// document, since there are no bids yet; a correction changes all versions of it. Not thread-safe,
-// nor are its const functions.
+// so the auction can be rendered as it was after earlier numbers of bids. An edit replaces the
+// whole document, since there are no bids yet; a correction changes all versions of it. Not
+// thread-safe, nor are its const functions.
 class AuctionDocument {
   public:
     // The auction as it was after `bid_count` bids.
@@ -34,14 +36,20 @@ class AuctionDocument {
     explicit AuctionDocument(const Event& created, std::uint64_t lot = 0);
     // Applies the next event of the auction; does nothing for `created`.
     void apply(const Event& event);
+    // In place of an event for each bid: takes all bids at once. Then note_bid() must follow for
+    // each number of bids after which the auction is to be rendered, in rising order without gaps.
+    void take_bids(BidList bids) { bids_ = std::move(bids); }
+    void note_bid(std::uint32_t bid_count, const Event& bid);
+    // The auction can be rendered as it was after that many bids.
+    bool has_version(std::uint32_t bid_count) const {
+        return !has_rules() || rules_->history.has(bid_count);
+    }
 
     bool has_rules() const { return rules_ != nullptr; }
     // Its bids are secret until the end, and so is their number.
     bool hides_bids() const { return has_rules() && rules_->is_sealed && !is_over(status_); }
     // Event::rule_state after that many bids. REQUIRES: has_rules()
-    std::string_view rule_state(std::uint32_t bid_count) const {
-        return rules_->rule_state(bid_count);
-    }
+    std::string rule_state(std::uint32_t bid_count) const;
 
     std::uint64_t id() const { return id_; }
     std::uint64_t lot() const { return lot_; }
@@ -53,7 +61,7 @@ class AuctionDocument {
     // After that many bids.
     Money price(std::uint32_t bid_count) const;
     // A JSON string with its quotes; "\"\"" when there was no bid.
-    std::string_view highest_bidder_json(std::uint32_t bid_count) const;
+    std::string highest_bidder_json(std::uint32_t bid_count) const;
 
     // Appends the auction object; `without_bids` replaces its `bids` by their number, `bid_count`,
     // and adds `lot`.
@@ -66,29 +74,13 @@ class AuctionDocument {
     std::size_t size_bytes(Version version, bool without_bids = false) const;
 
   private:
-    struct Bid {
-        std::int64_t time_us = 0;
-        PackedMoney amount;
-        AppendText::Place bidder;        // in names_
-        std::uint32_t bidder_bytes = 0;  // of its JSON string
-        std::uint32_t more_bytes = 0;    // of the text after it
-    };
-
     struct Rules {
-        struct AfterBid {
-            std::int64_t closing_time_us = 0;
-            AppendText::Place start;  // in `rule_states`
-            AppendText::Place end;
-        };
-        std::string rules;           // Event::rules
-        bool is_sealed = false;      // by the format in `rules`
-        AppendText rule_states;      // Event::rule_state after each bid
-        AppendList<AfterBid> after;  // by the number of bids
-        std::string result;          // Event::rule_state of the event that ended the auction
+        std::string rules;       // Event::rules
+        bool is_sealed = false;  // by the format in `rules`
+        RuleHistory history;
+        std::string result;  // Event::rule_state of the event that ended the auction
         // Replaces the rule state after this number of bids.
         std::optional<std::pair<std::uint32_t, std::string>> corrected;
-        void add(const std::string& rule_state, std::int64_t closing_time_us);
-        std::string_view rule_state(std::uint32_t bid_count) const;
     };
 
     // A result that the house has given.
@@ -118,9 +110,7 @@ class AuctionDocument {
     bool is_paused_ = false;
     std::int64_t status_since_us_ = 0;
     std::string head_;  // from `{"id"` to the value of starting_bid
-    AppendList<Bid> bids_;
-    // The bidder of each bid, then the members `automatic` and `retracted_by` if it has them.
-    AppendText names_;
+    BidList bids_;
     // The objects of the first bids, with commas between, and the end of each.
     mutable AppendText bids_text_;
     mutable AppendList<AppendText::Place> bid_ends_;

@@ -4,6 +4,7 @@
 #include <array>
 #include <stdexcept>
 
+#include "common/base/crypto.h"
 #include "common/base/json_text.h"
 #include "common/base/json_writer.h"
 #include "services/contract/json_reader.h"
@@ -313,6 +314,10 @@ BookPage parse_book_page(const std::string& text) {
                 auction.changed_index = in.whole();
             } else if (name == "events") {
                 in.array([&] { add_event(in, auction.events); });
+            } else if (name == "packed_bids") {
+                auto bytes = from_base64(in.unescaped_text());
+                if (!bytes) return in.fail();
+                auction.bids = BidList::unpack(std::move(*bytes));
             } else {
                 in.unknown(name);
             }

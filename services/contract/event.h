@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/money.h"
+#include "services/contract/bid_list.h"
 #include "services/contract/generations.h"
 
 namespace gavel {
@@ -172,6 +173,8 @@ struct BookPage {
         std::uint64_t lot = 0;            // its place in the order of creation, from 1
         std::uint64_t changed_index = 0;  // the entry of the log that changed it last
         std::vector<Event> events;        // `created` is the first one
+        // With `bids=packed`: all bids, if `events` has only the last one.
+        BidList bids = {};
     };
     std::string log_id;
     std::uint64_t index = 0;          // the last entry of the log that the page includes

@@ -57,6 +57,9 @@ class JSONReader {
         return {};
     }
 
+    // A text as it is written, for those that need no escapes.
+    std::string_view unescaped_text() { return quoted(); }
+
     std::optional<std::string> text_or_null() {
         if (next() == '"') return text();
         if (raw() != "null") fail();

@@ -75,6 +75,8 @@ inline constexpr std::size_t max_unscreened_lots = 1'000;
 // least a day, so repeated requests and the heads of the day still find them.
 inline constexpr std::int64_t archive_after_days = 7;
 inline constexpr std::int64_t max_archive_days = 36'500;  // a longer setting: 400
+// While the ended auctions in the book have more bids, they leave after a day.
+inline constexpr std::int64_t ended_bids_in_book = 1'000'000 / table_divisor;
 // They leave in groups: all that are due, once the first of them has waited for this time.
 inline constexpr std::int64_t archive_delay_us = 60 * 1'000'000;
 // An auction with a longer state stays in the book, because it would not fit into a RecallAuction.
@@ -87,7 +89,7 @@ inline constexpr std::size_t archived_in_memory = 100;
 // Rendered auctions that are over, but in the book. The oldest is dropped, and rendered again when
 // it is read.
 inline constexpr std::size_t ended_in_memory = 100;
-// Auctions with more bids stay rendered until they leave the book, since it takes 5 ms or more.
+// An auction keeps the text of so many bids after a read in pieces, and renders later ones again.
 inline constexpr std::size_t quickly_rendered_bids = 10'000;
 
 // ---- Settlements ----------------------------------------------------------------------------
@@ -111,8 +113,14 @@ inline constexpr std::size_t max_invoiced_title_bytes = 200;   // of a lot; a lo
 inline constexpr std::size_t parties_published_at_once = 200;  // to PostgreSQL
 
 // ---- Idempotency keys -----------------------------------------------------------------------
-inline constexpr std::size_t max_idempotency_keys = 1'000'000 / table_divisor;  // a new key: 503
-inline constexpr std::int64_t idempotency_keep_us = 24LL * 3600 * 1'000'000;    // then forgotten
+// Before format 19, which has batches of keys. A new key: 503.
+inline constexpr std::size_t max_idempotency_keys = 1'000'000 / table_divisor;
+// Keys leave the book for the disk when there are so many, or their outcomes are so long.
+inline constexpr std::size_t key_batch_keys = 16'384;
+inline constexpr std::size_t key_batch_bytes = 2 * 1024 * 1024;
+// Within a day, which makes 134 million keys. A new key: 503.
+inline constexpr std::size_t max_key_batches = 8'192;
+inline constexpr std::int64_t idempotency_keep_us = 24LL * 3600 * 1'000'000;  // then forgotten
 // New keys of one client: a token bucket of this size, refilled at this rate. Above it: 429.
 inline constexpr std::uint64_t new_keys_at_once = 100'000;
 inline constexpr std::uint64_t new_keys_per_second = 1;

@@ -49,7 +49,14 @@ void AuctionsView::add_book(const BookPage& page) {
     for (const auto& auction : page.auctions) {
         if (auction.lot > page.created_count) continue;  // its events follow
         Entry& entry = insert(auction.events.front(), auction.lot);
-        for (const auto& event : auction.events) change(entry, event);
+        for (const auto& event : auction.events) {
+            if (event.type == Event::Type::bid && !auction.bids.empty()) {
+                entry.document.take_bids(auction.bids);
+                entry.document.note_bid(entry.document.current().bid_count, event);
+            } else {
+                change(entry, event);
+            }
+        }
         entry.changed_index = auction.changed_index;
         if (auction.changed_index > page.index) continue;
         last_event_index_ = std::max(last_event_index_, auction.changed_index);

@@ -48,7 +48,7 @@ class AuctionsView : public FeedView {
     std::uint64_t index() const override { return index_; }
     void apply(FeedPage page, std::function<void(bool)> done) override;
     void restart(const std::string& log_id) override;
-    std::optional<std::string> book_query() const override { return "bids=all"; }
+    std::optional<std::string> book_query() const override { return "bids=packed"; }
     void add_book(const BookPage& page) override;
 
     const Generations& generations() const { return generations_; }

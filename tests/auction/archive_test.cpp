@@ -54,6 +54,26 @@ TEST_CASE("an auction leaves the book a week after its last change, with its who
     check_snapshot(b.book);
 }
 
+TEST_CASE("while ended auctions have too many bids, they leave the book after a day") {
+    TimedBook b;
+    constexpr std::int64_t bids_of_each = 1'000;
+    std::vector<std::pair<std::string, std::int64_t>> offers;
+    for (std::int64_t i = 0; i < bids_of_each; ++i) offers.emplace_back("ann", 51 + i);
+    const auto end_one = [&] {
+        const AuctionId id = b.make("Lamp", 50);
+        b.apply(bids(id, offers));
+        b.apply(close(id));
+        return id;
+    };
+    const AuctionId first = end_one();
+    for (std::int64_t i = 1; i < limits::ended_bids_in_book / bids_of_each; ++i) end_one();
+    CHECK(wait(b, 2 * day_us).left.empty());
+    const AuctionId last = end_one();
+    CHECK(b.book.find(first) == nullptr);
+    CHECK(b.book.find(last) != nullptr);
+    CHECK(wait(b, 2 * day_us).left.empty());  // they are few enough again
+}
+
 TEST_CASE("open auctions stay, and so do those with an open lot offer") {
     TimedBook b;
     const AuctionId open = b.make("Lamp", 50);

@@ -124,9 +124,12 @@ TEST_CASE("a key is remembered for a day of log time") {
     CHECK(b.apply(with_key(bid(id, "ann", 60), "k")).outcome.code == OutcomeCode::too_low);
 }
 
-TEST_CASE("a full table of keys refuses new keys, serves old ones, and is free again a day later" *
-          doctest::test_suite("slow")) {
+TEST_CASE(
+    "before format 19 a full table of keys refuses new keys, serves old ones, and is free a day "
+    "later" *
+    doctest::test_suite("slow")) {
     TimedBook b;
+    b.rules_version = Command::rules_with_people;
     const auto id = b.make("Lamp", 50);
     for (std::size_t i = 0; i < limits::max_idempotency_keys; ++i) {
         b.apply(with_key(close(7), std::to_string(i)));

@@ -10,6 +10,7 @@
 #include "services/auction/rules/buy_now.h"
 #include "tests/auction/ruled_commands.h"
 #include "tests/auction/rules/reference_auction.h"
+#include "tests/auction/stepped_snapshots.h"
 
 namespace gavel::auction {
 namespace {
@@ -157,8 +158,7 @@ void check_step(const Auction& before, const Auction& after) {
     const auto& rule_state = *after.rule_state;
     const bool rises = rule_state.rules.format == Format::english;
     for (std::size_t n = before.bids.size(); n < after.bids.size() && rises; ++n) {
-        const auto* remark = rule_state.remark_on(static_cast<std::uint32_t>(n));
-        const bool retracted = remark != nullptr && !remark->retracted_by.empty();
+        const bool retracted = !after.bids[n].retracted_by.empty();
         const Money price = n == 0 ? after.starting_bid : after.bids[n - 1].amount;
         // Only a retraction lowers the price.
         if (!retracted) REQUIRE(after.bids[n].amount >= price);
@@ -229,9 +229,11 @@ TEST_CASE("a restored book with rules continues like the original, with the same
             REQUIRE(read.book().serialize() == bytes);
             REQUIRE(read.book().next_due_us() == live.book().next_due_us());
             for (const auto& auction : live.book().auctions()) {
-                const auto original = live.document(auction->id);
-                const auto restored = read.document(auction->id);
                 for (std::uint32_t count = 0; count <= auction->bids.size(); ++count) {
+                    const auto original =
+                        live.document(Outcome{.auction_id = auction->id, .bid_count = count});
+                    const auto restored =
+                        read.document(Outcome{.auction_id = auction->id, .bid_count = count});
                     std::string text;
                     std::string restored_text;
                     original->append_json(text, {count, auction->status});
@@ -286,6 +288,51 @@ TEST_CASE("the proof of an auction holds after random commands") {
         }
     }
     CHECK(over > 200);
+}
+
+TEST_CASE(
+    "a snapshot in steps has the book of its beginning, whatever changes or leaves meanwhile") {
+    for (std::uint64_t seed = 81; seed <= 84; ++seed) {
+        CAPTURE(seed);
+        RandomHouse random(seed, seed % 2 == 0);
+        LiveBook live;
+        SteppedSnapshots snapshots;
+        live.apply(set(SettingsTable::archive_setting, "1"));
+        for (std::int64_t step = 0; step < 1'500; ++step) {
+            Command command = random.next(live.book());
+            if (step % 500 == 499) command = {.action = RequireAccounts{}};
+            command.time_us += step / 300 * 86'400 * second_us;
+            live.apply(command);
+            snapshots.step(live);
+        }
+        CHECK(live.book().some_have_left());
+        CHECK(snapshots.completed() > 20);
+    }
+}
+
+TEST_CASE("a page of the book has the same bids when they are packed, also by a corrected clock") {
+    RandomHouse random(71);
+    LiveBook live;
+    for (int step = 0; step < 1'000; ++step) {
+        if (step == 500) live.apply({.action = SetClockOffset{7 * second_us, 0}});
+        live.apply(random.next(live.book()));
+    }
+    const BookPage all = parse_book_page(live.page("L", 0, LiveBook::PageBids::all));
+    const BookPage packed = parse_book_page(live.page("L", 0, LiveBook::PageBids::packed));
+    REQUIRE(packed.auctions.size() == all.auctions.size());
+    std::size_t compared = 0;
+    for (std::size_t i = 0; i < all.auctions.size(); ++i) {
+        BidList expected;
+        for (const Event& one : all.auctions[i].events) {
+            if (one.type != Event::Type::bid) continue;
+            expected.push_back(
+                {one.bidder, one.amount, one.time_us, one.automatic, one.retracted_by});
+        }
+        if (expected.size() < 2) continue;  // its event has it
+        CHECK(packed.auctions[i].bids == expected);
+        compared += expected.size();
+    }
+    CHECK(compared > 50);
 }
 
 TEST_CASE("a damaged snapshot with rules is refused, or is another valid book") {

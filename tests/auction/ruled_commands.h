@@ -72,10 +72,8 @@ inline std::string public_bids(const Auction& auction) {
         if (!text.empty()) text += ", ";
         text += (bid.bidder.empty() ? "-" : bid.bidder) + " " +
                 std::to_string(bid.amount.units / Money::units_per_whole);
-        const auto* remark = auction.rule_state->remark_on(number);
-        if (remark == nullptr) continue;
-        if (remark->automatic) text += " automatic";
-        if (!remark->retracted_by.empty()) text += " retracted by " + remark->retracted_by;
+        if (bid.automatic) text += " automatic";
+        if (!bid.retracted_by.empty()) text += " retracted by " + bid.retracted_by;
     }
     return text;
 }

@@ -11,6 +11,7 @@
 #include "services/auction/house/live_book.h"
 #include "tests/auction/rules/reference_auction.h"
 #include "tests/auction/sale_commands.h"
+#include "tests/auction/stepped_snapshots.h"
 
 namespace gavel::auction {
 namespace {
@@ -91,6 +92,7 @@ class RandomSales {
         command.time_us = now_us_;
         REQUIRE(decode(encode(command)) == command);
         Outcome outcome = live_.apply(command);
+        snapshots_.step(live_);
         for (const auto& [id, sale] : book().sales().all()) check_sums(sale);
         return outcome;
     }
@@ -231,6 +233,7 @@ class RandomSales {
 
     std::mt19937_64 random_;
     LiveBook live_;
+    SteppedSnapshots snapshots_;
     std::int64_t now_us_ = start_us;
     std::vector<SaleId> sales_;
     std::deque<Lot> lots_;  // a step keeps its lot while it adds another

@@ -96,7 +96,8 @@ TEST_CASE("append_to() copies the text up to a place") {
     }
     std::string pieces;
     int count = 0;
-    w.text.each_piece([&](std::string_view piece) { pieces += piece, ++count; });
+    w.text.each_full_piece([&](const Payload& piece) { pieces += piece.view(), ++count; });
+    pieces += w.text.last_piece();
     CHECK(pieces == w.whole);
     CHECK(count > 5);
 }

@@ -33,6 +33,7 @@ gavel_fuzz_target(routes
 gavel_fuzz_target(feed_page LINKS gavel_contract)
 gavel_fuzz_target(image_file LINKS gavel_auction_attachments gavel_host)
 gavel_fuzz_target(mailed_link LINKS gavel_accounts gavel_host)
+gavel_fuzz_target(packed_bytes LINKS gavel_auction_book)
 gavel_fuzz_target(person_record LINKS gavel_auction_attachments gavel_host)
 gavel_fuzz_target(raft_message LINKS gavel_raft)
 gavel_fuzz_target(settings_file LINKS gavel_runner)

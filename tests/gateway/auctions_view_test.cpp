@@ -164,6 +164,25 @@ TEST_CASE("a view that begins with the book applies each later event once") {
     CHECK(v.view.caught_up());
 }
 
+TEST_CASE("packed bids of the book give the same auction as an event for each bid") {
+    const std::vector<Event> events{created(1, 20, "Lamp", 50), bid(2, 20, "ann", 60),
+                                    bid(3, 20, "bob", 70)};
+    BookPage::Auction packed{1, 3, {events.front(), events.back()}};
+    for (const Event& one : {events[1], events[2]})
+        packed.bids.push_back({one.bidder, one.amount, one.time_us});
+    const auto text_of = [](const BookPage::Auction& auction) {
+        Viewing v;
+        v.view.restart("L");
+        v.view.add_book({"L", 3, 1, {auction}});
+        v.apply(page("L", 4, {bid(4, 20, "cid", 80)}));
+        std::string text;
+        v.view.find(20)->append_json(text, v.view.find(20)->current());
+        return text;
+    };
+    CHECK(parse_json(text_of(packed))["bids"].size() == 3);
+    CHECK(text_of(packed) == text_of({1, 3, events}));
+}
+
 TEST_CASE("the view answers lists only if it has all their auctions") {
     Viewing v;
     v.view.restart("L");

@@ -10,6 +10,6 @@ gavel_unit_test(raft_driver_test
           driver/raft_node_test.cpp
   LINKS gavel_raft_driver gavel_host)
 gavel_unit_test(raft_storage_test
-  SOURCES sqlite_raft_storage_test.cpp raft_storage_power_loss_test.cpp
+  SOURCES sqlite_raft_storage_test.cpp raft_storage_power_loss_test.cpp snapshot_writer_test.cpp
           ${PROJECT_SOURCE_DIR}/tests/support/power_loss_vfs.cpp
   LINKS gavel_raft_driver)

@@ -695,9 +695,9 @@ TEST_CASE("an unusable file is refused with its name, the reason and instruction
         { const SqliteRaftStorage storage(at(path)); }
         {
             Database database(path);
-            database.execute("PRAGMA user_version = 4");
+            database.execute("PRAGMA user_version = 5");
         }
-        CHECK(contains(reason(), "its schema has version 4"));
+        CHECK(contains(reason(), "its schema has version 5"));
     }
     SUBCASE("it was copied from a running node without its write-ahead log") {
         const Node running;

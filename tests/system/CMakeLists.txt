@@ -26,7 +26,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         lots monitoring
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
         postgres_settings receipts restore people mails sales replacement_drill
-        import invoices invoice_records invoice_sums payments
+        import invoices invoice_records invoice_sums payments old_keys
         raft_disks raft_elections raft_members raft_partitions)
   set(labels system)
   if(name IN_LIST concurrent_tests)

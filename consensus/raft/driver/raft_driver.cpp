@@ -83,6 +83,16 @@ void RaftDriver::on_disk(Work work, Then then) {
     if (!is_queued) fail("the disk's queue is full");
 }
 
+template <class Work, class Then>
+void RaftDriver::in_background(Work work, Then then) {
+    const bool is_queued = background_.submit([&scheduler = scheduler_, work = std::move(work),
+                                               then = lifetime_.guard(std::move(then))]() mutable {
+        work();
+        scheduler.post(std::move(then));
+    });
+    if (!is_queued) fail("the queue of background work is full");
+}
+
 // ---- in ----------------------------------------------------------------------------------------
 
 void RaftDriver::start() {
@@ -125,6 +135,7 @@ void RaftDriver::replay_in_turns() {
 
 void RaftDriver::begin() {
     started_ = true;
+    passed_ = core_.applied_index();
     scheduler_.call_after_ms(options_.tick_ms, lifetime_.guard([this] { tick(); }));
     starting_ = core_.membership().voters() == std::vector<NodeId>{core_.id()};
     if (starting_) core_.campaign();
@@ -376,6 +387,7 @@ void RaftDriver::apply(std::vector<Entry> entries) {
     std::vector<LogEntry> applied;
     applied.reserve(entries.size());
     for (auto& entry : entries) applied.push_back(to_log_entry(std::move(entry)));
+    passed_ = applied.back().index;
     reader_.apply(applied);
     this->applied(applied.back().index);
 }
@@ -445,6 +457,7 @@ void RaftDriver::restore(const SharedSnapshotMeta& meta) {
                     fail("the installed snapshot cannot be read back");
                     return;
                 }
+                passed_ = meta->last.index;
                 reader_.restore(meta->last.index, data);
                 last_snapshot_ = std::max(last_snapshot_, meta->last.index);
                 core_.applied(meta->last.index);
@@ -456,7 +469,9 @@ void RaftDriver::restore(const SharedSnapshotMeta& meta) {
 
 void RaftDriver::maybe_snapshot() {
     if (making_snapshot_ || failed_ || !started_) return;
-    const auto index = std::min(core_.applied_index(), core_.log().durable_index());
+    const auto index = core_.applied_index();
+    // Otherwise applied() follows, or a snapshot of the leader.
+    if (index != passed_ || index < core_.log().base().index) return;
     // A node that joins needs a snapshot that reaches the entries in memory.
     const bool is_needed =
         core_.has_peers() && core_.snapshot().last.index < core_.log().base().index;
@@ -472,42 +487,66 @@ void RaftDriver::make_snapshot(const LogPosition& last) {
     meta.membership = core_.membership_at(std::max(last.index, core_.log().base().index));
     making_snapshot_ = true;
     last_snapshot_ = last.index;
-    reader_.make_snapshot(
-        last.index, lifetime_.guard([this, meta](std::optional<std::string> data) {
-            if (data) {
-                store_snapshot(meta, std::move(*data));
-            } else {
-                making_snapshot_ = false;
-                scheduler_.call_after_ms(snapshot_retry_ms, lifetime_.guard([this] {
-                    last_snapshot_ = core_.snapshot().last.index;
-                    maybe_snapshot();
-                }));
-            }
-        }));
+    reader_.make_snapshot(last.index, lifetime_.guard([this, meta](std::optional<Pieces> data) {
+        if (data) {
+            store_snapshot(meta, std::move(*data));
+        } else {
+            making_snapshot_ = false;
+            scheduler_.call_after_ms(snapshot_retry_ms, lifetime_.guard([this] {
+                last_snapshot_ = core_.snapshot().last.index;
+                maybe_snapshot();
+            }));
+        }
+    }));
 }
 
-void RaftDriver::store_snapshot(SnapshotMeta meta, std::string data) {
-    meta.size_bytes = data.size();
-    meta.crc = crc32(data);
+void RaftDriver::store_snapshot(SnapshotMeta meta, Pieces data) {
+    // A leader applies entries that a majority of the others has, before its own disk has them.
+    if (meta.last.index > core_.log().durable_index()) {
+        scheduler_.call_after_ms(room_check_ms,
+                                 lifetime_.guard([this, meta, data = std::move(data)]() mutable {
+                                     store_snapshot(meta, std::move(data));
+                                 }));
+        return;
+    }
+    if (size_of(data) > gavel::limits::raft_small_snapshot_bytes) {
+        writer_->begin(meta, std::move(data));
+        return store_next_rows();
+    }
+    std::string bytes = joined(data);
+    meta.size_bytes = bytes.size();
+    meta.crc = crc32(bytes);
     on_disk(
-        [&storage = storage_, meta, data = std::move(data)]() mutable {
-            return storage.save_snapshot(meta, std::move(data));
+        [&storage = storage_, meta, bytes = std::move(bytes)]() mutable {
+            return storage.save_snapshot(meta, std::move(bytes));
         },
         [this, meta](RaftStorage::Result result) { snapshot_stored(meta, result); });
 }
 
+void RaftDriver::store_next_rows() {
+    in_background(
+        [writer = writer_] { writer->pack(); },
+        [this] {
+            on_disk([&storage = storage_, writer = writer_] { return writer->store(storage); },
+                    [this](RaftStorage::Result result) {
+                        const bool has_more =
+                            result == RaftStorage::Result::durable && !writer_->is_stored();
+                        has_more ? store_next_rows() : snapshot_stored(writer_->meta(), result);
+                    });
+        });
+}
+
 void RaftDriver::snapshot_stored(const SnapshotMeta& meta, RaftStorage::Result result) {
-    making_snapshot_ = false;
     if (result == RaftStorage::Result::failed) {
         fail("the disk failed while it stored a snapshot");
         return;
     }
+    // The leader may have sent a newer one meanwhile.
+    const bool is_kept =
+        result == RaftStorage::Result::durable && meta.last.index > core_.snapshot().last.index;
     if (result == RaftStorage::Result::full) {
         log()->warn("no snapshot was stored: there is no room on the disk");
-        return;
-    }
-    // The leader may have sent a newer one meanwhile.
-    if (meta.last.index > core_.snapshot().last.index) {
+    } else if (is_kept) {
         core_.compact(meta, options_.keep_entries);
         log()->info("snapshot at entry {} stored, {} bytes", meta.last.index, meta.size_bytes);
     }
@@ -516,8 +555,38 @@ void RaftDriver::snapshot_stored(const SnapshotMeta& meta, RaftStorage::Result r
             storage.drop_snapshots_before(oldest);
             return true;
         },
-        [](bool) {});
-    maybe_snapshot();  // many entries may have been applied meanwhile, as after a start
+        [this, is_kept](bool) { find_unused_rows(is_kept); });
+}
+
+void RaftDriver::find_unused_rows(bool is_kept) {
+    const auto unused = std::make_shared<std::vector<std::uint64_t>>();
+    in_background(
+        [&storage = storage_, writer = writer_, is_kept, unused] {
+            writer->end(is_kept);
+            try {
+                *unused = storage.unused_snapshot_rows();
+            } catch (const std::exception& error) {
+                log()->error("cannot find the rows of old snapshots: {}", error.what());
+            }
+        },
+        [this, unused] { drop_rows(unused); });
+}
+
+// The next snapshot waits for this, since its rows are unused until it is complete. After a failure
+// it finds the rest again.
+void RaftDriver::drop_rows(const std::shared_ptr<std::vector<std::uint64_t>>& unused) {
+    if (unused->empty()) {
+        making_snapshot_ = false;
+        // Many entries may have been applied meanwhile, as after a start. On a full disk the next
+        // entry tries again.
+        if (core_.snapshot().last.index >= last_snapshot_) maybe_snapshot();
+        return;
+    }
+    on_disk([&storage = storage_, unused] { return storage.drop_snapshot_rows(*unused); },
+            [this, unused](RaftStorage::Result result) {  // the next save() returns a failure
+                if (result != RaftStorage::Result::durable) unused->clear();
+                drop_rows(unused);
+            });
 }
 
 // ---- reads -------------------------------------------------------------------------------------

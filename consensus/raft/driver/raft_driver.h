@@ -14,6 +14,7 @@
 #include "common/runtime/scheduler.h"
 #include "common/runtime/worker.h"
 #include "consensus/raft/driver/peer_links.h"
+#include "consensus/raft/driver/snapshot_writer.h"
 #include "consensus/raft/raft_core.h"
 #include "consensus/raft/raft_invariants.h"
 #include "consensus/raft/raft_storage.h"
@@ -43,7 +44,7 @@ class RaftDriver : public CommandLog {
     struct Parts {
         Scheduler& scheduler;
         Executor& disk;
-        Executor& background;  // compresses old entries
+        Executor& background;  // compresses old entries and snapshots
         RaftStorage& storage;
         StateMachine& reader;
         Transport& transport;
@@ -126,8 +127,11 @@ class RaftDriver : public CommandLog {
     void store_packed(const std::optional<PackedEntries>& packed, std::int64_t begin_us);
     void maybe_snapshot();
     void make_snapshot(const LogPosition& last);
-    void store_snapshot(SnapshotMeta meta, std::string data);
+    void store_snapshot(SnapshotMeta meta, Pieces data);
+    void store_next_rows();
     void snapshot_stored(const SnapshotMeta& meta, RaftStorage::Result result);
+    void find_unused_rows(bool is_kept);
+    void drop_rows(const std::shared_ptr<std::vector<std::uint64_t>>& unused);
     void answer_reads(const std::vector<ReadState>& states);
     void finish_read(std::uint64_t context, bool confirmed);
     void send_deferred_later();
@@ -136,6 +140,9 @@ class RaftDriver : public CommandLog {
     // Runs `work` on the disk's thread, then `then` with its result on the loop.
     template <class Work, class Then>
     void on_disk(Work work, Then then);
+    // Runs `work` on the background thread, then `then` on the loop.
+    template <class Work, class Then>
+    void in_background(Work work, Then then);
 
     const Options options_;
     Scheduler& scheduler_;
@@ -151,6 +158,7 @@ class RaftDriver : public CommandLog {
     std::function<void()> on_change_;
     Leadership reported_;
     LogPosition replayed_;  // the last entry that was passed from the disk to the reader
+    Index passed_ = 0;      // the last entry that the reader has, once the driver has started
     bool started_ = false;
     bool starting_ = false;
     bool failed_ = false;
@@ -169,6 +177,8 @@ class RaftDriver : public CommandLog {
     bool is_packing_ = false;
     Index next_pack_ = 0;  // entries are compressed when this one is applied
     bool making_snapshot_ = false;
+    const std::shared_ptr<SnapshotWriter> writer_ =
+        std::make_shared<SnapshotWriter>();       // threads use it
     Index last_snapshot_ = 0;                     // made, requested or installed
     std::map<std::uint64_t, PendingRead> reads_;  // by context
     std::uint64_t last_context_ = 0;

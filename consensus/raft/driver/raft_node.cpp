@@ -180,19 +180,18 @@ void RaftNode::begin(const Place& place) {
 }
 
 void RaftNode::open() {
-    auto restored = storage_.load(id());
+    std::string state;
+    auto restored = storage_.load(id(), &state);
     const auto snapshot_index = restored.snapshot.last.index;
     const auto last_index = restored.last_on_disk().index + restored.entries.size();
     Opening opening{identity_.cluster_id, last_index, is_alone(restored, id()), std::nullopt};
-    if (snapshot_index > 0) {
-        opening.snapshot = {snapshot_index, storage_.read_snapshot(snapshot_index, 0,
-                                                                   restored.snapshot.size_bytes)};
-    }
+    if (snapshot_index > 0) opening.snapshot = {snapshot_index, std::move(state)};
     storage_.drop_snapshots_before(snapshot_index);
     initial_ = storage_.initial_members().value_or(Membership());
     founders_version_ =
         parse_number<std::uint8_t>(storage_.identity(founders_version_record)).value_or(0);
     StateMachine& reader = make_reader_(opening);
+    opening.snapshot.reset();
     disk_ = host_.make_thread("raft-disk");
     background_ = host_.make_thread("raft-background", {.background = true});
     links_.set_caller(id(), caller_headers());

@@ -7,12 +7,14 @@
 #include "common/storage/compression.h"
 #include "common/storage/schema.h"
 #include "consensus/raft/driver/log_tables.h"
+#include "consensus/raft/driver/snapshot_rows.h"
 
-// The tables, beside those of log_tables.cpp:
+// The tables, beside those of log_tables.cpp and snapshot_rows.cpp:
 //
 //     snapshots       one row for each complete snapshot
-//     snapshot_bytes  their bytes, in rows of limits::raft_snapshot_row_bytes before they are
-//                     compressed; `crc` is of the row as it is stored
+//     snapshot_bytes  the bytes of small and of received ones, in rows of
+//                     limits::raft_snapshot_row_bytes before they are compressed; `crc` is of the
+//                     row as it is stored
 //
 // Rows of snapshot_bytes without a row in `snapshots` belong to a snapshot that is being received.
 
@@ -120,6 +122,9 @@ std::string read_snapshot_bytes(Database& database, const StoredSnapshot& snapsh
     const auto name = name_of_snapshot(snapshot.meta.last.index);
     const auto size = snapshot.meta.size_bytes;
     bytes = offset < size ? std::min(bytes, size - offset) : 0;
+    if (const auto listed = find_row_list(database, snapshot.number)) {
+        return read_listed_rows(database, *listed, offset, bytes, name);
+    }
     Statement rows(database,
                    "SELECT first_byte, crc, data, is_compressed FROM snapshot_bytes"
                    " WHERE number = ?1"
@@ -158,6 +163,13 @@ void check_snapshot(Database& database, const StoredSnapshot& snapshot) {
                   "the checksum of " + name_of_snapshot(snapshot.meta.last.index) + " is wrong");
 }
 
+std::string read_whole_snapshot(Database& database, const StoredSnapshot& snapshot) {
+    std::string data = read_snapshot_bytes(database, snapshot, 0, snapshot.meta.size_bytes);
+    if (crc32(data) == snapshot.meta.crc) return data;
+    throw_damaged(database,
+                  "the checksum of " + name_of_snapshot(snapshot.meta.last.index) + " is wrong");
+}
+
 // The bytes of the snapshot are stored already.
 void add_snapshot(Database& database, const StoredSnapshot& snapshot) {
     ByteWriter meta;
@@ -174,6 +186,7 @@ void add_snapshot(Database& database, const StoredSnapshot& snapshot) {
 // ---- the database ------------------------------------------------------------------------------
 
 constexpr std::int64_t uncompressed_layout = 1;
+constexpr std::int64_t layout_with_shared_rows = 4;
 
 constexpr const char* to_layout_2 =
     "CREATE TABLE blocks(last_idx INTEGER PRIMARY KEY, first_idx INTEGER NOT NULL,"
@@ -181,13 +194,15 @@ constexpr const char* to_layout_2 =
     "ALTER TABLE snapshot_bytes ADD COLUMN is_compressed INTEGER NOT NULL DEFAULT 0";
 constexpr const char* to_layout_3 = "";  // several entries can share a row
 
-const Schema schema{
-    .application_id = 0x4756'5231,  // "GVR1"
-    .migrations = {.oldest_version = uncompressed_layout, .steps = {to_layout_2, to_layout_3}}};
+const Schema schema{.application_id = 0x4756'5231,  // "GVR1"
+                    .migrations = {.oldest_version = uncompressed_layout,
+                                   .steps = {to_layout_2, to_layout_3, snapshot_row_tables}}};
 
-// Makes a file of the first layout look like one of today, for this connection only.
-void upgrade_view(Database& database) {
+// Makes a file of an earlier layout look like one of today, for this connection only.
+void upgrade_view(Database& database, std::int64_t layout) {
     database.execute("PRAGMA temp_store=MEMORY");
+    database.execute("CREATE TEMP TABLE snapshot_lists(number, crc, list)");
+    if (layout != uncompressed_layout) return;
     add_blocks(database, true);
     database.execute(
         "CREATE TEMP VIEW snapshot_bytes AS SELECT *, 0 AS is_compressed"
@@ -204,6 +219,7 @@ void create_tables(Database& database, const Membership& initial) {
         "CREATE TABLE snapshot_bytes(number INTEGER NOT NULL, first_byte INTEGER NOT NULL,"
         " crc INTEGER NOT NULL, data BLOB NOT NULL, is_compressed INTEGER NOT NULL,"
         " PRIMARY KEY(number, first_byte))");
+    database.execute(snapshot_row_tables);
     put_record(database, hard_state_record, two_numbers(0, no_node));
     put_record(database, membership_record, initial.encode());
     transaction.commit();
@@ -226,7 +242,7 @@ auto reading_beside(const std::string& path, Work work) {
     return reading(database, [&] {
         const std::int64_t layout = schema.check(database);
         if (layout == Schema::no_tables) throw StorageDamaged(path + ": it has no auction log");
-        if (layout == uncompressed_layout) upgrade_view(database);
+        if (layout < layout_with_shared_rows) upgrade_view(database, layout);
         return work(database);
     });
 }
@@ -262,14 +278,15 @@ void SqliteRaftStorage::open() {
     }
 }
 
-Restored SqliteRaftStorage::load(NodeId self) {
-    return reading(database_, [this, self] {
+Restored SqliteRaftStorage::load(NodeId self, std::string* state) {
+    return reading(database_, [this, self, state] {
         Restored restored;
         const auto [term, vote] = read_two_numbers(read_record(database_, hard_state_record));
         restored.hard_state = {term, vote};
         auto& snapshot = restored.snapshot;
         if (const auto newest = find_snapshot(database_)) {
-            check_snapshot(database_, *newest);
+            std::string data = read_whole_snapshot(database_, *newest);
+            if (state != nullptr) *state = std::move(data);
             snapshot = newest->meta;
         } else {
             snapshot.membership = Membership::decode(read_record(database_, membership_record));
@@ -409,6 +426,58 @@ RaftStorage::Result SqliteRaftStorage::save_snapshot(const SnapshotMeta& meta, s
     });
 }
 
+RaftStorage::Result SqliteRaftStorage::add_snapshot_rows(const std::vector<std::string>& compressed,
+                                                         std::vector<std::uint64_t>& ids) {
+    return write_unsynced([&] {
+        for (const std::string& row : compressed) ids.push_back(add_snapshot_row(database_, row));
+    });
+}
+
+// The sync of this transaction includes the rows, which precede it in the write-ahead log.
+RaftStorage::Result SqliteRaftStorage::save_snapshot_rows(const SnapshotMeta& meta,
+                                                          const std::vector<SnapshotRow>& rows) {
+    assert(meta.last.index <= state_.log.last.index);
+    return error_of([&] {
+        if (meta.last.index <= state_.newest_snapshot) return;
+        Transaction transaction(database_);
+        const StoredSnapshot snapshot{unused_snapshot_number(database_), meta};
+        add_row_list(database_, snapshot.number, rows);
+        add_snapshot(database_, snapshot);
+        transaction.commit();
+        state_.newest_snapshot = meta.last.index;
+    });
+}
+
+std::vector<std::uint64_t> SqliteRaftStorage::unused_snapshot_rows() const {
+    return reading_beside(options_.path, [](Database& database) {
+        database.execute("BEGIN");
+        return unlisted_snapshot_rows(database);
+    });
+}
+
+RaftStorage::Result SqliteRaftStorage::drop_snapshot_rows(std::vector<std::uint64_t>& ids) {
+    constexpr std::uint64_t least_row_bytes = 4 * 1024;  // a page is written for it
+    return write_unsynced([&] {
+        for (std::uint64_t bytes = 0;
+             !ids.empty() && bytes < gavel::limits::raft_snapshot_row_bytes; ids.pop_back()) {
+            bytes += std::max(drop_snapshot_row(database_, ids.back()), least_row_bytes);
+        }
+    });
+}
+
+// Without saves in between, nothing else would merge the write-ahead log.
+template <class Work>
+RaftStorage::Result SqliteRaftStorage::write_unsynced(Work work) {
+    const auto result = error_of([&] {
+        write_ahead_->expect_write();
+        const Unsynced unsynced(database_);
+        Transaction transaction(database_);
+        work();
+        transaction.commit();
+    });
+    return result == Result::durable ? merge_when_due() : result;
+}
+
 std::string SqliteRaftStorage::read_snapshot(Index last_index, std::uint64_t offset,
                                              std::uint64_t bytes) {
     return reading(database_, [&] {
@@ -427,6 +496,8 @@ void SqliteRaftStorage::drop_snapshots_before(Index last_index) {
         }
         Transaction transaction(database_);
         for (const auto* sql : {"DELETE FROM snapshot_bytes WHERE number IN"
+                                " (SELECT number FROM snapshots WHERE last_index < ?)",
+                                "DELETE FROM snapshot_lists WHERE number IN"
                                 " (SELECT number FROM snapshots WHERE last_index < ?)",
                                 "DELETE FROM snapshots WHERE last_index < ?"}) {
             Statement(database_, sql).bind(1, last_index).run();
@@ -492,11 +563,7 @@ std::optional<std::pair<SnapshotMeta, std::string>> SqliteRaftStorage::read_newe
         database.execute("BEGIN");
         const auto newest = find_snapshot(database);
         if (!newest) return std::nullopt;
-        auto data = read_snapshot_bytes(database, *newest, 0, newest->meta.size_bytes);
-        if (crc32(data) != newest->meta.crc) {
-            throw_damaged(database, "the checksum of the newest snapshot is wrong");
-        }
-        return std::pair{newest->meta, std::move(data)};
+        return std::pair{newest->meta, read_whole_snapshot(database, *newest)};
     });
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "common/limits.h"
 #include "common/storage/checkpointer.h"
@@ -41,12 +42,20 @@ class SqliteRaftStorage : public RaftStorage {
     explicit SqliteRaftStorage(const Options& options);
 
     // Leaves the entries on the disk if `self` is the only voter, see Restored::on_disk. Throws
-    // StorageDamaged, also when the stored parts do not fit together.
-    Restored load(NodeId self = no_node);
+    // StorageDamaged, also when the stored parts do not fit together. `state`, unless it is null,
+    // gets the bytes of the snapshot.
+    Restored load(NodeId self = no_node, std::string* state = nullptr);
     Result save(const PersistBatch& batch) override;
     // Ignores a snapshot that is not newer than the stored one. REQUIRES: the entries up to its
     // last one are stored.
     Result save_snapshot(const SnapshotMeta& meta, std::string data) override;
+    Result add_snapshot_rows(const std::vector<std::string>& compressed,
+                             std::vector<std::uint64_t>& ids) override;
+    // Like save_snapshot().
+    Result save_snapshot_rows(const SnapshotMeta& meta,
+                              const std::vector<SnapshotRow>& rows) override;
+    std::vector<std::uint64_t> unused_snapshot_rows() const override;
+    Result drop_snapshot_rows(std::vector<std::uint64_t>& ids) override;
     // Throws StorageDamaged, or StorageError when the disk cannot be read: the process must end.
     std::string read_snapshot(Index last_index, std::uint64_t offset, std::uint64_t bytes) override;
     // Never deletes the newest. On a full disk the old ones stay until the next call.
@@ -110,6 +119,8 @@ class SqliteRaftStorage : public RaftStorage {
     void put(const std::string& name, std::string_view value);
     template <class Work>
     Result error_of(Work work);
+    template <class Work>
+    Result write_unsynced(Work work);
 
     const Options options_;
     FileLock lock_;

@@ -157,7 +157,7 @@ void TableLog::maybe_snapshot(Position position) {
                         loop_.now_us() >= snapshot_again_us_;
     if (!is_due || !is_owner() || std::exchange(making_snapshot_, true)) return;
     reader_.make_snapshot(position.index,
-                          lifetime_.guard([this, position](std::optional<std::string> state) {
+                          lifetime_.guard([this, position](std::optional<Pieces> state) {
                               if (state) return store_snapshot(position, std::move(*state));
                               snapshot_ended(std::nullopt);
                           }));
@@ -173,14 +173,15 @@ void TableLog::snapshot_ended(std::optional<Index> stored) {
     }
 }
 
-void TableLog::store_snapshot(Position position, std::string state) {
+void TableLog::store_snapshot(Position position, Pieces pieces) {
     auto done = lifetime_.guard([this, position](bool is_stored) {
         snapshot_ended(is_stored ? std::optional(position.index) : std::nullopt);
     });
     const bool is_queued = snapshots_->submit(
-        [&loop = loop_, &database = database_, position, state = std::move(state), done] {
+        [&loop = loop_, &database = database_, position, pieces = std::move(pieces), done] {
             bool is_stored = true;
             try {
+                const std::string state = joined(pieces);
                 database.store_snapshot(position, state);
                 log()->info("snapshot at entry {} stored, {} bytes", position.index, state.size());
             } catch (const std::exception& error) {

@@ -85,7 +85,7 @@ class TableLog : public CommandLog {
     void apply();
     void maybe_snapshot(Position position);
     void snapshot_ended(std::optional<Index> stored);
-    void store_snapshot(Position position, std::string state);
+    void store_snapshot(Position position, Pieces pieces);
     void finish_read(std::uint64_t context, bool confirmed);
     void report_change();
     void fail(const std::string& why);

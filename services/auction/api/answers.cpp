@@ -15,6 +15,9 @@
 namespace gavel::auction {
 namespace {
 
+constexpr const char* keys_unreadable_message =
+    "older idempotency keys cannot be read now, try again";
+
 constexpr auto not_found_message = "auction not found";
 constexpr auto locked_message = "the auction waits for a decision, try again";
 
@@ -174,6 +177,7 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                 {{409, "contradicts"}, "the transaction was decided otherwise, or is another one"}};
         case OutcomeCode::keys_full:
             return {{503, "no more idempotency keys can be remembered, try again later"}};
+        case OutcomeCode::key_on_disk: return {{503, keys_unreadable_message}};
         case OutcomeCode::locked: return {{503, locked_message}};
         case OutcomeCode::transactions_full:
             return {{503, "no more transactions can be remembered, try again later"}};
@@ -205,7 +209,7 @@ Response over_limit(std::int64_t left_units) {
 Response too_low(const BidOutcome& outcome, const AuctionDocument* document) {
     if (document == nullptr || !document->has_rules()) return refused(too_low_body, "too_low");
     std::string body = R"({"ok":false,"message":"Bid is too low")";
-    const std::string_view rule_state = document->rule_state(outcome.bid_count);
+    const std::string rule_state = document->rule_state(outcome.bid_count);
     if (!rule_state.empty()) body += ',';
     body += rule_state;
     return refused(body + '}', "too_low");
@@ -354,6 +358,8 @@ Response archive_unavailable() {
 
 Response answer_for(SubmitError refusal) {
     switch (refusal) {
+        case SubmitError::keys_unreadable:
+            return JSONResponse::unavailable(keys_unreadable_message);
         case SubmitError::key_quota: {
             auto response = JSONResponse::error(
                 429,

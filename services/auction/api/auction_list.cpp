@@ -141,7 +141,7 @@ class AuctionPage {
 void add_archived(ArchivedAuctions& archived, const std::vector<LeftAuction>& found,
                   std::optional<AuctionStatus> status, std::uint64_t after) {
     for (const LeftAuction& left : found) {
-        if (left.is_heads()) continue;
+        if (!left.is_auction()) continue;
         Auction auction = read_auction(left.state);
         const bool fits = !status || public_status(auction.status) == *status;
         const std::uint64_t number = auction.number;

@@ -51,7 +51,8 @@ std::optional<IdempotencyKey> read_idempotency(const JSONRequest& request, const
 void match_older_fingerprint(Command& command, const AuctionBook& book,
                              const JSONRequest& request) {
     auto& key = command.idempotency;
-    if (!key || book.first_outcome(*key)) return;
+    const bool may_be_older = book.has_older_keys() || !book.transactions().prepared().empty();
+    if (!key || !may_be_older || book.first_outcome(*key)) return;
     Command older{
         .idempotency = IdempotencyKey{"POST " + path_of(request, command.action), key->key},
         .action = {}};

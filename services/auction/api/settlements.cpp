@@ -269,7 +269,7 @@ void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
             if (!found) return respond(archive_unavailable());
             std::map<Place, Auction> archived;
             for (const LeftAuction& left : *found) {
-                if (left.is_heads()) continue;
+                if (!left.is_auction()) continue;
                 Auction auction = read_auction(left.state);
                 const auto place = SettlementIndex::place_of(auction);
                 if (place && *place > start) archived.emplace(*place, std::move(auction));

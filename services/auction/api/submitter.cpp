@@ -125,14 +125,39 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     if (mode == AccessMode::open && auction != nullptr) {
         use_known_spelling(command.action, *auction);
     }
-    Responder reply = caller.number == house_account ? respond : naming_account(caller, respond);
+    const bool is_house = caller.number == house_account;
+    std::string client = is_house && command.idempotency ? client_of(*request) : "";
+    admit(std::move(command), {caller, std::move(client), began_us, std::move(render),
+                               is_house ? respond : naming_account(caller, respond)});
+}
+
+// No refusal may come before the search: the first command with the key may have been accepted.
+void Submitter::search_key(Command command, const Sender& sender) {
+    house_.search_key(
+        std::move(command),
+        [this, alive = alive_, sender](SubmitError refusal, const Outcome* first) {
+            if (first == nullptr || !*alive) return sender.reply(answer_for(refusal));
+            answer(sender.render, *first, true, sender.reply);
+        },
+        [this, alive = alive_, sender](Command searched) {
+            if (*alive) admit(std::move(searched), sender);
+        });
+}
+
+void Submitter::admit(Command command, Sender sender) {
+    const AuctionBook& book = house_.live().book();
+    if (!book.batches_to_search(command).empty()) return search_key(std::move(command), sender);
+    const CallingAccount& caller = sender.caller;
+    const std::int64_t began_us = sender.began_us;
+    Render& render = sender.render;
+    const Responder& reply = sender.reply;
     if (answer_if_final(command, render, reply)) return;
     if (command.idempotency && cannot_spend(caller, book.accounts())) {
         Command without_key = command;
         without_key.idempotency.reset();
         if (answer_if_final(without_key, render, reply)) return;
     }
-    if (command.idempotency && !take_key(*request, caller, command)) {
+    if (command.idempotency && !take_key(sender, command)) {
         Response refusal = answer_for(SubmitError::key_quota);
         if (caller.number != house_account) {
             refusal.headers.set("Retry-After",
@@ -181,11 +206,11 @@ void Submitter::read_keys(const JSONRequest& request, const CallingAccount& call
     match_older_fingerprint(command, house_.live().book(), request);
 }
 
-bool Submitter::take_key(const JSONRequest& request, const CallingAccount& caller,
-                         const Command& command) {
+bool Submitter::take_key(const Sender& sender, const Command& command) {
+    const CallingAccount& caller = sender.caller;
     const std::uint64_t count = keys_in(command, house_.live().book());
     const std::int64_t now_us = house_.scheduler().now_us();
-    if (caller.number == house_account) return key_quota_.take(client_of(request), now_us, count);
+    if (caller.number == house_account) return key_quota_.take(sender.client, now_us, count);
     const bool is_desk = works_at_desk(caller.role.value_or(Role::bidder));
     return key_quota_.take(caller.number, now_us, count,
                            is_desk ? limits::max_desk_keys_a_day : limits::max_account_keys_a_day);
@@ -232,7 +257,7 @@ Render Submitter::render_auction(bool lean, int success_status) const {
         const bool is_accepted = outcome.code == OutcomeCode::accepted;
         // Other refusals do not depend on the auction, which may be over and not rendered.
         const bool shows_auction = is_accepted || outcome.code == OutcomeCode::too_low;
-        const auto document = shows_auction ? house_.live().document(outcome.auction_id) : nullptr;
+        const auto document = shows_auction ? house_.live().document(outcome) : nullptr;
         const AuctionDocument::Version version{outcome.bid_count, outcome.status};
         const bool is_long =
             is_accepted && document->size_bytes(version, lean) > limits::response_piece_bytes;

@@ -51,11 +51,23 @@ class Submitter {
     const BidMetrics& bid_metrics() const { return bids_; }
 
   private:
+    // What a command needs of its request until the response.
+    struct Sender {
+        CallingAccount caller;
+        std::string client;  // client_of() the request, if it has a key and no account
+        std::int64_t began_us = 0;
+        Render render;
+        Responder reply;
+    };
+
+    // Responds with a final outcome or a refusal, or passes the command to the house.
+    void admit(Command command, Sender sender);
+    void search_key(Command command, const Sender& sender);
     // Adds the keys and the condition of the request. Throws HTTPError.
     void read_keys(const JSONRequest& request, const CallingAccount& caller,
                    Command& command) const;
     // Counts the command's idempotency key; false if the caller has used too many.
-    bool take_key(const JSONRequest& request, const CallingAccount& caller, const Command& command);
+    bool take_key(const Sender& sender, const Command& command);
     // Answers a command whose outcome no later entry can change (admission.h). Returns false for
     // all others.
     bool answer_if_final(const Command& command, const Render& render, const Responder& respond);

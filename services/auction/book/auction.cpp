@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "common/base/bytes.h"
-
 namespace gavel::auction {
 namespace {
 
@@ -24,55 +22,9 @@ auto first_from(const Notes& notes, std::uint32_t bid_number) {
     return std::lower_bound(notes.begin(), end, bid_number, is_before);
 }
 
-// The list searches this many of the last bids for a bidder's name before it stores the name again.
-constexpr std::size_t compared_bidders = 4;
-
 }  // namespace
 
-// ---- The list of bids --------------------------------------------------------------------------
-
-void BidList::push_back(Bid bid) {
-    bids_.push_back({bid.time_us, PackedMoney(bid.amount), place_of(bid.bidder)});
-    last_ = std::move(bid);
-}
-
-AppendText::Place BidList::place_of(std::string_view bidder) {
-    for (std::size_t i = size(); i > 0 && size() - i < compared_bidders; --i) {
-        const AppendText::Place place = bids_[i - 1].bidder;
-        if (name_at(place) == bidder) return place;
-    }
-    std::string& text = names_.next_record();
-    const AppendText::Place place = names_.end();
-    ByteWriter out(std::move(text));
-    out.text(bidder);
-    text = out.take();
-    return place;
-}
-
-std::string_view BidList::name_at(AppendText::Place place) const {
-    return ByteReader(names_.rest(place)).text_view();
-}
-
-Bid BidList::operator[](std::size_t number) const {
-    const Packed& bid = bids_[number];
-    return {std::string(name_at(bid.bidder)), bid.amount.unpack(), bid.time_us};
-}
-
-void BidList::shrink_to_fit() {
-    bids_.shrink_to_fit();
-    names_.shrink_to_fit();
-}
-
-bool BidList::operator==(const BidList& other) const {
-    return size() == other.size() && std::equal(begin(), end(), other.begin());
-}
-
 // ---- The state of the rules --------------------------------------------------------------------
-
-const RuleState::Remark* RuleState::remark_on(std::uint32_t bid_number) const {
-    const auto found = first_from(remarks, bid_number);
-    return found != remarks.end() && found->bid_number == bid_number ? &*found : nullptr;
-}
 
 std::uint32_t RuleState::extensions_after(std::uint32_t bid_count) const {
     return static_cast<std::uint32_t>(first_from(extensions, bid_count) - extensions.begin());
@@ -84,18 +36,6 @@ std::int64_t RuleState::closing_time_after(std::uint32_t bid_count) const {
 }
 
 // ---- Corrections -------------------------------------------------------------------------------
-
-const std::string* Auction::retracted_by(std::uint32_t bid_number) const {
-    if (rule_state) {
-        const RuleState::Remark* const remark = rule_state->remark_on(bid_number);
-        return remark == nullptr || remark->retracted_by.empty() ? nullptr : &remark->retracted_by;
-    }
-    for (const Correction& one : corrections) {
-        if (one.kind == CorrectionKind::void_bid && one.bid_number == bid_number)
-            return &one.bidder;
-    }
-    return nullptr;
-}
 
 const Correction* Auction::corrected_result() const {
     const auto found = std::find_if(corrections.rbegin(), corrections.rend(),

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +21,7 @@
 #include "services/auction/rules/rising_price.h"
 #include "services/auction/rules/sealed_bids.h"
 #include "services/auction/rules/settlement.h"
+#include "services/contract/bid_list.h"
 #include "services/contract/event.h"
 
 namespace gavel::auction {
@@ -88,13 +88,6 @@ struct LotDetails {
 //
 // Its times are by the auction's own clock (Auction::ahead_us).
 struct RuleState {
-    // Marks a bid that Gavel made, or that follows from a retraction.
-    struct Remark {
-        std::uint32_t bid_number = 0;  // from 0
-        bool automatic = false;        // Gavel made the bid, up to the bidder's maximum
-        std::string retracted_by;      // "": it follows from no retraction
-        bool operator==(const Remark&) const = default;
-    };
     struct Extension {
         std::uint32_t bid_number = 0;  // of the bid that extended the auction
         std::int64_t closing_time_us = 0;
@@ -104,8 +97,7 @@ struct RuleState {
     AuctionRules rules;
     std::int64_t opened_us = 0;         // when it opened or will open
     std::int64_t first_end_us = 0;      // the end without extensions; 0: none
-    std::vector<Remark> remarks;        // by bid number
-    std::vector<Extension> extensions;  // likewise
+    std::vector<Extension> extensions;  // by bid number
 
     // Secret. The leader's maximum; not used while there is no leader.
     Money maximum;
@@ -117,8 +109,6 @@ struct RuleState {
 
     bool operator==(const RuleState&) const = default;
 
-    // Null for an ordinary bid.
-    const Remark* remark_on(std::uint32_t bid_number) const;
     // The number of extensions, and the end, when the list had that many bids.
     std::uint32_t extensions_after(std::uint32_t bid_count) const;
     std::int64_t closing_time_after(std::uint32_t bid_count) const;
@@ -197,79 +187,6 @@ struct SalePlace {
 // Log time of creation in milliseconds, or the next free number.
 using AuctionId = std::uint64_t;
 
-struct Bid {
-    std::string bidder;
-    Money amount;
-    std::int64_t time_us = 0;  // log time
-    bool operator==(const Bid&) const = default;
-};
-
-// The bids of an auction, which are only appended. Most of the book's memory is bids, so this list
-// has them in 24 bytes each, and shares the names of the last bidders. Only the last one, which
-// most commands need, is there as a Bid; the others are made when they are read.
-class BidList {
-  public:
-    class Iterator;
-
-    std::size_t size() const { return bids_.size(); }
-    bool empty() const { return bids_.empty(); }
-    void push_back(Bid bid);
-    // The auction is over: frees the space for further bids.
-    void shrink_to_fit();
-
-    // REQUIRES: number < size()
-    Bid operator[](std::size_t number) const;
-    // REQUIRES: !empty()
-    const Bid& back() const { return last_; }
-
-    Iterator begin() const;
-    Iterator end() const;
-    bool operator==(const BidList& other) const;
-
-  private:
-    struct Packed {
-        std::int64_t time_us = 0;
-        PackedMoney amount;
-        AppendText::Place bidder;  // in names_
-    };
-    std::string_view name_at(AppendText::Place place) const;
-    AppendText::Place place_of(std::string_view bidder);
-
-    AppendList<Packed> bids_;
-    AppendText names_;  // each after its length
-    Bid last_;
-};
-
-class BidList::Iterator {
-  public:
-    using iterator_category = std::input_iterator_tag;
-    using value_type = Bid;
-    using difference_type = std::ptrdiff_t;
-    using pointer = void;
-    using reference = Bid;
-
-    Iterator(const BidList& list, std::size_t number) : list_(&list), number_(number) {}
-
-    Bid operator*() const { return (*list_)[number_]; }
-    Iterator& operator++() {
-        ++number_;
-        return *this;
-    }
-    Iterator operator++(int) { return {*list_, number_++}; }
-    bool operator==(const Iterator&) const = default;
-
-  private:
-    const BidList* list_;
-    std::size_t number_;
-};
-
-inline BidList::Iterator BidList::begin() const {
-    return {*this, 0};
-}
-inline BidList::Iterator BidList::end() const {
-    return {*this, size()};
-}
-
 // One auction in the book. The list of bids only grows, so its first n bids are the state after the
 // nth bid. Each bid is above the one before, except where RuleState says otherwise.
 struct Auction {
@@ -321,9 +238,6 @@ struct Auction {
     bool waits_for_sale() const {
         return place && (status == AuctionStatus::scheduled || place->paused_us != 0);
     }
-    // The bidder whose retracted or voided offer has led to this entry in the list of bids; null
-    // for a bid.
-    const std::string* retracted_by(std::uint32_t bid_number) const;
     // The last award or void_result; null if there was none.
     const Correction* corrected_result() const;
     bool has_voided_bids() const;

@@ -60,7 +60,7 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
         // An old snapshot does not have earlier changes. All of them count as made by the entry
         // before this one, so that a book from a snapshot equals a book that has applied the whole
         // log.
-        for (const auto& auction : auctions_) auction->changed_index = last_index_ - 1;
+        for (const auto& auction : auctions_) to_change(*auction).changed_index = last_index_ - 1;
     }
     const bool had_archive = has_archive();
     if (rules_version_ < Command::rules_with_people &&
@@ -69,9 +69,10 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
     }
     rules_version_ = std::max(rules_version_, command.rules_version);
     if (has_archive() && !had_archive) {
-        for (const auto& auction : auctions_) begin_rest(*auction);
+        for (const auto& auction : auctions_) begin_rest(to_change(*auction));
     }
     keys_.evict(time_us_);
+    older_keys_.evict(time_us_);
     transactions_.evict(time_us_);
     accounts_.evict(time_us_);
     messages_.evict(time_us_);
@@ -83,6 +84,10 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
         archive_old_auctions(applied.left);
         archive_old_heads(applied.left);
     }
+    if (auto batch = keys_.take_batch(settings_.key_batch())) {
+        applied.left.push_back(
+            {LeftAuction::id_of_keys(batch->number), last_index_, std::move(batch->state)});
+    }
     return applied;
 }
 
@@ -92,7 +97,9 @@ Applied AuctionBook::take_effect(const Command& command) {
         applied.outcome = std::move(*first);
         return applied;
     }
-    std::optional<Outcome> refused = failed_condition(command);
+    const bool may_be_repeated = !batches_to_search(command).empty();
+    std::optional<Outcome> refused =
+        may_be_repeated ? Outcome{.code = OutcomeCode::key_on_disk} : failed_condition(command);
     const bool respects_keys = command.rules_version >= Command::rules_with_records;
     if (!refused && respects_keys && transactions_.holds_key_of(command) != nullptr) {
         refused = Outcome{.code = OutcomeCode::in_transaction};
@@ -116,7 +123,7 @@ Applied AuctionBook::take_effect(const Command& command) {
     }
     applied.receipt = write_journal(command, applied);
     if (!is_lasting(applied.outcome.code)) return applied;
-    if (command.idempotency) keys_.remember(*command.idempotency, applied.outcome, time_us_);
+    if (command.idempotency) remember_key(command, applied.outcome);
     if (command.session) sessions_.remember(*command.session, applied.outcome);
     return applied;
 }
@@ -142,14 +149,38 @@ std::optional<Outcome> AuctionBook::failed_condition(const Command& command) con
 std::optional<Outcome> AuctionBook::first_outcome(const Command& command) const {
     if (mutated("condition_before_key") && failed_condition(command)) return std::nullopt;
     if (auto known = transactions_.first_outcome(command)) return known;
-    if (command.idempotency) return keys_.find(*command.idempotency);
+    if (command.idempotency) return first_outcome(*command.idempotency);
     if (command.session) return sessions_.find(*command.session);
     return std::nullopt;
 }
 
+std::optional<Outcome> AuctionBook::first_outcome(const IdempotencyKey& key) const {
+    auto first = keys_.find(key, time_us_);
+    return first || !has_older_keys() ? std::move(first) : older_keys_.find(key);
+}
+
+std::vector<std::uint64_t> AuctionBook::batches_to_search(const Command& command) const {
+    if (!command.idempotency || mutated("keys_on_disk_are_new")) return {};
+    auto batches = keys_.batches_with(*command.idempotency, command.searched_batches);
+    if (!batches.empty() && first_outcome(command)) batches.clear();
+    return batches;
+}
+
+// REQUIRES: the command has an idempotency key.
+void AuctionBook::remember_key(const Command& command, const Outcome& outcome) {
+    if (command.rules_version >= Command::rules_with_packing) {
+        keys_.remember(*command.idempotency, outcome, time_us_);
+    } else {
+        older_keys_.remember(*command.idempotency, outcome, time_us_);
+    }
+}
+
 // Room for the outcome of a command with a new key.
 bool AuctionBook::make_room(const Command& command) {
-    if (command.idempotency) return !keys_.full();
+    if (command.idempotency) {
+        return command.rules_version >= Command::rules_with_packing ? !keys_.full()
+                                                                    : !older_keys_.full();
+    }
     return !command.session || sessions_.make_room(*command.session, time_us_);
 }
 
@@ -180,7 +211,7 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
         }
     }
     const std::int64_t before_us = auction->journal.last_us;
-    const Receipt receipt = append_act(*auction, act);
+    const Receipt receipt = append_act(*auction, act, rules_version_);
     daily_heads_.add(*auction, before_us);
     return receipt;
 }
@@ -602,16 +633,22 @@ void AuctionBook::begin_rest(Auction& auction) {
     resting_.emplace(auction.resting_since_us, auction.id);
 }
 
+std::int64_t AuctionBook::rest_us() const {
+    const bool is_crowded =
+        ended_bids_ > limits::ended_bids_in_book && rules_version_ >= Command::rules_with_packing;
+    return is_crowded ? us_per_day : settings_.archive_after_us();
+}
+
 // Limits how many leave at once, so that the first entry after an upgrade does not take long.
 void AuctionBook::archive_old_auctions(std::vector<LeftAuction>& left) {
-    const std::int64_t until_us = time_us_ - settings_.archive_after_us();
+    const std::int64_t until_us = time_us_ - rest_us();
     const bool is_time =
         !resting_.empty() && resting_.begin()->first <= until_us - limits::archive_delay_us;
     if (!is_time) return;
     constexpr std::size_t share = 64;
     const std::size_t most = std::max(share, auctions_.size() / share);
     while (!resting_.empty() && resting_.begin()->first <= until_us && left.size() < most) {
-        Auction& auction = *by_id_.at(resting_.begin()->second);
+        Auction& auction = to_change(*by_id_.at(resting_.begin()->second));
         resting_.erase(resting_.begin());
         std::string state = write_auction(auction);
         if (state.size() > limits::max_archived_bytes) {
@@ -716,8 +753,8 @@ Outcome AuctionBook::decide(const CommitTransaction& commit, const Command&) {
     outcome.index = last_index_;
     transactions_.commit(commit.transaction, outcome, time_us_);
     // The prepare reserved its key, so it is remembered even if the table is full.
-    if (command.idempotency && !keys_.find(*command.idempotency)) {
-        keys_.remember(*command.idempotency, outcome, time_us_);
+    if (command.idempotency && !first_outcome(*command.idempotency)) {
+        remember_key(command, outcome);
     }
     if (command.session && !sessions_.find(*command.session) &&
         sessions_.make_room(*command.session, time_us_)) {
@@ -803,8 +840,9 @@ Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
     const std::int64_t change_us = change.offset_us - clock_.offset_us();
     const PublicClock before = clock_;
     clock_.change(time_us_, change.offset_us);
-    for (const auto& auction : auctions_) {
-        if (is_over(effective_status(*auction))) continue;
+    for (const auto& listed : auctions_) {
+        if (is_over(effective_status(*listed))) continue;
+        Auction* const auction = &to_change(*listed);
         const std::int64_t end_us = before.at(auction->in_log_time(auction->closing_time_us));
         const auto created_us = static_cast<std::int64_t>(auction->id) * 1000;
         const bool keeps_remaining_time = auction->status == AuctionStatus::open &&
@@ -824,8 +862,9 @@ Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
 // continues with the price that it had this long ago.
 Outcome AuctionBook::decide(const ExtendAuctions& extension, const Command&) {
     Outcome outcome{.code = OutcomeCode::accepted};
-    for (const auto& auction : auctions_) {
-        if (is_over(auction->status) || auction->waits_for_sale()) continue;
+    for (const auto& listed : auctions_) {
+        if (is_over(listed->status) || listed->waits_for_sale()) continue;
+        Auction* const auction = &to_change(*listed);
         if (!is_locked(auction->id)) open_if_due(*auction);
         if (auction->status != AuctionStatus::open || auction->closing_time_us == 0) continue;
         const std::int64_t end_us = auction->in_log_time(auction->closing_time_us);
@@ -860,8 +899,10 @@ std::int64_t AuctionBook::shift_clock(Auction& auction, std::int64_t change_us) 
 void AuctionBook::add_act(Auction& auction, Action action, std::string entered_by) {
     if (!auction.journal.is_kept()) return;
     const std::int64_t before_us = auction.journal.last_us;
-    append_act(auction, {last_index_, time_us_, static_cast<std::uint32_t>(auction.bids.size()),
-                         auction.status, std::move(action), std::move(entered_by)});
+    append_act(auction,
+               {last_index_, time_us_, static_cast<std::uint32_t>(auction.bids.size()),
+                auction.status, std::move(action), std::move(entered_by)},
+               rules_version_);
     daily_heads_.add(auction, before_us);
 }
 
@@ -886,7 +927,7 @@ void AuctionBook::add_end_event(const Auction& auction) {
 
 void AuctionBook::add_bid_events(const Auction& auction, std::size_t first) {
     for (std::size_t number = first; number < auction.bids.size(); ++number) {
-        const bool retracted = auction.retracted_by(static_cast<std::uint32_t>(number)) != nullptr;
+        const bool retracted = !auction.bids[number].retracted_by.empty();
         add_event(retracted ? Event::Type::retracted : Event::Type::bid, auction, number);
     }
 }
@@ -900,7 +941,7 @@ void AuctionBook::unwatch(const Auction& auction) {
     due_.erase({due_time_us(auction), auction.id});
 }
 
-Auction* AuctionBook::look_up(AuctionId id) const {
+const Auction* AuctionBook::look_up(AuctionId id) const {
     if (last_used_ != nullptr && last_used_->id == id) return last_used_;
     const auto found = by_id_.find(id);
     return found == by_id_.end() ? nullptr : found->second;
@@ -915,9 +956,15 @@ bool AuctionBook::may_create(AuctionId id) const {
 }
 
 Auction* AuctionBook::find_mutable(AuctionId id) {
-    Auction* const found = look_up(id);
-    if (found != nullptr) last_used_ = found;
-    return found;
+    const Auction* const found = look_up(id);
+    if (found == nullptr) return nullptr;
+    last_used_ = found;
+    return &to_change(*found);
+}
+
+Auction& AuctionBook::to_change(const Auction& auction) {
+    if (draft_) draft_->before_change(auction);
+    return const_cast<Auction&>(auction);  // insert() got it as a mutable object
 }
 
 void AuctionBook::insert(std::unique_ptr<Auction> auction) {

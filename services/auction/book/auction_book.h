@@ -14,9 +14,11 @@
 #include "services/auction/book/account_table.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/command.h"
+#include "services/auction/book/format/snapshot_draft.h"
 #include "services/auction/book/heads.h"
 #include "services/auction/book/idempotency_table.h"
 #include "services/auction/book/journal.h"
+#include "services/auction/book/key_table.h"
 #include "services/auction/book/message_table.h"
 #include "services/auction/book/public_clock.h"
 #include "services/auction/book/sale_table.h"
@@ -26,15 +28,21 @@
 
 namespace gavel::auction {
 
-// An auction that has left the book, for the archive. The heads of a past day leave it in the same
-// form, under an id that no auction has.
+// An auction that has left the book, for the archive. The heads of a past day and batches of
+// idempotency keys leave it in the same form, under ids that no auction has.
 struct LeftAuction {
     AuctionId id = 0;
     std::uint64_t left_at = 0;  // the entry of the log
-    std::string state;          // see read_auction() and read_heads()
+    std::string state;          // see read_auction(), read_heads() and KeyTable
 
     static AuctionId id_of_heads(std::int64_t day) { return ~static_cast<AuctionId>(day); }
-    bool is_heads() const { return id > INT64_MAX; }
+    static AuctionId id_of_keys(std::uint64_t batch) { return first_of_keys + batch; }
+    bool is_auction() const { return id < first_of_keys; }
+    bool is_keys() const { return id >= first_of_keys && id < first_of_heads; }
+    bool is_heads() const { return id >= first_of_heads; }
+
+    static constexpr AuctionId first_of_keys = AuctionId{2} << 62;
+    static constexpr AuctionId first_of_heads = AuctionId{3} << 62;
 };
 
 // The auction in the state of a LeftAuction. Throws MalformedBytes. See format/snapshot.cpp.
@@ -60,24 +68,28 @@ class AuctionBook {
     // Applies the entry of the log with this index. time_us() becomes the time of the command, but
     // never goes back. A command takes effect at most once, and only if its condition holds; the
     // decide() functions have the rules for each action. After that, auctions leave the book that
-    // have been over, and unchanged, for SettingsTable::archive_after_us().
-    // REQUIRES: index == last_index() + 1
+    // have been over, and unchanged, for SettingsTable::archive_after_us(), or for a day while they
+    // have limits::ended_bids_in_book. REQUIRES: index == last_index() + 1
     Applied apply(const Command& command, std::uint64_t index);
 
     // Skips an entry that is no command, such as a new leader's no-op or a change of the members:
     // only last_index() advances. REQUIRES: index == last_index() + 1
     void skip(std::uint64_t index);
 
-    // The first outcome of this key; nothing when the log does not have it. `session_expired` when
+    // The first outcome of this key; nothing when the book does not have it. `session_expired` when
     // the gateway already has the answer.
-    std::optional<Outcome> first_outcome(const IdempotencyKey& key) const {
-        return keys_.find(key);
-    }
+    std::optional<Outcome> first_outcome(const IdempotencyKey& key) const;
     std::optional<Outcome> first_outcome(const SessionKey& key) const {
         return sessions_.find(key);
     }
     // The first outcome of a repeated command, by its transaction or its key.
     std::optional<Outcome> first_outcome(const Command& command) const;
+    // The batches on disk that must be searched for the command's key before the book can decide
+    // it. None if first_outcome() has it.
+    std::vector<std::uint64_t> batches_to_search(const Command& command) const;
+    const KeyTable& keys() const { return keys_; }
+    // There are keys of commands before Command::rules_with_packing.
+    bool has_older_keys() const { return older_keys_.size() > 0; }
 
     // The outcome `changed`, if the command names an entry of the log and its auction or party has
     // changed after that entry.
@@ -98,7 +110,7 @@ class AuctionBook {
     // a little later.
     AuctionStatus effective_status(const Auction& auction) const;
     // In order of creation. Ids need not rise, since a prepared transaction reserves its id.
-    const std::vector<std::unique_ptr<Auction>>& auctions() const { return auctions_; }
+    const std::vector<std::unique_ptr<const Auction>>& auctions() const { return auctions_; }
     // The number of all auctions, including those that have left the book.
     std::uint64_t created_count() const { return created_count_; }
     // The images of auctions that have left the book.
@@ -151,6 +163,12 @@ class AuctionBook {
 
     // The whole book as bytes; equal books give equal bytes. Defined in format/snapshot.cpp.
     std::string serialize() const;
+    // The same bytes in short steps, between which commands may be applied: the snapshot has the
+    // book as it is at begin_snapshot(). Each step writes about `step_bytes`; the last one returns
+    // the snapshot. It shares the pieces that never change with the book, and so with the next one.
+    void begin_snapshot();
+    std::optional<Pieces> continue_snapshot(std::size_t step_bytes);
+    bool has_begun_snapshot() const { return draft_ != nullptr; }
     // Throws MalformedBytes when the bytes are not a book.
     static AuctionBook deserialize(std::string_view bytes);
 
@@ -164,7 +182,12 @@ class AuctionBook {
     void archive_old_auctions(std::vector<LeftAuction>& left);
     void archive_old_heads(std::vector<LeftAuction>& left);
     std::string write_auction(const Auction& auction) const;
+    void write_before_auctions(Encoder& out) const;
+    void write_after_auctions(Encoder& out) const;
     bool make_room(const Command& command);
+    void remember_key(const Command& command, const Outcome& outcome);
+    // How long auctions stay in the book after their last change.
+    std::int64_t rest_us() const;
     std::optional<Receipt> write_journal(const Command& command, const Applied& applied);
 
     Outcome decide(const Command& command);
@@ -320,23 +343,27 @@ class AuctionBook {
     // or status between.
     void watch(const Auction& auction);
     void unwatch(const Auction& auction);
-    Auction* look_up(AuctionId id) const;
+    const Auction* look_up(AuctionId id) const;
+    // The only way to change an auction of the book, since a snapshot may still need it.
+    Auction& to_change(const Auction& auction);
     Auction* find_mutable(AuctionId id);
     void insert(std::unique_ptr<Auction> auction);
     void lock_prepared(const Decoder& in);
     // The end of a snapshot: members of the book that are numbered fields (format/codec.h).
     static void numbered_fields(auto& book, auto& codec);
 
-    std::vector<std::unique_ptr<Auction>> auctions_;  // by number
+    std::vector<std::unique_ptr<const Auction>> auctions_;  // by number
     std::uint64_t created_count_ = 0;
-    std::unordered_map<AuctionId, Auction*> by_id_;
-    Auction* last_used_ = nullptr;  // by a command: most look-ups ask for it again
+    std::unordered_map<AuctionId, const Auction*> by_id_;
+    const Auction* last_used_ = nullptr;  // by a command: most look-ups ask for it again
     // When auctions open or end by themselves.
     std::set<std::pair<std::int64_t, AuctionId>> due_;
     // The auctions that are over, by Auction::resting_since_us.
     std::set<std::pair<std::int64_t, AuctionId>> resting_;
     std::set<Digest> archived_images_;
-    IdempotencyTable keys_;
+    std::int64_t ended_bids_ = 0;  // of the auctions that are over
+    KeyTable keys_;
+    IdempotencyTable older_keys_;
     SessionTable sessions_;
     TransactionTable transactions_;
     AuctionId last_id_ = 0;  // the highest one in use
@@ -353,6 +380,7 @@ class AuctionBook {
     MessageTable messages_;
     std::map<std::uint64_t, std::string> generations_;
     std::vector<Event> events_;  // of the command that apply() is applying
+    std::unique_ptr<SnapshotDraft> draft_;
 };
 
 }  // namespace gavel::auction

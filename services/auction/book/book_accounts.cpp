@@ -92,6 +92,8 @@ std::vector<Commitments> AuctionBook::public_commitments(
 
 void AuctionBook::count(const Auction& auction, int sign) {
     each_cost(auction, [&](const Cost& cost) { accounts_.add_cost(cost, sign); });
+    if (is_over(auction.status))
+        ended_bids_ += sign * static_cast<std::int64_t>(auction.bids.size());
     if (auction.place) {
         sales_.count(auction.place->sale_id, is_over(auction.status),
                      current_result(auction).price.units, sign);
@@ -125,7 +127,9 @@ void AuctionBook::note_seller(const Auction& auction) {
 }
 
 Outcome AuctionBook::decide(const RequireAccounts&, const Command&) {
-    for (const auto& auction : auctions_) auction->needs_account |= !is_over(auction->status);
+    for (const auto& auction : auctions_) {
+        if (!is_over(auction->status)) to_change(*auction).needs_account = true;
+    }
     return {.code = OutcomeCode::accepted};
 }
 

@@ -21,15 +21,10 @@ Money shown_price(const Auction& auction, std::int64_t now_us) {
 
 // The leader has a public bid above the present price, which Gavel made out of a maximum.
 bool has_shown_maximum(const Auction& auction) {
-    for (std::size_t number = 0; number < auction.bids.size(); ++number) {
-        const auto* const remark =
-            auction.rule_state->remark_on(static_cast<std::uint32_t>(number));
-        if (remark == nullptr || !remark->automatic) continue;
-        const Bid bid = auction.bids[number];
-        if (bid.bidder == auction.highest_bidder() && bid.amount > auction.current_bid())
-            return true;
-    }
-    return false;
+    return std::any_of(auction.bids.begin(), auction.bids.end(), [&auction](const Bid& bid) {
+        return bid.automatic && bid.amount > auction.current_bid() &&
+               bid.bidder == auction.highest_bidder();
+    });
 }
 
 void note_earlier_values(Correction& made, const Auction& auction, const EditAuction& amendment) {
@@ -124,9 +119,10 @@ Outcome AuctionBook::void_bid(Auction& auction, Correction& made) {
         const bool is_overtaken = has_led && auction.highest_bidder() != made.bidder;
         if (is_overtaken && has_shown_maximum(auction)) made.affected = auction.highest_bidder();
     } else if (offers.empty()) {
-        auction.bids.push_back({"", auction.starting_bid, time_us_});
+        auction.bids.push_back({"", auction.starting_bid, time_us_, false, made.bidder});
     } else {
-        auction.bids.push_back({offers.back().bidder, offers.back().amount, time_us_});
+        auction.bids.push_back(
+            {offers.back().bidder, offers.back().amount, time_us_, false, made.bidder});
     }
     count(auction, 1);
     watch(auction);

@@ -459,6 +459,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_short_journals = 13;
     static constexpr std::uint8_t rules_with_people = 18;
     static constexpr std::uint8_t rules_with_sales = 19;
+    static constexpr std::uint8_t rules_with_packing = 19;  // of keys, bids and acts
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;
@@ -472,6 +473,9 @@ struct Command {
     std::optional<std::string> caller = std::nullopt;
     // The command has no effect if its auction or party has changed after this entry of the log.
     std::optional<std::uint64_t> unchanged_since = std::nullopt;
+    // The log's owner has searched the batches of keys below this number (KeyTable), and none of
+    // them has `idempotency`.
+    std::uint64_t searched_batches = 0;
     Action action;
     bool operator==(const Command&) const = default;
 };

@@ -132,7 +132,7 @@ std::optional<HeadsOfDay> DailyHeads::archive_day(std::int64_t until_us) {
 
 // ---- Snapshots ---------------------------------------------------------------------------------
 
-void DailyHeads::read(Decoder& in, const std::vector<std::unique_ptr<Auction>>& auctions) {
+void DailyHeads::read(Decoder& in, const std::vector<std::unique_ptr<const Auction>>& auctions) {
     for (auto& day : in.next<std::vector<HeadsOfDay>>()) {
         in.require((days_.empty() || day.day > days_.back().day) && day.time_us >= 0 &&
                        utc_day_of(day.time_us) == day.day,
@@ -151,7 +151,7 @@ void DailyHeads::read(Decoder& in, const std::vector<std::unique_ptr<Auction>>& 
     restore_current_day(auctions);
 }
 
-void DailyHeads::restore_current_day(const std::vector<std::unique_ptr<Auction>>& auctions) {
+void DailyHeads::restore_current_day(const std::vector<std::unique_ptr<const Auction>>& auctions) {
     const std::int64_t last_day = days_.empty() ? -1 : days_.back().day;
     for (const auto& auction : auctions) {
         const Journal& journal = auction->journal;
@@ -164,7 +164,7 @@ void DailyHeads::restore_current_day(const std::vector<std::unique_ptr<Auction>>
     }
 }
 
-void DailyHeads::compute(const std::vector<std::unique_ptr<Auction>>& auctions,
+void DailyHeads::compute(const std::vector<std::unique_ptr<const Auction>>& auctions,
                          std::int64_t now_us) {
     std::map<std::int64_t, HeadsOfDay> days;
     for (const auto& auction : auctions) {

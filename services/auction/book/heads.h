@@ -99,16 +99,16 @@ class DailyHeads {
 
     void write(Encoder& out) const { out(days_); }
     // Reads the past days and takes the current one from the journals. REQUIRES: the table is empty
-    void read(Decoder& in, const std::vector<std::unique_ptr<Auction>>& auctions);
+    void read(Decoder& in, const std::vector<std::unique_ptr<const Auction>>& auctions);
     // For a snapshot without heads: computes all days from the journals.
-    void compute(const std::vector<std::unique_ptr<Auction>>& auctions, std::int64_t now_us);
+    void compute(const std::vector<std::unique_ptr<const Auction>>& auctions, std::int64_t now_us);
 
   private:
     static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
 
     void begin_day(std::int64_t time_us);
     void keep(HeadsOfDay day);
-    void restore_current_day(const std::vector<std::unique_ptr<Auction>>& auctions);
+    void restore_current_day(const std::vector<std::unique_ptr<const Auction>>& auctions);
 
     std::vector<HeadsOfDay> days_;
     std::size_t archived_ = 0;  // of them, the first ones

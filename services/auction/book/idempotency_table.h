@@ -13,8 +13,8 @@
 
 namespace gavel::auction {
 
-// Remembers the first outcome of every idempotency key for a day of log time. Part of the book:
-// the same log gives the same table. Not thread-safe.
+// Remembers the first outcome of the idempotency keys of commands before format 19 for a day of log
+// time; KeyTable has the later ones. Part of the book. Not thread-safe.
 class IdempotencyTable {
   public:
     // The first outcome of the key; `key_reused` when the key came with another request. Nothing

@@ -64,14 +64,14 @@ bool names_bidder(const Action& action, const std::string& bidder) {
     return std::visit(check, action);
 }
 
-Receipt append_act(Auction& auction, const JournalAct& act) {
+Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_version) {
     Journal& journal = auction.journal;
     // A line may read the earlier acts, so this one counts only afterwards.
     const std::string line = act_line(auction, act, journal.acts + 1, journal.head);
     ++journal.acts;
     journal.head = sha256_of({line});
     const Receipt receipt{act.index, act.time_us, journal.head};
-    add_record(auction, act);
+    add_record(auction, act, rules_version);
     const bool is_edit = act.action && std::holds_alternative<EditAuction>(*act.action);
     if (is_edit) auction.edits->lines.push_back(line);
     return receipt;

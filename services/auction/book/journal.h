@@ -69,10 +69,11 @@ std::string act_line(const Auction& auction, const JournalAct& act, std::uint32_
                      const Digest& before);
 
 // Appends the act to the auction's journal.
-Receipt append_act(Auction& auction, const JournalAct& act);
+Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_version);
 
-// The part of append_act() that stores the act in Journal::records.
-void add_record(Auction& auction, const JournalAct& act);
+// The part of append_act() that stores the act in Journal::records, in a form that nodes with these
+// rules can read.
+void add_record(Auction& auction, const JournalAct& act, std::uint8_t rules_version);
 
 // The place in a journal where the act after the nth begins. Journals only grow, so it stays
 // valid.

@@ -106,15 +106,17 @@ enum class OutcomeCode : std::uint8_t {
     no_such_line,
     invoice_full,  // it has too many lines, payments or documents
     other_winner,  // the `bidder` of a MarkSettlement is not the lot's winner
+
+    key_on_disk,  // a batch that has left the book may have the key; not remembered
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::other_winner;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::key_on_disk;
 
 // True if a repeated key gets this outcome again. All others are temporary.
 constexpr bool is_lasting(OutcomeCode code) {
     return code <= OutcomeCode::ignored ||
            (code >= OutcomeCode::no_maximums && code != OutcomeCode::changed &&
             code != OutcomeCode::suspended && code != OutcomeCode::accounts_full &&
-            code != OutcomeCode::too_many_credentials);
+            code != OutcomeCode::too_many_credentials && code != OutcomeCode::key_on_disk);
 }
 
 // The outcome of one bid. Small, since the answer can be rendered again from it and the auction's
@@ -161,6 +163,7 @@ enum class SubmitError : std::uint8_t {
     lost,        // its entry was not applied in time
     old_node,    // a node of the cluster has an older version, which does not know this command
     key_quota,   // the client has used too many idempotency keys
+    keys_unreadable,  // the disk may have its idempotency key, and cannot be read now
 };
 
 // Receives the outcome of a command. Null unless the error is `none`.

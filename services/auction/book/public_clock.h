@@ -29,6 +29,8 @@ class PublicClock {
         }
         return log_us;
     }
+    // Each log time is the Unix time.
+    bool was_never_corrected() const { return changes_.empty(); }
     std::int64_t offset_us() const { return changes_.empty() ? 0 : changes_.back().offset_us; }
     // REQUIRES: `log_us` is not before the last change.
     void change(std::int64_t log_us, std::int64_t offset_us) {

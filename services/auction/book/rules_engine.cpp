@@ -142,9 +142,7 @@ void RulesEngine::lift_to_reserve() {
 
 // Adds the leader and the price, now that the bidder has fewer offers.
 void RulesEngine::replace_lead(const Lead& after, const std::string& bidder) {
-    append(after.bidder, after.price, false);
-    rule_state().remarks.push_back(
-        {static_cast<std::uint32_t>(auction_.bids.size() - 1), false, bidder});
+    auction_.bids.push_back({after.bidder, after.price, log_us_, false, bidder});
     rule_state().maximum = after.maximum;
 }
 
@@ -160,11 +158,7 @@ void RulesEngine::open_sealed() {
 }
 
 void RulesEngine::append(const std::string& bidder, Money amount, bool automatic) {
-    if (automatic) {
-        rule_state().remarks.push_back(
-            {static_cast<std::uint32_t>(auction_.bids.size()), true, ""});
-    }
-    auction_.bids.push_back({bidder, amount, log_us_});
+    auction_.bids.push_back({bidder, amount, log_us_, automatic});
 }
 
 void RulesEngine::extend() {

@@ -28,16 +28,22 @@ bool SettingsTable::apply(const SetSetting& change, std::uint64_t index) {
     } else {
         settings_.emplace(change.name, Setting{change.value, index});
     }
-    if (change.name == archive_setting) read_archive_time();
+    read_own_settings();
     return true;
 }
 
-void SettingsTable::read_archive_time() {
-    const auto found = settings_.find(archive_setting);
-    const auto days =
-        found == settings_.end() ? std::nullopt : parse_number<std::int64_t>(found->second.value);
-    const bool is_valid = days && *days > 0 && *days <= limits::max_archive_days;
-    archive_after_us_ = (is_valid ? *days : limits::archive_after_days) * us_per_day;
+void SettingsTable::read_own_settings() {
+    const auto number = [this](const char* name, std::int64_t most, std::int64_t otherwise) {
+        const auto found = settings_.find(name);
+        const auto value = found == settings_.end()
+                               ? std::nullopt
+                               : parse_number<std::int64_t>(found->second.value);
+        return value && *value > 0 && *value <= most ? *value : otherwise;
+    };
+    archive_after_us_ =
+        number(archive_setting, limits::max_archive_days, limits::archive_after_days) * us_per_day;
+    constexpr auto most_keys = static_cast<std::int64_t>(limits::key_batch_keys);
+    key_batch_ = static_cast<std::size_t>(number(key_batch_setting, most_keys, most_keys));
 }
 
 // ---- The profile of the house ------------------------------------------------------------------

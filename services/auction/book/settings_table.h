@@ -13,11 +13,14 @@
 namespace gavel::auction {
 
 // Settings of the house, such as its webhooks: short texts by name. They are in the log, so every
-// node has them. The book itself uses only archive_setting.
+// node has them. The book itself uses only archive_setting and key_batch_setting.
 class SettingsTable {
   public:
     // How many days auctions stay in the book after their end: 1 to limits::max_archive_days.
     static constexpr const char* archive_setting = "archive_after_days";
+    // How many idempotency keys leave the book together: 1 to limits::key_batch_keys. Tests lower
+    // it, so that they reach the disk; the keys of a day are fewer then.
+    static constexpr const char* key_batch_setting = "key_batch";
 
     struct Setting {
         std::string value;
@@ -37,17 +40,20 @@ class SettingsTable {
     std::uint64_t changed_index() const { return changed_index_; }
     // The value of archive_setting, or its default.
     std::int64_t archive_after_us() const { return archive_after_us_; }
+    // Likewise of key_batch_setting.
+    std::size_t key_batch() const { return key_batch_; }
 
     friend void fields(Is<SettingsTable> auto& table, auto& codec) {
         codec(table.changed_index_, table.settings_);
-        if constexpr (std::remove_reference_t<decltype(codec)>::reads) table.read_archive_time();
+        if constexpr (std::remove_reference_t<decltype(codec)>::reads) table.read_own_settings();
     }
 
   private:
     static constexpr std::int64_t us_per_day = 86'400'000'000;
-    void read_archive_time();
+    void read_own_settings();
 
     std::int64_t archive_after_us_ = limits::archive_after_days * us_per_day;
+    std::size_t key_batch_ = limits::key_batch_keys;
     std::map<std::string, Setting> settings_;
     std::uint64_t changed_index_ = 0;
 };

@@ -27,20 +27,21 @@ constexpr const char* schema = R"(
 )";
 
 constexpr int compression_level = 3;
+constexpr int level_of_keys = 1;  // they are mostly hashes
 
 std::int64_t number_of(AuctionStatus status) {
     return static_cast<std::int64_t>(public_status(status));
 }
 
-// Neither created_after() nor won_after() finds the heads of a day.
+// Neither created_after() nor won_after() finds the heads of a day, or a batch of keys.
 constexpr std::int64_t status_of_heads = -1;
 
 LeftAuction auction_in(const Statement& row) {
     LeftAuction left{static_cast<AuctionId>(row.column_int(0)),
                      static_cast<std::uint64_t>(row.column_int(1)),
                      {}};
-    left.state = decompress(row.column_bytes(2), left.is_heads() ? limits::max_event_block_bytes
-                                                                 : limits::max_archived_bytes);
+    left.state = decompress(row.column_bytes(2), left.is_auction() ? limits::max_archived_bytes
+                                                                   : limits::max_event_block_bytes);
     return left;
 }
 
@@ -87,14 +88,16 @@ void Archive::add(const std::vector<LeftAuction>& left) {
                      " status) VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7)");
     for (const LeftAuction& one : left) {
         std::optional<SettlementIndex::Place> place;
-        if (one.is_heads()) {
+        if (one.is_keys()) remove_keys_before(KeyTable::first_needed_beside(one.state));
+        if (!one.is_auction()) {
             insert.bind(6, std::int64_t{0}).bind(7, status_of_heads);
         } else {
             const Auction auction = read_auction(one.state);
             place = SettlementIndex::place_of(auction);
             insert.bind(6, auction.number).bind(7, number_of(auction.status));
         }
-        const std::string state = compress(one.state, compression_level);
+        const std::string state =
+            compress(one.state, one.is_keys() ? level_of_keys : compression_level);
         insert.bind(1, one.id).bind(2, one.left_at).bind_blob(5, state);
         if (place) {
             insert.bind(3, std::uint64_t{place->account}).bind_text(4, place->name);
@@ -103,6 +106,12 @@ void Archive::add(const std::vector<LeftAuction>& left) {
         }
         insert.run();
     }
+}
+
+void Archive::remove_keys_before(std::uint64_t batch) {
+    Statement(database_, "DELETE FROM archive WHERE id < ?1")
+        .bind(1, LeftAuction::id_of_keys(batch))
+        .run();
 }
 
 void Archive::remove(AuctionId id) {
@@ -159,7 +168,7 @@ std::optional<std::int64_t> Archive::check(std::int64_t first, std::size_t most)
         if (checked == most) return rows.column_int(0);
         const LeftAuction left = auction_in(rows);
         bool is_intact = rows.column_int(4) == status_of_heads;
-        if (!left.is_heads()) {
+        if (left.is_auction()) {
             const Auction auction = read_auction(left.state);
             is_intact = auction.id == left.id &&
                         auction.number == static_cast<std::uint64_t>(rows.column_int(3)) &&

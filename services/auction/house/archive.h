@@ -29,7 +29,7 @@ class Archive {
   public:
     explicit Archive(Database& database);
 
-    // REQUIRES: a transaction is open
+    // A batch of keys also removes those that are forgotten. REQUIRES: a transaction is open
     void add(const std::vector<LeftAuction>& left);
     // The auction is in the book again. REQUIRES: likewise
     void remove(AuctionId id);
@@ -56,6 +56,9 @@ class Archive {
     std::optional<std::int64_t> check(std::int64_t first, std::size_t most);
 
   private:
+    // Their ids are the lowest, since SQLite's integers have a sign.
+    void remove_keys_before(std::uint64_t batch);
+
     Database& database_;
 };
 

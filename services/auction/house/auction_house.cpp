@@ -1,6 +1,7 @@
 #include "services/auction/house/auction_house.h"
 
 #include <algorithm>
+#include <cassert>
 #include <exception>
 #include <utility>
 
@@ -17,9 +18,7 @@ constexpr std::int64_t clock_check_ms = 1'000;
 constexpr std::int64_t confirm_again_ms = 100;
 constexpr std::int64_t events_check_ms = 100;
 constexpr int events_checks = 100;
-
-// Thrown out of a replay that is no longer needed.
-struct Stopped {};
+constexpr std::size_t snapshot_step_bytes = 128 * 1024;  // less than a millisecond
 
 }  // namespace
 
@@ -39,7 +38,7 @@ AuctionHouse::AuctionHouse(Host& host, Options options,
     }
     store_ = std::make_unique<EventStore>(options_.events_path, options_.log_id);
     events_thread_ = host.make_thread("events", {.background = true});
-    snapshot_thread_ = host.make_thread("snapshots", {.background = true});
+    repair_thread_ = host.make_thread("repair", {.background = true});
     archive_thread_ = host.make_thread("archive");
     watch_for_damage();
     // Stored events are of durable entries, so they need not be made again from those.
@@ -210,6 +209,45 @@ void AuctionHouse::read_archived(AuctionId id, std::function<void(ArchiveRead)> 
                  });
 }
 
+// ---- Keys that have left the book --------------------------------------------------------------
+
+void AuctionHouse::search_key(Command command, Done done, std::function<void(Command)> is_new) {
+    const auto batches = live_.book().batches_to_search(command);
+    command.searched_batches = live_.book().keys().end_batch();
+    const auto read = [batches](Archive& archive) {
+        std::vector<LeftAuction> found;
+        for (const std::uint64_t batch : batches) {
+            for (auto& left : archive.read(LeftAuction::id_of_keys(batch)))
+                found.push_back(std::move(left));
+        }
+        return found;
+    };
+    read_archive(read, [this, batches, command = std::move(command), done = std::move(done),
+                        is_new = std::move(is_new)](const auto& found) {
+        if (!found) return done(SubmitError::keys_unreadable, nullptr);
+        const AuctionBook& book = live_.book();
+        for (const std::uint64_t batch : batches) {
+            if (batch < book.keys().first_batch()) continue;  // forgotten in the meantime
+            const auto left =
+                std::find_if(found->begin(), found->end(), [batch](const LeftAuction& one) {
+                    return one.id == LeftAuction::id_of_keys(batch);
+                });
+            if (left == found->end()) return done(SubmitError::keys_unreadable, nullptr);
+            if (auto first = KeyTable::find_in(left->state, *command.idempotency, book.time_us())) {
+                first->is_replayed = true;
+                return done(SubmitError::none, &*first);
+            }
+        }
+        is_new(command);
+    });
+}
+
+// The key's first command has left the book while this one was on its way.
+void AuctionHouse::search_and_submit(Command command, const Done& done) {
+    search_key(std::move(command), done,
+               [this, done](Command searched) { submit(std::move(searched), done); });
+}
+
 // ---- Appended commands whose entries do not come ----------------------------------------------
 
 void AuctionHouse::watch_deadlines() {
@@ -255,7 +293,11 @@ void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
     log_new_heads();
     if (on_change_) on_change_();
     for (const auto& submission : std::exchange(applied_, {})) {
-        submission->done(SubmitError::none, &submission->outcome);
+        if (submission->outcome.code == OutcomeCode::key_on_disk) {
+            search_and_submit(std::move(submission->command), submission->done);
+        } else {
+            submission->done(SubmitError::none, &submission->outcome);
+        }
     }
     lock_queue_.resubmit_unlocked();
     watch_time();
@@ -427,7 +469,7 @@ void AuctionHouse::watch_for_damage() {
         .loop = scheduler(),
         .store = *store_,
         .store_thread = *events_thread_,
-        .background = *snapshot_thread_,
+        .background = *repair_thread_,
         .stopping = stopping_,
         .next_node = options_.next_node,
         .log = [this]() -> const CommandLog& { return *log_; },
@@ -443,20 +485,26 @@ void AuctionHouse::watch_for_damage() {
 
 // ---- Snapshots ---------------------------------------------------------------------------------
 
-// A start from a snapshot needs the events before it, so they must be on disk first.
 void AuctionHouse::make_snapshot(std::uint64_t index, SnapshotMade made) {
-    // During the start the loop serves nobody, so it writes the snapshot itself.
-    // replay_to_snapshot() reads the log, which takes minutes if it is long.
-    std::shared_ptr<std::string> state;
-    if (!is_current_ && live_.book().last_index() == index) {
-        state = std::make_shared<std::string>(live_.book().serialize());
+    assert(live_.book().last_index() == index);
+    live_.begin_snapshot();
+    continue_snapshot(index, std::move(made));
+}
+
+// A start from a snapshot needs the events before it, so they must be on disk first.
+void AuctionHouse::continue_snapshot(std::uint64_t index, SnapshotMade made) {
+    if (!live_.book().has_begun_snapshot()) return made(std::nullopt);  // another one was restored
+    auto state = live_.continue_snapshot(snapshot_step_bytes);
+    if (!state) {
+        scheduler().call_after_ms(
+            0, lifetime_.guard([this, index, made] { continue_snapshot(index, made); }));
+        return;
     }
     when_events_are_stored(
         index,
-        [this, index, made = std::move(made), state](bool are_stored) {
-            if (!are_stored) return made(std::nullopt);
-            if (state) return made(std::move(*state));
-            replay_to_snapshot(index, made);
+        [made = std::move(made),
+         state = std::make_shared<Pieces>(std::move(*state))](bool are_stored) {
+            made(are_stored ? std::optional(std::move(*state)) : std::nullopt);
         },
         events_checks);
 }
@@ -482,30 +530,6 @@ void AuctionHouse::when_events_are_stored(std::uint64_t index, std::function<voi
         loop.post([next, is_stored]() mutable { next(is_stored); });
     });
     if (!queued) then(false);
-}
-
-// Applies the entries since the previous snapshot to that snapshot, on a thread of its own, so that
-// the loop can continue to apply entries.
-void AuctionHouse::replay_to_snapshot(std::uint64_t index, SnapshotMade made) {
-    auto finish = lifetime_.guard(made);
-    const bool queued = snapshot_thread_->submit([this, &loop = scheduler(), index, finish] {
-        std::optional<std::string> state;
-        try {
-            AuctionBook book;
-            if (const auto before = log_->read_snapshot()) book = read_snapshot(before->state);
-            log_->read(book.last_index() + 1, index, [&](const LogEntry& entry) {
-                if (stopping_) throw Stopped();
-                replay(book, entry);
-            });
-            state = book.serialize();
-        } catch (const Stopped&) {
-            return;
-        } catch (const std::exception& error) {
-            service_logger("auction_service")->warn("cannot make a snapshot: {}", error.what());
-        }
-        loop.post([finish, state = std::move(state)]() mutable { finish(std::move(state)); });
-    });
-    if (!queued) made(std::nullopt);
 }
 
 }  // namespace gavel::auction

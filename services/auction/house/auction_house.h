@@ -89,6 +89,10 @@ class AuctionHouse : public StateMachine {
     enum class ArchiveRead : std::uint8_t { kept, absent, unavailable };
     void read_archived(AuctionId id, std::function<void(ArchiveRead)> then);
 
+    // Searches AuctionBook::batches_to_search() for the command's key. Calls either `done` with the
+    // first outcome or an error, or `is_new` with a command that names the search.
+    void search_key(Command command, Done done, std::function<void(Command)> is_new);
+
     Host& host() { return host_; }
     Scheduler& scheduler() { return host_.loop(); }
     const LiveBook& live() const { return live_; }
@@ -143,6 +147,7 @@ class AuctionHouse : public StateMachine {
     };
 
     static SubmitError refusal_of(AppendError refusal);
+    void search_and_submit(Command command, const Done& done);
     void watch_deadlines();
     template <class Condition>
     void refuse_pending_while(SubmitError refusal, Condition condition);
@@ -162,7 +167,7 @@ class AuctionHouse : public StateMachine {
     // Calls `then` with true when the store has all events up to the index.
     void when_events_are_stored(std::uint64_t index, std::function<void(bool)> then,
                                 int tries_left);
-    void replay_to_snapshot(std::uint64_t index, SnapshotMade made);
+    void continue_snapshot(std::uint64_t index, SnapshotMade made);
 
     Host& host_;
     const Options options_;
@@ -186,7 +191,7 @@ class AuctionHouse : public StateMachine {
     std::uint64_t restored_index_ = 0;  // of the last restored snapshot
     std::unique_ptr<FeedBackfill> backfill_;
     std::size_t logged_days_ = 0;  // whose heads are in the process's log
-    std::unique_ptr<Executor> snapshot_thread_;
+    std::unique_ptr<Executor> repair_thread_;
 
     // Duties of the log's owner.
     bool owns_log_ = false;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/bytes.h"
+#include "common/base/crypto.h"
 #include "common/base/json_text.h"
 #include "services/auction/book/public_auction.h"
 #include "services/auction/book/rules_engine.h"
@@ -55,12 +56,6 @@ void describe(Event& event, const Auction& auction, const PublicClock& clock) {
     if (!auction.rule_state) return;
     event.rules = public_rules(auction, clock);
     event.rule_state = public_rule_state(auction, 0);
-}
-
-void add_rule_state(Event& event, const Auction& auction) {
-    event.rule_state = public_rule_state(auction, event.bid_number + 1);
-    const auto* const remark = auction.rule_state->remark_on(event.bid_number);
-    event.automatic = remark != nullptr && remark->automatic;
 }
 
 // REQUIRES: the auction is over.
@@ -121,14 +116,16 @@ void complete(Event& event, const Auction& auction, const PublicClock& clock) {
     event.amount = auction.starting_bid;
     if (event.type == Type::opened || event.type == Type::paused) return;
     if (!auction.bids.empty()) {
-        const Bid bid = auction.bids[event.bid_number];
-        event.bidder = bid.bidder;
+        Bid bid = auction.bids[event.bid_number];
+        event.bidder = std::move(bid.bidder);
         event.amount = bid.amount;
+        if (event.type != Type::extended) {
+            event.automatic = bid.automatic;
+            event.retracted_by = std::move(bid.retracted_by);
+        }
     }
-    if (event.type != Type::extended) {
-        if (has_rules) add_rule_state(event, auction);
-        if (const std::string* const by = auction.retracted_by(event.bid_number))
-            event.retracted_by = *by;
+    if (has_rules && event.type != Type::extended) {
+        event.rule_state = public_rule_state(auction, event.bid_number + 1);
     }
     // Other times of the rules have moved with the end.
     const bool has_moved = event.type == Type::extended &&
@@ -140,9 +137,20 @@ void complete(Event& event, const Auction& auction, const PublicClock& clock) {
                                       : auction.closing_time_us));
 }
 
-}  // namespace
+// The bids with their Unix times.
+BidList public_bids(const Auction& auction, const PublicClock& clock) {
+    if (clock.was_never_corrected()) return auction.bids;
+    BidList bids;
+    for (Bid bid : auction.bids) {
+        bid.time_us = clock.at(bid.time_us);
+        bids.push_back(std::move(bid));
+    }
+    return bids;
+}
 
-void visit_events(const Auction& auction, const PublicClock& clock, std::size_t first_bid,
+// Calls `visit` with events that lead to the present state of the auction, without secrets: its
+// creation, the bids that lead to these numbers of bids, and its end.
+void visit_events(const Auction& auction, const PublicClock& clock, BidCounts counts,
                   const std::function<void(const Event&)>& visit) {
     const auto add = [&](Event::Type type, AuctionStatus status, std::int64_t log_us,
                          std::size_t bid_number = 0) {
@@ -159,7 +167,8 @@ void visit_events(const Auction& auction, const PublicClock& clock, std::size_t 
     const bool is_scheduled = auction.status == AuctionStatus::scheduled;
     add(Event::Type::created, is_scheduled ? auction.status : AuctionStatus::open,
         static_cast<std::int64_t>(auction.id) * 1000);
-    for (std::size_t number = first_bid; number < auction.bids.size(); ++number) {
+    for (std::size_t number = std::max<std::size_t>(counts.least, 1) - 1; number < counts.most;
+         ++number) {
         add(Event::Type::bid, AuctionStatus::open, auction.bids[number].time_us, number);
     }
     if (auction.is_paused()) add(Event::Type::paused, auction.status, auction.place->paused_us);
@@ -172,17 +181,26 @@ void visit_events(const Auction& auction, const PublicClock& clock, std::size_t 
     }
 }
 
-AuctionDocument render(const Auction& auction, const PublicClock& clock) {
+}  // namespace
+
+AuctionDocument render(const Auction& auction, const PublicClock& clock,
+                       std::optional<BidCounts> counts) {
     std::optional<AuctionDocument> document;
-    visit_events(auction, clock, 0, [&](const Event& event) {
-        if (!document) document.emplace(event, auction.number);
-        document->apply(event);
+    const BidCounts now{auction.bids.size(), auction.bids.size()};
+    visit_events(auction, clock, counts.value_or(now), [&](const Event& event) {
+        if (!document) {
+            document.emplace(event, auction.number);
+            document->take_bids(public_bids(auction, clock));
+        } else if (event.type == Event::Type::bid) {
+            document->note_bid(event.bid_number + 1, event);
+        } else {
+            document->apply(event);
+        }
     });
     return std::move(*document);
 }
 
-std::string LiveBook::page(const std::string& log_id, std::uint64_t after,
-                           bool with_all_bids) const {
+std::string LiveBook::page(const std::string& log_id, std::uint64_t after, PageBids form) const {
     std::string text = R"({"log_id":)";
     append_json_string(text, log_id);
     text += R"(,"index":)" + std::to_string(book_.last_index());
@@ -197,11 +215,17 @@ std::string LiveBook::page(const std::string& log_id, std::uint64_t after,
         if (text.back() != '[') text += ',';
         text += R"({"lot":)" + std::to_string(auction.number);
         text += R"(,"changed_index":)" + std::to_string(auction.changed_index);
+        const std::size_t bids = auction.bids.size();
+        if (form == PageBids::packed && bids > 1) {
+            const BidList list = public_bids(auction, book_.public_clock());
+            std::string packed;
+            list.packed().append_to(packed, list.packed().end());
+            ((text += R"(,"packed_bids":")") += base64(packed)) += '"';
+        }
         text += R"(,"events":)";
         char before = '[';
-        const std::size_t bids = auction.bids.size();
-        const std::size_t first_bid = with_all_bids || bids == 0 ? 0 : bids - 1;
-        visit_events(auction, book_.public_clock(), first_bid, [&](const Event& event) {
+        const BidCounts counts{form == PageBids::all ? 0 : bids, bids};
+        visit_events(auction, book_.public_clock(), counts, [&](const Event& event) {
             text += std::exchange(before, ',');
             append_json(text, event);
         });
@@ -213,9 +237,9 @@ std::string LiveBook::page(const std::string& log_id, std::uint64_t after,
 
 LiveBook::LiveBook(AuctionBook book) : book_(std::move(book)) {
     for (const auto& auction : book_.auctions()) {
-        const bool is_ended = is_over(auction->status);
-        if (is_ended) settlements_.update(*auction);
-        if (!is_ended || auction->bids.size() > limits::quickly_rendered_bids) {
+        if (is_over(auction->status)) {
+            settlements_.update(*auction);
+        } else {
             documents_.emplace(auction->id, std::make_shared<AuctionDocument>(
                                                 render(*auction, book_.public_clock())));
         }
@@ -243,6 +267,17 @@ std::shared_ptr<const AuctionDocument> LiveBook::document(AuctionId id) const {
                            : std::shared_ptr<const AuctionDocument>(kept, &kept->document);
 }
 
+std::shared_ptr<const AuctionDocument> LiveBook::document(const Outcome& outcome) const {
+    auto known = document(outcome.auction_id);
+    BidCounts counts{outcome.bid_count, outcome.bid_count};
+    if (!outcome.bids.empty())
+        counts = {outcome.bids.front().bid_count, outcome.bids.back().bid_count};
+    if (known == nullptr || known->has_version(static_cast<std::uint32_t>(counts.least)))
+        return known;
+    return std::make_shared<AuctionDocument>(
+        render(*find(outcome.auction_id), book_.public_clock(), counts));
+}
+
 const SearchText& LiveBook::search_text(const Auction& auction) const {
     const auto found = search_texts_.find(auction.id);
     if (found != search_texts_.end()) return found->second;
@@ -267,8 +302,7 @@ void LiveBook::update_document(const Event& event, std::uint64_t lot) {
     std::shared_ptr<AuctionDocument>& document = documents_[event.auction_id];
     if (document == nullptr) document = std::make_shared<AuctionDocument>(event, lot);
     document->apply(event);
-    const AuctionDocument::Version now = document->current();
-    if (!is_over(now.status) || now.bid_count > limits::quickly_rendered_bids) return;
+    if (!is_over(document->status())) return;
     keep_ended(std::move(document));
     documents_.erase(event.auction_id);
 }
@@ -314,7 +348,7 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
         if (events != nullptr) append_json(events->next_event(index), event);
     }
     for (const LeftAuction& left : applied.left) {
-        if (left.is_heads()) continue;
+        if (!left.is_auction()) continue;
         settlements_.remove(read_auction(left.state));
         documents_.erase(left.id);
         search_texts_.erase(left.id);

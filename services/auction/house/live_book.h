@@ -4,6 +4,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -27,13 +28,15 @@ std::vector<LeftAuction> replay(AuctionBook& book, const LogEntry& entry);
 // Reads a snapshot of the log, also of earlier versions. Throws MalformedBytes.
 AuctionBook read_snapshot(std::string_view state);
 
-// Calls `visit` with events that lead to the present state of the auction, without secrets: its
-// creation, its bids from the number `first_bid` on, and its end.
-void visit_events(const Auction& auction, const PublicClock& clock, std::size_t first_bid,
-                  const std::function<void(const Event&)>& visit);
+// Successive numbers of an auction's bids.
+struct BidCounts {
+    std::size_t least = 0;
+    std::size_t most = 0;
+};
 
-// The auction as clients see it. Has no secrets.
-AuctionDocument render(const Auction& auction, const PublicClock& clock);
+// The auction as clients see it now, or after these numbers of bids. Has no secrets.
+AuctionDocument render(const Auction& auction, const PublicClock& clock,
+                       std::optional<BidCounts> counts = std::nullopt);
 
 // An auction that has left the book, as readers need it.
 struct ArchivedAuction {
@@ -55,6 +58,12 @@ class LiveBook {
     // The next entry is no command.
     void skip() { book_.skip(book_.last_index() + 1); }
 
+    // See AuctionBook.
+    void begin_snapshot() { book_.begin_snapshot(); }
+    std::optional<Pieces> continue_snapshot(std::size_t step_bytes) {
+        return book_.continue_snapshot(step_bytes);
+    }
+
     const AuctionBook& book() const { return book_; }
     // The auction in the book, or the one that was last read from the archive. Null when there is
     // none. Valid until the next call of apply() or keep_archived().
@@ -62,6 +71,8 @@ class LiveBook {
     // Likewise, but valid as long as the caller keeps it. Later commands change the document. If
     // the auction is over, this call may render it.
     std::shared_ptr<const AuctionDocument> document(AuctionId id) const;
+    // A document with the versions that the outcome names, which may be from before this start.
+    std::shared_ptr<const AuctionDocument> document(const Outcome& outcome) const;
 
     // Keeps an auction that was read from the archive, and forgets the one that was kept longest if
     // there are more than limits::archived_in_memory. The state is that of a LeftAuction. Throws
@@ -74,7 +85,8 @@ class LiveBook {
     const SearchText& search_text(const Auction& auction) const;
     const SettlementIndex& settlements() const { return settlements_; }
     // The auctions after this number as JSON, see BookPage.
-    std::string page(const std::string& log_id, std::uint64_t after, bool with_all_bids) const;
+    enum class PageBids : std::uint8_t { last, all, packed };
+    std::string page(const std::string& log_id, std::uint64_t after, PageBids form) const;
     // The receipt of this entry; null when it has none, or limits::receipts_kept are newer. Valid
     // until the next apply() or restored snapshot.
     const Receipt* receipt(std::uint64_t index) const;
@@ -85,7 +97,7 @@ class LiveBook {
     void forget_ended(AuctionId id);
 
     AuctionBook book_;
-    // Of auctions that are open or have many bids, and of the others the newest ones.
+    // Of auctions that are open, and of the others the newest ones.
     std::unordered_map<AuctionId, std::shared_ptr<AuctionDocument>> documents_;
     mutable std::deque<std::shared_ptr<const AuctionDocument>> ended_;
     std::deque<std::shared_ptr<const ArchivedAuction>> archived_;

@@ -44,11 +44,11 @@ std::string decoded(std::string_view json_string) {
 // The bidders of the latest bids, each once, the latest first.
 std::vector<std::string> latest_bidders(const AuctionDocument& auction) {
     std::vector<std::string> names;
-    std::unordered_set<std::string_view> seen;
+    std::unordered_set<std::string> seen;
     const std::uint32_t bids = auction.current().bid_count;
     const std::uint32_t oldest = bids - std::min(bids, limits::max_bids_searched_for_losers);
     for (std::uint32_t after = bids; after > oldest; --after) {
-        const std::string_view bidder = auction.highest_bidder_json(after);
+        const std::string bidder = auction.highest_bidder_json(after);
         if (!seen.insert(bidder).second) continue;
         std::string name = decoded(bidder);
         if (name.empty()) continue;  // no bidder, after a retraction

@@ -3,8 +3,10 @@
 #include <deque>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "common/limits.h"
+#include "common/storage/compression.h"
 #include "consensus/raft/raft_storage.h"
 
 namespace gavel::raft::testing {
@@ -23,6 +25,20 @@ class FakeStorage : public RaftStorage {
         snapshot = meta;
         snapshot_data = std::move(data);
         return result;
+    }
+    Result add_snapshot_rows(const std::vector<std::string>& compressed,
+                             std::vector<std::uint64_t>& ids) override {
+        for (const std::string& row : compressed) {
+            ids.push_back(rows.size());
+            rows.push_back(row);
+        }
+        return Result::durable;
+    }
+    Result save_snapshot_rows(const SnapshotMeta& meta,
+                              const std::vector<SnapshotRow>& listed) override {
+        std::string data;
+        for (const SnapshotRow& row : listed) data += decompress(rows.at(row.id), row.size_bytes);
+        return save_snapshot(meta, std::move(data));
     }
     std::string read_snapshot(Index last_index, std::uint64_t offset,
                               std::uint64_t bytes) override {
@@ -54,6 +70,7 @@ class FakeStorage : public RaftStorage {
     std::size_t saved_entries = 0;
     SnapshotMeta snapshot;
     std::string snapshot_data;
+    std::vector<std::string> rows;  // by id
     Index dropped_before = 0;
 
   private:

@@ -44,7 +44,7 @@ void CommandList::make_snapshot(std::uint64_t index, SnapshotMade made) {
     if (index != last_index_) return made(std::nullopt);
     ByteWriter out;
     for (const auto& command : commands_) out.text(command);
-    made(out.take());
+    made(Pieces{Payload(out.take())});
 }
 
 // Calls the handler of the other node, with a delay each way, unless the connection is cut.

@@ -177,6 +177,7 @@ TEST_CASE("a snapshot that does not fit on the disk is tried again after the nex
     d.storage.results = {Result::durable, Result::full};  // the entry, then the snapshot
     REQUIRE(d.driver->append({"x"}).error == AppendError::none);
     d.settle();
+    d.background.run_all();  // it looks for rows that the snapshot has left behind
     CHECK(d.storage.snapshot.last.index == 0);
     for (int i = 0; i < 10; ++i) {
         REQUIRE(d.driver->append({"x"}).error == AppendError::none);
@@ -207,7 +208,10 @@ TEST_CASE("a long log is replayed while the loop runs, and waits for the room of
     d.machine.is_full = false;
     d.scheduler.advance_ms(1'000);
     CHECK(d.machine.commands().size() == entries);
-    d.disk.run_all();
+    for (int step = 0; step < 100 && d.storage.snapshot.last.index == 0; ++step) {
+        d.background.run_all();
+        d.settle();
+    }
     CHECK(d.storage.snapshot.last == LogPosition{200'000, 1});  // for an interrupted replay
     d.lead();
 }

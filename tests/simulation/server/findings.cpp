@@ -75,6 +75,7 @@ constexpr struct {
     {"snapshots_lack_images", 4},
     {"records_lack_donors", 1},
     {"winners_keep_debts", 21},
+    {"keys_on_disk_are_new", 1},
     {"batches_ignore_addresses", 1},
     {"records_stay_in_memory", 1},
     {"deleted_keep_records", 1},
@@ -138,6 +139,7 @@ bool breaks(PlantedBug bug, Check check) {
                    check == Check::equal_books || check == Check::real_time_order;
         case PlantedBug::refused_but_applied: return check == Check::refusals_are_final;
         case PlantedBug::changed_key:
+        case PlantedBug::keys_on_disk_are_new:
             return check == Check::writes_take_effect || check == Check::first_outcome ||
                    check == Check::refusals_are_final;
         case PlantedBug::dropped_condition: return check == Check::conditions_hold;

@@ -76,7 +76,8 @@ enum class PlantedBug : std::uint8_t {
     snapshots_lack_credentials,  // accounts_are_kept, equal_books or progress
     snapshots_lack_images,       // equal_books
     records_lack_donors,         // records_are_whole
-    winners_keep_debts,  // after another bidder has accepted: accounts_are_kept, limits_hold
+    winners_keep_debts,    // after another bidder has accepted: accounts_are_kept, limits_hold
+    keys_on_disk_are_new,  // first_outcome, writes_take_effect or refusals_are_final
     // In people and mails:
     batches_ignore_addresses,  // two sign-ups of one address share a batch: one_account_for_address
     records_stay_in_memory,    // records are acknowledged without a write: people_are_kept

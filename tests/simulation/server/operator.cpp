@@ -31,6 +31,17 @@ void Operator::begin() {
     });
 }
 
+void Operator::set_key_batch(std::int64_t keys) {
+    if (world_.is_over()) return;
+    ServiceRequest request{
+        "PUT", "/settings/key_batch", json_text(json{{"value", std::to_string(keys)}}), {}, ""};
+    world_.send(world_.auction_nodes().front(), std::move(request),
+                [this, keys](const ServiceResult& result) {
+                    if (result.ok() && result.response.status == 200) return;
+                    after_s(1, [this, keys] { set_key_batch(keys); });
+                });
+}
+
 void Operator::extend_auctions() {
     if (world_.is_over()) return;
     const auto& nodes = world_.auction_nodes();

@@ -20,6 +20,8 @@ class Operator {
     void begin();
     // Repeats the request until it has an answer, and then once more.
     void extend_auctions();
+    // Lets idempotency keys leave the book so many at a time. Repeats that until it is accepted.
+    void set_key_batch(std::int64_t keys);
     // Uploads the images of lots, one after the other.
     void upload_images();
     // Offers lots to the next bidders, accepts most offers for them, and marks other lots as paid.

@@ -313,6 +313,10 @@ std::optional<Finding> World::run() {
         organiser_.begin();
         treasurer_.begin();
     }
+    if (bug_ == PlantedBug::keys_on_disk_are_new ||
+        (bug_ == PlantedBug::none && queue_.random(4) > 0)) {
+        operator_.set_key_batch(queue_.between(1, 8));
+    }
     script_.at(second_us, [this] { operator_.upload_images(); });
     script_.at(5 * second_us, [this] { operator_.settle_lots(); });
     script_.at(8 * second_us, [this] { next_fault(); });

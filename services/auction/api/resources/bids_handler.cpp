@@ -106,8 +106,7 @@ class BidsHandler : public JSONRequestHandler {
         submitter_.submit(
             request, std::move(bids),
             [this, items, lean = request.prefers_minimal()](const Outcome& outcome) {
-                return bulk_answer_for(house_.scheduler(),
-                                       house_.live().document(outcome.auction_id), outcome,
+                return bulk_answer_for(house_.scheduler(), house_.live().document(outcome), outcome,
                                        std::move(*items), lean);
             },
             respond);

@@ -168,7 +168,12 @@ class LogHandler : public JSONRequestHandler {
         const LiveBook& live = house_.live();
         if (live.book().last_index() <= limits::short_feed_entries) return no_content();
         const auto after = request.query_number("after", any_index).value_or(0);
-        std::string page = live.page(house_.log_id(), after, request.query("bids") != "last");
+        using Bids = LiveBook::PageBids;
+        const auto bids = request.query("bids");
+        std::string page = live.page(house_.log_id(), after,
+                                     bids == "last"     ? Bids::last
+                                     : bids == "packed" ? Bids::packed
+                                                        : Bids::all);
         page.pop_back();  // the object gets another member
         append_generations(page, live.book().generations());
         return JSONResponse::rendered(200, std::move(page) + '}');

@@ -10,6 +10,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "common/base/append_only.h"
 #include "common/base/bytes.h"
 #include "common/base/crypto.h"
 #include "common/base/money.h"
@@ -81,8 +82,13 @@ class Encoder : public ByteWriter {
     const std::uint8_t version;
     // For fingerprints: 5 and 5.0 have the same bytes.
     bool ignores_notation = false;
+    // The result is take_pieces(), and not take().
+    bool keeps_pieces = false;
 
     explicit Encoder(std::uint8_t of_version) : version(of_version) {}
+    // Appends to these bytes.
+    Encoder(std::uint8_t of_version, std::string before)
+        : ByteWriter(std::move(before)), version(of_version) {}
 
     template <class... T>
     void operator()(const T&... values) {
@@ -98,6 +104,25 @@ class Encoder : public ByteWriter {
     void numbered(const Field&... all) {
         (write_numbered(all), ...);
         if (version >= first_version_of<Field...>()) u8(0);
+    }
+    // Bytes that other owners keep, too. With `keeps_pieces`, long ones are not copied.
+    void share(const Payload& piece) {
+        constexpr std::size_t least_shared_bytes = 1024;
+        if (!keeps_pieces || piece.size() < least_shared_bytes) return raw(piece.view());
+        end_piece();
+        pieces_.push_back(piece);
+    }
+    // REQUIRES: keeps_pieces
+    void end_piece() {
+        ended_bytes_ += bytes().size();
+        if (!bytes().empty()) pieces_.emplace_back(take());
+    }
+    // The number of all bytes that were written and not shared.
+    std::size_t own_bytes() const { return ended_bytes_ + bytes().size(); }
+    // All that was written. REQUIRES: keeps_pieces
+    Pieces take_pieces() {
+        end_piece();
+        return std::exchange(pieces_, {});
     }
     // Notes that the bytes have something that older versions cannot read.
     void need(std::uint8_t first_version) { needed_ = std::max(needed_, first_version); }
@@ -117,6 +142,16 @@ class Encoder : public ByteWriter {
     }
     void write(const Money& money) {
         (*this)(money.units, ignores_notation ? Money::Notation::decimal : money.notation);
+    }
+    // These two have the bytes of a string.
+    void write(const Payload& bytes) {
+        u32(static_cast<std::uint32_t>(bytes.size()));
+        share(bytes);
+    }
+    void write(const AppendText& text) {
+        u32(static_cast<std::uint32_t>(text.size()));
+        text.each_full_piece([this](const Payload& piece) { share(piece); });
+        raw(text.last_piece());
     }
     template <class T>
     void write(const T& value) {
@@ -147,6 +182,8 @@ class Encoder : public ByteWriter {
     }
 
     std::uint8_t needed_ = 0;
+    Pieces pieces_;  // before bytes()
+    std::size_t ended_bytes_ = 0;
 };
 
 // Throws MalformedBytes for bytes that Encoder cannot have written. Borrows the bytes.
@@ -208,6 +245,8 @@ class Decoder : public ByteReader {
                     money.notation <= Money::Notation::decimal,
                 "an amount is out of range");
     }
+    void read(Payload& bytes) { bytes = Payload(text()); }
+    void read(AppendText& value) { value = AppendText(text()); }
     template <class T>
     void read(T& value) {
         if constexpr (std::same_as<T, bool>) {

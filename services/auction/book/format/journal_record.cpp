@@ -75,9 +75,69 @@ bool follows_from_bid(const Auction& auction, const JournalAct& act) {
                           act.bid_count == auction.journal.last_bid_count + 1;
     if (!is_plain) return false;
     const Bid bid = auction.bids[act.bid_count - 1];
-    return bid == Bid{placed->bidder, placed->amount, act.time_us} &&
-           bid.amount.notation == placed->amount.notation;
+    return bid.bidder == placed->bidder && bid.amount == placed->amount &&
+           bid.time_us == act.time_us && bid.amount.notation == placed->amount.notation;
 }
+
+// The act of any other PlaceBid that leaves the auction open, from format 19 on: a byte with the
+// bits below, then as varints the index, the units and the length of the name, and the name. The
+// time is that of the last bid that the act has added; without one it follows as a varint.
+struct ShortOffer {
+    static constexpr unsigned mark = 0x10;
+    static constexpr unsigned added_bids = 0x03;
+    static constexpr unsigned maximum = 0x04;
+    static constexpr unsigned decimal = 0x08;
+
+    static bool begins(std::uint8_t head) { return (head & 0xf0U) == mark; }
+
+    static bool write(ByteWriter& out, const Auction& auction, const JournalAct& act) {
+        const auto* const placed = act.action ? std::get_if<PlaceBid>(&*act.action) : nullptr;
+        const std::uint32_t added = act.bid_count - auction.journal.last_bid_count;
+        const bool fits = placed != nullptr && act.entered_by.empty() &&
+                          act.status == AuctionStatus::open && added <= added_bids &&
+                          (added == 0 || auction.bids[act.bid_count - 1].time_us == act.time_us);
+        if (!fits) return false;
+        const bool is_decimal = placed->amount.notation == Money::Notation::decimal;
+        out.u8(static_cast<std::uint8_t>(mark | added | (placed->is_maximum ? maximum : 0U) |
+                                         (is_decimal ? decimal : 0U)));
+        out.varint(act.index);
+        out.varint(static_cast<std::uint64_t>(placed->amount.units));
+        out.varint(placed->bidder.size());
+        out.raw(placed->bidder);
+        if (added == 0) out.varint(static_cast<std::uint64_t>(act.time_us));
+        return true;
+    }
+
+    // `bids_before` is the number of bids before the act.
+    ShortOffer(std::uint8_t first_byte, ByteReader& in, const Auction& auction,
+               std::uint32_t bids_before)
+        : head(first_byte),
+          bid_count(bids_before + (head & added_bids)),
+          index(in.varint()),
+          units(static_cast<std::int64_t>(in.varint())),
+          bidder(in.raw(in.varint())),
+          time_us(bid_count == bids_before ? static_cast<std::int64_t>(in.varint()) : 0) {
+        if (bid_count > auction.bids.size() || units <= 0 || units > limits::max_money_units ||
+            !is_possible_time(time_us) || bidder.size() > limits::max_bidder_bytes) {
+            throw MalformedBytes("an act does not fit its auction");
+        }
+    }
+
+    JournalAct act(const Auction& auction) const {
+        const Money amount{
+            units, (head & decimal) != 0 ? Money::Notation::decimal : Money::Notation::integer};
+        return {index, (head & added_bids) == 0 ? time_us : auction.bids[bid_count - 1].time_us,
+                bid_count, AuctionStatus::open,
+                PlaceBid{auction.id, std::string(bidder), amount, (head & maximum) != 0}};
+    }
+
+    std::uint8_t head;
+    std::uint32_t bid_count;
+    std::uint64_t index;
+    std::int64_t units;
+    std::string_view bidder;
+    std::int64_t time_us;
+};
 
 void note_last(Journal& journal, const JournalAct& act) {
     journal.last_bid_count = act.bid_count;
@@ -88,8 +148,8 @@ void note_last(Journal& journal, const JournalAct& act) {
 }  // namespace
 
 // Most acts are bids, and need no more than their index. A record begins with the number of its
-// bytes, or with 0 and the whole act.
-void add_record(Auction& auction, const JournalAct& act) {
+// bytes, or is a ShortOffer, or begins with 0 and has the whole act.
+void add_record(Auction& auction, const JournalAct& act, std::uint8_t rules_version) {
     Journal& journal = auction.journal;
     std::string& records = journal.records.next_record();
     ByteWriter out(std::move(records));
@@ -98,7 +158,8 @@ void add_record(Auction& auction, const JournalAct& act) {
         const auto size = static_cast<std::size_t>(std::bit_width(act.index | 1) + 7) / 8;
         out.u8(static_cast<std::uint8_t>(size));
         out.raw({bytes.data(), size});
-    } else {
+    } else if (rules_version < Command::rules_with_packing ||
+               !ShortOffer::write(out, auction, act)) {
         out.u8(0);
         write_whole(out, act);
     }
@@ -113,6 +174,8 @@ JournalAct read_act(const Auction& auction, JournalPlace& place) {
     JournalAct act;
     if (const std::uint8_t size = in.u8(); size == 0) {
         act = read_whole(in, auction);
+    } else if (ShortOffer::begins(size)) {
+        act = ShortOffer(size, in, auction, place.bid_count).act(auction);
     } else {
         std::array<char, sizeof act.index> index{};
         if (size > index.size()) throw MalformedBytes("an act has an index that is too long");
@@ -137,17 +200,29 @@ void take_whole_records(Auction& auction, std::string_view records) {
     auction.journal.records = {};
     ByteReader in(records);
     for (std::uint32_t n = 0; n < auction.journal.acts; ++n) {
-        add_record(auction, read_whole(in, auction));
+        add_record(auction, read_whole(in, auction), Command::rules_with_short_journals);
     }
     in.expect_end();
 }
 
+// A start checks millions of acts, so this makes none of a bid. Their times are those of the bids.
 void check_journal(Auction& auction) {
     Journal& journal = auction.journal;
+    ByteReader in(journal.records.rest({}));  // a snapshot has one piece
     JournalPlace place;
-    while (place.n < journal.acts) {
-        note_last(journal, read_act(auction, place));
+    for (; place.n + 1 < journal.acts; ++place.n) {
+        if (const std::uint8_t head = in.u8(); head == 0) {
+            place.bid_count = read_whole(in, auction).bid_count;
+        } else if (ShortOffer::begins(head)) {
+            place.bid_count = ShortOffer(head, in, auction, place.bid_count).bid_count;
+        } else if (head > sizeof(JournalAct::index) || ++place.bid_count > auction.bids.size()) {
+            throw MalformedBytes("an act has no bid, or an index that is too long");
+        } else {
+            in.raw(head);
+        }
     }
+    place.bytes = journal.records.size() - in.bytes_left();
+    note_last(journal, read_act(auction, place));
     if (place.bytes != journal.records.size()) throw MalformedBytes("bytes are left over");
 }
 

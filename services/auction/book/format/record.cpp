@@ -21,7 +21,13 @@ constexpr std::size_t usual_record_bytes = 96;
 
 // Which optional parts a record has. At most one of the two keys.
 struct Parts {
-    enum : std::uint8_t { idempotency = 1, session = 2, condition = 0x40, caller = 0x80 };
+    enum : std::uint8_t {
+        idempotency = 1,
+        session = 2,
+        search = 0x20,
+        condition = 0x40,
+        caller = 0x80
+    };
 };
 
 constexpr std::uint8_t version_with_callers = 3;
@@ -510,6 +516,7 @@ void optional_parts(auto& command, auto& codec) {
     if (command.session) codec(*command.session);
     if (command.caller) codec(*command.caller);
     if (command.unchanged_since) codec(*command.unchanged_since);
+    if (command.searched_batches != 0) codec(command.searched_batches);
 }
 
 }  // namespace
@@ -520,7 +527,8 @@ std::string encode(const Command& command) {
     out.reserve(usual_record_bytes);
     const int parts =
         (command.idempotency ? Parts::idempotency : 0) | (command.session ? Parts::session : 0) |
-        (command.unchanged_since ? Parts::condition : 0) | (command.caller ? Parts::caller : 0);
+        (command.unchanged_since ? Parts::condition : 0) | (command.caller ? Parts::caller : 0) |
+        (command.searched_batches != 0 ? Parts::search : 0);
     out(record_layout, out.version, command.time_us, static_cast<std::uint8_t>(parts));
     optional_parts(command, out);
     write_action(out, command.action);
@@ -544,7 +552,7 @@ Command decode(std::string_view record) {
                "a record was made under rules that this version does not know");
     const auto parts = in.u8();
     constexpr int all_parts =
-        Parts::idempotency | Parts::session | Parts::condition | Parts::caller;
+        Parts::idempotency | Parts::session | Parts::condition | Parts::caller | Parts::search;
     constexpr int both_keys = Parts::idempotency | Parts::session;
     in.require((parts & ~all_parts) == 0 && (parts & both_keys) != both_keys,
                "a record has an unknown kind of key");
@@ -552,7 +560,12 @@ Command decode(std::string_view record) {
     if ((parts & Parts::session) != 0) command.session.emplace();
     if ((parts & Parts::caller) != 0) command.caller.emplace();
     if ((parts & Parts::condition) != 0) command.unchanged_since.emplace();
+    const bool has_search = (parts & Parts::search) != 0;
+    command.searched_batches = has_search ? 1 : 0;
     optional_parts(command, in);
+    in.require(!has_search || (command.searched_batches != 0 && command.idempotency &&
+                               in.version >= Command::rules_with_packing),
+               "a record names a search for a key, which it cannot have");
     if (command.caller) require_length(*command.caller, limits::max_bidder_bytes, in);
     in.require(!command.caller || in.version >= version_with_callers,
                "a record names its caller, which its rules do not know");

@@ -40,7 +40,7 @@ void check_rules(const Auction& auction) {
     const auto exists = [&](const auto& notes) {
         return notes.empty() || notes.back().bid_number < bid_count;
     };
-    require(exists(state->remarks) && exists(state->extensions),
+    require(exists(state->extensions),
             "the rule state of an auction names a bid that does not exist");
     require(!state->rules.dutch || state->rules.dutch->floor <= auction.starting_bid,
             "a falling price begins below its floor");
@@ -52,15 +52,56 @@ void check_rules(const Auction& auction) {
             "the price of an auction does not fit its leader");
 }
 
+// Before format 19 each bid has its fields, and the rule state a remark for each that has more.
+struct UnpackedBids {
+    struct Item {
+        Bid bid;
+        friend void fields(Is<Item> auto& item, auto& codec) {
+            codec(item.bid.bidder, item.bid.amount, item.bid.time_us);
+        }
+    };
+    struct Remark {
+        std::uint32_t bid_number = 0;
+        bool automatic = false;
+        std::string retracted_by;
+        friend void fields(Is<Remark> auto& remark, auto& codec) {
+            codec(remark.bid_number, remark.automatic, remark.retracted_by);
+        }
+    };
+
+    void write_bids(const BidList& list, Encoder& out) {
+        std::uint32_t number = 0;
+        out.list(list, [&](const Bid& bid) {
+            out(bid.bidder, bid.amount, bid.time_us);
+            if (bid.automatic || !bid.retracted_by.empty()) {
+                remarks.push_back({number, bid.automatic, bid.retracted_by});
+            }
+            ++number;
+        });
+    }
+    BidList pack(const Decoder& in) {
+        BidList list;
+        auto remark = remarks.begin();
+        for (auto& [bid] : items) {
+            in.require(bid.time_us >= 0 && bid.time_us <= limits::max_opens_at_us,
+                       "a bid has an impossible time");
+            if (remark != remarks.end() && remark->bid_number == list.size()) {
+                bid.automatic = remark->automatic;
+                bid.retracted_by = std::move(remark->retracted_by);
+                in.require(bid.automatic || !bid.retracted_by.empty(), "a remark is empty");
+                ++remark;
+            }
+            list.push_back(std::move(bid));
+        }
+        in.require(remark == remarks.end(), "the remarks of an auction do not fit its bids");
+        return list;
+    }
+
+    std::vector<Item> items;
+    std::vector<Remark> remarks;
+};
+
 }  // namespace
-
-void fields(Is<Bid> auto& bid, auto& codec) {
-    codec(bid.bidder, bid.amount, bid.time_us);
-}
-
-void fields(Is<RuleState::Remark> auto& remark, auto& codec) {
-    codec(remark.bid_number, remark.automatic, remark.retracted_by);
-}
 
 void fields(Is<RuleState::Extension> auto& extension, auto& codec) {
     codec(extension.bid_number, extension.closing_time_us);
@@ -80,26 +121,54 @@ void fields(Is<SealedBid> auto& bid, auto& codec) {
 
 // Secrets are not encrypted: a snapshot is a file of the auction service.
 template <class Codec>
-void fields(Is<RuleState> auto& state, Codec& codec) {
+void rule_state_fields(Is<RuleState> auto& state, auto& remarks, Codec& codec) {
     const auto rises = [](const auto& notes) {
         return std::adjacent_find(notes.begin(), notes.end(), [](const auto& a, const auto& b) {
                    return a.bid_number >= b.bid_number;
                }) == notes.end();
     };
     bool has_maximum = state.maximum.units != 0;
-    codec(state.rules, state.opened_us, state.first_end_us, state.remarks, state.extensions,
-          has_maximum);
+    codec(state.rules, state.opened_us, state.first_end_us);
+    if (codec.version < Command::rules_with_packing) codec(remarks);
+    codec(state.extensions, has_maximum);
     if (has_maximum) codec(state.maximum);
     codec(state.offers, state.sealed);
     require_time(state.opened_us, codec);
     require_time(state.first_end_us, codec);
-    codec.require(rises(state.remarks) && rises(state.extensions),
+    codec.require(rises(state.extensions),
                   "the rule state of an auction is not in the order of its bids");
     if constexpr (Codec::reads) {
         for (const auto& bid : state.sealed) {
             codec.require(state.sealed_of.emplace(bid.bidder, state.sealed_of.size()).second,
                           "a bidder has two sealed bids");
         }
+    }
+}
+
+template <class Codec>
+void bids_and_rule_state(Is<Auction> auto& auction, Codec& codec) {
+    const bool is_packed = codec.version >= Command::rules_with_packing;
+    UnpackedBids unpacked;
+    if constexpr (Codec::reads) {
+        if (is_packed) {
+            auction.bids = BidList::unpack(codec.text(), 0, limits::max_opens_at_us);
+        } else {
+            codec(unpacked.items);
+        }
+    } else if (is_packed) {
+        codec(auction.bids.packed());
+    } else {
+        unpacked.write_bids(auction.bids, codec);
+    }
+    bool has_rules = auction.rule_state != nullptr;
+    if (codec.version >= Layout::with_rules) codec(has_rules);
+    if constexpr (Codec::reads) {
+        if (has_rules) auction.rule_state = RuleState();
+    }
+    if (has_rules) rule_state_fields(*auction.rule_state, unpacked.remarks, codec);
+    if constexpr (Codec::reads) {
+        if (!is_packed) auction.bids = unpacked.pack(codec);
+        if (is_over(auction.status)) auction.bids.shrink_to_fit();
     }
 }
 
@@ -112,14 +181,13 @@ void journal_fields(Is<Auction> auto& auction, Codec& codec) {
     const bool is_short = codec.version >= Layout::with_short_journals;
     if constexpr (Codec::reads) {
         if (is_short) {
-            journal.records = AppendText(codec.text());
+            codec(journal.records);
             check_journal(auction);
         } else {
             take_whole_records(auction, codec.text_view());
         }
     } else if (is_short) {
-        codec.u32(static_cast<std::uint32_t>(journal.records.size()));
-        journal.records.each_piece([&](std::string_view piece) { codec.raw(piece); });
+        codec(journal.records);
     } else {
         codec.text(whole_records(auction));
     }
@@ -191,12 +259,9 @@ void fields(Is<Settlement> auto& settlement, auto& codec) {
 
 void fields(Is<Auction> auto& auction, auto& codec) {
     codec(auction.id, auction.name, auction.description, auction.starting_bid,
-          auction.duration_seconds, auction.closing_time_us, auction.status, auction.bids);
+          auction.duration_seconds, auction.closing_time_us, auction.status);
     codec.require(auction.status <= AuctionStatus::cancelled, "an auction has an unknown status");
-    if constexpr (std::decay_t<decltype(codec)>::reads) {
-        if (is_over(auction.status)) auction.bids.shrink_to_fit();
-    }
-    if (codec.version >= Layout::with_rules) codec(auction.rule_state);
+    bids_and_rule_state(auction, codec);
     if (codec.version >= Layout::with_journals) journal_fields(auction, codec);
     if (codec.version >= Layout::with_changes) codec(auction.changed_index);
     if (codec.version >= Layout::with_clock) codec(auction.ahead_us);
@@ -216,6 +281,10 @@ void fields(Is<Auction> auto& auction, auto& codec) {
     codec.require(!auction.settlement || is_over(auction.status),
                   "an auction has a settlement before its end");
     require_clock_offset(auction.ahead_us, codec);
+}
+
+void write_auction_to(Encoder& out, const Auction& auction) {
+    out(auction);
 }
 
 std::string AuctionBook::write_auction(const Auction& auction) const {
@@ -247,30 +316,58 @@ HeadsOfDay read_heads(std::string_view state) {
 namespace {
 
 // A string that grows step by step would take up to three times the memory of the snapshot.
-std::size_t usual_bytes(const std::vector<std::unique_ptr<Auction>>& auctions) {
+std::size_t usual_bytes(const std::vector<std::unique_ptr<const Auction>>& auctions) {
     constexpr std::size_t auction_bytes = 512;
-    constexpr std::size_t bid_bytes = 48;
     std::size_t bytes = 0;
-    for (const auto& auction : auctions) bytes += auction_bytes + auction->bids.size() * bid_bytes;
+    for (const auto& auction : auctions) {
+        bytes += auction_bytes + auction->bids.packed().size() + auction->journal.records.size();
+    }
     return bytes;
 }
 
 }  // namespace
 
 void AuctionBook::numbered_fields(auto& book, auto& codec) {
-    codec.numbered(field<1, 18>(book.messages_),     //
-                   field<2, 18>(book.generations_),  //
-                   field<3, 19>(book.sales_),        //
-                   field<4, 19>(book.last_invoice_number_));
+    codec.numbered(field<1, 18>(book.messages_),             //
+                   field<2, 18>(book.generations_),          //
+                   field<3, 19>(book.sales_),                //
+                   field<4, 19>(book.last_invoice_number_),  //
+                   field<5, 19>(book.keys_));
 }
 
 // Nodes of the previous version must read the snapshot as long as they can read the log.
 std::string AuctionBook::serialize() const {
     Encoder out(layout_for(rules_version_));
     out.reserve(usual_bytes(auctions_));
-    out(out.version, last_index_, time_us_, last_id_, rules_version_);
-    out.list(auctions_, [&](const auto& auction) { out(*auction); });
-    keys_.write(out);
+    write_before_auctions(out);
+    for (const auto& auction : auctions_) out(*auction);
+    write_after_auctions(out);
+    return out.take();
+}
+
+// All but the auctions is written at once.
+void AuctionBook::begin_snapshot() {
+    Encoder before(layout_for(rules_version_));
+    Encoder after(before.version);
+    before.keeps_pieces = after.keeps_pieces = true;
+    write_before_auctions(before);
+    write_after_auctions(after);
+    draft_ = std::make_unique<SnapshotDraft>(std::move(before), auctions_, after.take_pieces());
+}
+
+std::optional<Pieces> AuctionBook::continue_snapshot(std::size_t step_bytes) {
+    auto snapshot = draft_->step(step_bytes);
+    if (snapshot) draft_.reset();
+    return snapshot;
+}
+
+void AuctionBook::write_before_auctions(Encoder& out) const {
+    out(out.version, last_index_, time_us_, last_id_, rules_version_,
+        static_cast<std::uint32_t>(auctions_.size()));
+}
+
+void AuctionBook::write_after_auctions(Encoder& out) const {
+    older_keys_.write(out);
     out(sessions_);
     transactions_.write(out);
     daily_heads_.write(out);
@@ -279,7 +376,6 @@ std::string AuctionBook::serialize() const {
     if (out.version >= Layout::with_edits) out(removed_images_);
     if (out.version >= Layout::with_archive) out(created_count_, archived_images_);
     numbered_fields(*this, out);
-    return out.take();
 }
 
 AuctionBook AuctionBook::deserialize(std::string_view bytes) {
@@ -315,7 +411,7 @@ AuctionBook AuctionBook::deserialize(std::string_view bytes) {
         if (mutated("snapshots_lack_images")) auction->details = {};
         book.insert(std::move(auction));
     }
-    book.keys_.read(in);
+    book.older_keys_.read(in);
     if (in.version >= Layout::with_sessions) in(book.sessions_);
     if (in.version >= Layout::with_transactions) {
         book.transactions_.read(in, book.time_us_);

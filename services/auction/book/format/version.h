@@ -14,7 +14,8 @@ namespace gavel::auction {
 // 18: people's records, mailed links, messages, generations, clerks, makers of credentials, lots
 //     that need an account
 // 19: sales, corrections, limits for each sale and currency, offers with a price, edits of rules,
-//     soft closes that each new leader extends, fees, invoices and payments
+//     soft closes that each new leader extends, fees, invoices and payments; batches of keys,
+//     packed bids, short acts for maximums
 inline constexpr std::uint8_t format_version = 19;
 
 // Before this version, records and snapshots were numbered separately: records by the version of

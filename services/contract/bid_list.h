@@ -1,0 +1,93 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <string>
+
+#include "common/base/delta_records.h"
+#include "common/base/money.h"
+
+namespace gavel {
+
+// One public entry in the list of an auction's bids.
+struct Bid {
+    std::string bidder;  // "": nobody leads after a retraction
+    Money amount;
+    std::int64_t time_us = 0;  // in the book log time, in documents Unix time
+    bool automatic = false;    // Gavel made the bid, up to the bidder's maximum
+    // The bidder whose retracted or voided offer has led to this entry; "" for a bid.
+    std::string retracted_by = {};
+    bool operator==(const Bid&) const = default;
+};
+
+// The bids of an auction, which are only appended. Most of a server's memory is bids, so this list
+// packs a bid of an account into about 13 bytes. Snapshots and pages of the book have the same
+// bytes, and a copy shares most of them. Only the last bid, which most commands need, is there as a
+// Bid; the others are made when they are read. Thread safety: like std::vector.
+class BidList {
+  public:
+    class Iterator;
+
+    // Reads the packed() bytes of a list. Throws MalformedBytes when they are damaged, or have a
+    // time outside these limits.
+    static BidList unpack(std::string bytes, std::int64_t earliest_us = INT64_MIN,
+                          std::int64_t latest_us = INT64_MAX);
+    const AppendText& packed() const { return records_.text(); }
+
+    std::size_t size() const { return records_.size(); }
+    bool empty() const { return size() == 0; }
+    // The length of all names together.
+    std::size_t name_bytes() const { return name_bytes_; }
+    void push_back(Bid bid);
+    // The auction is over: frees the space for further bids.
+    void shrink_to_fit() { records_.shrink_to_fit(); }
+
+    // REQUIRES: number < size()
+    Bid operator[](std::size_t number) const { return number + 1 == size() ? last_ : read(number); }
+    // REQUIRES: !empty()
+    const Bid& back() const { return last_; }
+
+    Iterator begin() const;
+    Iterator end() const;
+    bool operator==(const BidList& other) const { return packed() == other.packed(); }
+
+  private:
+    Bid read(std::size_t number) const;
+
+    DeltaRecords records_;
+    std::size_t name_bytes_ = 0;
+    Bid last_;
+};
+
+class BidList::Iterator {
+  public:
+    using iterator_category = std::input_iterator_tag;
+    using value_type = Bid;
+    using difference_type = std::ptrdiff_t;
+    using pointer = void;
+    using reference = Bid;
+
+    Iterator(const BidList& list, std::size_t number) : list_(&list), number_(number) {}
+
+    Bid operator*() const { return (*list_)[number_]; }
+    Iterator& operator++() {
+        ++number_;
+        return *this;
+    }
+    Iterator operator++(int) { return {*list_, number_++}; }
+    bool operator==(const Iterator&) const = default;
+
+  private:
+    const BidList* list_;
+    std::size_t number_;
+};
+
+inline BidList::Iterator BidList::begin() const {
+    return {*this, 0};
+}
+inline BidList::Iterator BidList::end() const {
+    return {*this, size()};
+}
+
+}  // namespace gavel

@@ -1,0 +1,79 @@
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/base/delta_records.h"
+
+namespace gavel {
+
+// The values that follow from an auction's rules, after each of several successive numbers of bids.
+// A bid changes few characters of them, and only these are stored.
+class RuleHistory {
+  public:
+    struct State {
+        std::string members;  // Event::rule_state
+        std::int64_t closing_time_us = 0;
+    };
+
+    // If the state does not follow the last one, the history begins again with it.
+    void note(std::uint32_t bid_count, std::string_view members, std::int64_t closing_time_us) {
+        if (bid_count != first_ + records_.size()) {
+            records_ = {};
+            first_ = bid_count;
+        }
+        const bool is_first = DeltaRecords::begins_run(records_.size());
+        std::string_view old = is_first ? std::string_view() : last_.members;
+        std::string_view changed = members;
+        const std::size_t same_start =
+            common_length(old.begin(), old.end(), changed.begin(), changed.end());
+        old.remove_prefix(same_start);
+        changed.remove_prefix(same_start);
+        const std::size_t same_end =
+            common_length(old.rbegin(), old.rend(), changed.rbegin(), changed.rend());
+        changed.remove_suffix(same_end);
+        records_.append([&](ByteWriter& out) {
+            out.varint(same_start);
+            out.varint(old.size() - same_end);
+            out.varint(changed.size());
+            out.raw(changed);
+            out.step(is_first ? 0 : last_.closing_time_us, closing_time_us);
+        });
+        last_.members = members;
+        last_.closing_time_us = closing_time_us;
+    }
+
+    bool has(std::uint32_t bid_count) const {
+        return bid_count >= first_ && bid_count - first_ < records_.size();
+    }
+    // REQUIRES: has(bid_count)
+    State after(std::uint32_t bid_count) const {
+        if (bid_count - first_ + 1 == records_.size()) return last_;
+        State state;
+        records_.read_up_to(bid_count - first_, [&state](ByteReader& in) {
+            const std::uint64_t start = in.varint();
+            const std::uint64_t replaced = in.varint();
+            state.members.replace(start, replaced, in.raw(in.varint()));
+            state.closing_time_us = in.step(state.closing_time_us);
+        });
+        return state;
+    }
+    const State& last() const { return last_; }
+
+  private:
+    template <class At>
+    static std::size_t common_length(At begin, At end, At other_begin, At other_end) {
+        return static_cast<std::size_t>(std::mismatch(begin, end, other_begin, other_end).first -
+                                        begin);
+    }
+
+    DeltaRecords records_;
+    std::uint32_t first_ = 0;  // the number of bids of the first record
+    State last_;
+};
+
+}  // namespace gavel
