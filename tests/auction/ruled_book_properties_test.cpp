@@ -311,28 +311,32 @@ TEST_CASE(
 }
 
 TEST_CASE("a page of the book has the same bids when they are packed, also by a corrected clock") {
-    RandomHouse random(71);
-    LiveBook live;
-    for (int step = 0; step < 1'000; ++step) {
-        if (step == 500) live.apply({.action = SetClockOffset{7 * second_us, 0}});
-        live.apply(random.next(live.book()));
-    }
-    const BookPage all = parse_book_page(live.page("L", 0, LiveBook::PageBids::all));
-    const BookPage packed = parse_book_page(live.page("L", 0, LiveBook::PageBids::packed));
-    REQUIRE(packed.auctions.size() == all.auctions.size());
     std::size_t compared = 0;
-    for (std::size_t i = 0; i < all.auctions.size(); ++i) {
-        BidList expected;
-        for (const Event& one : all.auctions[i].events) {
-            if (one.type != Event::Type::bid) continue;
-            expected.push_back(
-                {one.bidder, one.amount, one.time_us, one.automatic, one.retracted_by});
+    for (std::uint64_t seed = 71; seed <= 78; ++seed) {
+        CAPTURE(seed);
+        RandomHouse random(seed);
+        LiveBook live;
+        for (int step = 0; step < 1'000; ++step) {
+            if (step == 500 && seed % 2 == 0)
+                live.apply({.action = SetClockOffset{7 * second_us, 0}});
+            live.apply(random.next(live.book()));
         }
-        if (expected.size() < 2) continue;  // its event has it
-        CHECK(packed.auctions[i].bids == expected);
-        compared += expected.size();
+        const BookPage all = parse_book_page(live.page("L", 0, LiveBook::PageBids::all));
+        const BookPage packed = parse_book_page(live.page("L", 0, LiveBook::PageBids::packed));
+        REQUIRE(packed.auctions.size() == all.auctions.size());
+        for (std::size_t i = 0; i < all.auctions.size(); ++i) {
+            BidList expected;
+            for (const Event& one : all.auctions[i].events) {
+                if (one.type != Event::Type::bid) continue;
+                expected.push_back(
+                    {one.bidder, one.amount, one.time_us, one.automatic, one.retracted_by});
+            }
+            if (expected.size() < 2) continue;  // its event has it
+            CHECK(packed.auctions[i].bids == expected);
+            compared += expected.size();
+        }
     }
-    CHECK(compared > 50);
+    CHECK(compared > 100);
 }
 
 TEST_CASE("a damaged snapshot with rules is refused, or is another valid book") {

@@ -8,7 +8,6 @@ from harness.raft_test import RaftTest
 from harness.waiting import wait_for
 
 LOT = {"name": "Lamp", "starting_bid": 1, "proxy": True, "increments": 1}
-SMALL_BATCHES = ("PUT", "/settings/key_batch", {"value": "50"}, CLUSTER)
 
 
 def bid(lot, number):
@@ -25,7 +24,9 @@ def essence(answer):
 class OldKeys(RaftTest):
     def place_bids(self, client, count):
         """Returns the lot and the first responses of some bids, by their numbers."""
-        self.assert_answer(client.request(*SMALL_BATCHES), 200)
+        for value, status in (("0", 400), ("50", 200)):
+            self.assert_answer(
+                client.request("PUT", "/settings/key_batch", {"value": value}, CLUSTER), status)
         lot = client.request("POST", "/auctions", LOT).json["auction"]["id"]
         answers = [essence(client.request(*bid(lot, number))) for number in range(count)]
         self.assertEqual({status for status, _, _ in answers}, {200})

@@ -30,9 +30,9 @@ template <class Visit>
 void KeyIndex::each_mark(const Batch& batch, Visit visit) {
     const std::string_view marks = batch.marks.view();
     for (std::size_t at = 0; at < marks.size(); at += mark_bytes) {
-        std::uint64_t mark = 0;
-        std::memcpy(&mark, marks.data() + at, mark_bytes);
-        visit(mark);
+        std::uint32_t low = 0;
+        std::memcpy(&low, marks.data() + at, sizeof low);
+        visit(std::uint64_t{static_cast<unsigned char>(marks[at + sizeof low])} << 32 | low);
     }
 }
 
@@ -106,11 +106,25 @@ void KeyIndex::fill_buckets() {
     }
     buckets_.resize(bucket_count);
     for (std::size_t i = 0; i < bucket_count; ++i) buckets_[i].reserve(sizes[i] + sizes[i] / 8);
+    // In the order of the marks, each slot would miss the CPU's cache. So they wait in groups of
+    // neighbouring buckets.
+    constexpr std::size_t group_buckets = 256;
+    constexpr std::size_t group_slots = 8'192;
+    std::vector<std::vector<std::pair<std::uint32_t, std::uint32_t>>> groups(bucket_count /
+                                                                             group_buckets);
+    const auto distribute = [this](auto& group) {
+        for (const auto& [bucket, slot] : group) buckets_[bucket].push_back(slot);
+        group.clear();
+    };
     for (std::size_t place = 0; place < batches_.size(); ++place) {
         each_mark(batches_[place], [&](std::uint64_t mark) {
-            buckets_[mark % bucket_count].push_back(slot_of(mark, first_ + place));
+            const auto bucket = static_cast<std::uint32_t>(mark % bucket_count);
+            auto& group = groups[bucket / group_buckets];
+            group.emplace_back(bucket, slot_of(mark, first_ + place));
+            if (group.size() == group_slots) distribute(group);
         });
     }
+    for (auto& group : groups) distribute(group);
 }
 
 }  // namespace gavel::auction

@@ -33,7 +33,8 @@ struct KeyEntry {
 
 // Half of a SHA-256: nobody can make a key that counts as another sender's.
 KeyHash key_hash(const IdempotencyKey& key) {
-    const Digest digest = sha256_of({key.scope, std::string_view("", 1), key.key});
+    constexpr char between = '\0';
+    const Digest digest = sha256_of({key.scope, std::string_view(&between, 1), key.key});
     KeyHash hash{};
     std::memcpy(hash.data(), digest.data(), sizeof hash);
     return hash;

@@ -270,8 +270,10 @@ std::shared_ptr<const AuctionDocument> LiveBook::document(AuctionId id) const {
 std::shared_ptr<const AuctionDocument> LiveBook::document(const Outcome& outcome) const {
     auto known = document(outcome.auction_id);
     BidCounts counts{outcome.bid_count, outcome.bid_count};
-    if (!outcome.bids.empty())
-        counts = {outcome.bids.front().bid_count, outcome.bids.back().bid_count};
+    for (const BidOutcome& bid : outcome.bids) {
+        counts.least = std::min<std::size_t>(counts.least, bid.bid_count);
+        counts.most = std::max<std::size_t>(counts.most, bid.bid_count);
+    }
     if (known == nullptr || known->has_version(static_cast<std::uint32_t>(counts.least)))
         return known;
     return std::make_shared<AuctionDocument>(

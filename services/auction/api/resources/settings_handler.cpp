@@ -48,6 +48,12 @@ class SettingsHandler : public JSONRequestHandler {
             throw bad_request("value must be a number of days, from 1 to " +
                               std::to_string(limits::max_archive_days));
         }
+        const auto keys = parse_number<std::size_t>(change.value);
+        if (change.name == SettingsTable::key_batch_setting &&
+            (!keys || *keys < 1 || *keys > limits::key_batch_keys)) {
+            throw bad_request("value must be a number of keys, from 1 to " +
+                              std::to_string(limits::key_batch_keys));
+        }
         if (change.name.size() > limits::max_setting_name_bytes ||
             change.value.size() > limits::max_setting_value_bytes) {
             throw bad_request("the setting is too long");
