@@ -38,8 +38,8 @@ def is_proof(exchange):
 
 
 def with_certain_attempts(response):
-    """A notifier that begins without its database attempts the oldest deliveries, several at a time,
-    until five failures pause the webhook. How many more were under way by then is chance."""
+    """A notifier that begins without its database attempts the oldest deliveries, several at a
+    time, until five failures pause the webhook. How many more were under way by then is chance."""
     deliveries = response.get("json", {}).get("deliveries")
     if not deliveries:
         return response

@@ -78,7 +78,8 @@ class OldKeys(RaftTest):
         leader.kill()
         for node in cluster.others(leader):
             if cluster.wait_leader() is not node:
-                moved = cluster.wait_leader().call("POST", "/raft/transfer_leadership", {"target": node.id})
+                moved = cluster.wait_leader().call("POST", "/raft/transfer_leadership",
+                                                   {"target": node.id})
                 self.assertLess(moved.status, 300, moved)
                 wait_for(lambda: cluster.leader_now() is node, 20, "the other node leads")
             with node.client() as client:
