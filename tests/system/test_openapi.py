@@ -393,8 +393,17 @@ class OpenAPI(SystemTest):
         self.walk("POST", "/api/mails/test", 200, {"email": "desk@example.org"})
         self.walk("GET", "/api/mails/server", 200)
         self.walk("PATCH", "/api/outbox", 200, {"status": "on"})
+        # Only a mail with an address stays in the outbox: the server of this test is down.
+        [winner] = people(self.gavel, 1)
+        self.walk("PUT", "/api/accounts/{account}/email", 204, {"email": "winner@example.org"},
+                  account=winner.number)
+        lot = f"/api/auctions/{self.gavel.create()['id']}"
+        self.assert_answer(self.ask("POST", lot + "/bid", {"bidder": winner.name, "amount": 60}), 200)
+        self.assert_answer(self.ask("POST", lot + "/close", {}), 200)
+        wait_for(lambda: any(mail["account"] == winner.number
+                             for mail in self.walk("GET", "/api/outbox", 200).json["mails"]),
+                 10, "the winner's mail waits")
         self.walk("POST", "/api/outbox/retry", 200)
-        self.walk("GET", "/api/outbox", 200)
 
     def walk_accounts(self) -> None:
         key = self.walk("GET", "/api/push", 200).json["public_key"]
