@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """scripts/lint finds planted errors, in a small repository with this tree's scripts."""
 
+import os
 import shutil
 import subprocess
 import sys
@@ -85,7 +86,8 @@ class Lint(unittest.TestCase):
 
     def lint(self, *arguments):
         done = subprocess.run(["scripts/lint", *arguments], cwd=self.tree, text=True, check=False,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              env={**os.environ, "XDG_CACHE_HOME": str(self.folder / "cache")})
         return done.returncode, done.stdout
 
     def test_clean_new_files_pass_although_they_use_faulty_exempt_ones(self):
@@ -110,6 +112,33 @@ class Lint(unittest.TestCase):
                             f"{path}: no {error} in\n{output}")
         for check in ("eslint", "tsc", "flake8", "mypy", "clang-tidy on new files"):
             self.assertIn(f"lint: failed: {check}", lines)
+
+    def test_a_file_that_has_passed_is_checked_again_when_an_input_changes(self):
+        def records():
+            return [(one, one.stat().st_ino) for one in self.folder.glob("cache/gavel/*/*")]
+
+        clean = {"common/count.h": "#pragma once\n\nconstexpr int count = 1;\n",
+                 "common/sum.cpp": '#include "common/count.h"\n\nint sum = count;\n',
+                 ".clang-tidy": (ROOT / ".clang-tidy").read_text(), "CMakeLists.txt": PROJECT}
+        self.write(clean)
+        self.assertEqual(self.lint("common/sum.cpp")[0], 0)
+        first = records()
+        self.assertEqual(len(first), 1)
+        self.assertEqual(self.lint("common/sum.cpp")[0], 0)
+        self.assertEqual(records(), first, "the second run needs no clang-tidy")
+        for path, text, error in (
+                ("common/sum.cpp", "typedef int Sum;\n", "modernize-use-using"),
+                ("common/count.h", clean["common/count.h"] + "typedef int Count;\n",
+                 "modernize-use-using"),
+                (".clang-tidy", "Checks: cppcoreguidelines-avoid-*\nWarningsAsErrors: '*'\n",
+                 "avoid-non-const-global-variables"),
+                ("CMakeLists.txt", PROJECT + "target_compile_options(planted PRIVATE -Dsum=1)\n",
+                 "clang-diagnostic-error")):
+            with self.subTest(path):
+                self.write({**clean, path: text})
+                status, output = self.lint("common/sum.cpp")
+                self.assertEqual(status, 1, output)
+                self.assertIn(error, output)
 
     def test_a_moved_file_stays_exempt_once_the_list_is_updated(self):
         self.git("mv", "evaluation/old.py", "evaluation/moved.py")
