@@ -47,6 +47,7 @@ export function scenarios({ launch = () => GavelProcess.launch() } = {}) {
       assert.deepEqual(dashboard.problems, []);
       passed = true;
     } catch (error) {
+      for (const problem of dashboard.problems) console.error(`page of the ${name}: ${problem}`);
       console.error(`screenshot of the ${name}: ${await dashboard.photograph(name)}`);
       throw error;
     } finally {
