@@ -14,7 +14,7 @@ function(gavel_fuzz_target name)
   add_dependencies(fuzz_targets ${target})
   if(GAVEL_SANITIZE MATCHES "address")
     add_dependencies(unit_tests ${target})
-    # The seed makes it the same every time; the kept inputs come first.
+    # The kept inputs come first. The search differs between runs, also with one seed.
     add_test(NAME ${target}
       COMMAND ${target} -seed=1 -max_total_time=5 -print_final_stats=0 -verbosity=0
               -dict=${CMAKE_CURRENT_SOURCE_DIR}/${name}.dict
