@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "common/http/compression.h"
 #include "services/contract/limits.h"
 #include "tests/gateway/fake_sink.h"
 #include "tests/gateway/feed.h"
@@ -88,8 +89,9 @@ TEST_CASE("a stream begins with a snapshot, which has the id of the last event")
 struct GzipReader {
     std::shared_ptr<FakeSink> sink = std::make_shared<FakeSink>();
 
-    explicit GzipReader(Streaming& s, const std::string& last_event = "") {
-        s.hub->subscribe(sink, {}, StreamEventId::parse(last_event), nullptr, true);
+    explicit GzipReader(Streaming& s, const std::string& last_event = "",
+                        const StreamShape& shape = {}) {
+        s.hub->subscribe(sink, shape, StreamEventId::parse(last_event), nullptr, true);
     }
     std::vector<Frame> frames() const {
         FakeSink decoded;
@@ -112,6 +114,32 @@ TEST_CASE("a compressed stream has the same events") {
     CHECK(reader.frames() == frames);
     CHECK(returning.frames().size() == 6);
     CHECK(returning.frames().back() == frames.back());
+}
+
+TEST_CASE("many events are compressed once for all subscribers of a shape, in any order") {
+    Streaming s;
+    s.add_events();
+    const StreamShape lean{.without_bids = true, .auction_id = {}};
+    const auto plain = s.subscribe("L-6.1", lean);
+    const GzipReader first(s, "L-6.1", lean);
+    for (std::uint64_t quiet = 2; quiet < 100; ++quiet) {
+        s.subscribe("L-6.1", {.without_bids = true, .auction_id = quiet});
+    }
+    const GzipReader of_one_lot(s, "L-6.1", {.without_bids = true, .auction_id = 1});
+    const GzipReader last(s, "L-6.1", lean);
+    std::vector<Event> bids;
+    for (int index = 7; index <= 200; ++index) bids.push_back(bid(index, 1, "ann", 100 + index));
+    s.apply(page("L", 200, bids));
+
+    const auto& sent = first.sink->pieces.back();
+    CHECK(sent == last.sink->pieces.back());
+    CHECK(sent->size() * 5 < plain->pieces.back()->size());
+    CHECK(sent->ends_with(gzip_event_end));
+    s.apply(page("L", 201, {bid(201, 1, "bob", 400)}));
+    const auto frames = plain->frames();
+    CHECK(frames.back().id == "L-201.1");
+    CHECK(first.frames() == frames);
+    CHECK(of_one_lot.frames() == frames);
 }
 
 TEST_CASE("a snapshot is compressed once for all who wait, and has all events before they came") {
@@ -200,6 +228,19 @@ TEST_CASE("the pause after a round depends on its time and on the bids that came
         for (const auto& sink : sinks) CHECK(sink->pieces.size() == pieces + 2);
         CHECK(sinks[0]->frames().back().id == "L-" + std::to_string(index) + ".1");
     }
+}
+
+TEST_CASE("a subscriber that has the events of a round gets newer ones only in the next round") {
+    Streaming s;
+    s.add_events();
+    const auto sink = s.subscribe("L-6.1");
+    sink->reading = false;
+    s.apply(page("L", 7, {bid(7, 1, "ann", 80)}));
+    s.view.apply(page("L", 8, {bid(8, 1, "bob", 90)}), [](bool) {});
+    sink->read_on();
+    CHECK(ids_of(sink->frames()) == std::vector<std::string>{"L-7.0", "L-7.1"});
+    s.scheduler.run_ready();
+    CHECK(ids_of(sink->frames()) == std::vector<std::string>{"L-8.0", "L-8.1"});
 }
 
 TEST_CASE("without auctions the snapshot has empty lists") {

@@ -92,7 +92,7 @@ void EventHub::subscribe(std::shared_ptr<StreamSink> sink, const StreamShape& sh
     subscriber->round = round_;
     if (last_event) resume(*subscriber, *last_event);
     subscriber->sink->on_close(lifetime_.guard([this, subscriber] { remove(subscriber); }));
-    subscriber->sink->on_drain(lifetime_.guard([this, subscriber] { pump(subscriber); }));
+    subscriber->sink->on_drain(lifetime_.guard([this, subscriber] { on_drain(subscriber); }));
     const auto retry = retry_ms + ++last_subscriber_ * 7919 % retry_jitter_ms;
     Text first = retry_line(retry);
     if (is_gzip) {
@@ -218,6 +218,12 @@ void EventHub::pump(Subscribers::iterator subscriber) {
     if (in_use_ == 0) gone_.clear();
 }
 
+// Newer events wait for the next round. If each drained subscriber got them at once, all would be
+// served in every turn of a busy loop, and each step of a bid would wait for thousands of sends.
+void EventHub::on_drain(Subscribers::iterator subscriber) {
+    if (subscriber->wants_snapshot || subscriber->next_serial < round_began_at_) pump(subscriber);
+}
+
 bool EventHub::pump_once(Subscribers::iterator subscriber) {
     if (!view_.caught_up()) return false;
     if (!subscriber->wants_snapshot && subscriber->next_serial < window_.first()) {
@@ -242,11 +248,12 @@ bool EventHub::pump_once(Subscribers::iterator subscriber) {
         if (view_.index() >= subscriber->skip_through->index) subscriber->skip_through.reset();
     }
     if (subscriber->next_serial >= window_.end()) return false;
-    const auto& chunk = chunks_.from(subscriber->next_serial, subscriber->shape);
+    const auto& chunk =
+        chunks_.from(subscriber->next_serial, subscriber->shape, subscriber->is_gzip);
     subscriber->next_serial = chunk.to;
     counters_.coalesced += chunk.coalesced;
     counters_.delivered_events += chunk.events;
-    if (chunk.text != nullptr) send(subscriber, chunk.text);
+    if (chunk.text != nullptr) send_coded(subscriber, chunk.text);
     return true;
 }
 

@@ -55,8 +55,8 @@ class StreamQuota {
 // catches up as described above.
 //
 // Streams can have the content coding gzip. Snapshots are compressed once for many subscribers, on
-// another thread. The events after them are short, so they are only wrapped in the format
-// (gzip_part()): ten bytes an event, and all subscribers still share one text.
+// another thread. The events after them are independent parts (gzip_part()), so subscribers still
+// share one text. A few events are only wrapped in the format, and many are compressed.
 //
 // Events are delivered in rounds. Each turn of the event loop serves a limited number of
 // subscribers, and if there were bids during a round, a pause follows it, so that bids do not wait
@@ -130,6 +130,8 @@ class EventHub : public AuctionsView::Listener {
     void finish_round();
     // Sends everything that the subscriber has not received, until its reader is behind.
     void pump(Subscribers::iterator subscriber);
+    // Its reader has taken all bytes.
+    void on_drain(Subscribers::iterator subscriber);
     // Sends one piece. False when there is nothing to send, or the reader is behind.
     bool pump_once(Subscribers::iterator subscriber);
     void send(Subscribers::iterator subscriber, const Text& text);
@@ -159,8 +161,8 @@ class EventHub : public AuctionsView::Listener {
     std::array<Snapshot, 2> compressed_;
     std::array<bool, 2> is_compressing_{};
     std::uint64_t restarts_ = 0;
-    // The last text that was sent on gzip streams, plain and coded: the next subscriber often gets
-    // the same one.
+    // The last text of send() on gzip streams, plain and coded: the next subscriber often gets the
+    // same ping.
     Text last_plain_;
     Text last_coded_;
 

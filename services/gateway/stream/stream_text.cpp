@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "common/base/clock.h"
+#include "common/http/compression.h"
+#include "common/limits.h"
 #include "services/contract/json_reader.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"
@@ -18,6 +20,18 @@ namespace {
 // A chunk ends when it reaches one of them.
 constexpr std::size_t chunk_bytes = 256 * 1024;
 constexpr std::uint64_t chunk_events = 4'096;
+constexpr std::size_t kept_chunks = 16;
+
+// The events of a busy sale are alike, and shrink to a tenth. Events with all bids can be too long
+// to be compressed on the loop. The result ends with gzip_event_end.
+std::string gzip_events(std::string_view events, const StreamShape& shape) {
+    if (!shape.without_bids || events.size() < limits::min_gzip_bytes) {
+        return gzip_part(events, Effort::none);
+    }
+    const std::size_t last_lines = events.size() - 2;
+    return gzip_part(events.substr(0, last_lines), Effort::fast) +
+           gzip_part(events.substr(last_lines), Effort::none);
+}
 
 // The newest auctions that a snapshot may have, in order of creation, and whether there are more.
 std::pair<std::vector<const AuctionDocument*>, bool> newest_auctions(const AuctionsView& view,
@@ -60,16 +74,21 @@ std::vector<std::string> latest_bidders(const AuctionDocument& auction) {
 
 }  // namespace
 
-const StreamChunks::Chunk& StreamChunks::from(std::uint64_t from, const StreamShape& shape) {
-    Chunk& chunk = newest_[(shape.notices ? 4U : 0U) + (shape.without_bids ? 2U : 0U) +
-                           (shape.auction_id ? 1U : 0U) + (shape.sale_id ? 8U : 0U)];
-    const bool fits = chunk.to > chunk.from && chunk.from == from && chunk.shape == shape &&
-                      (chunk.full || chunk.to == window_.end());
-    if (!fits) chunk = render(from, shape);
-    return chunk;
+const StreamChunks::Chunk& StreamChunks::from(std::uint64_t from, const StreamShape& shape,
+                                              bool is_gzip) {
+    for (const Chunk& chunk : newest_) {
+        const bool fits = chunk.from == from && chunk.shape == shape && chunk.is_gzip == is_gzip &&
+                          (chunk.full || chunk.to == window_.end());
+        if (fits) return chunk;
+    }
+    // The many viewers of quiet lots must not displace a text that thousands share.
+    if (!newest_.empty() && newest_.front().text == nullptr) newest_.pop_front();
+    if (newest_.size() == kept_chunks) newest_.pop_back();
+    return newest_.emplace_front(render(from, shape, is_gzip));
 }
 
-StreamChunks::Chunk StreamChunks::render(std::uint64_t from, const StreamShape& shape) const {
+StreamChunks::Chunk StreamChunks::render(std::uint64_t from, const StreamShape& shape,
+                                         bool is_gzip) const {
     const std::uint64_t end = std::min(window_.end(), from + chunk_events);
     const auto wanted = [&](std::uint64_t serial) { return shape.has(window_.auction(serial)); };
     std::unordered_map<std::uint64_t, std::uint64_t> newest_state;  // by auction
@@ -80,6 +99,7 @@ StreamChunks::Chunk StreamChunks::render(std::uint64_t from, const StreamShape& 
     }
     Chunk chunk;
     chunk.shape = shape;
+    chunk.is_gzip = is_gzip;
     chunk.from = from;
     std::string text;
     std::uint64_t serial = from;
@@ -96,7 +116,9 @@ StreamChunks::Chunk StreamChunks::render(std::uint64_t from, const StreamShape& 
     }
     chunk.to = serial;
     chunk.full = serial < window_.end();
-    if (!text.empty()) chunk.text = std::make_shared<const std::string>(std::move(text));
+    if (text.empty()) return chunk;
+    chunk.text =
+        std::make_shared<const std::string>(is_gzip ? gzip_events(text, shape) : std::move(text));
     return chunk;
 }
 

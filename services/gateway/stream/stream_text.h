@@ -1,7 +1,7 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -32,8 +32,8 @@ struct StreamShape {
     bool operator==(const StreamShape&) const = default;
 };
 
-// Renders the window's events, once for all subscribers with the same position and shape. Not
-// thread-safe; borrows the window.
+// Renders the window's events, once for all subscribers with the same position, shape and coding.
+// Not thread-safe; borrows the window.
 //
 // With bids, a stream has every event. Without bids it has every history event, but of several
 // states of one auction in a chunk only the newest: a fast subscriber gets every state, a slow one
@@ -42,6 +42,7 @@ class StreamChunks {
   public:
     struct Chunk {
         StreamShape shape;
+        bool is_gzip = false;                     // the text is parts of a gzip stream
         std::shared_ptr<const std::string> text;  // null: no event has this shape
         std::uint64_t from = 0;                   // serials of the window: [from, to)
         std::uint64_t to = 0;
@@ -54,17 +55,15 @@ class StreamChunks {
 
     // The events from this serial on, as many as are sent at once. Valid until the next call.
     // REQUIRES: window.first() <= from < window.end()
-    const Chunk& from(std::uint64_t from, const StreamShape& shape);
+    const Chunk& from(std::uint64_t from, const StreamShape& shape, bool is_gzip);
     // The window was emptied.
-    void clear() { newest_ = {}; }
+    void clear() { newest_.clear(); }
 
   private:
-    Chunk render(std::uint64_t from, const StreamShape& shape) const;
+    Chunk render(std::uint64_t from, const StreamShape& shape, bool is_gzip) const;
 
     const StreamWindow& window_;
-    // One of each kind: with or without bids, with or without notices, of all auctions, one, or a
-    // sale.
-    std::array<Chunk, 16> newest_;
+    std::deque<Chunk> newest_;  // the newest first
 };
 
 // The first event of a stream, without its end: the newest auctions in order of creation and the
