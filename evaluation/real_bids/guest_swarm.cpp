@@ -1,18 +1,22 @@
 // The guests of a sale: each has an event stream, and they outbid each other at a fixed rate.
 
+#include <zlib.h>
+
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cmath>
-#include <cstring>
 #include <future>
 #include <map>
 #include <memory>
 #include <stdexcept>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/http/compression.h"
 #include "evaluation/load.h"
 #include "evaluation/real_bids/bid_requests.h"
 
@@ -72,18 +76,69 @@ double unix_seconds() {
     return std::chrono::duration<double>(now).count();
 }
 
-// One guest's event stream. All streams together carry gigabytes, so a guest searches the bytes for
-// its own name without parsing them, and drops them while it has no bid that could be outbid.
+// The text of some gzip_part(), up to the first damage.
+std::string text_of_parts(std::string parts) {
+    z_stream stream{};
+    if (inflateInit2(&stream, -MAX_WBITS) != Z_OK) throw std::bad_alloc();
+    stream.next_in = reinterpret_cast<Bytef*>(parts.data());
+    stream.avail_in = static_cast<uInt>(parts.size());
+    std::string text;
+    std::array<char, 16'384> buffer{};
+    for (int status = Z_OK; status == Z_OK;) {
+        stream.next_out = reinterpret_cast<Bytef*>(buffer.data());
+        stream.avail_out = buffer.size();
+        status = inflate(&stream, Z_SYNC_FLUSH);
+        text.append(buffer.data(), buffer.size() - stream.avail_out);
+    }
+    inflateEnd(&stream);
+    return text;
+}
+
+// Reads the notices in the pieces of gzip streams. Decompressed, all streams together carry
+// gigabytes, but hundreds of guests get the same piece, and it is read once.
+class NoticeReader {
+  public:
+    const std::vector<Outbid>& outbids_in(const std::string& piece) {
+        const auto [found, is_new] = pieces_.try_emplace(piece);
+        if (is_new) found->second = read(text_of_parts(piece));
+        return found->second;
+    }
+
+  private:
+    static std::vector<Outbid> read(std::string_view text) {
+        constexpr std::string_view head = "event: notice\ndata: ";
+        std::vector<Outbid> outbids;
+        for (auto at = text.find(head); at != std::string_view::npos; at = text.find(head, at)) {
+            at += head.size();
+            const auto notice = try_parse_json(text.substr(at, text.find('\n', at) - at));
+            if (!notice.is_object() || notice.value("kind", "") != "outbid") continue;
+            outbids.emplace_back(notice.at("recipient").get<std::string>(),
+                                 notice.at("auction_id").get<std::string>(),
+                                 notice.at("amount").get<double>());
+        }
+        return outbids;
+    }
+
+    std::unordered_map<std::string, std::vector<Outbid>> pieces_;
+};
+
+// What all guests share.
+struct Inbox {
+    NoticeReader reader;
+    Arrivals arrivals;
+};
+
+// One guest's event stream, in gzip as a browser asks for it. The guest drops the bytes while it
+// has no bid that could be outbid.
 class Guest : public Connection {
   public:
-    Guest(Server& server, const nlohmann::json& house, std::size_t place, Arrivals& arrivals)
+    Guest(Server& server, const nlohmann::json& house, std::size_t place, Inbox& inbox)
         : Connection(server),
           request_("GET " + house.at("stream").get<std::string>() + " HTTP/1.1\r\nHost: " +
-                   server.authority() + "\r\nAccept: text/event-stream\r\nCookie: " +
+                   server.authority() + "\r\nAccept: text/event-stream\r\n" + "Accept-Encoding: gzip\r\nCookie: " +
                    house.at("cookies").at(place).get<std::string>() + "\r\n\r\n"),
           name_(house.at("bidders").at(place).get<std::string>()),
-          mark_(R"("recipient":")" + name_ + '"'),
-          arrivals_(arrivals) {
+          inbox_(inbox) {
         set_source(first_address + static_cast<std::uint32_t>(place / guests_of_address));
         open();
         stamp_arrivals();
@@ -101,7 +156,8 @@ class Guest : public Connection {
     void on_answer(ResponseParser& answer) override {
         if (answer.state() == ResponseParser::State::head) return;
         unread_ += answer.take_body();
-        subscribed_ = unread_.find("event: snapshot") != std::string::npos;
+        subscribed_ = unread_.ends_with(gzip_event_end) &&
+                      text_of_parts(unread_.substr(gzip_head.size())).find("event: snapshot") != std::string::npos;
         if (subscribed_) {
             unread_ = std::string();
         } else if (answer.state() == ResponseParser::State::complete) {
@@ -114,57 +170,40 @@ class Guest : public Connection {
         return standing_bids_ > 0 ? Reading::raw : Reading::dropped;
     }
 
-    // The server ends a chunk of HTTP only after an event, so a line of data is never divided.
+    // After dropped bytes the first piece may lack its beginning; it then has no readable notice.
     void on_bytes(std::string_view bytes) override {
-        const auto first_end = bytes.find('\n');
-        unread_ += bytes.substr(0, first_end);
-        if (first_end == std::string_view::npos) return;
-        search(unread_);
-        const auto last_end = bytes.rfind('\n');
-        search(bytes.substr(first_end, last_end - first_end));
-        unread_ = bytes.substr(last_end);
-    }
-
-    void search(std::string_view lines) {
-        while (const void* found =
-                   ::memmem(lines.data(), lines.size(), mark_.data(), mark_.size())) {
-            const auto at =
-                static_cast<std::size_t>(static_cast<const char*>(found) - lines.data());
-            const std::size_t begin = std::min(lines.rfind('{', at), at);
-            const std::size_t end = std::min(lines.find('\n', at), lines.size());
-            take_notice(try_parse_json(lines.substr(begin, end - begin)));
-            lines.remove_prefix(end);
+        unread_ += bytes;
+        for (std::size_t end = 0; (end = unread_.find(gzip_event_end)) != std::string::npos;) {
+            end += gzip_event_end.size();
+            for (const Outbid& outbid : inbox_.reader.outbids_in(unread_.substr(0, end))) {
+                if (std::get<0>(outbid) != name_) continue;
+                if (inbox_.arrivals.try_emplace(outbid, arrived_ns()).second) --standing_bids_;
+            }
+            unread_.erase(0, end);
         }
-    }
-
-    void take_notice(const nlohmann::json& notice) {
-        if (!notice.is_object() || notice.value("kind", "") != "outbid") return;
-        const Outbid outbid{name_, notice.at("auction_id").get<std::string>(),
-                            notice.at("amount").get<double>()};
-        if (arrivals_.try_emplace(outbid, arrived_ns()).second) --standing_bids_;
+        if (reading() == Reading::dropped) unread_.clear();
     }
 
     void on_failure(const std::string& why) override { failure_ = why; }
 
     const std::string request_;
     const std::string name_;
-    const std::string mark_;
-    Arrivals& arrivals_;
+    Inbox& inbox_;
     std::atomic<std::int64_t> standing_bids_ = 0;  // bids without a notice that they are outbid
     bool subscribed_ = false;
     std::string failure_;
-    std::string unread_;  // the beginning of a line
+    std::string unread_;  // the beginning of a piece
 };
 
 using Guests = std::vector<std::unique_ptr<Guest>>;
 
-Guests subscribe(Server& server, const nlohmann::json& house, Arrivals& arrivals) {
+Guests subscribe(Server& server, const nlohmann::json& house, Inbox& inbox) {
     const std::size_t wanted = house.at("cookies").size();
     const std::int64_t limit_ns = now_ns() + subscribe_limit_ns;
     Guests guests;
     for (std::size_t ready = 0; ready < wanted;) {
         while (guests.size() < std::min(wanted, ready + opened_at_once)) {
-            guests.push_back(std::make_unique<Guest>(server, house, guests.size(), arrivals));
+            guests.push_back(std::make_unique<Guest>(server, house, guests.size(), inbox));
         }
         server.wait(now_ns() + look_ns);
         while (ready < guests.size() && guests[ready]->subscribed()) ++ready;
@@ -246,8 +285,9 @@ nlohmann::ordered_json measure(const std::string& url, const Settings& settings)
     }
     const nlohmann::json house = read_house(settings.house);
     Server server(url);
-    Arrivals arrivals;
-    const Guests guests = subscribe(server, house, arrivals);
+    Inbox inbox;
+    const Arrivals& arrivals = inbox.arrivals;
+    const Guests guests = subscribe(server, house, inbox);
     const auto starts_at = house.at("starts_at").get<double>();
     const double late_s = std::max(unix_seconds() - starts_at, 0.0);
     while (unix_seconds() < starts_at) server.wait(now_ns() + look_ns);
