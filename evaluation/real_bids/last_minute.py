@@ -107,6 +107,7 @@ def measure(bench: Bench) -> None:
         wins = {(address_of(lot["winner"]), lot["name"]) for lot in lots
                 if lot["outcome"] == "SOLD"}
         lost_mails = missing_mails(sink, wins)
+        streamed = prepared.exchange("/api/status")["stream"]["delivered_bytes"]
     if result["late_seconds"]:
         print(f"the streams were open {number(result['late_seconds'])} s too late, so the lots "
               "ended earlier in the load than planned", file=sys.stderr)
@@ -130,6 +131,8 @@ def measure(bench: Bench) -> None:
     bench.compare(f"last minute, {name}: p99 of a bid", bids["latency"]["p99_us"] / 1e3, "ms")
     bench.compare("last minute: p99 until the outbid guest has the notice",
                   result["notice_latency"]["p99_us"] / 1e3, "ms")
+    bench.compare("last minute: a guest's stream for each bid, with its snapshot",
+                  streamed / size.guests / max(bids["accepted"], 1), "bytes")
     bench.compare("last minute: lost bids, notices and winners' mails", lost, "")
     if lost or unserved or broken_streams:
         raise ServerError("something was lost, or some bids or streams failed")

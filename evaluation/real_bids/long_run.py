@@ -201,6 +201,8 @@ def run(bench: Bench, name: str, machines: Sequence[Server], full_bids: int) -> 
     counts = bid_counts(prepared)
     bench.compare(f"{name}: bids in the lots, with automatic ones", sum(counts.values()), "",
                   "accepted", whole["accepted"] + 1)
+    stored = sum(file.stat().st_size for file in server.folder.glob("*.db*"))
+    bench.compare(f"{name}: disk for each accepted bid", stored / whole["accepted"], "bytes")
 
     began = kill_and_start(server)
     ready_s = time.monotonic() - began
