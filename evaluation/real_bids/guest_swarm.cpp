@@ -134,8 +134,9 @@ class Guest : public Connection {
   public:
     Guest(Server& server, const nlohmann::json& house, std::size_t place, Inbox& inbox)
         : Connection(server),
-          request_("GET " + house.at("stream").get<std::string>() + " HTTP/1.1\r\nHost: " +
-                   server.authority() + "\r\nAccept: text/event-stream\r\n" + "Accept-Encoding: gzip\r\nCookie: " +
+          request_("GET " + house.at("stream").get<std::string>() +
+                   " HTTP/1.1\r\nHost: " + server.authority() +
+                   "\r\nAccept: text/event-stream\r\nAccept-Encoding: gzip\r\nCookie: " +
                    house.at("cookies").at(place).get<std::string>() + "\r\n\r\n"),
           name_(house.at("bidders").at(place).get<std::string>()),
           inbox_(inbox) {
@@ -157,7 +158,8 @@ class Guest : public Connection {
         if (answer.state() == ResponseParser::State::head) return;
         unread_ += answer.take_body();
         subscribed_ = unread_.ends_with(gzip_event_end) &&
-                      text_of_parts(unread_.substr(gzip_head.size())).find("event: snapshot") != std::string::npos;
+                      text_of_parts(unread_.substr(gzip_head.size())).find("event: snapshot") !=
+                          std::string::npos;
         if (subscribed_) {
             unread_ = std::string();
         } else if (answer.state() == ResponseParser::State::complete) {
