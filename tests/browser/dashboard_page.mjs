@@ -193,6 +193,16 @@ export class DashboardPage {
     await this.typeBid(amount, label);
   }
 
+  // Notices close after some seconds, unless the pointer is on them. From now on each one stays,
+  // however long the next steps take.
+  async holdNotices() {
+    await this.page.locator('#notices').evaluate((root) => {
+      new MutationObserver(() => {
+        for (const notice of root.children) notice.dispatchEvent(new Event('pointerenter'));
+      }).observe(root, { childList: true });
+    });
+  }
+
   // Also answers the question that the page asks about an unusual amount.
   async typeBid(amount, label = 'Amount') {
     const field = this.sale.getByLabel(label, { exact: true });

@@ -19,6 +19,7 @@ scenario('bidders get one notice when an auction ends', async (dashboard, gavel)
   const kept = await make('To be kept', { reserve: 90 }, [['mira', 10]]);
   const others = await make('Of others', {}, [['rob', 10]]);
   await expectText(dashboard.card('To be kept').locator('.badge-standing'), 'Leading');
+  await dashboard.holdNotices();
   await gavel.closeAuction(others);
   await gavel.closeAuction(won);
   await expectText(dashboard.notices, /You won: To be won\s+You won it for \$10\.00\./);
@@ -96,6 +97,7 @@ scenario('an extension gives a notice on other views, unless a more important on
     await dashboard.bidAs('nora');
     await gavel.placeBid(id, 'nora', 6);
     await expectText(dashboard.card('Prolonged').locator('.badge-standing'), 'Leading');
+    await dashboard.holdNotices();
     await gavel.placeBid(id, 'rob', 7);
     await expectText(dashboard.notices, /^Outbid: Prolonged\s+Now \$7\.00 by rob\./);
     await dashboard.go('#/sell');
@@ -160,6 +162,7 @@ const extended = replayedLater(
   })));
 
 scenario('an extension gives one notice, and only to bidders', async (dashboard) => {
+  await dashboard.holdNotices();
   await listening(dashboard, extended);
   await expectText(dashboard.notices, /^Extended: Replayed\s+Bids are taken until /);
   await dashboard.go('#/auctions');

@@ -63,6 +63,7 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
     assert.equal(await countInSight(dashboard.bidStatus), 1);
     await expectCount(page.locator('.button-primary:visible'), 1);
     await page.evaluate(() => Object.defineProperty(document, 'hidden', { value: true }));
+    await dashboard.holdNotices();
     for (const id of ids.slice(1)) await gavel.placeBid(id, 'rob', 1_002);
     await expectText(page.locator('.notice'), /^Outbid: 4 lots\s+Vase, Cake, Lamp, Quilt\s+×$/);
     assert.equal(await countInSight(dashboard.bidButtons), await dashboard.bidButtons.count());
