@@ -239,6 +239,20 @@ class TwoPhaseCommit(AccountsTest):
         self.assert_answer(answer, 200)
 
 
+class WholeLinks(AccountsTest):
+    def test_each_kind_of_link_is_checked_and_signs_in_as_the_api_has_returned_it(self):
+        self.gavel = self.platform(environment=ACCOUNTS)
+        [operator] = people(self.gavel, 1, "operator")
+        for path, body in (("/api/me/device_link", {"state": "watched=1/2?"}),
+                           ("/api/me/recovery_link", {}), ("/api/links", {"uses": 1})):
+            with self.subTest(path):
+                made = self.gavel.call("POST", path, body, operator.headers)
+                link = {"link": made.json["link"]}
+                self.assert_answer(self.gavel.call("POST", "/api/sign_in/check", link), 204)
+                self.assert_answer(self.gavel.call("POST", "/api/sign_in", link), 201)
+                self.assert_answer(self.gavel.call("POST", "/api/sign_in/check", link), 410)
+
+
 class OpenMode(AccountsTest):
     def test_a_caller_without_a_credential_cannot_act_for_an_account(self):
         for separate in (False, True):

@@ -60,6 +60,8 @@ std::string link_with(std::string_view secret, const std::string& public_url) {
 
 std::string_view secret_in(std::string_view link) {
     constexpr const char* blanks = " \t\r\n";
+    // Links for a second device and for recovery have a query for the page in their fragment.
+    link = link.substr(0, link.find('?', link.find("#/in/")));
     link = link.substr(0, link.find_last_not_of(blanks) + 1);
     return link.substr(link.find_last_of(std::string("/") + blanks) + 1);
 }
