@@ -57,8 +57,15 @@ class JSONReader {
         return {};
     }
 
-    // A text as it is written, for those that need no escapes.
-    std::string_view unescaped_text() { return quoted(); }
+    // A text up to the next quote, for long ones that need no escapes.
+    std::string_view unescaped_text() {
+        expect('"');
+        const std::string_view rest(at_, end_);
+        const std::string_view written = rest.substr(0, rest.find('"'));
+        at_ += written.size();
+        expect('"');
+        return written;
+    }
 
     std::optional<std::string> text_or_null() {
         if (next() == '"') return text();
