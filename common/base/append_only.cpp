@@ -26,6 +26,9 @@ AppendText::AppendText(std::string text) {
 
 // Most texts are short, so the first piece reserves nothing.
 std::string& AppendText::next_record() {
+    // The usual case does not look at the full pieces, which are not in the CPU's cache.
+    const bool is_reserved = !full_.empty() && last_.capacity() <= most_piece_bytes;
+    if (is_reserved && last_.size() + usual_record_bytes <= last_.capacity()) return last_;
     const std::size_t start = full_bytes();
     if (last_.size() + usual_record_bytes <= piece_bytes_after(start)) return last_;
     if (last_.capacity() > last_.size() + usual_record_bytes) last_.shrink_to_fit();
