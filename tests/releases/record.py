@@ -44,7 +44,8 @@ from recording.folder import (BACKUP, DUMP, EXPORT, RELEASES, installed, open_fo
                               recorded_releases, write_json)
 from recording.installation import ADMIN, Installation, StoredPorts
 from recording.interface import metrics_of, whole_help
-from recording.scenario import DAY_S, KINDS, Scenario
+from recording.scenario import KINDS, Scenario
+from recording.steps import DAY_S
 from recording.webhooks import messages_of, receivers
 
 from harness.gavel_process import CLUSTER, OPERATOR

@@ -21,7 +21,8 @@ from recording.exchange import request, response_of, send
 from recording.folder import BACKUP, open_folder, read_json, recorded_releases
 from recording.installation import ADMIN
 from recording.interface import metrics_of
-from recording.scenario import DAY_S, WEBHOOK_SECRET
+from recording.scenario import WEBHOOK_SECRET
+from recording.steps import DAY_S
 from recording.webhooks import messages_of, receivers
 
 from harness import passkey

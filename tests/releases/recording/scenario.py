@@ -4,83 +4,33 @@ Add what a new release stores here. A step runs if the release's OpenAPI documen
 from __future__ import annotations
 
 import base64
-from typing import Any, Mapping
+from typing import Any
 
 from harness import passkey
 from harness.gavel_process import CLUSTER, OPERATOR
-from harness.http_client import Answer, Client
+from harness.http_client import Client
 from harness.images import image_file
 from harness.mail_server import MailServer, link_in
 from harness.waiting import wait_for
 from harness.webhook_receiver import Receiver
 
-from .exchange import Request, request, send
-from .installation import ADMIN, Installation
+from .exchange import Request, request
+from .installation import ADMIN
+from .sale_steps import SaleSteps
+from .steps import DAY_S
 
-DAY_S = 86_400
 MONTH = {"duration_seconds": 30 * DAY_S}
 PROXY = {"proxy": True, "increments": 5}
 KINDS = ["won", "outbid", "lost", "unsold", "extended"]
 WEBHOOK_SECRET = "whsec_" + base64.b64encode(b"the secret of recorded webhooks.").decode()
 GO_EXECUTE = "/auction.AuctionGateway/Execute"
+HOUSE_OF_SALES = {"time_zone": "Europe/Berlin", "language": "de", "bidder_names": "shown",
+                  "address": "1 Quay", "tax_number": "DE 123", "iban": "DE89370400440532013000",
+                  "payment_link": "https://pay.example.org/{amount}"}
 PROBLEM = {"Accept": "application/problem+json"}
 
 
-class Scenario:
-    """Writes to a running installation, and collects the requests that show the result."""
-
-    def __init__(self, gavel: Installation) -> None:
-        self.gavel = gavel
-        self.openapi = gavel.call("GET", "/openapi.json").json
-        self.lots: dict[str, str] = {}  # ids by name
-        self.repeats: list[Request] = []  # writes of the last day with an idempotency key
-        self.reads: list[Request] = []  # besides those of all_reads()
-        self.writes: list[Request] = []  # for later: their results depend on stored secrets
-        self.passkey: dict[str, Any] | None = None
-        self._keys = 0
-
-    def has(self, path: str, method: str = "post") -> bool:
-        return method in self.openapi["paths"].get(path, {})
-
-    def _has_lot_field(self, name: str) -> bool:
-        return any(name in schema.get("properties", {})
-                   for schema in self.openapi["components"]["schemas"].values())
-
-    # ---- Single requests ----
-
-    def _do(self, method: str, path: str, body: Any = None,
-            headers: Mapping[str, str] | None = None, service: str = "gateway",
-            refused: bool = False) -> Answer:
-        answer = send(self.gavel, request(method, path, body, headers, service))
-        if (answer.status >= 300) != refused:
-            raise AssertionError(f"{method} {path} {body!r:.200}: {answer}")
-        return answer
-
-    def _with_key(self, path: str, body: Any = None, headers: Mapping[str, str] | None = None,
-                  refused: bool = False) -> Answer:
-        self._keys += 1
-        headers = {**(headers or {}), "Idempotency-Key": f"recorded-{self._keys}"}
-        self.repeats.append(request("POST", path, body, headers))
-        return self._do("POST", path, body, headers, refused=refused)
-
-    def _path(self, lot: str, action: str = "") -> str:
-        return f"/api/auctions/{self.lots[lot]}" + (f"/{action}" if action else "")
-
-    def _create(self, name: str, headers: Mapping[str, str] | None = None, **fields: Any) -> None:
-        body = {"name": name, "starting_bid": 10, **fields}
-        self.lots[name] = self._with_key("/api/auctions", body, headers).json["auction"]["id"]
-
-    def _bids(self, lot: str, field: str = "amount", **amounts: float) -> None:
-        for bidder, amount in amounts.items():
-            self._with_key(self._path(lot, "bid"), {"bidder": bidder, field: amount})
-
-    def _end(self, lot: str, action: str = "close") -> None:
-        self._with_key(self._path(lot, action), None, ADMIN)
-
-    def _later(self, lot: str, action: str, body: Any = None,
-               headers: Mapping[str, str] | None = None) -> None:
-        self.writes.append(request("POST", self._path(lot, action), body, headers))
-
+class Scenario(SaleSteps):
     # ---- The first day ----
 
     def first_day(self) -> None:
@@ -98,6 +48,8 @@ class Scenario:
         self._create("old open", **PROXY, duration_seconds=60 * DAY_S)
         self._bids("old open", "max_amount", ann=70)
         self._post_event("old plain", "viewed", "at the preview")
+        if self.has("/api/sales"):
+            self._old_sale()
         self.repeats.clear()
 
     def _post_event(self, lot: str, kind: str, payload: Any) -> None:
@@ -108,6 +60,8 @@ class Scenario:
 
     def last_day(self, working: Receiver, failing: Receiver, mail: MailServer,
                  busy_bids: int) -> None:
+        if self.has("/api/sales"):  # so that most keys are in the archive
+            self._do("PUT", "/settings/key_batch", {"value": "50"}, CLUSTER, "auction_service")
         self._busy_lot(busy_bids)
         self._webhooks(working, failing)
         self._plain_lots()
@@ -119,6 +73,12 @@ class Scenario:
             self._settlement()
         if self.has("/api/accounts"):
             self._accounts(mail)
+        if self.has("/api/sales"):
+            self._sales()
+        if self.has("/api/sessions", "get"):
+            self._devices(working.url + "/push")
+        if self.has("/api/outbox", "get"):
+            self._waiting_mail(mail)
         if self.has("/api/auctions/extend"):
             self._with_key("/api/auctions/extend", {"seconds": 600}, ADMIN)
         self._fill_a_snapshot()
@@ -257,7 +217,8 @@ class Scenario:
         self.writes.append(request("PATCH", self._path("pictured"), {"category": "Art"}, ADMIN))
         self._do("PUT", "/api/house", {
             "name": "Recorded House", "terms": "As seen.", "payment": "Cash", "currency": "EUR",
-            "opening_hours": "9 to 5", "logo": small, "accent": "#336699"}, ADMIN)
+            "opening_hours": "9 to 5", "logo": small, "accent": "#336699",
+            **(HOUSE_OF_SALES if self.has("/api/sales") else {})}, ADMIN)
         self._do("PUT", "/settings/archive_after_days", {"value": "8"}, CLUSTER, "auction_service")
 
     def _settlement(self) -> None:
@@ -279,17 +240,6 @@ class Scenario:
                                    {"auctions": [self.lots["old proxy"]], "paid": True}, ADMIN))
         self.reads += [request("GET", "/api/settlement?format=csv", None, ADMIN),
                        request("GET", "/api/settlement/me?bidder=bob")]
-
-    def _sign_in(self, link: str, name: str) -> tuple[str, dict[str, str]]:
-        """The path of the account, and its cookie."""
-        answer = self._do("POST", "/api/sign_in", {"link": link, "name": name})
-        cookie = {"Cookie": answer.headers["set-cookie"].split(";")[0]}
-        self.reads.append(request("GET", "/api/me", None, cookie))
-        return f"/api/accounts/{answer.json['account']['number']}", cookie
-
-    def _card(self, role: str, limit: float | None = None) -> str:
-        body = {"count": 1, "role": role, "limit": limit}
-        return self._do("POST", "/api/accounts", body, ADMIN).json["accounts"][0]["link"]
 
     def _accounts(self, mail: MailServer) -> None:
         _, operator = self._sign_in(self._card("operator"), "Operator")
@@ -339,6 +289,41 @@ class Scenario:
         self._do("PATCH", mailed, {"messages": False}, cookie)
         self.writes.append(request("POST", "/api/sign_in", {
             "link": link_in(mail.mail_to("waiting@example.org")), "name": "Waiting"}))
+
+    def _devices(self, push_url: str) -> None:
+        """This account does not bid, so nothing is pushed."""
+        path, guest = self._sign_in(self._card("bidder"), "Two phones")
+        self._do("PATCH", path, {"language": "de"}, guest)
+        key = self._do("GET", "/api/push").json["public_key"]
+        self._do("PUT", "/api/me/push",
+                 {"endpoint": push_url, "keys": {"p256dh": key, "auth": "A" * 22}}, guest)
+        _, operator = self._sign_in(self._card("operator"), "Forgetful")
+        links = (self._do("POST", "/api/me/device_link", {}, guest),
+                 self._do("POST", "/api/me/recovery_link", {}, operator))
+        self.reads += [request("GET", "/api/push"), request("GET", "/api/sessions", None, guest)]
+        self.writes += [request("POST", "/api/sign_in", {"link": one.json["link"]})
+                        for one in links]
+
+    def _waiting_mail(self, mail: MailServer) -> None:
+        """One mail is sent, and one waits for a server that has gone."""
+        path, winner = self._sign_in(self._card("bidder"), "Winner")
+        self._do("PUT", path + "/email", {"email": "winner@example.org"}, ADMIN)
+
+        def win(lot: str) -> None:
+            self._create(lot)
+            self._with_key(self._path(lot, "bid"), {"amount": 20}, winner)
+            self._end(lot)
+
+        def waiting() -> list[dict]:
+            return self._do("GET", "/api/outbox", None, ADMIN).json["mails"]
+
+        win("mailed win")
+        mail.mail_to("winner@example.org")
+        wait_for(lambda: not waiting(), 30, "all mails are sent")
+        mail.close()
+        win("waiting win")
+        wait_for(waiting, 30, "the mail waits")
+        self.reads.append(request("GET", "/api/outbox", None, ADMIN))
 
     # ---- What is recorded ----
 
