@@ -6,7 +6,6 @@ have been built on the same release of Debian."""
 from __future__ import annotations
 
 import contextlib
-import functools
 import json
 import os
 import shutil
@@ -24,7 +23,7 @@ from servers import ServerError
 ROOT = Path(__file__).resolve().parent.parent
 BUILT_EXECUTABLE = "--from=build /gavel/build/run/gavel"
 PROXY = "services/runner/deploy/internet"  # docker-compose demands the folders of all profiles
-LOOPS_OF_A_ROUND = 5
+LOOPS_OF_A_ROUND = 6
 
 
 def compose_command() -> list[str]:
@@ -82,19 +81,30 @@ def timed_loop(url: str) -> Result:
     return {"per_second": report["settings"]["iterations"] / report["window_s"]}
 
 
-def measure(bench: Bench) -> None:
-    """Both installations run all the time. Their histories, which a loop reads, grow alike."""
-    programs = {"Gavel": bench.program}
-    if bench.baseline:
-        programs["baseline"] = bench.baseline.program
+def one_round(bench: Bench, programs: list[tuple[str, str]]) -> Iterator[tuple[str, Result]]:
+    """Fresh installations run side by side. Their histories, which a loop reads, grow alike."""
     with contextlib.ExitStack() as stack:
-        cases = {}
-        for name, program in programs.items():
+        urls = []
+        for name, program in programs:
             folder = stack.enter_context(tempfile.TemporaryDirectory(dir=bench.data))
-            cases[name] = functools.partial(timed_loop,
-                                            stack.enter_context(running(program, Path(folder))))
-        turns = [bench.in_turns(cases) for _ in range(LOOPS_OF_A_ROUND)]
-    rate = {name: median([one for turn in turns for one in turn.get(name, [])], "per_second")
-            for name in ("Gavel", "baseline")}
+            urls.append((name, stack.enter_context(running(program, Path(folder)))))
+        for _ in range(LOOPS_OF_A_ROUND):
+            urls.reverse()
+            yield from ((name, timed_loop(url)) for name, url in urls)
+
+
+def measure(bench: Bench) -> None:
+    """Equal installations differ by several percent, so each round has new ones, which start in the
+    other order."""
+    programs = [("Gavel", bench.program)]
+    if bench.baseline:
+        programs.append(("baseline", bench.baseline.program))
+    results: list[tuple[str, Result]] = []
+    for number in range(bench.rounds):
+        print(f"round {number + 1}", file=sys.stderr)
+        results += one_round(bench, programs)
+        programs.reverse()
+    rate = {wanted: median([one for name, one in results if name == wanted], "per_second")
+            for wanted in ("Gavel", "baseline")}
     bench.compare("iterations of benchmark.py in compose", rate["Gavel"], "/s",
                   "baseline" if bench.baseline else "", rate["baseline"])
