@@ -77,7 +77,8 @@ class Folder:
     def compare(self, gavel, exchange, is_new_write):
         sent = exchange["request"]
         # After an import the notifier has to attempt the deliveries before it can show them.
-        may_lag = sent["method"] == "GET" and sent["path"].startswith("/api/webhooks")
+        may_lag = sent["method"] == "GET" and sent["path"].startswith(("/api/webhooks",
+                                                                       "/api/outbox"))
         recorded = exchange["response"]
         if may_lag and self.archive.name.startswith(("backup", "export")):
             recorded = with_certain_attempts(recorded)

@@ -23,13 +23,14 @@ MOMENTARY = re.compile("|".join([
     r" /(api/status|api/cluster|raft/status|raft/members|book|readyz) json\.",
     r" /feed\S* json\.(head|settings_index)$",
     r" /(api/)?webhooks\S* json\.\w+\[\]\.(last_attempt|next_attempt|attempts|failures)",
-    r" /api/audit json\.rows\[\]\.count$",
+    r" /api/outbox json\.(trouble|mails\[\]\.(reason|attempts|next_attempt))$",
+    r" /api/audit\S* json\.rows\[\]\.count$",
 ]))
 END_OF_LOG = re.compile(r'"index":\d+,"time_us":\d+')  # in the first line of the heads
 # A new write has a new index and time, and these values follow from them.
 NEW_WRITE = re.compile(r" headers\.(etag|gavel-receipt)$")
 # Requests after the start add rows, whose time varies, before the stored ones.
-AUDIT_ROWS = re.compile(r" /api/audit json\.rows$")
+AUDIT_ROWS = re.compile(r" /api/audit\S* json\.rows$")
 
 
 def place_of(request: Request) -> str:

@@ -115,7 +115,11 @@ class Scenario(SaleSteps):
             paths.append(add(working.url + "/off", ["unsold"]))
             self._do("POST", paths[-1] + "/secret", {"overlap_seconds": DAY_S}, ADMIN)
             self._do("PATCH", paths[-1], {"status": "off"}, ADMIN)
-            self.reads += [request("GET", path + "/deliveries", None, ADMIN) for path in paths]
+            # Each of several machines lists only what it has sent, and the results of the failing
+            # webhook change with each attempt.
+            if self.gavel.layout != "joined":
+                self.reads += [request("GET", path + "/deliveries", None, ADMIN)
+                               for path in (paths[0], paths[-1])]
 
     def _plain_lots(self) -> None:
         self._create("expires", duration_seconds=5)
@@ -337,7 +341,9 @@ class Scenario(SaleSteps):
         paths += [f"/api/log/heads/{day['day']}"
                   for day in self._do("GET", "/api/log/heads").json["heads"]]
         paths += [path for path in ("/api/house", "/api/settlement", "/api/accounts", "/api/links",
-                                    "/api/audit", "/api/me") if self.has(path, "get")]
+                                    "/api/me") if self.has(path, "get")]
+        if self.has("/api/audit", "get"):
+            paths.append("/api/audit?limit=1000")  # one page, although later requests add rows
         for lot, number in self.lots.items():
             paths += [self._path(lot, "proof")]
             if lot != "busy":
