@@ -85,6 +85,10 @@ class Scenario(SaleSteps):
         self._create("last", **PROXY, **MONTH)
         self._bids("last", "max_amount", ann=40, bob=25)
         self._post_event("last", "note", {"text": "Größe: 5 × 7", "numbers": [1, 2.5, None]})
+        # Otherwise a coordinator finishes them at some moment after each start.
+        wait_for(lambda: all(one["finished"] for one in
+                             self._do("GET", "/api/transactions").json["transactions"]),
+                 30, "all transactions are finished")
         self.gavel.wait_for_views()
 
     def _busy_lot(self, bids: int) -> None:
