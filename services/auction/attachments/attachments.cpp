@@ -31,7 +31,17 @@ void Attachments::book_changed() {
 
 void Attachments::add(const std::vector<Attachment>& attachments, Done done) {
     if (attachments.empty()) return done(true);
-    add_copy(attachments, others_.send(attachments, std::move(done)));
+    auto finish = [this, attachments, done = std::move(done)](bool is_stored) {
+        // The table may have records that this disk has refused. They must be erased, too.
+        if (!is_stored && others_.has_table() && attachments.front().is_record()) {
+            for (const Attachment& record : attachments) {
+                unnamed_.emplace(record.sha256, version_of_record(*record.bytes));
+            }
+            erase_unnamed_records();
+        }
+        done(is_stored);
+    };
+    add_copy(attachments, others_.send(attachments, std::move(finish)));
 }
 
 void Attachments::add_copy(const std::vector<Attachment>& attachments, Done done) {
