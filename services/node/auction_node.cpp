@@ -46,6 +46,17 @@ bool needs_leader(const JSONRequest& request) {
            AuctionNode::is_for_notifier(request.path());
 }
 
+// The answer may come from the book alone, without an entry in the log. That includes changes of
+// people which are refused or change nothing.
+bool needs_confirmed_book(const JSONRequest& request) {
+    return request.path().starts_with("/people") || request.query("level") == "linearizable";
+}
+
+// A newer book may have the credential, the right or the record.
+bool may_be_outdated(const Response& refusal) {
+    return refusal.status == 401 || refusal.status == 403 || refusal.status == 404;
+}
+
 // A single node and a database have no other copy of the log, but the events on this disk show how
 // long it was.
 void refuse_shortened_log(const std::string& log_path, const LogNode::Opening& opening,
@@ -447,10 +458,8 @@ void AuctionNode::answer_at_leader(const JSONRequest& request, const Responder& 
         return;
     }
     // A single machine without a leader has a full disk or has just started; the answer says so.
-    if (leads() || is_alone()) {
-        answer_here(request, respond);
-        return;
-    }
+    if (is_alone()) return answer_here(request, respond);
+    if (leads()) return answer_as_leader(request, respond);
     ServiceClient* const client = node_->client(node_->owner());
     // A request is forwarded only once, even if the other node was wrong about the leader.
     if (client == nullptr || request.header(forwarded_header)) {
@@ -462,6 +471,38 @@ void AuctionNode::answer_at_leader(const JSONRequest& request, const Responder& 
     if (!request.is_from_service()) outgoing.headers.set(from_client_header, "1");
     if (is_from_coordinator(request)) outgoing.idempotent = true;  // has the transaction's id
     pass_on(*client, "leader", std::move(outgoing), with_leader_header(respond));
+}
+
+// A leader that was cut off does not know yet that another one has taken over.
+void AuctionNode::answer_as_leader(const JSONRequest& request, const Responder& respond) const {
+    if (needs_confirmed_book(request)) {
+        return when_confirmed(respond, [this, request, respond] {
+            if (leads()) return answer_here(request, respond);
+            with_leader_header(respond)(JSONResponse::unavailable(no_leader_message));
+        });
+    }
+    auto hold = lifetime_.guard([this, respond, epoch = node_->log()->epoch()](Response refusal) {
+        const auto send = [this, respond, epoch,
+                           held = std::make_shared<Response>(std::move(refusal))] {
+            if (leads() && node_->log()->epoch() == epoch) return respond(std::move(*held));
+            with_leader_header(respond)(JSONResponse::unavailable(no_leader_message));
+        };
+        // The refusal may come while the log is being applied.
+        host_.loop().post(
+            lifetime_.guard([this, respond, send] { when_confirmed(respond, send); }));
+    });
+    answer_here(request, Responder([respond, hold = std::move(hold)](Response answer) mutable {
+                    if (may_be_outdated(answer)) return hold(std::move(answer));
+                    respond(std::move(answer));
+                }));
+}
+
+void AuctionNode::when_confirmed(const Responder& respond, std::function<void()> then) const {
+    node_->log()->confirm(lifetime_.guard([this, respond, then = std::move(then)](bool is_so) {
+        if (is_so) return then();
+        with_leader_header(respond)(
+            JSONResponse::unavailable("no majority confirmed the read in time, try again"));
+    }));
 }
 
 void AuctionNode::read(const JSONRequest& request, const Responder& respond) const {
@@ -482,11 +523,7 @@ void AuctionNode::read(const JSONRequest& request, const Responder& respond) con
         answer_here(request, respond);
         return;
     }
-    node_->log()->confirm(lifetime_.guard([this, request, respond](bool is_confirmed) {
-        if (is_confirmed) return answer_here(request, respond);
-        with_leader_header(respond)(
-            JSONResponse::unavailable("no majority confirmed the read in time, try again"));
-    }));
+    when_confirmed(respond, [this, request, respond] { answer_here(request, respond); });
 }
 
 std::string AuctionNode::not_ready_because() const {

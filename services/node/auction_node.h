@@ -37,8 +37,9 @@ namespace gavel {
 // Every node serves the auction service's routes, `/raft/...`, `/backup/...`, and `/two_phase/...`
 // for coordinators that have the cluster's secret. The leader executes writes and answers questions
 // about accounts; other nodes forward them to it. Every node answers other reads from its own
-// state, with `?level=linearizable` only after it has applied all acknowledged writes. With several
-// nodes each answer names the leader in `Gavel-Leader`: "self" or its URL.
+// state, with `?level=linearizable` only after it has applied all acknowledged writes. Refusals for
+// a missing right or record also wait for that. With several nodes each answer names the leader in
+// `Gavel-Leader`: "self" or its URL.
 //
 // Loop thread only.
 class AuctionNode : public JSONRequestHandler {
@@ -127,6 +128,9 @@ class AuctionNode : public JSONRequestHandler {
     // Adds Gavel-Leader to the answer.
     Responder with_leader_header(const Responder& respond) const;
     void answer_at_leader(const JSONRequest& request, const Responder& respond) const;
+    void answer_as_leader(const JSONRequest& request, const Responder& respond) const;
+    // Calls `then` when this node has applied all acknowledged writes, or else responds with 503.
+    void when_confirmed(const Responder& respond, std::function<void()> then) const;
     void read(const JSONRequest& request, const Responder& respond) const;
     void answer_here(const JSONRequest& request, const Responder& respond) const;
 

@@ -43,6 +43,46 @@ TEST_CASE("every node knows the caller of a request, because it asks the leader"
     CHECK(tier.send(tier.follower(), "GET", "/caller")->status() == 200);
 }
 
+TEST_CASE("a leader without a majority says nothing about credentials, people or missing records") {
+    struct Question {
+        const char* method;
+        const char* target;
+        const char* body;
+        int status;
+        Headers headers = Tier::between_processes();
+    };
+    const Headers unknown_token{{caller_header, to_header({.credential = Digest()})}};
+    const Question questions[] = {
+        {"POST", "/auctions/1/bid", R"({"amount":5})", 401, unknown_token},
+        {"GET", "/caller?level=linearizable", "", 200},
+        {"GET", "/accounts?level=linearizable", "", 200},
+        {"GET", "/credentials?level=linearizable", "", 200},
+        {"GET", "/accounts/7", "", 404},
+        {"PATCH", "/people/7", R"({"patch":{"name":"Ann"}})", 404}};
+    Tier tier(3);
+    const auto leader = tier.leader();
+    tier.make(leader);
+    const auto ask_all = [&] {
+        std::vector<std::shared_ptr<const testing::RecordedAnswer>> answers;
+        for (const auto& one : questions) {
+            answers.push_back(tier.ask(leader, one.method, one.target, one.body, one.headers));
+        }
+        std::vector<int> statuses;
+        for (const auto& answer : answers) {
+            tier.run_until([&] { return answer->arrived; });
+            statuses.push_back(answer->status());
+        }
+        return statuses;
+    };
+    std::vector<int> expected;
+    for (const auto& one : questions) expected.push_back(one.status);
+    CHECK(ask_all() == expected);
+    for (raft::NodeId id = 1; id <= 3; ++id) {
+        if (id != leader) tier.stop(id);
+    }
+    CHECK(ask_all() == std::vector<int>(expected.size(), 503));
+}
+
 TEST_CASE("a cluster requires accounts after the only node with this setting has stopped") {
     Tier tier(3);
     const auto first = tier.follower();
