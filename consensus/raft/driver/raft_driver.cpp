@@ -409,6 +409,8 @@ void RaftDriver::applied(Index index) {
 // Compresses applied entries in the background, some thousand at a time. Bids wait only while the
 // disk's thread replaces them, which takes about a millisecond; the pauses keep such bids few.
 void RaftDriver::pack_entries() {
+    // Until the leader's snapshot is installed, the disk may have entries that were replaced.
+    if (core_.applied_index() < core_.log().base().index) return;
     const auto through = std::min(core_.applied_index(), core_.log().durable_index());
     if (is_packing_ || failed_ || through < next_pack_) return;
     is_packing_ = true;
@@ -501,6 +503,11 @@ void RaftDriver::make_snapshot(const LogPosition& last) {
 }
 
 void RaftDriver::store_snapshot(SnapshotMeta meta, Pieces data) {
+    // The leader has sent a newer one. The disk may have neither that nor the entries of this one.
+    if (meta.last.index <= core_.snapshot().last.index) {
+        making_snapshot_ = false;
+        return;
+    }
     // A leader applies entries that a majority of the others has, before its own disk has them.
     if (meta.last.index > core_.log().durable_index()) {
         scheduler_.call_after_ms(room_check_ms,

@@ -187,6 +187,38 @@ TEST_CASE("a snapshot that does not fit on the disk is tried again after the nex
     CHECK(d.fatal.empty());
 }
 
+TEST_CASE("a follower drops its own snapshot if the leader's one overtakes it on a full disk") {
+    Driving d(3, 10);
+    d.storage.results.assign(1'000, Result::full);
+    Message message;
+    message.from = 2;
+    message.to = 1;
+    message.term = 1;
+    Message append = message;
+    append.type = MessageType::append_request;
+    for (Index index = 1; index <= 10; ++index) {
+        append.entries.push_back({index, 1, EntryKind::no_op, {}});
+    }
+    append.commit = 10;
+    d.driver->step(append);
+    d.settle();
+    REQUIRE(d.driver->core().applied_index() == 10);
+
+    Message install = message;
+    install.type = MessageType::snapshot_request;
+    install.snapshot = std::make_shared<const SnapshotMeta>(
+        SnapshotMeta{{20, 1}, Membership::of_voters({1, 2, 3}), 1, crc32("x")});
+    install.data = "x";
+    d.driver->step(install);
+    d.settle();
+    REQUIRE(d.driver->core().snapshot().last.index == 20);
+    d.storage.results = {};
+    d.scheduler.advance_ms(20);  // the next write of the entries comes later
+    d.settle();
+    CHECK(d.storage.saved_entries == 0);
+    CHECK(d.storage.snapshot.last.index == 0);
+}
+
 TEST_CASE("a node that is alone has applied its log when it starts") {
     Driving d(1, 100'000, 25'000);
     CHECK(d.machine.commands().size() == 25'000);
