@@ -6,10 +6,12 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "common/base/json.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
+#include "services/gateway/accounts/deadline.h"
 #include "tests/gateway/fake_sink.h"
 #include "tests/gateway/platform.h"
 
@@ -126,6 +128,24 @@ TEST_CASE("a guest whose answer was lost repeats the request, and is signed in")
     CHECK(repeated->status() == 201);
     CHECK(repeated->header("Set-Cookie") == lost->header("Set-Cookie"));
     CHECK(sign_in("another guest who has this card")->status() == 410);
+}
+
+TEST_CASE("a slow check of the caller shortens the time that a change of an account may take") {
+    testing::ManualScheduler scheduler;
+    std::vector<Responder> waiting;
+    const AfterCheck work = with_deadline(
+        scheduler, [&](const auto&, const Responder& respond) { waiting.push_back(respond); });
+    scheduler.advance_ms(2'000);
+    std::vector<int> statuses;
+    for (int i = 0; i < 2; ++i) {
+        work(std::nullopt, Responder([&](const Response& one) { statuses.push_back(one.status); }));
+    }
+    scheduler.advance_ms(gavel::limits::behind_cluster_timeout_ms - 2'001);
+    waiting.at(0)(no_content());
+    CHECK(statuses == std::vector{204});
+    scheduler.advance_ms(1);
+    waiting.at(1)(no_content());
+    CHECK(statuses == std::vector{204, 504});
 }
 
 TEST_CASE("an invalid name does not use the link up") {

@@ -17,6 +17,7 @@
 #include "services/contract/person.h"
 #include "services/gateway/accounts/account_requests.h"
 #include "services/gateway/accounts/credentials.h"
+#include "services/gateway/accounts/deadline.h"
 #include "services/gateway/routes/answer_links.h"
 #include "services/gateway/routes/request_parts.h"
 
@@ -488,7 +489,7 @@ AfterCheck AccountsAPI::change_account(const JSONRequest& request) {
     if (rights.value("state", json()) == to_string(AccountState::deleted)) {
         throw bad_request("use DELETE, which also erases the name");
     }
-    return [this, request, number, rights, name](const auto& caller, const Responder& answer) {
+    auto work = [this, request, number, rights, name](const auto& caller, const Responder& answer) {
         if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
         const auto then_name = [this, request, name, by = *caller](const json& account,
                                                                    const Responder& next) {
@@ -501,13 +502,14 @@ AfterCheck AccountsAPI::change_account(const JSONRequest& request) {
         parts_.writes.send(following(request, "PATCH", account_path(number), json_text(rights)),
                            with_object(answer, lifetime_.guard(then_name)));
     };
+    return with_deadline(parts_.host.loop(), std::move(work));
 }
 
 AfterCheck AccountsAPI::change_own_sign_in(const JSONRequest& request, AccountNumber account) {
     if (request.object().size() > 1 + request.object().count("language")) {
         throw bad_request("email, messages and passkeys each need a request of their own");
     }
-    return [this, request, account](const auto& caller, const Responder& answer) {
+    auto work = [this, request, account](const auto& caller, const Responder& answer) {
         if (caller->number != account) {
             throw HTTPError({403, "other_account"}, "this is another account");
         }
@@ -536,6 +538,7 @@ AfterCheck AccountsAPI::change_own_sign_in(const JSONRequest& request, AccountNu
         if (!object.contains("email")) return change(json::object(), answer);
         read_account(request, account, true, answer, change);
     };
+    return with_deadline(parts_.host.loop(), std::move(work));
 }
 
 void AccountsAPI::change_name(const JSONRequest& request, const CallerAccount& caller, json account,
@@ -560,24 +563,26 @@ void AccountsAPI::change_name(const JSONRequest& request, const CallerAccount& c
 }
 
 AfterCheck AccountsAPI::set_address(const JSONRequest& request) {
-    return
-        [this, request, number = account_of(request)](const auto& caller, const Responder& answer) {
-            if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
-            read_account(
-                request, number, false, answer,
-                [this, request, number, by = *caller](const json& account, const Responder& next) {
-                    if (has_staff_role(account)) require_own_or_operator(by, number);
-                    pass_on(accounts_service(), accounts_service_name,
-                            patient(following(request, "PUT", name_path(number) + "/address",
-                                              json_text(request.object()))),
-                            next);
-                });
-        };
+    auto work = [this, request, number = account_of(request)](const auto& caller,
+                                                              const Responder& answer) {
+        if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
+        read_account(
+            request, number, false, answer,
+            [this, request, number, by = *caller](const json& account, const Responder& next) {
+                if (has_staff_role(account)) require_own_or_operator(by, number);
+                pass_on(accounts_service(), accounts_service_name,
+                        patient(following(request, "PUT", name_path(number) + "/address",
+                                          json_text(request.object()))),
+                        next);
+            });
+    };
+    return with_deadline(parts_.host.loop(), std::move(work));
 }
 
 // An address signs in, so this gives no more than the link that the desk can make for a guest.
 AfterCheck AccountsAPI::give_email(const JSONRequest& request) {
-    return [this, request, number = account_of(request)](const auto&, const Responder& answer) {
+    auto work = [this, request, number = account_of(request)](const auto&,
+                                                              const Responder& answer) {
         read_account(request, number, false, answer,
                      [this, request, number](const json& account, const Responder& next) {
                          if (text_member(account, "role") != to_string(Role::bidder)) {
@@ -589,6 +594,7 @@ AfterCheck AccountsAPI::give_email(const JSONRequest& request) {
                                  next);
                      });
     };
+    return with_deadline(parts_.host.loop(), std::move(work));
 }
 
 // An account that has deleted itself cannot repeat the request. So the accounts service, which must
@@ -619,11 +625,12 @@ AfterCheck AccountsAPI::delete_account(const JSONRequest& request) {
                                go_on(answer, std::move(marked));
                            }));
     };
-    return [this, request, number, mark_deleted](const auto& caller, const Responder& answer) {
+    auto work = [this, request, number, mark_deleted](const auto& caller, const Responder& answer) {
         require_own_or_operator(*caller, number);
         pass_on(accounts_service(), accounts_service_name, following(request, "GET", "/readyz"),
                 with_object(answer, lifetime_.guard(mark_deleted)));
     };
+    return with_deadline(parts_.host.loop(), std::move(work));
 }
 
 // ---- The audit log -----------------------------------------------------------------------------
