@@ -40,8 +40,11 @@ void LogClock::set_now(std::int64_t log_us) {
 
 void LogClock::read_wall_clocks() {
     if (is_running_) return;
-    const std::int64_t wall_base_us = median_wall_base_us().value_or(own_wall_base_us());
-    set_now(scheduler_.now_us() + wall_base_us - offset_us_);
+    const std::int64_t own_us = own_wall_base_us();
+    const std::int64_t median_us = median_wall_base_us().value_or(own_us);
+    // A smaller difference may be the error of a measurement.
+    const bool is_own_wrong = std::abs(own_us - median_us) > max_error_us;
+    set_now(scheduler_.now_us() + (is_own_wrong ? median_us : own_us) - offset_us_);
 }
 
 void LogClock::saw_stamp(std::int64_t stamp_us, std::int64_t offset_us) {

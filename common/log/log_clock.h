@@ -34,11 +34,13 @@ class LogClock {
 
     // The time of the last applied entry or of a snapshot, and the offset after it.
     void saw_stamp(std::int64_t stamp_us, std::int64_t offset_us);
-    // now_us() of the owner, from its heartbeat.
+    // now_us() of the owner, from its heartbeat, or of another node whose clock is running.
     void follow(std::int64_t owner_now_us);
     // This node became the owner. Until a node becomes the owner or hears from one, its log time
     // follows the wall clocks.
     void own();
+    // Log time comes from an owner. Before that it is a guess, as wrong as the wall clocks.
+    bool is_running() const { return is_running_; }
 
     // The other voters of the cluster; empty for a single node.
     void set_voters(const std::vector<Voter>& others);
@@ -70,7 +72,7 @@ class LogClock {
     const std::function<std::int64_t()> wall_clock_us_;
     const std::int64_t start_us_;  // on the steady clock
     std::int64_t base_us_ = 0;     // log time at 0 of the steady clock
-    bool is_running_ = false;      // log time comes from an owner, no longer from the wall clocks
+    bool is_running_ = false;
     std::int64_t last_stamp_us_ = 0;
     std::int64_t offset_us_ = 0;
     std::set<Voter> others_;

@@ -20,7 +20,7 @@ namespace gavel {
 namespace {
 
 constexpr std::int64_t clock_exchange_ms = 1'000;
-constexpr std::size_t max_waiting_for_rules = 1'000;
+constexpr std::size_t max_waiting_for_others = 1'000;
 constexpr std::string_view member_path = "/raft/members/";
 constexpr const char* forwarded_header = "Gavel-Forwarded";
 // Set on a forwarded request that did not come from a service. The leader must not mistake it for
@@ -135,6 +135,7 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
     options.next_node = [this] { return next_node(); };
     options.on_fatal = options_.on_fatal;
     options.check_record = options_.check_record;
+    options.waits_for_time = [this] { return waits_for_time(); };
     house_ = std::make_unique<auction::AuctionHouse>(host_, options, opening.snapshot);
     rules_.note_agreed(founders_version);
     if (!opening.is_alone) house_->set_common_rules(rules_.agreed());
@@ -169,7 +170,7 @@ void AuctionNode::exchange_clocks() {
     host_.loop().cancel(clock_timer_);
     if (!leads()) {
         rules_.forget_answers();
-        has_asked_rules_ = false;
+        has_asked_others_ = false;
         has_marked_lots_ = false;
         compare_rules();
         answer_waiting_requests();
@@ -186,9 +187,11 @@ void AuctionNode::exchange_clocks() {
     require_accounts_for_open_lots();
     // The round itself counts as one, so that it also ends without other nodes.
     const auto unanswered = std::make_shared<std::size_t>(1);
-    const auto count_answer = [this, unanswered] {
-        if (--*unanswered == 0 && leads()) has_asked_rules_ = true;
-        if (!waits_for_rules()) answer_waiting_requests();
+    const bool is_guess = !house_->clock().is_running();
+    const auto count_answer = [this, unanswered, is_guess] {
+        if (--*unanswered == 0 && leads()) has_asked_others_ = true;
+        if (is_guess && leads()) house_->owner_changed();
+        if (!waits_for_others()) answer_waiting_requests();
     };
     for (const auto& member : members) {
         auto* const client = node_->client(member.id);
@@ -198,6 +201,7 @@ void AuctionNode::exchange_clocks() {
         request.target = "/clock";
         request.timeout_ms = clock_exchange_ms;
         request.body = json_text(nlohmann::json{{"log_time_us", house_->clock().now_us()},
+                                                {"log_time_is_guess", is_guess},
                                                 {"agreed_rules_version", rules_.agreed()},
                                                 {"requires_accounts", requires_accounts()}});
         auto read_answer = [this, id = member.id, sent_us = host_.loop().now_us(),
@@ -219,6 +223,9 @@ void AuctionNode::read_clock(LogNode::Id node, std::int64_t sent_us, const Servi
     const std::int64_t then_us = host_.wall_clock_us() - error_us;
     house_->clock().saw_clock(node, answer.value("wall_clock_us", std::int64_t{0}) - then_us,
                               error_us);
+    if (!house_->clock().is_running() && answer.contains("log_time_us")) {
+        house_->clock().follow(answer.value("log_time_us", std::int64_t{0}));
+    }
     rules_.note_agreed(answer.value("agreed_rules_version", std::uint8_t{0}));
     if (leads()) {
         rules_.note_answer(
@@ -240,14 +247,18 @@ void AuctionNode::compare_rules() {
     house_->set_common_rules(common);
 }
 
-bool AuctionNode::waits_for_rules() const {
-    return leads() && !has_asked_rules_ &&
-           house_->rules_version() < auction::Command::current_rules_version;
+bool AuctionNode::waits_for_time() const {
+    return !house_->clock().is_running() && !has_asked_others_ && !is_alone();
+}
+
+bool AuctionNode::waits_for_others() const {
+    return leads() && !has_asked_others_ &&
+           (waits_for_time() || house_->rules_version() < auction::Command::current_rules_version);
 }
 
 void AuctionNode::answer_waiting_requests() {
     // Through handle(), which turns the errors of a request into its answer.
-    for (auto& [request, respond] : std::exchange(waiting_for_rules_, {})) {
+    for (auto& [request, respond] : std::exchange(waiting_for_others_, {})) {
         handle(std::move(request), std::move(respond));
     }
 }
@@ -255,14 +266,19 @@ void AuctionNode::answer_waiting_requests() {
 Response AuctionNode::clock(const JSONRequest& request) {
     if (house_ == nullptr) return JSONResponse::unavailable(node_->waits_for());
     require_from_service(request);
-    if (!leads()) house_->clock().follow(request.object().value("log_time_us", std::int64_t{0}));
+    LogClock& time = house_->clock();
+    if (!leads() && !request.object().value("log_time_is_guess", false)) {
+        time.follow(request.object().value("log_time_us", std::int64_t{0}));
+    }
     rules_.note_agreed(request.object().value("agreed_rules_version", std::uint8_t{0}));
     compare_rules();
     compare_access(request.object());
-    return JSONResponse(200, {{"wall_clock_us", host_.wall_clock_us()},
-                              {"rules_version", auction::Command::current_rules_version},
-                              {"agreed_rules_version", rules_.agreed()},
-                              {"requires_accounts", requires_accounts()}});
+    nlohmann::json answer{{"wall_clock_us", host_.wall_clock_us()},
+                          {"rules_version", auction::Command::current_rules_version},
+                          {"agreed_rules_version", rules_.agreed()},
+                          {"requires_accounts", requires_accounts()}};
+    if (time.is_running()) answer["log_time_us"] = time.now_us();
+    return JSONResponse(200, answer);
 }
 
 bool AuctionNode::requires_accounts() const {
@@ -448,10 +464,14 @@ Responder AuctionNode::with_leader_header(const Responder& respond) const {
     });
 }
 
+void AuctionNode::refuse_without_leader(const Responder& respond) const {
+    with_leader_header(respond)(JSONResponse::unavailable(no_leader_message));
+}
+
 void AuctionNode::answer_at_leader(const JSONRequest& request, const Responder& respond) const {
-    if (waits_for_rules()) {
-        if (waiting_for_rules_.size() < max_waiting_for_rules) {
-            waiting_for_rules_.emplace_back(request, respond);
+    if (waits_for_others()) {
+        if (waiting_for_others_.size() < max_waiting_for_others) {
+            waiting_for_others_.emplace_back(request, respond);
         } else {
             respond(JSONResponse::unavailable("too many requests are waiting, try again"));
         }
@@ -463,8 +483,7 @@ void AuctionNode::answer_at_leader(const JSONRequest& request, const Responder& 
     ServiceClient* const client = node_->client(node_->owner());
     // A request is forwarded only once, even if the other node was wrong about the leader.
     if (client == nullptr || request.header(forwarded_header)) {
-        with_leader_header(respond)(JSONResponse::unavailable(no_leader_message));
-        return;
+        return refuse_without_leader(respond);
     }
     auto outgoing = relayed(request);
     outgoing.headers.set(forwarded_header, std::to_string(node_->id()));
@@ -478,14 +497,14 @@ void AuctionNode::answer_as_leader(const JSONRequest& request, const Responder& 
     if (needs_confirmed_book(request)) {
         return when_confirmed(respond, [this, request, respond] {
             if (leads()) return answer_here(request, respond);
-            with_leader_header(respond)(JSONResponse::unavailable(no_leader_message));
+            refuse_without_leader(respond);
         });
     }
     auto hold = lifetime_.guard([this, respond, epoch = node_->log()->epoch()](Response refusal) {
         const auto send = [this, respond, epoch,
                            held = std::make_shared<Response>(std::move(refusal))] {
             if (leads() && node_->log()->epoch() == epoch) return respond(std::move(*held));
-            with_leader_header(respond)(JSONResponse::unavailable(no_leader_message));
+            refuse_without_leader(respond);
         };
         // The refusal may come while the log is being applied.
         host_.loop().post(

@@ -116,8 +116,11 @@ class AuctionNode : public JSONRequestHandler {
     void exchange_clocks();
     void read_clock(LogNode::Id node, std::int64_t sent_us, const ServiceResult& result);
     void compare_rules();
-    // This node has just begun to lead, and the answers of the others may allow newer rules.
-    bool waits_for_rules() const;
+    // This node has heard no leader since its start, so only its wall clock tells it the time. If
+    // that is ahead, auctions would end early. As the leader it asks the others first.
+    bool waits_for_time() const;
+    // This node has just begun to lead, and the others may tell it the time or allow newer rules.
+    bool waits_for_others() const;
     void answer_waiting_requests();
     Response clock(const JSONRequest& request);
     bool requires_accounts() const;
@@ -127,6 +130,7 @@ class AuctionNode : public JSONRequestHandler {
     std::string leader() const;
     // Adds Gavel-Leader to the answer.
     Responder with_leader_header(const Responder& respond) const;
+    void refuse_without_leader(const Responder& respond) const;
     void answer_at_leader(const JSONRequest& request, const Responder& respond) const;
     void answer_as_leader(const JSONRequest& request, const Responder& respond) const;
     // Calls `then` when this node has applied all acknowledged writes, or else responds with 503.
@@ -154,8 +158,8 @@ class AuctionNode : public JSONRequestHandler {
     bool has_marked_lots_ = false;                       // as the leader; see RequireAccounts
     TimerId clock_timer_;
     CommonRules rules_{auction::Command::current_rules_version};
-    bool has_asked_rules_ = false;  // as the leader; each node has answered or failed to
-    mutable std::vector<std::pair<JSONRequest, Responder>> waiting_for_rules_;
+    bool has_asked_others_ = false;  // as the leader; each node has answered or failed to
+    mutable std::vector<std::pair<JSONRequest, Responder>> waiting_for_others_;
     Lifetime lifetime_;
 };
 

@@ -47,11 +47,6 @@ void answer_clock_of_node_3(Tier& tier, std::uint8_t rules_version) {
     };
 }
 
-void run_ms(Tier& tier, std::int64_t ms) {
-    const std::int64_t until_us = tier.scheduler.now_us() + ms * 1'000;
-    tier.run_until([&] { return tier.scheduler.now_us() >= until_us; });
-}
-
 TEST_CASE("a new cluster has the newest rules before any node has answered its leader") {
     Tier tier(3);
     tier.intercept = lose_clocks;
@@ -82,11 +77,11 @@ TEST_CASE("a cluster keeps the old rules while a node has them or has never name
     tier.make(tier.leader());
 
     answer_clock_of_node_3(tier, Command::oldest_rules_in_cluster);
-    run_ms(tier, 2'000);
+    tier.run_for_ms(2'000);
     CHECK(create_with_new_rules(tier, tier.leader())->status() == 503);
 
     answer_clock_of_node_3(tier, Command::current_rules_version);
-    run_ms(tier, 2'000);
+    tier.run_for_ms(2'000);
     CHECK(create_with_new_rules(tier, tier.leader())->status() == 201);
 }
 
@@ -94,7 +89,7 @@ TEST_CASE("the next leader knows that a node which is down was upgraded") {
     Tier tier(3);
     start_with_older_node_3(tier);
     answer_clock_of_node_3(tier, Command::current_rules_version);
-    run_ms(tier, 3'000);
+    tier.run_for_ms(3'000);
     tier.intercept = nullptr;
     const auto first = tier.leader();
     tier.stop(first);

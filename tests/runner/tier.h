@@ -47,7 +47,8 @@ class Tier {
         options.on_fatal = [this](const std::string& why) { fatal.push_back(why); };
         options.access = access;
         std::filesystem::create_directories(folder);
-        services_[id] = std::make_unique<AuctionNode>(host_, options);
+        TierHost& host = hosts_.try_emplace(id, *this, id).first->second;
+        services_[id] = std::make_unique<AuctionNode>(host, options);
         services_[id]->start();
     }
     void stop(raft::NodeId id) { services_.erase(id); }
@@ -68,6 +69,10 @@ class Tier {
         }
         FAIL("it does not happen");
     }
+    void run_for_ms(std::int64_t ms) {
+        const std::int64_t until_us = scheduler.now_us() + ms * 1'000;
+        run_until([&] { return scheduler.now_us() >= until_us; });
+    }
     raft::NodeId leader() {
         raft::NodeId found = raft::no_node;
         run_until([&] {
@@ -83,6 +88,7 @@ class Tier {
     }
     raft::NodeId follower() { return leader() % peers_.size() + 1; }
 
+    static std::string url(raft::NodeId id) { return "http://n" + std::to_string(id) + ":9001"; }
     static Headers between_processes() { return {{caller_header, "house"}}; }
     std::shared_ptr<const testing::RecordedAnswer> ask(raft::NodeId id, std::string method,
                                                        std::string target, std::string body = {},
@@ -151,6 +157,7 @@ class Tier {
     std::vector<std::string> fatal;
     AccessMode access = AccessMode::open;  // of nodes that start
     std::int64_t clock_delay_ms = 1;       // of POST /clock
+    std::map<raft::NodeId, std::int64_t> wall_clock_error_us;
     // Can answer a request to the node at a URL in place of that node.
     std::function<std::optional<ServiceResult>(const std::string&, const ServiceRequest&)>
         intercept;
@@ -187,21 +194,21 @@ class Tier {
 
     class TierHost : public testing::TestHost {
       public:
-        explicit TierHost(Tier& tier) : TestHost(tier.scheduler), tier_(tier) {}
-        std::int64_t wall_clock_us() override { return start_us + loop().now_us(); }
+        TierHost(Tier& tier, raft::NodeId id)
+            : TestHost(tier.scheduler), tier_(tier), error_us_(tier.wall_clock_error_us[id]) {}
+        std::int64_t wall_clock_us() override { return start_us + loop().now_us() + error_us_; }
         std::unique_ptr<ServiceClient> connect(const ServiceURL& to) override {
             return std::make_unique<Link>(tier_, "http://" + to.authority());
         }
 
       private:
         Tier& tier_;
+        const std::int64_t& error_us_;
     };
-
-    static std::string url(raft::NodeId id) { return "http://n" + std::to_string(id) + ":9001"; }
 
     const std::uint64_t snapshot_interval_entries_;
     testing::TemporaryDirectory directory_;
-    TierHost host_{*this};
+    std::map<raft::NodeId, TierHost> hosts_;
     std::map<raft::NodeId, std::string> peers_;
     std::map<raft::NodeId, std::unique_ptr<AuctionNode>> services_;
 };

@@ -95,7 +95,7 @@ void AuctionHouse::confirm_current() {
 
 void AuctionHouse::owner_changed() {
     confirm_current();
-    if (!log_->is_owner()) {
+    if (!log_->is_owner() || options_.waits_for_time()) {
         owns_log_ = false;
         expiry_.reset();
         lock_queue_.refuse_all(SubmitError::no_leader);

@@ -63,6 +63,9 @@ class AuctionHouse : public StateMachine {
         // For the simulator: called with each command and its record before the append. The owner
         // applies the command and the other nodes the record, so the two must be equal.
         std::function<void(const Command&, std::string_view record)> check_record = {};
+        // While it returns true, an owner takes no command and ends no auction, because other
+        // nodes may still correct clock(). Call owner_changed() when that is over.
+        std::function<bool()> waits_for_time = [] { return false; };
     };
 
     // Begins with the newest snapshot of the log, if there is one. The entries after it arrive
