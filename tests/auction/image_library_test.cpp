@@ -58,6 +58,14 @@ struct Cluster {
         scheduler.run_until([&] { return result->status || others[1].requests().size() > sent; });
         return result;
     }
+    // The status becomes 200 if an auction may name the images.
+    std::shared_ptr<Result> require(std::vector<Digest> images) {
+        auto result = std::make_shared<Result>();
+        library.require(std::move(images), [result](const std::optional<Response>& refusal) {
+            result->status = refusal ? refusal->status : 200;
+        });
+        return result;
+    }
     void apply(Action action) {
         house.submit({.action = std::move(action)}, [](SubmitError, const Outcome*) {});
         scheduler.run_ready();
@@ -65,7 +73,7 @@ struct Cluster {
     // The bytes that the node answers with; "" if it has none.
     std::string find(const Digest& sha256) {
         std::optional<std::string> found;
-        attachments.find_image(sha256, [&found](const ImageBytes& bytes, std::int64_t) {
+        attachments.find_image(sha256, [&found](const ImageBytes& bytes, std::int64_t, bool) {
             found = bytes == nullptr ? "" : *bytes;
         });
         scheduler.run_until([&] { return found.has_value(); });
@@ -106,23 +114,34 @@ TEST_CASE("a node fetches an image that it lacks, and checks the copy") {
     Cluster cluster;
     const std::string file = testing::jpeg(10, 20);
     const Digest sha256 = sha256_of({file});
-    std::optional<const Digest*> absent;
-    cluster.library.require({sha256}, [&absent](const Digest* first) { absent = first; });
+    const auto fetched = cluster.require({sha256});
     cluster.others[0].answer(200, "another picture");
     cluster.scheduler.run_until([&] { return cluster.others[1].waiting() > 0; });
     cluster.others[1].answer(200, file);
-    cluster.scheduler.run_until([&] { return absent.has_value(); });
-    CHECK(*absent == nullptr);
+    cluster.scheduler.run_until([&] { return fetched->status.has_value(); });
+    CHECK(fetched->status == 200);
     CHECK(cluster.find(sha256) == file);
 
-    absent.reset();
-    cluster.library.require({sha256, Digest{}}, [&](const Digest* first) {
-        CHECK(*first == Digest{});
-        absent = nullptr;
-    });
+    const auto unknown = cluster.require({sha256, Digest{}});
     cluster.others[1].answer(404, "");  // is asked first, since it had the last one
     cluster.others[0].answer(404, "");
-    CHECK(absent.has_value());
+    CHECK(unknown->status == 409);
+}
+
+TEST_CASE("an image is not called unknown while a node that may have it does not answer") {
+    Cluster cluster;
+    const auto result = cluster.require({Digest{}});
+    cluster.others[0].answer(404, "");
+    cluster.others[1].fail(ServiceFailure::timed_out);
+    CHECK(result->status == 503);
+}
+
+TEST_CASE("an image is not called unknown because too many are being fetched") {
+    Cluster cluster;
+    for (std::size_t i = 0; i < limits::max_image_fetches; ++i) {
+        cluster.require({sha256_of({std::to_string(i)})});
+    }
+    CHECK(cluster.require({Digest{}})->status == 503);
 }
 
 TEST_CASE("a node copies the images that its book names by itself") {
@@ -171,7 +190,7 @@ TEST_CASE("an image that no auction names expires after a day, and is deleted an
     CHECK(cluster.find(used) == used_file);
     std::optional<bool> is_found;
     cluster.attachments.find_image_here(
-        unused, [&](const auto& bytes, auto) { is_found = bytes != nullptr; });
+        unused, [&](const auto& bytes, auto, auto) { is_found = bytes != nullptr; });
     CHECK(is_found == false);
 }
 

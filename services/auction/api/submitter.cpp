@@ -182,14 +182,12 @@ void Submitter::admit(Command command, Sender sender) {
     };
     std::vector<Digest> images = images_in(command.action);
     if (images.empty()) return house_.submit(std::move(command), std::move(done));
-    image_library_.require(
-        std::move(images),
-        [this, command = std::move(command), done = std::move(done), reply](const Digest* absent) {
-            if (absent == nullptr) return house_.submit(command, done);
-            reply(JSONResponse::error({409, "unknown_image"},
-                                      "there is no picture " + to_hex(bytes_of(*absent)) +
-                                          ": upload it first, with POST /api/images"));
-        });
+    image_library_.require(std::move(images),
+                           [this, command = std::move(command), done = std::move(done),
+                            reply](std::optional<Response> refusal) {
+                               if (refusal) return reply(std::move(*refusal));
+                               house_.submit(command, done);
+                           });
 }
 
 void Submitter::read_keys(const JSONRequest& request, const CallingAccount& caller,

@@ -65,7 +65,7 @@ void Attachments::complete_table(std::vector<Digest> absent) {
         if (!is_added) comparisons_until_table_ = 0;
         if (is_added) loop().post(lifetime_.guard([this, absent] { complete_table(absent); }));
     };
-    find_image_here(next, [this, next, go_on](const ImageBytes& bytes, std::int64_t) {
+    find_image_here(next, [this, next, go_on](const ImageBytes& bytes, std::int64_t, bool) {
         if (bytes == nullptr) return go_on(true);
         others_.use_table(
             [next, bytes](AttachmentTable& table) {

@@ -90,16 +90,16 @@ bool Attachments::is_removed(const Digest& sha256) const {
 
 void Attachments::find_image_here(const Digest& sha256, Found found) {
     const auto known = disk_.images().find(sha256);
-    if (known == disk_.images().end() || is_removed(sha256)) return found(nullptr, 0);
+    if (known == disk_.images().end() || is_removed(sha256)) return found(nullptr, 0, true);
     disk_.read_image(sha256,
                      [found = std::move(found), age_us = loop().now_us() - known->second.used_us](
-                         const ImageBytes& bytes) { found(bytes, age_us); });
+                         const ImageBytes& bytes) { found(bytes, age_us, true); });
 }
 
 void Attachments::find_image(const Digest& sha256, Found found) {
     find_image_here(sha256, [this, sha256, found = std::move(found)](const ImageBytes& bytes,
-                                                                     std::int64_t age_us) {
-        if (bytes != nullptr || is_removed(sha256)) return found(bytes, age_us);
+                                                                     std::int64_t age_us, bool) {
+        if (bytes != nullptr || is_removed(sha256)) return found(bytes, age_us, true);
         fetch_image(sha256, found);
     });
 }
@@ -107,23 +107,23 @@ void Attachments::find_image(const Digest& sha256, Found found) {
 // Hashes of records are in the log, but no record is ever served as a picture.
 void Attachments::fetch_image(const Digest& sha256, Found found) {
     const bool is_new = !fetches_.contains(sha256);
-    if (is_new && fetches_.size() >= limits::max_image_fetches) return found(nullptr, 0);
+    if (is_new && fetches_.size() >= limits::max_image_fetches) return found(nullptr, 0, false);
     fetches_[sha256].push_back(std::move(found));
     if (!is_new) return;
-    const auto finish = [this, sha256](const Attachment& image) {
+    const auto finish = [this, sha256](const Attachment& image, bool is_final) {
         const auto waiting = fetches_.extract(sha256);
-        for (const Found& one : waiting.mapped()) one(image.bytes, image.age_us);
+        for (const Found& one : waiting.mapped()) one(image.bytes, image.age_us, is_final);
     };
     others_.fetch(
         OtherCopies::Kind::image, {sha256}, [=, this](const OtherCopies::Fetched& fetched) {
             const bool is_absent = fetched.found.empty() || fetched.found.front().is_record();
             lost_images_.erase(sha256);
             if (is_absent && fetched.is_final && is_missing(sha256)) lost_images_.insert(sha256);
-            if (is_absent) return finish({});
+            if (is_absent) return finish({}, fetched.is_final);
             add_copy(fetched.found, [this, finish, image = fetched.found.front()](bool is_stored) {
                 fetched_images_ += is_stored ? 1 : 0;
                 has_failed_copy_ |= !is_stored;
-                finish(image);
+                finish(image, is_stored);
             });
         });
 }
@@ -175,7 +175,7 @@ void Attachments::fetch_missing_images() {
     if (to_fetch_.empty()) return finish_comparison();
     const Digest next = to_fetch_.back();
     to_fetch_.pop_back();
-    find_image(next, [this](const ImageBytes&, std::int64_t) {
+    find_image(next, [this](const ImageBytes&, std::int64_t, bool) {
         loop().post(lifetime_.guard([this] { fetch_missing_images(); }));
     });
 }

@@ -6,6 +6,15 @@
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
+namespace {
+
+Response unknown_image(const Digest& sha256) {
+    return JSONResponse::error({409, "unknown_image"},
+                               "there is no picture " + to_hex(bytes_of(sha256)) +
+                                   ": upload it first, with POST /api/images");
+}
+
+}  // namespace
 
 bool ImageLibrary::has(const Digest& sha256) const {
     const auto& images = attachments_.disk().images();
@@ -72,19 +81,20 @@ void ImageLibrary::add_copy(const Digest& sha256, std::string bytes, Attachments
 }
 
 void ImageLibrary::require(std::vector<Digest> images,
-                           std::function<void(const Digest* absent)> then) {
+                           std::function<void(std::optional<Response> refusal)> then) {
     while (!images.empty() && has(images.back())) {
         attachments_.disk().touch(images.back());
         images.pop_back();
     }
-    if (images.empty()) return then(nullptr);
+    if (images.empty()) return then(std::nullopt);
     const Digest next = images.back();
-    if (attachments_.disk().images().contains(next)) return then(&next);
-    attachments_.find_image(
-        next, [this, images = std::move(images), next, then = std::move(then)](const auto&, auto) {
-            if (!has(next)) return then(&next);
-            require(images, then);
-        });
+    if (attachments_.disk().images().contains(next)) return then(unknown_image(next));
+    attachments_.find_image(next, [this, images = std::move(images), next, then = std::move(then)](
+                                      const auto&, auto, bool is_final) {
+        if (has(next)) return require(images, then);
+        if (is_final) return then(unknown_image(next));
+        then(JSONResponse::unavailable("a picture cannot be fetched now, try again"));
+    });
 }
 
 void ImageLibrary::append_to(MetricsPage& page) const {

@@ -46,9 +46,10 @@ class ImageLibrary {
     // Stores a copy that another node has sent, if it has this hash.
     void add_copy(const Digest& sha256, std::string bytes, Attachments::Done done);
 
-    // Calls `then` with the first of the images that a new auction may not name, or with null.
-    // Fetches those that only other nodes have.
-    void require(std::vector<Digest> images, std::function<void(const Digest* absent)> then);
+    // Calls `then` without a refusal if a new auction may name all of the images. Fetches those
+    // that only other nodes have. 409 is final; 503 if this node cannot get one of them now.
+    void require(std::vector<Digest> images,
+                 std::function<void(std::optional<Response> refusal)> then);
 
     void append_to(MetricsPage& page) const;
 

@@ -97,7 +97,7 @@ class ImagesHandler : public JSONRequestHandler {
         }
         const bool is_here_only = request.query("here") == "1";
         const auto answer = [&attachments = attachments_, sha256, is_here_only, respond](
-                                const ImageBytes& bytes, std::int64_t age_us) {
+                                const ImageBytes& bytes, std::int64_t age_us, bool) {
             if (bytes == nullptr && !is_here_only && attachments.may_come(sha256)) {
                 return respond(
                     JSONResponse::unavailable("this picture is being copied, try again"));
