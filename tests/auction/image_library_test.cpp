@@ -128,12 +128,14 @@ TEST_CASE("a node fetches an image that it lacks, and checks the copy") {
     CHECK(unknown->status == 409);
 }
 
-TEST_CASE("an image is not called unknown while a node that may have it does not answer") {
+TEST_CASE("an image is called unknown only when a majority lacks it") {
     Cluster cluster;
-    const auto result = cluster.require({Digest{}});
-    cluster.others[0].answer(404, "");
-    cluster.others[1].fail(ServiceFailure::timed_out);
-    CHECK(result->status == 503);
+    for (const int status : {503, 404}) {
+        const auto result = cluster.require({Digest{}});
+        cluster.others[0].answer(status, "");
+        cluster.others[1].fail(ServiceFailure::timed_out);
+        CHECK(result->status == (status == 404 ? 409 : 503));
+    }
 }
 
 TEST_CASE("an image is not called unknown because too many are being fetched") {

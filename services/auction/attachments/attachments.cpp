@@ -119,7 +119,7 @@ void Attachments::fetch_image(const Digest& sha256, Found found) {
             const bool is_absent = fetched.found.empty() || fetched.found.front().is_record();
             lost_images_.erase(sha256);
             if (is_absent && fetched.is_final && is_missing(sha256)) lost_images_.insert(sha256);
-            if (is_absent) return finish({}, fetched.is_final);
+            if (is_absent) return finish({}, fetched.is_final || fetched.majority_lacks);
             add_copy(fetched.found, [this, finish, image = fetched.found.front()](bool is_stored) {
                 fetched_images_ += is_stored ? 1 : 0;
                 has_failed_copy_ |= !is_stored;

@@ -76,7 +76,7 @@ class Attachments {
         return is_missing(sha256) && !lost_images_.contains(sha256);
     }
     // Null: neither this node nor the others that answer have it. `age_us`: since its upload.
-    // Not `is_final`: a place that may have it has not answered, or this node could not store it.
+    // Not `is_final`: too few places have answered, or this node could not store it.
     using Found = std::function<void(const ImageBytes& bytes, std::int64_t age_us, bool is_final)>;
     void find_image(const Digest& sha256, Found found);
     // Does not ask the other nodes.

@@ -27,6 +27,12 @@ struct Votes {
     }
 };
 
+// With this node.
+std::size_t count_voters(const std::vector<OtherCopies::Node>& others) {
+    return 1 + static_cast<std::size_t>(std::count_if(others.begin(), others.end(),
+                                                      [](auto& node) { return node.is_voter; }));
+}
+
 ServiceRequest request_to_node(const char* method, std::string target, std::string body) {
     ServiceRequest request{method, std::move(target), std::move(body), {}, make_request_id()};
     request.timeout_ms = limits::image_copy_timeout_ms;
@@ -106,8 +112,7 @@ OtherCopies::Done OtherCopies::send(const std::vector<Attachment>& attachments, 
         return count;
     }
     const std::vector<Node> nodes = nodes_();
-    votes->open = 1 + static_cast<std::size_t>(std::count_if(
-                          nodes.begin(), nodes.end(), [](auto& node) { return node.is_voter; }));
+    votes->open = count_voters(nodes);
     votes->needed = votes->open / 2 + 1;
     // A learner gets them, too, since it may be a voter at any moment.
     for (const Node& node : nodes) {
@@ -125,6 +130,7 @@ struct OtherCopies::Search {
     std::function<void(Fetched)> done;
     std::size_t first_node = 0;
     std::size_t asked = 0;
+    std::size_t lacking_voters = 1;  // this node, and those that have answered 404
     Fetched result = {};
 
     // Ignores bytes with another hash.
@@ -157,6 +163,8 @@ void OtherCopies::fetch(Kind kind, std::vector<Digest> hashes, std::function<voi
 void OtherCopies::ask_next(const std::shared_ptr<Search>& search) {
     const std::vector<Node> nodes = nodes_();
     if (search->wanted.empty() || search->asked >= nodes.size()) {
+        search->result.majority_lacks =
+            !has_table() && search->lacking_voters > count_voters(nodes) / 2;
         return search->done(std::move(search->result));
     }
     const std::size_t place = (search->first_node + search->asked++) % nodes.size();
@@ -166,7 +174,8 @@ void OtherCopies::ask_next(const std::shared_ptr<Search>& search) {
     auto request = is_image
                        ? request_to_node("GET", image_path(*search->wanted.begin()) + "?here=1", "")
                        : request_to_node("POST", "/attachments/records", std::move(hashes));
-    const auto take = [this, search, place, is_image](ServiceResult result) {
+    const auto take = [this, search, place, is_image,
+                       is_voter = nodes[place].is_voter](ServiceResult result) {
         const int status = result.ok() ? result.response.status : 0;
         if (status == 200) {
             constexpr std::int64_t us_per_s = 1'000'000;
@@ -178,7 +187,9 @@ void OtherCopies::ask_next(const std::shared_ptr<Search>& search) {
                     ? std::vector{Attachment::of(std::move(body), age_s.value_or(0) * us_per_s)}
                     : read_record_lines(body));
             if (had_some) first_asked_ = place;
-        } else if (status != 404 && !has_table()) {
+        } else if (status == 404) {
+            if (is_voter) ++search->lacking_voters;
+        } else if (!has_table()) {
             search->result.is_final = false;
         }
         ask_next(search);

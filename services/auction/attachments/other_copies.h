@@ -41,6 +41,8 @@ class OtherCopies {
     struct Fetched {
         std::vector<Attachment> found;
         bool is_final = true;  // every place that could have the others has answered
+        // With this node, a majority of the voters lacks the picture: no upload was acknowledged.
+        bool majority_lacks = false;
     };
     enum class Kind : std::uint8_t { image, records };
     // Asks the database, and then one node after the other, until all are found.
