@@ -42,6 +42,7 @@ struct Cluster {
     struct Result {
         std::optional<int> status;
         StoredImage image;
+        std::string refusal = {};
     };
 
     Cluster() {
@@ -63,6 +64,7 @@ struct Cluster {
         auto result = std::make_shared<Result>();
         library.require(std::move(images), [result](const std::optional<Response>& refusal) {
             result->status = refusal ? refusal->status : 200;
+            if (refusal) result->refusal = refusal->body;
         });
         return result;
     }
@@ -126,6 +128,7 @@ TEST_CASE("a node fetches an image that it lacks, and checks the copy") {
     cluster.others[1].answer(404, "");  // is asked first, since it had the last one
     cluster.others[0].answer(404, "");
     CHECK(unknown->status == 409);
+    CHECK(unknown->refusal.find(std::string(64, '0')) != std::string::npos);
 }
 
 TEST_CASE("an image is called unknown only when a majority lacks it") {
