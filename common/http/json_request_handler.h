@@ -172,7 +172,7 @@ class JSONRequestHandler {
     Response answer_to_error(const LoggedRequest& request) const;
 
     std::string service_;
-    std::shared_ptr<spdlog::logger> logger_;
+    const Logger* logger_;
     Router router_;
     std::function<bool(const RequestView&, const Responder&)> shortcut_;
 };

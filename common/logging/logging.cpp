@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstdio>
+#include <map>
 #include <mutex>
 #include <stdexcept>
 #include <utility>
@@ -87,19 +88,42 @@ spdlog::sink_ptr shared_sink() {
 }
 
 // Lines of the level `flush_on` and above are written at once, after the buffered ones.
-std::shared_ptr<spdlog::logger> make_logger(const std::string& name,
-                                            spdlog::level::level_enum flush_on) {
+const Logger* make_logger(const std::string& name, spdlog::level::level_enum flush_on) {
     static std::mutex mutex;
+    static std::map<std::string, Logger> loggers;
     const std::lock_guard lock(mutex);
-    if (auto existing = spdlog::get(name)) return existing;
+    if (const auto found = loggers.find(name); found != loggers.end()) return &found->second;
     auto logger = std::make_shared<spdlog::logger>(name, shared_sink());
     logger->set_level(spdlog::get_level());
     logger->flush_on(flush_on);
     spdlog::register_logger(logger);
-    return logger;
+    return &loggers.try_emplace(name, std::move(logger)).first->second;
+}
+
+spdlog::level::level_enum spdlog_level(LogLevel level) {
+    switch (level) {
+        case LogLevel::debug: return spdlog::level::debug;
+        case LogLevel::info: return spdlog::level::info;
+        case LogLevel::warn: return spdlog::level::warn;
+        case LogLevel::error: return spdlog::level::err;
+        case LogLevel::critical: break;
+    }
+    return spdlog::level::critical;
 }
 
 }  // namespace
+
+Logger::Logger(std::shared_ptr<spdlog::logger> output) : output_(std::move(output)) {}
+
+bool Logger::should_log(LogLevel level) const {
+    return output_->should_log(spdlog_level(level));
+}
+
+void Logger::write(LogLevel level, fmt::string_view format, fmt::format_args values) const {
+    if (!should_log(level)) return;
+    const std::string text = fmt::vformat(format, values);
+    output_->log(spdlog_level(level), spdlog::string_view_t(text));
+}
 
 void configure_logging(const LogSettings& settings) {
     if (settings.json) {
@@ -122,11 +146,11 @@ void write_logs_regularly() {
     spdlog::flush_every(std::chrono::seconds(1));
 }
 
-std::shared_ptr<spdlog::logger> service_logger(const std::string& service) {
+const Logger* service_logger(const std::string& service) {
     return make_logger(service, spdlog::level::info);
 }
 
-std::shared_ptr<spdlog::logger> message_logger(const std::string& protocol) {
+const Logger* message_logger(const std::string& protocol) {
     return make_logger(protocol, spdlog::level::warn);
 }
 

@@ -1,11 +1,15 @@
 #pragma once
 
-#include <spdlog/logger.h>
+#include <fmt/core.h>
 
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
+
+namespace spdlog {
+class logger;
+}
 
 namespace gavel {
 
@@ -24,11 +28,48 @@ void configure_logging(const LogSettings& settings);
 // blocked.
 void write_logs_regularly();
 
-// The logger of a service, whose name is in each line. Any thread.
-std::shared_ptr<spdlog::logger> service_logger(const std::string& service);
+enum class LogLevel { debug, info, warn, error, critical };
+
+// Writes lines through spdlog. The compiler checks each format against its values, but only
+// logging.cpp compiles the formatting: spdlog's own templates put all of fmt into every caller.
+class Logger {
+  public:
+    explicit Logger(std::shared_ptr<spdlog::logger> output);
+
+    bool should_log(LogLevel level) const;
+
+    template <class... T>
+    void log(LogLevel level, fmt::format_string<const T&...> format, const T&... values) const {
+        write(level, format, fmt::make_format_args(values...));
+    }
+    template <class... T>
+    void info(fmt::format_string<const T&...> format, const T&... values) const {
+        log(LogLevel::info, format, values...);
+    }
+    template <class... T>
+    void warn(fmt::format_string<const T&...> format, const T&... values) const {
+        log(LogLevel::warn, format, values...);
+    }
+    template <class... T>
+    void error(fmt::format_string<const T&...> format, const T&... values) const {
+        log(LogLevel::error, format, values...);
+    }
+    template <class... T>
+    void critical(fmt::format_string<const T&...> format, const T&... values) const {
+        log(LogLevel::critical, format, values...);
+    }
+
+  private:
+    void write(LogLevel level, fmt::string_view format, fmt::format_args values) const;
+
+    const std::shared_ptr<spdlog::logger> output_;
+};
+
+// The logger of a service, whose name is in each line. It lives as long as the process. Any thread.
+const Logger* service_logger(const std::string& service);
 // The logger of a protocol that logs each of its messages. Its lines below `warning` are buffered
 // until another logger writes a line, to save system calls. Any thread.
-std::shared_ptr<spdlog::logger> message_logger(const std::string& protocol);
+const Logger* message_logger(const std::string& protocol);
 
 // A request that log lines are about. In the JSON format its members are fields of these lines,
 // except empty ones. `path` has no query, because people put secrets there.

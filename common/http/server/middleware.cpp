@@ -181,7 +181,7 @@ void Middleware::log(const Exchange& exchange, const std::string& request_id, in
     constexpr RateLimit limit{limits::logged_failures_per_second, limits::logged_failures_at_once};
     const bool has_failed = status >= 500 && !is_health_check(exchange.path) &&
                             failure_lines_.take(limit, now_us).allowed;
-    const auto level = has_failed ? spdlog::level::warn : spdlog::level::debug;
+    const auto level = has_failed ? LogLevel::warn : LogLevel::debug;
     if (!logger_->should_log(level)) return;
     const LoggedRequest request{.request_id = request_id,
                                 .method = exchange.method,

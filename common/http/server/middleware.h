@@ -101,7 +101,7 @@ class Middleware {
     Response stream_later(const Response& refusal);
 
     Parts parts_;
-    const std::shared_ptr<spdlog::logger> logger_;
+    const Logger* const logger_;
     TokenBucket failure_lines_;
     RequestMetrics metrics_;
     bool has_warned_ = false;  // of a proxy
