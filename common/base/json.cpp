@@ -8,6 +8,10 @@ json parse_json(std::string_view text) {
     return json::parse(text);
 }
 
+json parse_json(std::string_view text, const json::parser_callback_t& check) {
+    return json::parse(text, check);
+}
+
 json try_parse_json(std::string_view text) {
     return json::parse(text, nullptr, false);
 }
@@ -18,6 +22,10 @@ std::string json_text(const json& value) {
 
 std::string json_text(const nlohmann::ordered_json& value) {
     return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+std::string indented_json_text(const json& value) {
+    return value.dump(1);
 }
 
 }  // namespace gavel

@@ -34,8 +34,8 @@ nlohmann::json parse_object(const std::string& body) {
     const auto brackets =
         std::count_if(body.begin(), body.end(), [](char c) { return c == '[' || c == '{'; });
     try {
-        parsed = brackets <= limits::max_json_depth ? parse_json(body)
-                                                    : nlohmann::json::parse(body, check_depth);
+        parsed =
+            brackets <= limits::max_json_depth ? parse_json(body) : parse_json(body, check_depth);
     } catch (const nlohmann::json::exception&) {
         throw bad_request("request body is not valid JSON");
     }
@@ -65,6 +65,12 @@ bool is_request_id(std::string_view id) {
 std::string valid_request_id(std::string_view id) {
     return is_request_id(id) ? std::string(id) : make_request_id();
 }
+
+JSONRequest::JSONRequest(const JSONRequest& other) = default;
+JSONRequest::JSONRequest(JSONRequest&& other) noexcept = default;
+JSONRequest& JSONRequest::operator=(const JSONRequest& other) = default;
+JSONRequest& JSONRequest::operator=(JSONRequest&& other) noexcept = default;
+JSONRequest::~JSONRequest() = default;
 
 JSONRequest::JSONRequest(std::string method, std::string target, std::string body, Headers headers)
     : method_(std::move(method)),

@@ -35,6 +35,12 @@ class JSONRequest {
     JSONRequest() = default;
     JSONRequest(std::string method, std::string target, std::string body = {},
                 Headers headers = {});
+    // Not inline: many callbacks capture a request, and each source would compile these again.
+    JSONRequest(const JSONRequest& other);
+    JSONRequest(JSONRequest&& other) noexcept;
+    JSONRequest& operator=(const JSONRequest& other);
+    JSONRequest& operator=(JSONRequest&& other) noexcept;
+    ~JSONRequest();
 
     const std::string& method() const { return method_; }
     // Path and query, still percent-encoded.

@@ -170,7 +170,7 @@ void BackupFolder::complete(const Backup& backup) const {
     for (const auto& [role, file] : backup.copies) to_json(object["copies"][role], file);
     if (!backup.earlier.empty()) object["earlier"] = backup.earlier;
     object["sha256"] = sha256_text(json_text(object));
-    write_private_file(path_of(list_name), object.dump(1) + "\n");
+    write_private_file(path_of(list_name), indented_json_text(object) + "\n");
     const auto needed = names_in(backup);
     for (const auto& file : std::filesystem::directory_iterator(path_)) {
         const std::string name = file.path().filename().string();

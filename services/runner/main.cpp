@@ -1,7 +1,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+// CLI11 runs once, and optimizing it would be a third of this file's compile time.
+#ifdef __clang__
+#pragma clang optimize off
+#endif
 #include <CLI/CLI.hpp>
+#ifdef __clang__
+#pragma clang optimize on
+#endif
+
 #include <algorithm>
 #include <csignal>
 #include <cstdint>

@@ -104,15 +104,10 @@ GAVEL_ACTION(BeginGeneration,    always,             nullptr,      client,      
 template <class T>
 inline constexpr ActionTraits traits = traits_row(static_cast<const T*>(nullptr));
 
-inline ActionTraits traits_of(const Action& action) {
-    return std::visit([]<class T>(const T&) { return traits<T>; }, action);
-}
+ActionTraits traits_of(const Action& action);
 
 // The command can have a condition (Command::unchanged_since).
-inline bool takes_condition(const Action& action) {
-    return auction_of(action) != 0 ||
-           std::visit([]<class T>(const T&) { return OnLedger<T>; }, action);
-}
+bool takes_condition(const Action& action);
 
 // Calls `visit` with the action; for a prepare, with the action that it prepares.
 template <class Visit>

@@ -420,7 +420,7 @@ struct SessionKey {
     bool operator==(const SessionKey&) const = default;
 };
 
-using Action =
+using ActionVariant =
     std::variant<CreateAuction, PlaceBid, PlaceBids, CloseAuction, ExpireAuction,
                  PrepareTransaction, CommitTransaction, AbortTransaction, BuyNow, RetractBids,
                  CancelAuction, SetClockOffset, FinishTransaction, SetSetting, CreateAccounts,
@@ -429,6 +429,18 @@ using Action =
                  UseMailedLink, RequireAccounts, ChangePeople, QueueMessages, BeginGeneration,
                  CorrectAuction, CreateSale, EditSale, SteerSale, SteerLot, AcceptTerms,
                  AddInvoiceLine, RemoveInvoiceLine, IssueInvoices, RecordPayment, SetPartyTerms>;
+
+// Only command.cpp compiles these members, which have a branch for each alternative.
+struct Action : ActionVariant {
+    using ActionVariant::ActionVariant;
+    Action();
+    Action(const Action& other);
+    Action(Action&& other) noexcept;
+    Action& operator=(const Action& other);
+    Action& operator=(Action&& other) noexcept;
+    ~Action();
+    bool operator==(const Action& other) const;
+};
 
 // A request to change the book, with everything that its effect depends on, including the time.
 struct Command {

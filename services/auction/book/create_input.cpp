@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
 
+#include "common/base/json.h"
 #include "common/http/json_request.h"
 #include "services/auction/book/input_fields.h"
 #include "services/auction/book/ledger/fees_json.h"
@@ -97,7 +97,7 @@ Currency read_currency(const Field& field) {
 
 std::string read_lot_number(const Field& field) {
     std::string number =
-        field.value.is_number_unsigned() ? field.value.dump() : normalize_name(field.text());
+        field.value.is_number_unsigned() ? json_text(field.value) : normalize_name(field.text());
     if (number.empty() || number.size() > limits::max_lot_number_bytes) {
         throw bad_request("lot_number must be a text of 1 to " +
                           std::to_string(limits::max_lot_number_bytes) + " bytes");

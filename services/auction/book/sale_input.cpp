@@ -104,7 +104,7 @@ SaleId sale_of_create(const json& object) {
     const auto field = Fields(object).find("sale_id");
     if (!field) return 0;
     const auto id =
-        parse_id(field->value.is_number_unsigned() ? field->value.dump() : field->text());
+        parse_id(field->value.is_number_unsigned() ? json_text(field->value) : field->text());
     if (id.value_or(0) == 0) throw bad_request("sale_id must be the id of a sale");
     return id.value_or(0);
 }

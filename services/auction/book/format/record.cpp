@@ -79,7 +79,7 @@ std::vector<Kind> list_kinds(std::type_identity<std::variant<All...>>, KindOf<Li
 // none.
 const std::vector<Kind>& kinds() {
     static const std::vector<Kind> all = list_kinds(
-        std::type_identity<Action>(),  //
+        std::type_identity<ActionVariant>(),  //
         kind(1, CreateAuction{}), kind(1, PlaceBid{}), kind(1, PlaceBids{}),
         kind(1, CloseAuction{}), kind(1, ExpireAuction{}), kind(2, PrepareTransaction{}),
         kind(2, CommitTransaction{}), kind(2, AbortTransaction{}),
@@ -117,12 +117,14 @@ bool parts_of(const auto&) {
 
 template <class T>
 std::uint8_t kind_of(const T& action) {
-    const auto found = std::find_if(kinds().begin(), kinds().end(), [&action](const Kind& kind) {
+    std::uint8_t number = 1;
+    for (const Kind& kind : kinds()) {
         const T* const prototype = std::get_if<T>(&kind.prototype);
-        return prototype != nullptr && parts_of(*prototype) == parts_of(action);
-    });
-    assert(found != kinds().end());
-    return static_cast<std::uint8_t>(found - kinds().begin() + 1);
+        if (prototype != nullptr && parts_of(*prototype) == parts_of(action)) break;
+        ++number;
+    }
+    assert(number <= kinds().size());
+    return number;
 }
 
 template <class T>
@@ -137,19 +139,26 @@ void write_action(Encoder& out, const auto& action) {
     std::visit([&out](const auto& known) { write_known(out, known); }, action);
 }
 
+void start_from(const Action& prototype, Action& action) {
+    action = prototype;
+}
+
+template <class... Preparable>
+void start_from(const Action& prototype, std::variant<Preparable...>& action) {
+    const auto take = [&action](const auto* known) {
+        if (known != nullptr) action = *known;
+        return known != nullptr;
+    };
+    if (!(take(std::get_if<Preparable>(&prototype)) || ...)) {
+        throw MalformedBytes("a transaction has an action that cannot be prepared");
+    }
+}
+
 void read_action(Decoder& in, auto& action) {
     const std::size_t number = in.u8();
     in.require(number > 0 && number <= kinds().size(), "a record has an unknown kind of action");
     const Kind& kind = kinds()[number - 1];
-    std::visit(
-        [&action](const auto& prototype) {
-            if constexpr (requires { action = prototype; }) {
-                action = prototype;
-            } else {
-                throw MalformedBytes("a transaction has an action that cannot be prepared");
-            }
-        },
-        kind.prototype);
+    start_from(kind.prototype, action);
     in.require(in.version >= kind.first_version,
                "a record has an action that its rules do not know");
     std::visit([&](auto& known) { in(known); }, action);
