@@ -3,7 +3,8 @@
 
 The scenarios are those of system and browser tests, which check their outcomes on any machine and
 only print what depends on its speed. Run this on an idle machine, after scripts/test has built
-Gavel and installed the packages of the browser tests.
+Gavel and installed the packages of the browser tests. The exit status is 1 if a figure misses its
+goal or a scenario fails.
 """
 
 from __future__ import annotations
@@ -47,6 +48,9 @@ class Figure:
     goal: float
     unit: str
 
+    def is_missed(self) -> bool:
+        return self.value > self.goal
+
 
 def figures_in(output: str) -> dict[str, Figure]:
     """By name; the highest value of a figure that was noted several times."""
@@ -58,18 +62,19 @@ def figures_in(output: str) -> dict[str, Figure]:
 
 
 def measure(command: list[str], executable: Path) -> bool:
-    """Prints the figures of a test. False if the test failed."""
+    """Prints the figures of a test. False if the test failed or a figure missed its goal."""
     environment = {**os.environ, "GAVEL_BIN": str(executable), "GAVEL_MEASURE": "1"}
     done = subprocess.run(command, cwd=ROOT, env=environment, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, check=False)
-    for name, figure in figures_in(done.stdout).items():
-        verdict = "  missed" if figure.value > figure.goal else ""
+    figures = figures_in(done.stdout)
+    for name, figure in figures.items():
+        verdict = "  missed" if figure.is_missed() else ""
         print(f"{name:<76}{figure.value:>9.1f}{figure.goal:>7g} {figure.unit}{verdict}", flush=True)
     if done.returncode == SKIPPED:
         print(*re.findall(r"^skipped: .*", done.stdout, re.MULTILINE), sep="\n", flush=True)
     elif done.returncode != 0:
         print(f"{' '.join(command)} failed:\n{done.stdout}", file=sys.stderr, flush=True)
-    return done.returncode in (0, SKIPPED)
+    return done.returncode in (0, SKIPPED) and not any(map(Figure.is_missed, figures.values()))
 
 
 def main() -> int:
