@@ -7,7 +7,7 @@ target_compile_definitions(raft_test PRIVATE RAFT_TESTDATA="${CMAKE_CURRENT_SOUR
 # The driver's parts, which may use common; the tests above link the core alone.
 gavel_unit_test(raft_driver_test
   SOURCES driver/node_cluster.cpp driver/peer_links_test.cpp driver/raft_driver_test.cpp
-          driver/raft_node_test.cpp
+          driver/raft_node_test.cpp driver/failover_test.cpp
   LINKS gavel_raft_driver gavel_host)
 gavel_unit_test(raft_storage_test
   SOURCES sqlite_raft_storage_test.cpp raft_storage_power_loss_test.cpp snapshot_writer_test.cpp

@@ -11,7 +11,7 @@ from typing import Callable
 
 from harness.figures import MEASURE, note_figure
 from harness.program import main
-from harness.raft_cluster import DEFAULTS, NO_ANSWER, RaftCluster, RaftNode
+from harness.raft_cluster import NO_ANSWER, RaftCluster, RaftNode
 from harness.raft_load import create_auction
 from harness.raft_test import RaftTest
 from harness.waiting import limit_s, wait_for
@@ -92,8 +92,9 @@ class Elections(RaftTest):
                     RaftNode.kill, 3 + ROUND_TRIP_S)
 
     def test_a_killed_leader_is_replaced_with_short_timeouts(self):
-        shortest = {"RAFT_HEARTBEAT_MS": "50", "RAFT_ELECTION_TIMEOUT_MS": "150-300"}
-        timeouts = shortest if MEASURE else dict(DEFAULTS)
+        """A busy machine makes real time too noisy for a limit, so the limit is in
+        tests/raft/driver/failover_test.cpp."""
+        timeouts = {"RAFT_HEARTBEAT_MS": "50", "RAFT_ELECTION_TIMEOUT_MS": "150-300"}
         for size in (3, 5):
             self.rounds(f"kill -9, elections of {timeouts['RAFT_ELECTION_TIMEOUT_MS']} ms",
                         30 if MEASURE else 5, timeouts, RaftNode.kill, 0.5, size)

@@ -1,0 +1,56 @@
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "tests/raft/driver/node_cluster.h"
+
+namespace gavel::raft {
+namespace {
+
+constexpr std::int64_t short_heartbeat_ms = 50;
+constexpr std::int64_t short_election_min_ms = 150;
+constexpr std::int64_t short_election_max_ms = 300;
+constexpr std::int64_t votes_and_commit_ms = 20;  // a message takes 1 ms
+
+// The simulated time from the end of a leader until its successor has committed an entry.
+std::int64_t failover_ms(std::size_t size, std::uint64_t seed) {
+    testing::NodeCluster cluster(size, seed);
+    for (NodeId id = 1; id <= size; ++id) {
+        cluster.settings(id).heartbeat_ms = short_heartbeat_ms;
+        cluster.settings(id).election_min_ms = short_election_min_ms;
+        cluster.settings(id).election_max_ms = short_election_max_ms;
+    }
+    cluster.start_all();
+    cluster.propose("before");
+    const NodeId first = cluster.wait_for_leader();
+    cluster.run_ms(1'000 + 5 * static_cast<std::int64_t>(seed));
+    REQUIRE(cluster[first].leads());
+
+    const std::int64_t stopped_us = cluster.scheduler.now_us();
+    cluster.stop(first);
+    cluster.wait_for_leader();
+    const std::int64_t taken_ms = (cluster.scheduler.now_us() - stopped_us) / 1'000;
+    cluster.propose("after");
+    cluster.wait_for_commands({"before", "after"});
+    return taken_ms;
+}
+
+TEST_CASE("with timeouts of 150-300 ms a leader is replaced within one, or two after a split") {
+    for (const std::size_t size : {3, 5}) {
+        CAPTURE(size);
+        std::vector<std::int64_t> taken_ms;
+        for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+            taken_ms.push_back(failover_ms(size, seed));
+        }
+        std::sort(taken_ms.begin(), taken_ms.end());
+        // A timeout begins at the last heartbeat.
+        CHECK(taken_ms.front() >= short_election_min_ms - short_heartbeat_ms);
+        CHECK(taken_ms[8] <= short_election_max_ms + votes_and_commit_ms);
+        CHECK(taken_ms.back() <= 2 * short_election_max_ms + votes_and_commit_ms);
+    }
+}
+
+}  // namespace
+}  // namespace gavel::raft
