@@ -32,6 +32,7 @@ class Demo(SystemTest):
             [(one["name"], one["category"],
               [[name_of(bid["bidder"]), bid["amount"]] for bid in one["bids"]])
              for one in auctions], [(lot["name"], lot["category"], lot["bids"]) for lot in LOTS])
+        self.assertTrue(auctions[0].get("images"), "the first lot has a picture")
         for auction, lot in zip(auctions, LOTS):
             self.assertEqual(
                 [gavel.call("GET", f"/api/images/{image[size]}").body
