@@ -26,9 +26,9 @@ scenario('the buttons name the next amounts, and one press bids', async (dashboa
   await gavel.placeBid(id, 'bob', 60);
   await eventually(async () => assert.deepEqual(await labels(), ['Bid $62', 'Bid $64', 'Bid $66']));
   await expectText(dashboard.leader, 'by bob · 1 bid');
-  // A press just after the change would be ignored.
+  // A press just after the change would be ignored. After an accepted one the buttons are gone.
   await eventually(async () => {
-    await dashboard.bidButtons.nth(1).click();
+    await dashboard.bidButtons.evaluateAll((buttons) => buttons[1]?.click());
     await expectText(dashboard.standing, 'You lead at $64.', 1_000);
   });
   await expectText(dashboard.leader, 'by alice · 2 bids');
@@ -88,7 +88,8 @@ scenario('a press just after the amount has changed sends nothing', async (dashb
     'The price has just changed. Press again to bid $10.25.');
   assert.deepEqual(await bidsOf(gavel, id), [10]);
   await eventually(async () => {
-    await next.click();
+    // The button is gone if the bid of an earlier press has arrived meanwhile.
+    await dashboard.bidButtons.evaluateAll(([button]) => button?.click());
     assert.deepEqual(await bidsOf(gavel, id), [10, 10.25]);
   });
 });

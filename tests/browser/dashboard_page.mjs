@@ -55,7 +55,8 @@ export class DashboardPage {
       Storage.prototype.setItem = () => {}; // the page stores data when it is closed
     });
     // Otherwise the old page could take the answers that a test has prepared for the new one.
-    await this.page.goto('about:blank');
+    // With about:blank, Chromium would start a new process for each page.
+    await this.page.goto(new URL('favicon.svg', url).href);
     this.problems = [];
     await this.page.setViewportSize(DESKTOP);
     await this.#load(url, options);
