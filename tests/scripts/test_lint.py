@@ -140,6 +140,39 @@ class Lint(unittest.TestCase):
                 self.assertEqual(status, 1, output)
                 self.assertIn(error, output)
 
+    def commit_long_ago(self, files):
+        for change in (files, {"notes.txt": str(files)}):
+            self.write(change)
+            self.commit()
+
+    def test_unchanged_sources_share_a_run_that_finds_the_faults_of_each(self):
+        self.commit_long_ago({"common/first.cpp": "int first = 1;\n"})
+        for text, error in (
+                ("int second() {\n    int* none = nullptr;\n    return *none;\n}\n",
+                 r"second.cpp:3:.*core.NullDereference"),
+                ("#include <cstdio>\n\nusing std::puts;\n", r"second.cpp:3:.*unused-using-decls")):
+            with self.subTest(error):
+                shutil.rmtree(self.folder / "cache", ignore_errors=True)
+                self.commit_long_ago({"common/second.cpp": text})
+                status, output = self.lint()
+                self.assertEqual(status, 1, output)
+                self.assertIn("2 new files, in 1 runs", output)
+                self.assertRegex(output, error)
+
+    def test_unchanged_sources_may_have_the_same_local_names(self):
+        self.commit_long_ago({f"common/{name}.cpp": f"static int own = 1;\nint {name} = own;\n"
+                              for name in ("first", "second")})
+        status, output = self.lint()
+        self.assertEqual(status, 0, output)
+
+    def test_another_source_does_not_hide_the_missing_include_of_a_changed_one(self):
+        self.commit_long_ago({"common/first.cpp": '#include "common/old.h"\n'})
+        self.write({"common/second.cpp": "Old second = 1;\n"})
+        self.commit()
+        status, output = self.lint()
+        self.assertEqual(status, 1, output)
+        self.assertIn("unknown type name 'Old'", output)
+
     def test_a_moved_file_stays_exempt_once_the_list_is_updated(self):
         self.git("mv", "evaluation/old.py", "evaluation/moved.py")
         self.git("rm", "frontend/static/old.js")
