@@ -10,12 +10,13 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 # Assertions guard invariants; they stay on in release builds.
 string(REPLACE "-DNDEBUG" "" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
-string(REPLACE "-O3" "-O2" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
+string(REPLACE "-O3" "" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")  # see optimization.cmake
 
 option(GAVEL_TESTS "Build the tests" ON)
 set(GAVEL_SANITIZE "" CACHE STRING "Sanitizers to build with, e.g. address,undefined or thread")
-option(GAVEL_QUICK "Compile quickly, without optimization; needs clang" OFF)
+option(GAVEL_QUICK "Compile quickly, without optimization" OFF)
 option(GAVEL_WERROR "Warnings are errors, as in CI and with GAVEL_QUICK" OFF)
+option(GAVEL_COMBINE_SOURCES "Compile several sources as one" ON)
 option(GAVEL_TCMALLOC "Link tcmalloc if it is installed" ON)
 
 # One cache for all clones: the folder that something is built in does not count.
@@ -23,6 +24,8 @@ find_program(CCACHE ccache)
 if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
       CCACHE_NOHASHDIR=true CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=true
+      CCACHE_DEPEND=true
+      GLIBC_TUNABLES=glibc.malloc.hugetlb=1  # huge pages save the compiler 5 % of its time
       ${CCACHE})
   # Builds with and without -Werror share their objects. The cache then repeats a warning with status 0.
   if(GAVEL_WERROR AND NOT GAVEL_QUICK)
@@ -31,69 +34,34 @@ if(CCACHE)
   endif()
 endif()
 
-# Up to sixteen sources of a library are compiled as one, since most of the time goes into their
-# headers. The combined file includes them by their paths in the tree, so that the compiler's cache
-# serves every clone; CMAKE_UNITY_BUILD has absolute paths. gavel_compile_alone(FILES...), before the
-# library, leaves out files whose local names collide with those of others.
-option(GAVEL_COMBINE_SOURCES "Compile several sources as one" ON)
-macro(gavel_compile_alone)
-  list(APPEND compiled_alone ${ARGN})
-endmacro()
-function(gavel_combine_sources result target)
-  set(combined)
-  set(batch)
-  set(others)
-  foreach(source ${ARGN})
-    if(NOT GAVEL_COMBINE_SOURCES OR IS_ABSOLUTE ${source} OR source IN_LIST compiled_alone)
-      list(APPEND others ${source})
-      continue()
-    endif()
-    cmake_path(SET path NORMALIZE "${CMAKE_CURRENT_SOURCE_DIR}/${source}")
-    cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-    string(APPEND batch "#include \"${path}\"\n")
-    string(REGEX MATCHALL "\n" lines "${batch}")
-    list(LENGTH lines count)
-    if(count EQUAL 16)
-      list(APPEND combined "${batch}")
-      set(batch)
-    endif()
-  endforeach()
-  if(batch)
-    list(APPEND combined "${batch}")
-  endif()
-  set(number 0)
-  foreach(text ${combined})
-    set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}_${number}.cpp)
-    file(CONFIGURE OUTPUT ${file} CONTENT "${text}" @ONLY)
-    list(APPEND others ${file})
-    math(EXPR number "${number} + 1")
-  endforeach()
-  set(${result} ${others} PARENT_SCOPE)
-endfunction()
-
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual
                     -Wold-style-cast -Wconversion -Wno-sign-conversion)
 # A newer compiler has new warnings, which must not stop a user's build.
 if(GAVEL_WERROR OR GAVEL_QUICK)
   add_compile_options(-Werror)
 endif()
-add_compile_definitions($<$<CONFIG:Debug>:GAVEL_RAFT_CHECKS>)
+if(CMAKE_BUILD_TYPE STREQUAL "Debug")
+  add_compile_options(-DGAVEL_RAFT_CHECKS)
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND GAVEL_COMBINE_SOURCES)
   add_compile_options(-Wno-shadow)  # it takes the local names of another source for shadowed ones
 endif()
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=lld HAS_LLD)
+if(HAS_LLD)
+  add_link_options(-fuse-ld=lld)
+endif()
+
+set(is_release OFF)
 if(GAVEL_SANITIZE)
   # Not vptr: it opens a pipe to see whether memory may be read, and so calls every object bad in a
   # process that is out of file descriptors, which a test brings about.
-  set(sanitizer_options -fsanitize=${GAVEL_SANITIZE} -fno-sanitize=vptr -fno-omit-frame-pointer
-      -fno-sanitize-recover=all -O0 -g1)
-  add_compile_options(${sanitizer_options})
-  add_compile_definitions(GAVEL_RAFT_CHECKS GAVEL_SMALL_TABLES)
+  add_compile_options(-fsanitize=${GAVEL_SANITIZE} -fno-sanitize=vptr -fno-omit-frame-pointer
+                      -fno-sanitize-recover=all -g1)
+  add_compile_options(-DGAVEL_RAFT_CHECKS -DGAVEL_SMALL_TABLES)  # precompiled headers get only options
   add_link_options(-fsanitize=${GAVEL_SANITIZE} -fno-sanitize=vptr)
-elseif(GAVEL_QUICK)
-  set(sanitizer_options -O0)
-  add_compile_options(${sanitizer_options})
-  add_link_options(-fuse-ld=gold)
-elseif(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+elseif(NOT GAVEL_QUICK AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+  set(is_release ON)
   # The flags of dpkg-buildflags with hardening=+all. Two of them exist for one processor each.
   include(CheckCXXCompilerFlag)
   add_compile_options(-fPIE -fstack-protector-strong -Wformat -Werror=format-security
@@ -121,6 +89,7 @@ endif()
 find_package(Threads REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
+find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(SQLite3 REQUIRED)
 find_package(ZLIB REQUIRED)
@@ -137,43 +106,14 @@ pkg_check_modules(utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 pkg_check_modules(cpp_httplib REQUIRED IMPORTED_TARGET cpp-httplib)
 pkg_check_modules(prometheus REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 
-# Builds with sanitizers compile in half the time without optimization. Only these libraries need it,
-# since they run in the tests' long loops.
-#
-# Clang needs about three seconds for the headers of other libraries, in each source, so these builds
-# precompile them. The release build does not, and finds missing includes.
-if(GAVEL_SANITIZE)
-  set(optimized gavel_base gavel_raft gavel_auction_rules gavel_auction_book)
-endif()
-if(GAVEL_SANITIZE OR GAVEL_QUICK)
-  set(headers algorithm atomic chrono deque filesystem fstream functional map memory mutex optional random
-      set span sstream string string_view thread unordered_map utility variant vector nlohmann/json.hpp
-      spdlog/spdlog.h)
-  list(TRANSFORM headers REPLACE "(.+)" "#include <\\1>\n")
-  list(JOIN headers "" headers)
-  file(CONFIGURE OUTPUT precompiled.h CONTENT "${headers}" @ONLY)
-  set(logging $<TARGET_PROPERTY:spdlog::spdlog,INTERFACE_COMPILE_DEFINITIONS>)
-  add_custom_command(OUTPUT precompiled.pch DEPENDS precompiled.h VERBATIM COMMAND_EXPAND_LISTS
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 "-D$<JOIN:${logging},;-D>" ${sanitizer_options} -x c++-header
-            -Xclang -fno-pch-timestamp precompiled.h -o precompiled.pch)
-  add_custom_target(precompiled_headers DEPENDS precompiled.pch)
-  # The compiler's cache takes this text for the content, which has the path of the clone.
-  file(WRITE ${CMAKE_BINARY_DIR}/precompiled.pch.sum
-    "${CMAKE_CXX_COMPILER_VERSION} ${nlohmann_json_VERSION} ${spdlog_VERSION} ${sanitizer_options} ${headers}")
-endif()
-function(gavel_speed_up_compiling target)
-  if(target IN_LIST optimized)
-    target_compile_options(${target} PRIVATE -O1)
-  elseif(GAVEL_SANITIZE OR GAVEL_QUICK)
-    add_dependencies(${target} precompiled_headers)
-    target_compile_definitions(${target} PRIVATE ${logging})
-    target_compile_options(${target} PRIVATE "SHELL:-include-pch precompiled.pch")
-  endif()
-endfunction()
+include(scripts/cmake/combine_sources.cmake)
+include(scripts/cmake/precompiled.cmake)
+include(scripts/cmake/optimization.cmake)
+include(scripts/cmake/embed.cmake)
 
 # One library for a folder (or a folder and its subfolder): all of its sources but main.cpp. The links
 # between the libraries are the include law (tests/architecture_test.py).
-function(gavel_library name)
+function(gavel_library name optimization)
   cmake_parse_arguments(ARG "" "" "FOLDER;SOURCES;LINKS" ${ARGN})
   set(files)
   foreach(folder ${ARG_FOLDER})
@@ -185,34 +125,38 @@ function(gavel_library name)
   add_library(${name} STATIC ${sources})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PUBLIC ${ARG_LINKS} Threads::Threads)
-  gavel_speed_up_compiling(${name})
+  gavel_optimize(${name} ${optimization})
 endfunction()
 
-# A library with the files below a directory that match the patterns, since the executable must be all
-# that a machine needs. NAMESPACE::embedded_files() returns them (common/http/static_files.h). It links
-# nothing, so that those who use it are compiled without waiting for other libraries.
-function(gavel_embed name NAMESPACE DIRECTORY)
-  set(patterns ${ARGN})
-  list(TRANSFORM patterns PREPEND ${DIRECTORY}/)
-  file(GLOB_RECURSE paths RELATIVE ${DIRECTORY} CONFIGURE_DEPENDS ${patterns})
-  set(files ${paths})
-  list(TRANSFORM files PREPEND ${DIRECTORY}/)
-  string(JOIN "," paths ${paths})
-  set(output ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
-  set(script ${PROJECT_SOURCE_DIR}/common/http/embed.cmake)
-  add_custom_command(OUTPUT ${output} DEPENDS ${script} ${files} VERBATIM
-    COMMAND ${CMAKE_COMMAND} -DDIRECTORY=${DIRECTORY} -DFILES=${paths} -DNAMESPACE=${NAMESPACE}
-            -DOUTPUT=${output} -P ${script})
-  add_library(${name} STATIC ${output})
-  target_compile_options(${name} PRIVATE -Wno-overlength-strings)
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
+function(gavel_program name optimization)
+  cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
+  gavel_combine_sources(sources ${name} ${ARG_SOURCES})
+  add_executable(${name} ${sources})
+  target_link_libraries(${name} PRIVATE ${ARG_LINKS})
+  gavel_optimize(${name} ${optimization})
+  gavel_link_optimized_first(${name})
+endfunction()
+
+# Our libraries that a target links, directly or through others.
+function(gavel_linked_libraries result target)
+  set(found)
+  get_property(waiting TARGET ${target} PROPERTY LINK_LIBRARIES)
+  while(waiting)
+    list(POP_FRONT waiting library)
+    if(library MATCHES "^gavel_" AND NOT library IN_LIST found)
+      list(APPEND found ${library})
+      get_property(links TARGET ${library} PROPERTY LINK_LIBRARIES)
+      list(APPEND waiting ${links})
+    endif()
+  endwhile()
+  set(${result} ${found} PARENT_SCOPE)
 endfunction()
 
 add_subdirectory(common)
 add_subdirectory(consensus)
-add_subdirectory(services)
 add_subdirectory(frontend)
-add_subdirectory(evaluation)
+add_subdirectory(services)
+add_subdirectory(evaluation EXCLUDE_FROM_ALL)
 if(GAVEL_TESTS)
   enable_testing()
   find_package(doctest REQUIRED)

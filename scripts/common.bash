@@ -2,20 +2,25 @@
 # shellcheck shell=bash disable=SC2034
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+release_build=$root/build/release  # one set of objects for running, testing and packaging
+clang_version=19                   # Debian 12 and 13 both have it
 
 # Debian packages. COMMAND:PACKAGE is installed only if there is no COMMAND on the PATH.
-build_packages=(g++:g++ cmake:cmake ninja:ninja-build pkg-config:pkg-config libcli11-dev
+compiler_packages=("clang-$clang_version" "lld-$clang_version")
+[[ -z ${CXX-} ]] || compiler_packages=()
+build_packages=("${compiler_packages[@]}" ccache:ccache cmake:cmake ninja:ninja-build
+    pkg-config:pkg-config libcli11-dev
     libcpp-httplib-dev nlohmann-json3-dev libspdlog-dev libsqlite3-dev libssl-dev libqrencode-dev
     libcctz-dev tzdata libcurl4-openssl-dev libdeflate-dev libpq-dev libutf8proc-dev libzstd-dev zlib1g-dev
     prometheus-cpp-dev libgoogle-perftools-dev ca-certificates)
 # Gavel builds without these, so it is no error if apt does not have them.
 optional_packages=(libgoogle-perftools-dev)
 packaging_packages=(git:git dh:debhelper help2man:help2man)
-test_packages=("${build_packages[@]}" "${packaging_packages[@]}" ccache:ccache doctest-dev
+test_packages=("${build_packages[@]}" "${packaging_packages[@]}" doctest-dev
     python3:python3 ip:iproute2 mount:mount jq:jq python3-jsonschema python3-aiosmtpd curl:curl
     systemctl:systemd libfaketime openssl:openssl)
 browser_packages=(node:nodejs npm:npm chromium-headless-shell:chromium-headless-shell)
-clang_packages=(clang++:clang libclang-rt-dev)
+clang_packages=("clang-$clang_version" "libclang-rt-$clang_version-dev")
 # Reverse proxies, databases and Prometheus for the tests, and what run_benchmarks compares Gavel
 # with. Only CI installs them, because the packages start their servers; without them, these tests
 # are skipped.
@@ -23,11 +28,16 @@ server_packages=(nginx:nginx libnginx-mod-nchan caddy:caddy haproxy:haproxy prom
     postgresql pgbouncer patroni:patroni etcd:etcd-server redis-server:redis-server)
 lint_packages=(git:git python3:python3 clang-format:clang-format shellcheck:shellcheck
     flake8:flake8 mypy:mypy node:nodejs npm:npm ca-certificates)
-tidy_packages=("${build_packages[@]}" doctest-dev clang++:clang clang-tidy:clang-tidy)
+tidy_packages=("${build_packages[@]}" doctest-dev clang-tidy:clang-tidy)
 
 die() {
     echo "$(basename "$0"): $*" >&2
     exit 2
+}
+
+# step TEXT: names the next step, after the time since the script began.
+step() {
+    printf '== %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"
 }
 
 # Prints the first comment of the script.
@@ -84,19 +94,30 @@ install_packages() {
     done
 }
 
-# The default clang++, by the name with its version if it has one. CMake then notices an upgrade.
 clang_compiler() {
-    local version
-    version=$(clang++ -dumpversion)
-    command -v "clang++-${version%%.*}" || command -v clang++
+    command -v "clang++-$clang_version" || command -v clang++
 }
 
-# configure_build FOLDER [CMAKE OPTION]...: prints only errors.
+# CXX, or clang, which needs half the time of g++, or the compiler of the system.
+release_compiler() {
+    echo "${CXX:-$(clang_compiler || echo c++)}"
+}
+
+# is_configured FOLDER NAME VALUE: true if this variable of CMake has this value there.
+is_configured() {
+    [[ $(sed --quiet "s/^$2:[A-Z]*=//p" "$1/CMakeCache.txt" 2>/dev/null) == "$3" ]]
+}
+
+# configure_build FOLDER COMPILER [CMAKE OPTION]...: prints only errors.
 configure_build() {
-    local build=$1 output options=()
-    shift
+    local build=$1 compiler output options
+    compiler=$(command -v "$2") || die "the compiler ${2:-clang++} is not installed"
+    shift 2
+    options=(-DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_COMPILER:FILEPATH=$compiler")
+    # When CMake notices another compiler by itself, it forgets the options of this call.
+    is_configured "$build" CMAKE_CXX_COMPILER "$compiler" || options+=(--fresh)
     # The modules of test_packages belong to this Python, which need not be the first on the PATH.
-    [[ ! -x /usr/bin/python3 ]] || options=(-DPython3_EXECUTABLE=/usr/bin/python3)
+    [[ ! -x /usr/bin/python3 ]] || options+=(-DPython3_EXECUTABLE=/usr/bin/python3)
     options+=("-DGAVEL_WERROR=$([[ -n ${CI-} ]] && echo ON || echo OFF)")
     output=$(cmake -S "$root" -B "$build" -G Ninja "${options[@]}" "$@" 2>&1) || {
         echo "$output" >&2

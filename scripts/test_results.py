@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import argparse
 import re
+import shlex
 import sys
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,6 +16,7 @@ MAY_SKIP_IN_CI = {"compose"}  # it needs a Docker engine
 # The summaries of unittest and node --test, which exit with 0 although a case was skipped.
 SKIPPED_CASES = re.compile(r"^(OK \(skipped=|(#|ℹ) skipped [1-9])", re.MULTILINE)
 REASON = re.compile(r"^skipped: (.+)|\.\.\. skipped (.+)|# SKIP (.+)", re.MULTILINE)
+SEED = re.compile(r"GAVEL_TEST_SEED=\d+")
 
 
 @dataclass(frozen=True)
@@ -57,6 +59,19 @@ def list_skipped(file: Path, fail: bool) -> int:
     return 0
 
 
+def print_verdict(file: Path, command: list[str]) -> int:
+    results = read_results(file)
+    failed = [result for result in results if result.status == 1]
+    skipped = sum(result.status == SKIPPED for result in results)
+    passed = len(results) - len(failed) - skipped
+    print(f"\n{passed} passed, {len(failed)} failed, {skipped} skipped")
+    if failed:
+        print("To repeat a failure:")
+    for result in failed:
+        print(" ", *SEED.findall(result.output)[:1], shlex.join([*command, result.name]))
+    return 1 if failed else 0
+
+
 def print_replay(files: list[Path]) -> int:
     for file in files:
         for result in read_results(file):
@@ -72,6 +87,10 @@ def main() -> int:
     skipped = commands.add_parser("skipped", help="list the skipped tests with their reasons")
     skipped.add_argument("--fail", action="store_true", help="fail if CI may not skip one of them")
     skipped.add_argument("file", type=Path)
+    verdict = commands.add_parser("verdict", help="count the results, and name each failure")
+    verdict.add_argument("file", type=Path)
+    verdict.add_argument("repeat", nargs=argparse.REMAINDER,
+                         help="the command that runs the test whose name follows it")
     replay = commands.add_parser(
         "replay", help="print a CTestTestfile.cmake that repeats the results, for one summary")
     replay.add_argument("files", type=Path, nargs="*")
@@ -79,6 +98,8 @@ def main() -> int:
     try:
         if options.command == "skipped":
             return list_skipped(options.file, options.fail)
+        if options.command == "verdict":
+            return print_verdict(options.file, options.repeat)
         return print_replay(options.files)
     except (OSError, ElementTree.ParseError) as error:
         sys.exit(f"cannot read the results of the tests: {error}")

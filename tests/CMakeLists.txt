@@ -1,18 +1,15 @@
 add_library(doctest_main OBJECT main.cpp)
 target_link_libraries(doctest_main PRIVATE doctest::doctest)
+gavel_optimize(doctest_main NONE)
 
 # Unit tests: one executable a folder of the tree, so that each links only what it tests.
 # CONCURRENT: threads meet in it, so thread sanitizer runs it, too (scripts/test). System tests with
 # this sanitizer cover the threads of the other services.
 function(gavel_unit_test name)
   cmake_parse_arguments(ARG "CONCURRENT" "" "SOURCES;LINKS" ${ARGN})
-  gavel_combine_sources(sources ${name} ${ARG_SOURCES})
-  add_executable(${name} EXCLUDE_FROM_ALL ${sources})  # see unit_tests
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_options(${name} PRIVATE -O0)  # the tests themselves compile in half the time
+  gavel_program(${name} NONE SOURCES ${ARG_SOURCES} LINKS ${ARG_LINKS} doctest_main doctest::doctest)
+  set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)  # see unit_tests
   target_compile_definitions(${name} PRIVATE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
-  target_link_libraries(${name} PRIVATE ${ARG_LINKS} doctest_main doctest::doctest)
-  gavel_speed_up_compiling(${name})
   # Tests that fill a large table take minutes with this sanitizer, and have no threads of their own.
   set(options)
   if(GAVEL_SANITIZE STREQUAL "thread")

@@ -8,17 +8,8 @@ namespace gavel {
 // simulators (tests/simulation) plant known bugs of the algorithms, one at a time, to show that
 // they find each of them. A bug of several lines is a function with the name plant_….
 //
-// Only builds with tests contain the bugs: elsewhere mutated() is constant and false, and the
-// compiler removes the code that it guards.
-#ifdef GAVEL_MUTANTS
-inline std::string_view planted_mutant;
-inline bool mutated(std::string_view bug) {
-    return bug == planted_mutant;
-}
-#else
-constexpr bool mutated(std::string_view) {
-    return false;
-}
-#endif
+// The server and the simulators link the same objects, but not the same definition of this
+// function. The server's returns false, so nothing can plant a bug there.
+bool mutated(std::string_view bug);
 
 }  // namespace gavel

@@ -5,17 +5,13 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
+#include "common/http/embedded_files.h"
 #include "common/http/json_request.h"
 #include "common/http/response.h"
 #include "common/limits.h"
 
 namespace gavel {
-
-// Files in the executable, by relative path (gavel_embed() in CMakeLists.txt).
-using EmbeddedFiles = std::vector<std::pair<std::string_view, std::string_view>>;
 
 struct StaticFile {
     struct Form {

@@ -21,3 +21,8 @@ gavel_unit_test(ruled_auction_test
 gavel_unit_test(sale_test
   SOURCES sales_test.cpp corrections_test.cpp invoices_test.cpp sale_properties_test.cpp
   LINKS gavel_auction_house)
+
+# scripts/test --label book
+set(book_tests auction_test ruled_auction_test sale_test)
+add_custom_target(book_tests DEPENDS ${book_tests})
+set_property(TEST ${book_tests} APPEND PROPERTY LABELS book)

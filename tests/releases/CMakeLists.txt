@@ -6,12 +6,14 @@ function(gavel_release_test name file)
     "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_PREVIOUS_BUILD=${CMAKE_CURRENT_BINARY_DIR}/previous")
 endfunction()
 
-# The first run compiles the previous release, alone, so that no other test waits for a processor.
+# The first run compiles the previous release, so it starts early.
 gavel_release_test(releases_build_previous previous_release.py)
 set_tests_properties(releases_build_previous PROPERTIES
-  FIXTURES_SETUP previous_release RUN_SERIAL ON TIMEOUT 3600)
+  FIXTURES_SETUP previous_release COST 1000 TIMEOUT 3600
+  ENVIRONMENT_MODIFICATION CXX=set:${CMAKE_CXX_COMPILER})
 gavel_release_test(releases_upgrade test_upgrade.py)
 set_tests_properties(releases_upgrade PROPERTIES FIXTURES_REQUIRED previous_release)
+set_property(TEST releases_build_previous releases_upgrade APPEND PROPERTY LABELS campaign)
 
 if(GAVEL_SANITIZE)
   gavel_skipped_test(releases_recorded system "libfaketime does not work with sanitizers")

@@ -2,7 +2,7 @@
 """Builds the executable of the previous release from the history, and prints its path.
 
 GAVEL_PREVIOUS_BIN names an executable to use instead. GAVEL_PREVIOUS_BUILD is the folder of the
-build, which is kept."""
+build, which is kept. CXX is the compiler."""
 
 from __future__ import annotations
 
@@ -17,6 +17,13 @@ from pathlib import Path
 RELEASE = "0.2"
 COMMIT = "8ec7af0c9b97bdb323e14c24ed7b0acce3bfdb94"
 ROOT = Path(__file__).resolve().parents[2]
+# That release has spdlog in its headers. The function instantiates the formatting.
+LOGGING = """
+#define SPDLOG_COMPILED_LIB 1
+#define SPDLOG_FMT_EXTERNAL 1
+#include <spdlog/spdlog.h>
+inline void use_logging(spdlog::logger& logger) { logger.info("{}", 1); }
+"""
 
 
 def _run(reason: str, *command: str | Path) -> None:
@@ -43,6 +50,21 @@ def _extract(source: Path) -> None:
     unfinished.rename(source)
 
 
+def _precompile(reason: str, build: Path) -> str:
+    """With clang: compiles the headers of other libraries once. Returns the flag that uses them."""
+    compiler = os.environ.get("CXX", "")
+    if "clang" not in Path(compiler).name:
+        return ""
+    build.mkdir(exist_ok=True)
+    header, result = build / "libraries.h", build / "libraries.pch"
+    text = (ROOT / "scripts/cmake/precompiled.h").read_text(encoding="utf-8") + LOGGING
+    header.write_text(text, encoding="utf-8")
+    Path(f"{result}.sum").write_text(text, encoding="utf-8")  # see precompiled.cmake
+    _run(reason, compiler, "-std=c++20", "-w", "-fpch-instantiate-templates", "-x", "c++-header",
+         header, "-o", result)
+    return f"-include-pch {result.name}"
+
+
 def previous_executable() -> str:
     """Raises unittest.SkipTest with the reason if this machine cannot build it."""
     if given := os.environ.get("GAVEL_PREVIOUS_BIN"):
@@ -57,8 +79,9 @@ def previous_executable() -> str:
                 _extract(source)
             reason = f"release {RELEASE} does not compile on this system"
             # Its own CMakeLists.txt uses ccache. -w: a newer compiler has more warnings.
+            flags = "-O0 -w " + _precompile(reason, source / "build")
             _run(reason, "cmake", "-S", source, "-B", source / "build", "-G", "Ninja",
-                 "-DGAVEL_TESTS=OFF", "-DCMAKE_CXX_FLAGS_RELEASE=-O0 -w")
+                 "-DGAVEL_TESTS=OFF", f"-DCMAKE_CXX_FLAGS_RELEASE={flags}")
             _run(reason, "cmake", "--build", source / "build", "--target", "gavel",
                  "--parallel", str(len(os.sched_getaffinity(0))))
             (source / "build/gavel").rename(executable)
@@ -67,6 +90,7 @@ def previous_executable() -> str:
 
 
 if __name__ == "__main__":
+    os.nice(10)  # other tests run meanwhile, and they have time limits
     try:
         print(previous_executable())
     except unittest.SkipTest as skipped:

@@ -47,6 +47,17 @@ class Results(unittest.TestCase):
         self.assertEqual(listed.returncode, 0)
         self.assertIn("compose", listed.stdout)
 
+    def test_the_verdict_counts_the_results_and_has_a_command_for_each_failure(self):
+        file = self.results_of(good="true", lacking="exit 77", partly="echo 'OK (skipped=1)'",
+                               bad="false", seeded="echo 'replay with GAVEL_TEST_SEED=7'; false")
+        verdict = run(RESULTS, "verdict", file, "scripts/test", "--quick", "--only")
+        self.assertEqual(verdict.returncode, 1)
+        self.assertEqual(verdict.stdout.splitlines()[1:], [
+            "1 passed, 3 failed, 2 skipped", "To repeat a failure:",
+            "  scripts/test --quick --only bad",
+            "  GAVEL_TEST_SEED=7 scripts/test --quick --only seeded",
+            "  scripts/test --quick --only absent"])
+
     def test_the_summary_repeats_each_result(self):
         file = self.results_of(good="true", bad="false", lacking="exit 77")
         self.tests.write_text(run(RESULTS, "replay", file).stdout)

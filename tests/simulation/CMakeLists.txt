@@ -5,20 +5,23 @@ function(gavel_simulation_test name program)
   set_tests_properties(${name} PROPERTIES LABELS simulation TIMEOUT 3000)
 endfunction()
 
-# The Raft core over simulated disks, network and time.
-gavel_combine_sources(sources simulate
-  describe.cpp faults.cpp profile.cpp seed_runner.cpp sim_storage.cpp simulate.cpp simulation.cpp
-  state_machine.cpp)
-add_executable(simulate ${sources})
-target_include_directories(simulate PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(simulate PRIVATE gavel_raft)
+# One that only scripts/test --long and --label campaign run.
+function(gavel_campaign name program)
+  if(NOT GAVEL_SANITIZE)
+    gavel_simulation_test(${name} ${program} ${ARGN})
+    set_tests_properties(${name} PROPERTIES LABELS "simulation;campaign" COST 500 TIMEOUT 4800)
+  endif()
+endfunction()
 
-# scripts/simulate runs more seeds. With sanitizers few seeds are enough to run all code.
-set(seeds 2000)
-if(GAVEL_SANITIZE)
-  set(seeds 200)
-endif()
-gavel_simulation_test(raft_simulation simulate --seeds ${seeds})
+# The Raft core over simulated disks, network and time.
+gavel_program(simulate NORMAL
+  SOURCES describe.cpp faults.cpp planted_mutant.cpp profile.cpp seed_runner.cpp sim_storage.cpp
+          simulate.cpp simulation.cpp state_machine.cpp
+  LINKS gavel_raft)
+
+# scripts/simulate runs more seeds.
+gavel_simulation_test(raft_simulation simulate --seeds 200)
+gavel_campaign(raft_campaign simulate --from 201 --seeds 1800)
 if(NOT GAVEL_SANITIZE)
   gavel_simulation_test(raft_mutants simulate --mutants --seeds 10000)
 endif()

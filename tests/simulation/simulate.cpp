@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <cstdio>
 
-#include "common/base/mutant.h"
+#include "tests/simulation/planted_mutant.h"
 #include "tests/simulation/seed_runner.h"
 #include "tests/simulation/simulation.h"
 

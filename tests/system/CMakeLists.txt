@@ -19,9 +19,13 @@ if(GAVEL_SANITIZE)  # the class Archive needs libfaketime, which does not work w
   set(cases_of_invoice_records Restarts Treasury)
 endif()
 
+if(is_release)
+  set(release_tests executable)
+endif()
+
 # raft_: clusters of three or five nodes.
 foreach(name ${concurrent_tests} access access_control accounts backup bad_clients benchmark command_line
-        compatibility demo
+        compatibility demo ${release_tests}
         contract conventions crowd documents drill expiry full_disk growth harness images internet
         lots monitoring
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
@@ -53,14 +57,12 @@ set_tests_properties(system_package PROPERTIES TIMEOUT 600)  # it boots five sys
 set_tests_properties(system_replacement_drill PROPERTIES TIMEOUT 900)  # it starts 24 machines
 
 # Sales through the book, for a comparison with Python's decimal.
-add_executable(invoice_sums invoice_sums.cpp)
-target_link_libraries(invoice_sums PRIVATE gavel_auction gavel_host ${GAVEL_MALLOC})
+gavel_program(invoice_sums NONE SOURCES invoice_sums.cpp LINKS gavel_auction gavel_host ${GAVEL_MALLOC})
 set_tests_properties(system_invoice_sums PROPERTIES
   ENVIRONMENT "INVOICE_SUMS_BIN=$<TARGET_FILE:invoice_sums>")
 
 # The log of a house with years of auctions; also for evaluation/run_benchmarks.
-add_executable(write_history write_history.cpp)
-target_link_libraries(write_history PRIVATE gavel_runner ${GAVEL_MALLOC})
+gavel_program(write_history LIGHT SOURCES write_history.cpp LINKS gavel_runner ${GAVEL_MALLOC})
 foreach(name archive damage)
   add_test(NAME system_${name}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)

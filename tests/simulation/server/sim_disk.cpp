@@ -55,11 +55,9 @@ struct SimVFS {
 
     static int open(sqlite3_vfs*, const char* name, sqlite3_file* file, int flags, int* out_flags) {
         file->pMethods = nullptr;
-        static int temporary = 0;
         SimDisk* disk = name != nullptr ? disk_of(name) : nullptr;
         std::shared_ptr<SimFile> found;
         if (name == nullptr) {
-            ++temporary;
             found = std::make_shared<SimFile>();
         } else {
             if (disk == nullptr) return SQLITE_CANTOPEN;

@@ -6,8 +6,8 @@
 #include <variant>
 
 #include "common/base/json.h"
-#include "common/base/mutant.h"
 #include "common/http/headers.h"
+#include "tests/simulation/planted_mutant.h"
 #include "tests/simulation/server/checks.h"
 #include "tests/simulation/server/clients.h"
 #include "tests/simulation/server/guests.h"

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <string>
 
-#include "common/base/mutant.h"
+#include "tests/simulation/planted_mutant.h"
 #include "tests/simulation/two_phase/explorer.h"
 
 namespace {

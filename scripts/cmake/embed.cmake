@@ -1,0 +1,25 @@
+# A library with the files below a directory that match the patterns, since the executable must be all
+# that a machine needs. NAMESPACE::embedded_files() returns them (common/http/embedded_files.h). The
+# assembler copies their bytes, which is much faster than compiling string literals.
+function(gavel_embed name NAMESPACE DIRECTORY)
+  set(patterns ${ARGN})
+  list(TRANSFORM patterns PREPEND ${DIRECTORY}/)
+  file(GLOB_RECURSE paths RELATIVE ${DIRECTORY} CONFIGURE_DEPENDS ${patterns})
+  set(number 0)
+  foreach(path IN LISTS paths)
+    set(label ${name}_${number})
+    string(APPEND contents "${label}: .incbin \"${DIRECTORY}/${path}\"\n${label}_end:\n")
+    string(APPEND labels "extern const char ${label}[], ${label}_end[];\n")
+    string(APPEND rows "    {\"${path}\", ${label}, ${label}_end},\n")
+    math(EXPR number "${number} + 1")
+  endforeach()
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
+  configure_file(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/embedded_files.cpp.in ${source} @ONLY)
+  list(TRANSFORM paths PREPEND ${DIRECTORY}/)
+  set_source_files_properties(${source} PROPERTIES OBJECT_DEPENDS "${paths}")
+  add_library(${name} STATIC ${source})
+  target_compile_options(${name} PRIVATE ${options_LIGHT} -Wno-overlength-strings)
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  # The compiler's cache would not notice a changed file.
+  set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "")
+endfunction()

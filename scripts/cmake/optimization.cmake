@@ -1,0 +1,51 @@
+# Each target names how much optimization it is worth:
+#
+#   FULL    loops over the bytes of every request and event
+#   NORMAL  the other code that runs for each bid
+#   LIGHT   code that bids pass in batches or not at all, and the simulator of servers
+#   NONE    unit tests
+#
+# Clang spends most of its time on inlined copies of strings, containers and callbacks, so the main
+# difference is the size up to which it inlines a function. Its default is 225.
+set(options_FULL -O2)
+set(options_NORMAL -O2)
+set(options_LIGHT -O1)
+set(options_NONE -O0)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  list(APPEND options_NORMAL "SHELL:-mllvm -inline-threshold=50" "SHELL:-mllvm -inlinehint-threshold=50")
+  list(APPEND options_LIGHT "SHELL:-mllvm -inline-threshold=20" "SHELL:-mllvm -inlinehint-threshold=20")
+endif()
+
+# Builds with sanitizers compile in half the time without optimization. Only these libraries need it,
+# since they run in the tests' long loops.
+set(optimized_with_sanitizers gavel_base gavel_raft gavel_auction_rules gavel_auction_book)
+
+# Call it when the target has its links.
+function(gavel_optimize target degree)
+  if(NOT DEFINED options_${degree})
+    message(FATAL_ERROR "${target}: the optimization is FULL, NORMAL, LIGHT or NONE, not ${degree}")
+  endif()
+  if(GAVEL_SANITIZE AND target IN_LIST optimized_with_sanitizers)
+    set(degree LIGHT)
+  elseif(NOT is_release)
+    set(degree NONE)
+  endif()
+  target_compile_options(${target} PRIVATE ${options_${degree}})
+  if(degree STREQUAL "NONE")
+    gavel_use_precompiled(${target} O0)
+  else()
+    gavel_use_precompiled(${target} O2)
+  endif()
+  set_target_properties(${target} PROPERTIES GAVEL_OPTIMIZATION ${degree})
+endfunction()
+
+# Many objects have a copy of the same inline function, and the linker keeps the first one. So the objects
+# of a program's most optimized libraries go before its own.
+function(gavel_link_optimized_first program)
+  gavel_linked_libraries(libraries ${program})
+  foreach(library ${libraries})
+    get_target_property(degree ${library} GAVEL_OPTIMIZATION)
+    list(APPEND objects_${degree} $<TARGET_OBJECTS:${library}>)
+  endforeach()
+  target_link_options(${program} PRIVATE ${objects_FULL} ${objects_NORMAL} ${objects_LIGHT})
+endfunction()

@@ -1,0 +1,31 @@
+#!/usr/bin/env python3
+"""The tests share their objects with the server, which stays fit for production."""
+
+import subprocess
+import unittest
+
+from harness.gavel_process import EXECUTABLE
+from harness.program import main
+
+
+def read_elf(*options):
+    return subprocess.check_output(["readelf", "--wide", *options, EXECUTABLE], text=True)
+
+
+class Executable(unittest.TestCase):
+    def test_no_bug_can_be_planted(self):
+        symbols = read_elf("--syms").splitlines()
+        [definition] = [line for line in symbols if "gavel7mutated" in line]
+        self.assertIn(" WEAK ", definition)
+        self.assertEqual([line for line in symbols if "planted_mutant" in line], [])
+
+    def test_it_is_hardened(self):
+        self.assertRegex(read_elf("--dynamic"), r"Flags: NOW PIE")
+        segments = read_elf("--segments")
+        self.assertIn("GNU_RELRO", segments)
+        self.assertRegex(segments, r"GNU_STACK .* RW ")
+        self.assertIn("__stack_chk_fail", read_elf("--dyn-syms"))
+
+
+if __name__ == "__main__":
+    main()
