@@ -4,12 +4,13 @@ settings and commands that `gavel --help` lists.
 The `sh` blocks of a page run in order, in a folder of their own. Free ports on loopback replace the
 default ones, and the host `first` is this machine. Wrappers of `gavel` and `curl` start servers in
 the background and end streams. A block that cannot run here follows a line
-`<!-- not run: REASON -->`.
+`<!-- not run: REASON -->`. A line `# prints: TEXT` is the whole output of the command before it.
 """
 
 import contextlib
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -125,6 +126,8 @@ def run_commands(text: str) -> tuple[int, str]:
     ports = {name: str(free_port()) for name in PORTS}
     free = {str(default): ports[name] for name, default in PORTS.items()}
     text = re.sub(r"(?<=:)\d{4}\b", lambda port: free[port[0]], text)
+    text = re.sub(r"\n# prints: (.*)",
+                  lambda line: f" | diff <(echo {shlex.quote(line[1])}) -", text)
     text = text.replace("first:", "127.0.0.1:")
     with tempfile.TemporaryDirectory(prefix="gavel-documents-") as folder:
         scratch = Path(folder)
@@ -162,6 +165,26 @@ class Commands(unittest.TestCase):
     def test_a_refused_request_fails_its_page(self) -> None:
         status, output = run_commands("curl localhost:8000/api/absent | cat\ntrue\n")
         self.assertEqual(status, 22, output)
+
+    def test_another_output_than_the_printed_one_fails_its_page(self) -> None:
+        status, output = run_commands("echo 12\n# prints: 1\ntrue\n")
+        self.assertEqual(status, 1, output)
+
+    def test_a_volunteer_signs_in_again_and_extends_the_lots(self) -> None:
+        page = (ROOT / "docs/running-a-sale.md").read_text()
+        [rescue] = [block["text"] for block in BLOCK.finditer(page) if "extend" in block["text"]]
+        status, output = run_commands(commands(page) + f"""
+sign_in() {{ curl -c cookies localhost:8000/api/sign_in -d '{{"link": "'$1'", "name": "Olga"}}'; }}
+sign_in $(gavel link)
+curl -b cookies localhost:8000/api/auctions \\
+    -d '{{"name": "Lamp", "starting_bid": 1, "duration_seconds": 600}}'
+({rescue}) >printed
+sign_in $(head -1 printed) | jq .account.number
+# prints: 1
+tail -1 printed
+# prints: 1 auctions end 600 s later
+""")
+        self.assertEqual(status, 0, output)
 
     def test_commands_are_only_in_sh_blocks(self) -> None:
         for document in documents():
