@@ -26,7 +26,7 @@ std::string text_of(const FeedPage& page) {
 }
 
 void compare(const FeedPage& page, const nlohmann::json& document) {
-    require(page.log_id == document["log_id"], "the log's id is that of the document");
+    require(document["log_id"] == page.log_id, "the log's id is that of the document");
     std::vector<nlohmann::json> known;
     for (const auto& object : document["events"]) {
         const bool has_lot = !object.value("auction_id", nlohmann::json()).is_null();
