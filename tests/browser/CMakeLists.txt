@@ -16,3 +16,7 @@ foreach(file ${browser_tests})
     LABELS browser TIMEOUT 600 FIXTURES_REQUIRED browser_packages SKIP_RETURN_CODE 77
     ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>;CHROMIUM_BIN=${CHROMIUM}")
 endforeach()
+
+# These repeat the flows of the others: under faults, under load, in German, in many tabs.
+set_property(TEST browser_breakage browser_evening browser_heavy_use browser_languages browser_tabs
+  APPEND PROPERTY LABELS campaign)
