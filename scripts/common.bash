@@ -98,7 +98,7 @@ clang_compiler() {
     command -v "clang++-$clang_version" || command -v clang++
 }
 
-# CXX, or clang, which needs half the time of g++, or the compiler of the system.
+# CXX, or clang, for which the build is tuned, or the compiler of the system.
 release_compiler() {
     echo "${CXX:-$(clang_compiler || echo c++)}"
 }

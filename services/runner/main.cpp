@@ -1,7 +1,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-// CLI11 runs once, and optimizing it would be a third of this file's compile time.
+// CLI11 is large and runs once, so it is not worth the optimizer's time.
 #ifdef __clang__
 #pragma clang optimize off
 #endif
