@@ -30,7 +30,8 @@ gavel_library(gavel_backup LIGHT FOLDER backup backup/release_0_1
   LINKS gavel_auction_attachments gavel_raft_driver gavel_table_log_driver gavel_host)
 gavel_library(gavel_node LIGHT FOLDER node
   LINKS gavel_auction gavel_backup gavel_gateway gavel_two_phase_driver)
-gavel_library(gavel_compatibility LIGHT FOLDER compatibility LINKS gavel_auction gavel_raft_driver)
+gavel_library(gavel_compatibility LIGHT FOLDER compatibility compatibility/release_0_1
+  LINKS gavel_auction gavel_raft_driver)
 gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalogue *)
 gavel_library(gavel_runner LIGHT FOLDER runner
   LINKS gavel_catalogue gavel_compatibility

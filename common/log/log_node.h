@@ -54,6 +54,9 @@ class LogNode {
     virtual void start() = 0;
     // Null until on_open.
     virtual CommandLog* log() = 0;
+    bool leads() { return log() != nullptr && log()->is_owner(); }
+    // No other node has the log.
+    bool is_alone() { return log() != nullptr && log()->is_only_copy(); }
     // Why the node has no log yet; "" when it has one.
     virtual std::string waits_for() const = 0;
 

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
+#include "services/accounts/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 
@@ -19,10 +20,6 @@ using nlohmann::json;
 
 // A request goes to another accounts service only once.
 constexpr const char* passed_on_header = "Gavel-Forwarded";
-
-bool is_proof(const JSONRequest& request) {
-    return request.path() == "/sign_in" && request.method() == "POST";
-}
 
 std::vector<AccountNumber> read_numbers(const JSONRequest& request) {
     constexpr const char* malformed = "numbers must be accounts";
@@ -72,15 +69,19 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
       audit_copier_(options.other_machines
                         ? std::make_unique<AuditCopier>(host.loop(), disk_, options.other_machines)
                         : nullptr) {
-    route("GET", "/sign_in", &AccountsService::describe);
-    route("GET", "/names", &AccountsService::read_names);
-    route("PUT", "/names/<account>", &AccountsService::set_name);
-    route("DELETE", "/names/<account>", &AccountsService::erase_name);
-    route("PUT", "/names/<account>/address", &AccountsService::set_address);
-    route("POST", "/audit", &AccountsService::add_to_audit_log);
-    route("GET", "/audit", &AccountsService::read_audit_log);
-    route("GET", "/audit/rows", &AccountsService::send_audit_rows);
-    route("GET", "/backup", &AccountsService::send_copy);
+    route("GET", "/sign_in", needing(Need::people), &AccountsService::describe);
+    route("GET", "/names", needing(Need::people), &AccountsService::read_names);
+    route("PUT", "/names/<account>", needing(Need::people), &AccountsService::set_name);
+    route("DELETE", "/names/<account>", needing(Need::people), &AccountsService::erase_name);
+    route("PUT", "/names/<account>/address", needing(Need::people), &AccountsService::set_address);
+    route("POST", "/audit", internal(AnsweredBy::receiver), &AccountsService::add_to_audit_log);
+    route("GET", "/audit", internal(AnsweredBy::receiver), &AccountsService::read_audit_log);
+    route("GET", "/audit/rows", internal(AnsweredBy::receiver), &AccountsService::send_audit_rows);
+    route("GET", "/backup", needing(Need::people), &AccountsService::send_copy);
+    router().include(sign_in_.router());
+    router().include(pushes_.router());
+    router().include(deliveries_.router());
+    router().decorate_all(std::bind_front(&AccountsService::choose_machine, this));
     add_health_routes([this] {
         return ready_unless(deliveries_.is_ready() ? "" : "the log has no outbox for mails yet");
     });
@@ -106,25 +107,25 @@ void AccountsService::append_to(MetricsPage& page) const {
 // ---- Which machine answers ---------------------------------------------------------------------
 
 void AccountsService::handle(JSONRequest request, Responder respond) const {
-    const bool is_probe = is_health_check(request.path());
-    if (!request.is_from_service() && !is_probe) {
+    if (!request.is_from_service() && !is_health_check(request.path())) {
         return respond(JSONResponse::error(401, wrong_cluster_token));
     }
-    if (is_probe || request.path().starts_with("/audit")) {
-        return JSONRequestHandler::handle(std::move(request), std::move(respond));
-    }
-    older_.find_place([this, request = std::move(request), respond = std::move(respond)](
-                          auto place) { handle_in(place, request, respond); });
+    JSONRequestHandler::handle(std::move(request), std::move(respond));
+}
+
+void AccountsService::choose_machine(const JSONRequest& request, const Responder& respond,
+                                     const Router::Route& next) {
+    if (next.policy.node == AnsweredBy::receiver) return next.answer(request, respond);
+    older_.find_place(
+        [this, request, respond, &next](auto place) { handle_in(place, request, respond, next); });
 }
 
 void AccountsService::handle_in(OlderPeopleMove::Place place, const JSONRequest& request,
-                                const Responder& respond) const {
-    const bool goes_on =
-        first_machine_ != nullptr && !request.header(passed_on_header) &&
-        (place == OlderPeopleMove::Place::first_machine || needs_first_machine(request));
-    // The router would refuse the method, because it has the same path for GET.
-    if (!goes_on && is_proof(request)) return sign_in_.handle(request, respond);
-    if (!goes_on) return JSONRequestHandler::handle(request, respond);
+                                const Responder& respond, const Router::Route& next) const {
+    const bool goes_on = first_machine_ != nullptr && !request.header(passed_on_header) &&
+                         (place == OlderPeopleMove::Place::first_machine ||
+                          needs_first_machine(request, next.policy.needs));
+    if (!goes_on) return next.answer(request, respond);
     ServiceRequest outgoing =
         following(request, request.method(), request.target(), request.body());
     outgoing.headers.set(passed_on_header, "1");
@@ -138,11 +139,10 @@ bool AccountsService::borrows(const char* way) const {
     return std::find(ways.begin(), ways.end(), way) != ways.end();
 }
 
-bool AccountsService::needs_first_machine(const JSONRequest& request) const {
-    const std::string_view path = request.path();
-    if (path == "/sign_in/mail" || path.starts_with("/mails")) return !mailer_ && borrows("email");
-    const json proof = is_proof(request) ? try_parse_json(request.body()) : json();
-    if (path == "/sign_in/provider" || proof.contains("code")) {
+bool AccountsService::needs_first_machine(const JSONRequest& request, std::string_view need) const {
+    if (need == Need::mail_server) return !mailer_ && borrows("email");
+    const json proof = need == Need::issuer_of_proof ? try_parse_json(request.body()) : json();
+    if (need == Need::provider || proof.contains("code")) {
         return !sign_in_.has_provider() && borrows("provider");
     }
     // A link that release 0.2 has mailed.
@@ -161,15 +161,6 @@ void AccountsService::read_ways_of_first_machine() {
         host_.loop().call_after_ms(again_ms,
                                    lifetime_.guard([this] { read_ways_of_first_machine(); }));
     }));
-}
-
-void AccountsService::handle_unmatched(const JSONRequest& request, const Responder& respond) const {
-    if (request.path().starts_with("/mails") || request.path() == "/messages" ||
-        request.path() == "/pushes") {
-        return deliveries_.handle(request, respond);
-    }
-    if (request.path().starts_with("/push")) return pushes_.handle(request, respond);
-    sign_in_.handle(request, respond);
 }
 
 // ---- People ------------------------------------------------------------------------------------
@@ -282,6 +273,7 @@ void AccountsService::read_audit_log(const JSONRequest& request, const Responder
 }
 
 void AccountsService::send_audit_rows(const JSONRequest& request, const Responder& respond) {
+    require_from_service(request);  // on the node's port, handle() has not run
     answer_from(disk_, respond,
                 [after = request.query_number("after", max_number).value_or(0)](
                     AccountsStore& store) { return JSONResponse(200, store.rows_to_copy(after)); });

@@ -73,14 +73,15 @@ class AccountsService : public JSONRequestHandler {
     void append_to(MetricsPage& page) const;
 
     void handle(JSONRequest request, Responder respond) const override;
-
-  protected:
-    void handle_unmatched(const JSONRequest& request, const Responder& respond) const override;
+    // Other machines know only the address of this machine's node, which must serve this route.
+    const Router::Route& route_for_machines() const { return router().at("GET", "/audit/rows"); }
 
   private:
+    void choose_machine(const JSONRequest& request, const Responder& respond,
+                        const Router::Route& next);
     void handle_in(OlderPeopleMove::Place place, const JSONRequest& request,
-                   const Responder& respond) const;
-    bool needs_first_machine(const JSONRequest& request) const;
+                   const Responder& respond, const Router::Route& next) const;
+    bool needs_first_machine(const JSONRequest& request, std::string_view need) const;
     bool borrows(const char* way) const;
     void read_ways_of_first_machine();
 
@@ -106,7 +107,7 @@ class AccountsService : public JSONRequestHandler {
     // Declared after everything that its tasks use, since its destructor runs all tasks.
     std::unique_ptr<Executor> thread_;
     AccountsDisk disk_;
-    mutable OlderPeopleMove older_;
+    OlderPeopleMove older_;
     Directory directory_;
     const Sealer links_;
     const std::unique_ptr<Mailer> mailer_;       // null without a mail server

@@ -171,7 +171,7 @@ nlohmann::json AccountsStore::rows_to_copy(std::uint64_t after) {
     Statement rows = file_.statement(
         "SELECT seq, json_array(time_us, minute, account, address, action, target, status, count,"
         " change) FROM audit WHERE seq > ?1 ORDER BY seq LIMIT ?2",
-        after, limits::max_waiting_audit_rows);
+        after, limits::copied_audit_rows);
     nlohmann::json page{{"rows", nlohmann::json::array()}, {"last", after}};
     while (rows.step()) {
         page["last"] = rows.column_int(0);

@@ -32,7 +32,7 @@ void AuditCopier::store(const std::string& machine, const ServiceResult& result)
                   [this, machine, next_machine, last = page.value("last", std::uint64_t{0})](
                       const auto& error, std::size_t count) {
                       if (!error) copied_[machine] = last;
-                      if (count < limits::max_waiting_audit_rows) return next_machine();
+                      if (count < limits::copied_audit_rows) return next_machine();
                       ask_after_ms(0);
                   });
     if (!is_queued) next_machine();

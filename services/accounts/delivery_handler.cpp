@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/json_request.h"
 #include "common/http/url.h"
+#include "services/accounts/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/person.h"
@@ -107,12 +108,12 @@ struct DeliveryHandler::Draft {
 
 DeliveryHandler::DeliveryHandler(Parts parts)
     : JSONRequestHandler("accounts_service"), parts_(std::move(parts)) {
-    route("POST", "/mails", &DeliveryHandler::deliver);
-    route("POST", "/pushes", &DeliveryHandler::deliver);
-    route("GET", "/mails/server", &DeliveryHandler::describe_server);
-    route("POST", "/mails/test", &DeliveryHandler::send_test);
-    route("POST", "/mails/reminders", &DeliveryHandler::remind);
-    route("POST", "/messages", &DeliveryHandler::take_older_messages);
+    route("POST", "/mails", needing(Need::mail_server), &DeliveryHandler::deliver_mail);
+    route("POST", "/pushes", needing(Need::people), &DeliveryHandler::deliver_push);
+    route("GET", "/mails/server", needing(Need::mail_server), &DeliveryHandler::describe_server);
+    route("POST", "/mails/test", needing(Need::mail_server), &DeliveryHandler::send_test);
+    route("POST", "/mails/reminders", needing(Need::mail_server), &DeliveryHandler::remind);
+    route("POST", "/messages", needing(Need::people), &DeliveryHandler::take_older_messages);
 }
 
 void DeliveryHandler::start() {
@@ -148,11 +149,18 @@ Mailer& DeliveryHandler::mailer() const {
 
 // ---- Mails about lots --------------------------------------------------------------------------
 
-void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respond) {
-    const bool is_push = request.path() == "/pushes";
-    if (!is_push && mailer().pause_left_us() > 0) {
+void DeliveryHandler::deliver_mail(const JSONRequest& request, const Responder& respond) {
+    if (mailer().pause_left_us() > 0) {
         return respond(delivery_answer({MailResult::failed, mailer().trouble()}, mailer()));
     }
+    deliver(request, respond, false);
+}
+
+void DeliveryHandler::deliver_push(const JSONRequest& request, const Responder& respond) {
+    deliver(request, respond, true);
+}
+
+void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respond, bool is_push) {
     const json& object = request.object();
     const auto draft = std::make_shared<Draft>(Draft{respond, text_member(object, "id"), is_push});
     AccountNumber account = house_account;

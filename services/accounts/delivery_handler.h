@@ -41,7 +41,9 @@ class DeliveryHandler : public JSONRequestHandler {
     // `since_us`: Unix time of the first notices to mail.
     void open_outbox(std::int64_t since_us);
     Mailer& mailer() const;
-    void deliver(const JSONRequest& request, const Responder& respond);
+    void deliver_mail(const JSONRequest& request, const Responder& respond);
+    void deliver_push(const JSONRequest& request, const Responder& respond);
+    void deliver(const JSONRequest& request, const Responder& respond, bool is_push);
     void read_lots(const std::shared_ptr<Draft>& draft);
     void read_invoices(const std::shared_ptr<Draft>& draft);
     void read_debts(const std::shared_ptr<Draft>& draft, const std::string& after);

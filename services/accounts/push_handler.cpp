@@ -10,6 +10,7 @@
 #include "common/logging/logging.h"
 #include "services/accounts/accounts_store.h"
 #include "services/accounts/delivery_handler.h"
+#include "services/accounts/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"
@@ -79,9 +80,9 @@ bool may_work_later(const WebResponse& response) {
 
 PushHandler::PushHandler(Parts parts)
     : JSONRequestHandler("accounts_service"), parts_(std::move(parts)), key_(parts_.secret) {
-    route("GET", "/push", &PushHandler::describe);
-    route("PUT", "/push/<account>", &PushHandler::subscribe);
-    route("DELETE", "/push/<account>", &PushHandler::unsubscribe);
+    route("GET", "/push", needing(Need::people), &PushHandler::describe);
+    route("PUT", "/push/<account>", needing(Need::people), &PushHandler::subscribe);
+    route("DELETE", "/push/<account>", needing(Need::people), &PushHandler::unsubscribe);
 }
 
 bool PushHandler::has_browsers(const Holder& holder) {

@@ -7,6 +7,7 @@
 #include "common/http/json_request.h"
 #include "common/web/trusted_client.h"
 #include "services/accounts/delivery_handler.h"
+#include "services/accounts/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/person.h"
@@ -33,13 +34,14 @@ SignInHandler::SignInHandler(Parts parts)
                                                    return call_trusted_server(request, stopped);
                                                });
     }
-    route("POST", "/sign_in", &SignInHandler::prove);
-    route("POST", "/sign_in/mail", &SignInHandler::mail_link);
-    route("POST", "/sign_in/provider", &SignInHandler::begin_with_provider);
-    route("PUT", "/sign_in/<account>", &SignInHandler::add_identity);
-    route("PATCH", "/sign_in/<account>", &SignInHandler::change_account);
-    route("PUT", "/sign_in/<account>/email", &SignInHandler::give_address);
-    route("POST", "/unsubscribe/<key>", &SignInHandler::unsubscribe);
+    route("POST", "/sign_in", needing(Need::issuer_of_proof), &SignInHandler::prove);
+    route("POST", "/sign_in/mail", needing(Need::mail_server), &SignInHandler::mail_link);
+    route("POST", "/sign_in/provider", needing(Need::provider),
+          &SignInHandler::begin_with_provider);
+    route("PUT", "/sign_in/<account>", needing(Need::people), &SignInHandler::add_identity);
+    route("PATCH", "/sign_in/<account>", needing(Need::people), &SignInHandler::change_account);
+    route("PUT", "/sign_in/<account>/email", needing(Need::people), &SignInHandler::give_address);
+    route("POST", "/unsubscribe/<key>", needing(Need::people), &SignInHandler::unsubscribe);
 }
 
 json SignInHandler::ways() const {

@@ -27,6 +27,7 @@ class AuctionService {
     // Answers the waiting readers of the feed, since no event will come.
     void shut_down() { house_.feed().release_waiters(); }
 
+    JSONRequestHandler& handler() { return handler_; }
     const JSONRequestHandler& handler() const { return handler_; }
     void set_name_check(NameCheck check) { handler_.set_name_check(std::move(check)); }
     AuctionHouse& house() { return house_; }

@@ -62,11 +62,11 @@ BackupHandler::BackupHandler(Host& host, LogNode& node, std::string log_path,
       node_(node),
       log_path_(std::move(log_path)),
       not_ready_because_(std::move(not_ready_because)) {
-    route("GET", "/backup/log", &BackupHandler::send_log);
-    route("DELETE", "/backup/log", &BackupHandler::drop_log);
-    route("GET", "/backup/state", &BackupHandler::send_state);
-    route("GET", "/backup/events", &BackupHandler::send_events);
-    route("PUT", "/backup/done", &BackupHandler::note_backup);
+    route("GET", "/backup/log", internal(AnsweredBy::receiver), &BackupHandler::send_log);
+    route("DELETE", "/backup/log", internal(AnsweredBy::receiver), &BackupHandler::drop_log);
+    route("GET", "/backup/state", internal(AnsweredBy::receiver), &BackupHandler::send_state);
+    route("GET", "/backup/events", internal(AnsweredBy::receiver), &BackupHandler::send_events);
+    route("PUT", "/backup/done", internal(AnsweredBy::receiver), &BackupHandler::note_backup);
     const std::string stored = host_.read_file(last_backup_path()).value_or("");
     last_backup_s_ = parse_number<std::int64_t>(stored).value_or(0);
 }

@@ -115,9 +115,11 @@ BiddingService::BiddingService(Scheduler& scheduler, ServiceClient& auctions, Ac
       auctions_(auctions),
       access_(access),
       follower_(service(), scheduler, auctions, board_) {
-    route("POST", "/validate", &BiddingService::validate_bid);
-    route("POST", "/auctions/<auction_id>/bid", &BiddingService::place_bid);
-    route("POST", "/auctions/<auction_id>/bids/bulk", &BiddingService::place_bids);
+    route("POST", "/validate", internal(AnsweredBy::receiver), &BiddingService::validate_bid);
+    route("POST", "/auctions/<auction_id>/bid", internal(AnsweredBy::receiver),
+          &BiddingService::place_bid);
+    route("POST", "/auctions/<auction_id>/bids/bulk", internal(AnsweredBy::receiver),
+          &BiddingService::place_bids);
     add_health_routes([this] { return connected_health(follower_.connected()); });
 }
 

@@ -39,13 +39,9 @@ bool has_member(const json& members, raft::NodeId id) {
 
 }  // namespace
 
-NamedMembers::NamedMembers(Host& host, const JSONRequestHandler& node, raft::NodeSettings settings)
-    : JSONRequestHandler(node.service()),
-      host_(host),
-      node_(node),
-      settings_(std::move(settings)),
-      to_node_(host.loop(), node) {
-    route("POST", members_path, &NamedMembers::add_member);
+NamedMembers::NamedMembers(Host& host, JSONRequestHandler& node, raft::NodeSettings settings)
+    : host_(host), settings_(std::move(settings)), to_node_(host.loop(), node) {
+    node.router().decorate("POST", members_path, std::bind_front(&NamedMembers::add_member, this));
 }
 
 std::unique_ptr<ServiceClient> NamedMembers::connect(const std::string& url) const {
@@ -100,16 +96,9 @@ void NamedMembers::ask_peers() {
 
 // ---- The member that the operator asks ----
 
-void NamedMembers::handle(JSONRequest request, Responder respond) const {
-    const bool adds = request.method() == "POST" && request.path().starts_with(members_path);
-    if (adds && !try_parse_json(request.body()).contains("disk_id")) {
-        JSONRequestHandler::handle(std::move(request), std::move(respond));
-    } else {
-        node_.handle(std::move(request), std::move(respond));
-    }
-}
-
-void NamedMembers::add_member(const JSONRequest& request, const Responder& respond) {
+void NamedMembers::add_member(const JSONRequest& request, const Responder& respond,
+                              const Router::Route& next) {
+    if (try_parse_json(request.body()).contains("disk_id")) return next.answer(request, respond);
     require_from_service(request);
     const json id = request.object().value("id", json());
     raft::JoinRequest wanted;

@@ -15,30 +15,25 @@ namespace gavel::compatibility {
 
 // The way in which release 0.1 adds a node to a cluster: the node starts with RAFT_JOIN=1, its own
 // RAFT_NODE_ID and the others in RAFT_PEERS, and waits until an operator sends `POST /raft/members
-// {id, url}` to a member. This handler stands before a node, and translates that request into the
+// {id, url}` to a member. This class decorates that route, and translates the request into the
 // one that a node with JOIN sends. Loop thread only; borrows the host and the node.
-class NamedMembers : public JSONRequestHandler {
+class NamedMembers {
   public:
-    NamedMembers(Host& host, const JSONRequestHandler& node, raft::NodeSettings settings);
+    NamedMembers(Host& host, JSONRequestHandler& node, raft::NodeSettings settings);
 
     // Calls `start_node` once this node is a member of a cluster. Until then the node would found
     // one with RAFT_PEERS, or be refused by them.
     void start_when_added(std::function<void()> start_node);
 
-    void handle(JSONRequest request, Responder respond) const override;
-    bool take_shortcut(const RequestView& request, const Responder& respond) const override {
-        return node_.take_shortcut(request, respond);
-    }
-
   private:
     std::unique_ptr<ServiceClient> connect(const std::string& url) const;
     void ask_peers();
-    void add_member(const JSONRequest& request, const Responder& respond);
+    void add_member(const JSONRequest& request, const Responder& respond,
+                    const Router::Route& next);
     // Asks the new node for its disk, then the cluster to add it.
     void greet(raft::JoinRequest wanted, const Responder& respond);
 
     Host& host_;
-    const JSONRequestHandler& node_;
     const raft::NodeSettings settings_;
     InProcessServiceClient to_node_;
     std::function<void()> start_node_;

@@ -341,10 +341,18 @@ inline constexpr std::int64_t audit_cleaning_ms = 600'000;
 inline constexpr std::size_t max_expired_rows_at_once = 10'000;  // the next write deletes others
 inline constexpr std::size_t max_audit_page = 10'000;            // a higher ?limit=: 400
 inline constexpr std::size_t audit_page = 100;                   // the page size without ?limit=
-// A gateway sends its rows together. Rows beyond the limit are counted, but not stored. Callers
-// without an account get half of the places, so that they cannot hide what accounts do.
+// A gateway sends its rows together. Rows beyond the limit are counted, but not stored. Bids for
+// others and callers without an account get fewer places, so that they cannot hide other acts.
 inline constexpr std::int64_t audit_delay_ms = 1'000;
-inline constexpr std::size_t max_waiting_audit_rows = 1'000;
+inline constexpr std::size_t max_waiting_audit_rows = 12'000;
+inline constexpr std::size_t max_waiting_audit_bids = 2'000;
+inline constexpr std::size_t max_waiting_audit_strangers = 500;
+inline constexpr std::size_t audit_request_bytes = 512 * 1'024;  // further rows go into the next
+inline constexpr std::size_t copied_audit_rows = 1'000;      // in one response to another machine
+inline constexpr std::size_t max_audit_value_bytes = 1'000;  // a longer value is only "set"
+// Members of a body beyond these limits are left out, unless their route shows their values.
+inline constexpr std::size_t max_audit_members = 40;
+inline constexpr std::size_t max_audit_name_bytes = 32;
 inline constexpr std::size_t max_audit_target_bytes = 200;   // a longer path is truncated
 inline constexpr std::size_t max_known_addresses = 100'000;  // of accounts; then all are forgotten
 

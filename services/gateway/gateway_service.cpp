@@ -48,20 +48,15 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       stream_(view_, hub_, lookup_, clients.access),
       house_({loop_, clients.auctions, view_, writes_, lookup_, cluster_, status_, activity_,
               [this] { return readiness(); }, clients.public_url}),
-      go_routes_(go_routes(go_), lookup_, clients.access),
-      rest_routes_(rest_routes({auctions_, stream_, settlement_, invoices_, relay_, house_,
-                                accounts_, credentials_, images_}),
-                   lookup_, clients.access, &go_routes_),
+      apis_(&accounts_, &credentials_, &auctions_, &go_, &house_, &images_, &invoices_, &relay_,
+            &settlement_, &stream_),
+      go_routes_(go_routes(), apis_, lookup_, clients.access),
+      routes_(public_routes(), apis_, lookup_, clients.access),
       bidding_probe_(loop_, limits::probe_timeout_ms, [&auctions = clients.auctions] {
           return std::vector<SharedProbe::Target>{{&auctions}};
       }) {
+    router().include(routes_.router());
     view_.when_log_lost([this] { writes_.forget_acknowledged(); });
-}
-
-std::vector<Route> GatewayService::routes() const {
-    std::vector<Route> all = rest_routes_.routes();
-    all.insert(all.end(), go_routes_.routes().begin(), go_routes_.routes().end());
-    return all;
 }
 
 Response GatewayService::readiness() const {
@@ -126,20 +121,25 @@ void GatewayService::append_to(MetricsPage& page) const {
 }
 
 void GatewayService::handle(JSONRequest request, Responder respond) const {
+    const Router::Route* const row = router().select(request);
+    const Audit audit = row != nullptr ? row->policy.audit : Audit(Audit::When::refused);
     std::string read_target = is_read(request.method()) ? request.target() : "";
     respond = compression_.responder_for(request, std::move(respond));
-    Responder recorded([record = audit_.recorder(request), target = std::move(read_target),
+    Responder recorded([record = audit_.recorder(request, audit), target = std::move(read_target),
                         respond = std::move(respond)](Response response) {
         record(response);
         if (response.status == 201) add_location(response);
         if (response.status == 200 && !target.empty()) add_link(response, target);
         respond(std::move(response));
     });
-    if (clients_.access == AccessMode::accounts && !request.caller().has_credential() &&
-        needs_credential_first(request)) {
-        return recorded(JSONResponse::error(unauthorized(account_needed_message)));
-    }
-    rest_routes_.handle(std::move(request), std::move(recorded));
+    if (row == nullptr) return JSONRequestHandler::handle(std::move(request), std::move(recorded));
+    row->answer(request, recorded);
+}
+
+void GatewayService::handle_without_route(const JSONRequest& request,
+                                          const Responder& respond) const {
+    if (is_unknown_write_to_lots(request)) routes_.require_credential(request);
+    JSONRequestHandler::handle_without_route(request, respond);
 }
 
 }  // namespace gavel::gateway

@@ -74,10 +74,9 @@ class GatewayService : public JSONRequestHandler {
     void handle(JSONRequest request, Responder respond) const override;
     // The Go dialect alone.
     const JSONRequestHandler& go_handler() const { return go_routes_; }
-    // The rows of the route table, of both dialects.
-    std::vector<Route> routes() const;
 
   private:
+    void handle_without_route(const JSONRequest& request, const Responder& respond) const override;
     Response readiness() const;
     static std::vector<GatewayStatus::Service> services_behind(const Clients& clients);
     // Probes the auction service each second while the event stream has subscribers. Bidding is
@@ -108,8 +107,9 @@ class GatewayService : public JSONRequestHandler {
     AuctionsAPI auctions_;
     StreamAPI stream_;
     HouseAPI house_;
+    const APIs apis_;
     RouteHandler go_routes_;
-    RouteHandler rest_routes_;  // passes all other paths to the Go dialect
+    RouteHandler routes_;
     SharedProbe bidding_probe_;
     int failed_probes_ = 0;  // in a row
     Lifetime lifetime_;

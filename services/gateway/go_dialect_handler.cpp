@@ -133,9 +133,9 @@ GoDialectHandler::GoDialectHandler(Scheduler& scheduler, AuctionsView& view, Wri
                                    ServiceClient& history, AuditQueue& audit)
     : scheduler_(scheduler), view_(view), writes_(writes), history_(history), audit_(audit) {}
 
-WritePath::Callback GoDialectHandler::translated(const JSONRequest& request,
+WritePath::Callback GoDialectHandler::translated(const JSONRequest& request, Audit::When when,
                                                  const Responder& respond) {
-    return [record = audit_.recorder(request, text_member(request.object(), "command") == "close"),
+    return [record = audit_.recorder(request, Audit(when, "command bidder")),
             translate = with_translation(respond)](Response answer) {
         record(answer);
         translate(std::move(answer));
@@ -164,7 +164,8 @@ void GoDialectHandler::create(const JSONRequest& request, const Responder& respo
     if (duration == auction.end() || !duration->is_number() || *duration <= 0) {
         auction["duration_seconds"] = default_duration_seconds;
     }
-    writes_.create(request_without_bids(request), auction, translated(request, respond));
+    writes_.create(request_without_bids(request), auction,
+                   translated(request, Audit::When::refused, respond));
 }
 
 void GoDialectHandler::place_bid(const JSONRequest& request, const Responder& respond) {
@@ -176,12 +177,12 @@ void GoDialectHandler::place_bid(const JSONRequest& request, const Responder& re
     const std::string bidder = read_bidder(object, request.caller());
     const Money amount = read_money(object.at("bid_amount"), "amount");
     writes_.bid(request_without_bids(request), read_auction_id(request), {bidder, amount},
-                translated(request, respond));
+                translated(request, Audit::When::for_others, respond));
 }
 
 void GoDialectHandler::close(const JSONRequest& request, const Responder& respond) {
     writes_.close(request_without_bids(request), read_auction_id(request),
-                  translated(request, respond));
+                  translated(request, Audit::When::with_credential, respond));
 }
 
 void GoDialectHandler::list(const Responder& respond) {

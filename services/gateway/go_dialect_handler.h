@@ -28,7 +28,8 @@ class GoDialectHandler {
     void list(const Responder& respond);
     // Passes the translated answer to a write on. The audit log gets its original status, since
     // refusals have 200 here.
-    WritePath::Callback translated(const JSONRequest& request, const Responder& respond);
+    WritePath::Callback translated(const JSONRequest& request, Audit::When when,
+                                   const Responder& respond);
 
     Scheduler& scheduler_;
     AuctionsView& view_;

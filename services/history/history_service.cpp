@@ -112,9 +112,9 @@ HistoryService::HistoryService(Host& host, ServiceClient& auctions, const Histor
              {host.loop(), reading_worker_ ? *reading_worker_ : *writing_worker_, "history_service",
               "the history", "history is overloaded, try again"},
              "history is catching up, try again"} {
-    route("POST", "/events", &HistoryService::post_event);
-    route("GET", "/events", &HistoryService::get_events);
-    route("GET", "/backup", &HistoryService::send_posted_events);
+    route("POST", "/events", internal(AnsweredBy::receiver), &HistoryService::post_event);
+    route("GET", "/events", internal(AnsweredBy::receiver), &HistoryService::get_events);
+    route("GET", "/backup", internal(AnsweredBy::receiver), &HistoryService::send_posted_events);
     add_health_routes([this] { return connected_health(follower_.connected()); });
 }
 

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,16 +16,16 @@
 #include "common/runtime/lifetime.h"
 #include "consensus/raft/driver/raft_node.h"
 #include "consensus/table_log/driver/log_database.h"
-#include "consensus/two_phase_commit/driver/participant_handler.h"
 #include "services/auction/api/auction_handler.h"
 #include "services/auction/attachments/attachments.h"
 #include "services/auction/house/auction_house.h"
 #include "services/backup/backup_handler.h"
 #include "services/contract/account.h"
 #include "services/gateway/status.h"
-#include "services/node/common_rules.h"
+#include "services/node/cluster_agreement.h"
 #include "services/node/event_publisher.h"
 #include "services/node/ledger_publisher.h"
+#include "services/node/node_gate.h"
 
 namespace gavel {
 
@@ -34,12 +33,9 @@ namespace gavel {
 // The log is on the disks of a Raft group, of which a single machine is the only node, or in a
 // database. The leader is the node that owns the log.
 //
-// Every node serves the auction service's routes, `/raft/...`, `/backup/...`, and `/two_phase/...`
-// for coordinators that have the cluster's secret. The leader executes writes and answers questions
-// about accounts; other nodes forward them to it. Every node answers other reads from its own
-// state, with `?level=linearizable` only after it has applied all acknowledged writes. Refusals for
-// a missing right or record also wait for that. With several nodes each answer names the leader in
-// `Gavel-Leader`: "self" or its URL.
+// Its router has the auction service's routes, `/raft/...`, `/backup/...`, and `/two_phase/...` for
+// coordinators that have the cluster's secret. Any node takes any request; NodeGate gives it to the
+// node that the route's policy names.
 //
 // Loop thread only.
 class AuctionNode : public JSONRequestHandler {
@@ -59,6 +55,8 @@ class AuctionNode : public JSONRequestHandler {
         // See AuctionHouse::Options.
         std::function<void(const auction::Command&, std::string_view)> check_record = {};
         auction::NameCheck name_check = {};
+        // Called once house() and all routes exist.
+        std::function<void()> on_open = {};
     };
 
     // Throws an error that says what to do when the data cannot be used.
@@ -67,43 +65,41 @@ class AuctionNode : public JSONRequestHandler {
 
     void start() { node_->start(); }
 
-    // The notifier of the leader answers these requests, at any node.
-    static bool is_for_notifier(std::string_view path) {
-        return path.starts_with("/webhooks") || path.starts_with("/outbox");
-    }
-    void set_notifier(const JSONRequestHandler& notifier) { notifier_ = &notifier; }
-    // Other machines read the audit log of this one through its node.
-    void set_accounts(const JSONRequestHandler& accounts) { accounts_ = &accounts; }
+    // Adds a route of another service of this process. The service on the machine that the policy
+    // names answers it.
+    void serve(const Router::Route& other);
     // With their URLs. The clients are valid until the end of this turn of the loop.
     std::vector<std::pair<std::string, ServiceClient*>> other_machines() const;
 
     // Starts to transfer leadership to another node. False if there is nothing to wait for.
     bool hand_over_leadership();
-    bool leads() const;
+    bool leads() const { return node_->leads(); }
     // Null until the node has opened its log.
     auction::AuctionHouse* house() const { return house_.get(); }
     // The group has no other node.
-    bool is_alone() const;
+    bool is_alone() const { return node_->is_alone(); }
     // All nodes of the group. The clients are valid until the end of this turn of the loop.
     std::vector<gateway::ClusterStatus::Node> members();
     // Answers the waiting readers of the feed.
     void shut_down();
 
     void handle(JSONRequest request, Responder respond) const override;
-    bool take_shortcut(const RequestView& request, const Responder& respond) const override;
     void append_to(MetricsPage& page) const;
 
   protected:
-    void handle_unmatched(const JSONRequest& request, const Responder& respond) const override;
+    void handle_without_route(const JSONRequest& request, const Responder& respond) const override;
 
   private:
     // `founders_version`: of the rules that all nodes knew when the log began; 0 if it is unknown.
     StateMachine& open(const LogNode::Opening& opening, std::uint8_t founders_version);
-    // This node can decide bids now, and there is no other.
-    bool decides_alone() const;
+    void serve(const JSONRequestHandler& part);
+    void pass_gate(const JSONRequest& request, const Responder& respond,
+                   const Router::Route& next) const;
+    // Answers a request without a route with 404 or 405.
+    Router::Route refusal_by(AnsweredBy node) const;
     std::vector<auction::OtherCopies::Node> other_nodes() const;
-    void remove_member(const JSONRequest& request, const Responder& respond) const;
-    void require_accounts_for_open_lots();
+    void remove_member(const JSONRequest& request, const Responder& respond,
+                       const Router::Route& next);
     void leader_changed();
     ServiceClient* next_node();
 
@@ -111,55 +107,24 @@ class AuctionNode : public JSONRequestHandler {
     std::string not_ready_because() const;
     Response book(const JSONRequest& request);
 
-    // While this node leads: sends log time to the other nodes, and reads their wall clocks and the
-    // rules that they know. Nodes also compare their ACCESS.
-    void exchange_clocks();
-    void read_clock(LogNode::Id node, std::int64_t sent_us, const ServiceResult& result);
-    void compare_rules();
-    // This node has heard no leader since its start, so only its wall clock tells it the time. If
-    // that is ahead, auctions would end early. As the leader it asks the others first.
-    bool waits_for_time() const;
-    // This node has just begun to lead, and the others may tell it the time or allow newer rules.
-    bool waits_for_others() const;
-    void answer_waiting_requests();
-    Response clock(const JSONRequest& request);
-    bool requires_accounts() const;
-    void compare_access(const nlohmann::json& other_node);
-
-    // "self", the leader's URL, or "" if there is no known leader.
-    std::string leader() const;
-    // Adds Gavel-Leader to the answer.
-    Responder with_leader_header(const Responder& respond) const;
-    void refuse_without_leader(const Responder& respond) const;
-    void answer_at_leader(const JSONRequest& request, const Responder& respond) const;
-    void answer_as_leader(const JSONRequest& request, const Responder& respond) const;
-    // Calls `then` when this node has applied all acknowledged writes, or else responds with 503.
-    void when_confirmed(const Responder& respond, std::function<void()> then) const;
-    void read(const JSONRequest& request, const Responder& respond) const;
-    void answer_here(const JSONRequest& request, const Responder& respond) const;
-
     Host& host_;
     const Options options_;
     std::unique_ptr<LogNode> node_;
     std::unique_ptr<JSONRequestHandler> node_handler_;  // of /raft/...
     std::unique_ptr<BackupHandler> backup_handler_;
-    mutable InProcessServiceClient self_;
+    InProcessServiceClient self_;
     LogNode::Id last_asked_ = 0;
+    const Router::Route unknown_read_ = refusal_by(AnsweredBy::any_node);
+    const Router::Route unknown_write_ = refusal_by(AnsweredBy::leader);
 
     // Null until the node knows its cluster and has read its log.
     std::unique_ptr<auction::AuctionHouse> house_;
     std::unique_ptr<auction::Attachments> attachments_;
     std::unique_ptr<auction::AuctionHandler> auction_handler_;
-    std::unique_ptr<two_phase::ParticipantHandler> participant_handler_;
+    std::unique_ptr<ClusterAgreement> agreement_;
+    std::unique_ptr<NodeGate> gate_;
     std::unique_ptr<EventPublisher> publisher_;          // null without a database
     std::unique_ptr<LedgerPublisher> ledger_publisher_;  // likewise
-    const JSONRequestHandler* notifier_ = nullptr;       // null: it runs in another process
-    const JSONRequestHandler* accounts_ = nullptr;       // likewise
-    bool has_marked_lots_ = false;                       // as the leader; see RequireAccounts
-    TimerId clock_timer_;
-    CommonRules rules_{auction::Command::current_rules_version};
-    bool has_asked_others_ = false;  // as the leader; each node has answered or failed to
-    mutable std::vector<std::pair<JSONRequest, Responder>> waiting_for_others_;
     Lifetime lifetime_;
 };
 

@@ -109,20 +109,28 @@ NotifierService::NotifierService(Host& host, ServiceClient& auctions,
              {host.loop(), *disk_, "notifier_service", "the notices",
               "the notifier is overloaded, try again"},
              "the notifier is catching up, try again"} {
-    route("GET", "/notifications", &NotifierService::get_notifications);
-    route("POST", "/webhooks", &NotifierService::add_webhook);
-    route("GET", "/webhooks", &NotifierService::list_webhooks);
-    route("DELETE", "/webhooks/<webhook_id>", &NotifierService::remove_webhook);
-    route("PATCH", "/webhooks/<webhook_id>", &NotifierService::change_webhook);
-    route("POST", "/webhooks/<webhook_id>/secret", &NotifierService::replace_secret);
-    route("POST", "/webhooks/<webhook_id>/test", &NotifierService::test_webhook);
-    route("GET", "/webhooks/<webhook_id>/deliveries", &NotifierService::list_deliveries);
+    route("GET", "/notifications", internal(AnsweredBy::receiver),
+          &NotifierService::get_notifications);
+    route("POST", "/webhooks", internal(AnsweredBy::leader), &NotifierService::add_webhook);
+    route("GET", "/webhooks", internal(AnsweredBy::leader), &NotifierService::list_webhooks);
+    route("DELETE", "/webhooks/<webhook_id>", internal(AnsweredBy::leader),
+          &NotifierService::remove_webhook);
+    route("PATCH", "/webhooks/<webhook_id>", internal(AnsweredBy::leader),
+          &NotifierService::change_webhook);
+    route("POST", "/webhooks/<webhook_id>/secret", internal(AnsweredBy::leader),
+          &NotifierService::replace_secret);
+    route("POST", "/webhooks/<webhook_id>/test", internal(AnsweredBy::leader),
+          &NotifierService::test_webhook);
+    route("GET", "/webhooks/<webhook_id>/deliveries", internal(AnsweredBy::leader),
+          &NotifierService::list_deliveries);
     route("POST", "/webhooks/<webhook_id>/deliveries/<delivery_id>/retry",
-          &NotifierService::send_again);
-    route("POST", "/webhooks/<webhook_id>/retry", &NotifierService::send_again_since);
-    route("GET", "/outbox", &NotifierService::describe_outbox);
-    route("PATCH", "/outbox", &NotifierService::change_outbox);
-    route("POST", "/outbox/retry", &NotifierService::send_mails_again);
+          internal(AnsweredBy::leader), &NotifierService::send_again);
+    route("POST", "/webhooks/<webhook_id>/retry", internal(AnsweredBy::leader),
+          &NotifierService::send_again_since);
+    route("GET", "/outbox", internal(AnsweredBy::leader), &NotifierService::describe_outbox);
+    route("PATCH", "/outbox", internal(AnsweredBy::leader), &NotifierService::change_outbox);
+    route("POST", "/outbox/retry", internal(AnsweredBy::leader),
+          &NotifierService::send_mails_again);
     add_health_routes([this] { return connected_health(follower_.connected()); });
     view_.on_stored([this](const FeedPage&) { wake_senders(); });
 }

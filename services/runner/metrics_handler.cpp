@@ -37,7 +37,7 @@ MetricsHandler::MetricsHandler(const JSONRequestHandler& inner, ServiceClient& a
       inner_(inner),
       auctions_(auctions),
       text_(std::move(text)) {
-    route("GET", metrics_path, &MetricsHandler::read);
+    route("GET", metrics_path, internal(AnsweredBy::receiver), &MetricsHandler::read);
 }
 
 void MetricsHandler::handle(JSONRequest request, Responder respond) const {

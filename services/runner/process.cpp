@@ -12,6 +12,8 @@
 #include "common/logging/logging.h"
 #include "services/backup/release_0_1/log.h"
 #include "services/compatibility/bidder_tokens.h"
+#include "services/compatibility/release_0_1/raft_messages.h"
+#include "services/gateway/routes/route_table.h"
 #include "services/runner/machine.h"
 
 namespace gavel {
@@ -51,8 +53,8 @@ RequestGuard::Options for_services(RequestGuard::Options options) {
 // after the loss of a leader.
 class LocalAuctions : public ServiceClient {
   public:
-    LocalAuctions(Host& host, const AuctionNode& node, const JSONRequestHandler& handler)
-        : node_(node), direct_(host.loop(), handler), repeating_(make_repeating(host, handler)) {}
+    LocalAuctions(Host& host, const AuctionNode& node)
+        : node_(node), direct_(host.loop(), node), repeating_(make_repeating(host, node)) {}
 
     void send(ServiceRequest request, Callback callback) override {
         if (node_.is_alone()) {
@@ -79,14 +81,17 @@ class LocalAuctions : public ServiceClient {
 class LocalNotifier : public ServiceClient {
   public:
     LocalNotifier(Scheduler& loop, const JSONRequestHandler& notifier, const AuctionNode& node)
-        : notifier_(loop, notifier), node_(loop, node) {}
+        : routes_(notifier.router()), notifier_(loop, notifier), node_(loop, node) {}
 
     void send(ServiceRequest request, Callback callback) override {
-        const bool is_for_leader = AuctionNode::is_for_notifier(request.target);
-        (is_for_leader ? node_ : notifier_).send(std::move(request), std::move(callback));
+        const std::string_view target = request.target;
+        const auto* const route = routes_.find(request.method, target.substr(0, target.find('?')));
+        const bool is_local = route == nullptr || route->policy.node == AnsweredBy::receiver;
+        (is_local ? notifier_ : node_).send(std::move(request), std::move(callback));
     }
 
   private:
+    const Router& routes_;
     InProcessServiceClient notifier_;
     InProcessServiceClient node_;
 };
@@ -135,8 +140,8 @@ void Process::make_auction_service() {
     auctions_in_memory_ = std::make_unique<auction::AuctionService>(host_, settings_.access);
     auctions_in_memory_->set_name_check(
         compatibility::bidder_token_check(settings_.bidder_token_key, host_));
-    const auto& handler = with_two_phase_routes(auctions_in_memory_->handler(),
-                                                two_phase::ParticipantHandler::Role::owns_records);
+    auto& handler = auctions_in_memory_->handler();
+    two_phase::guard_participant_routes(handler);
     listen_to_services(handler, settings_.auction_port, report_of(*auctions_in_memory_));
 }
 
@@ -160,32 +165,40 @@ void Process::make_auction_node() {
     options.people_path = settings_.data_dir + "/people.db";
     options.max_image_bytes = settings_.max_image_bytes;
     options.name_check = compatibility::bidder_token_check(settings_.bidder_token_key, host_);
+    options.on_open = [this] { find_older_transactions(); };
     auction_node_ = std::make_unique<AuctionNode>(host_, options);
-    node_handler_ = std::make_unique<release_0_1::NodeHandler>(release_0_1::NodeHandler::Parts{
-        .host = host_,
-        .node = *auction_node_,
-        .house = [this] { return auction_node_->house(); },
-        .data_dir = settings_.data_dir,
-        .cluster_log_path = settings_.service == Service::raft_node ? settings_.raft.log_path : "",
-        .connect_coordinators = [this] { return coordinator_client(); }});
-    named_members_ =
-        std::make_unique<compatibility::NamedMembers>(host_, *node_handler_, settings_.raft);
+    if (!options.database) {
+        release_0_1::refuse_raft_messages(auction_node_->router(), loop_);
+        named_members_ =
+            std::make_unique<compatibility::NamedMembers>(host_, *auction_node_, settings_.raft);
+    }
     listen_to_services(
-        *named_members_, settings_.raft.port,
+        *auction_node_, settings_.raft.port,
         report_of(*auction_node_, {settings_.raft.log_path, settings_.raft.log_path + ".events",
                                    options.images_path, options.people_path}));
-    if (!settings_.waits_to_be_added) return auction_node_->start();
+    if (!named_members_ || !settings_.waits_to_be_added) return auction_node_->start();
     named_members_->start_when_added([this] { auction_node_->start(); });
+}
+
+void Process::find_older_transactions() {
+    older_transactions_ =
+        std::make_unique<release_0_1::Transactions>(release_0_1::Transactions::Parts{
+            .host = host_,
+            .routes = auction_node_->router(),
+            .house = *auction_node_->house(),
+            .data_dir = settings_.data_dir,
+            .cluster_log_path =
+                settings_.service == Service::raft_node ? settings_.raft.log_path : "",
+            .connect_coordinators = [this] { return coordinator_client(); }});
 }
 
 const JSONRequestHandler* Process::auction_handler() const {
     if (auctions_in_memory_) return &auctions_in_memory_->handler();
-    return node_handler_.get();
+    return auction_node_.get();
 }
 
-const JSONRequestHandler& Process::with_two_phase_routes(const JSONRequestHandler& service,
-                                                         two_phase::ParticipantHandler::Role role) {
-    participants_.push_back(std::make_unique<two_phase::ParticipantHandler>(service, role));
+const JSONRequestHandler& Process::with_two_phase_routes(const JSONRequestHandler& service) {
+    participants_.push_back(std::make_unique<two_phase::ParticipantHandler>(service));
     return *participants_.back();
 }
 
@@ -216,7 +229,10 @@ void Process::make_notifier_service() {
             .allow_private_webhooks = settings_.webhook_allow_private,
             .may_call_webhooks = [this] { return !auction_node_ || auction_node_->leads(); },
             .accounts = &client_for(accounts_.get(), settings_.accounts_url)});
-    if (auction_node_) auction_node_->set_notifier(*notifier_);
+    for (const Router::Route* const route : notifier_->router().routes()) {
+        const bool needs_node = route->policy.node != AnsweredBy::receiver;
+        if (auction_node_ && needs_node) auction_node_->serve(*route);
+    }
     listen_to_services(with_two_phase_routes(*notifier_), settings_.notifier_port,
                        report_of(*notifier_, {view_path("notices.db")}));
     notifier_->start();
@@ -243,7 +259,7 @@ void Process::make_accounts_service() {
     if (auction_node_) options.other_machines = [this] { return auction_node_->other_machines(); };
     accounts_ =
         std::make_unique<accounts::AccountsService>(host_, auctions_client(), std::move(options));
-    if (auction_node_) auction_node_->set_accounts(*accounts_);
+    if (auction_node_) auction_node_->serve(accounts_->route_for_machines());
     listen_to_services(*accounts_, settings_.accounts_port,
                        report_of(*accounts_, {view_path("accounts.db")}));
     accounts_->start();
@@ -295,9 +311,8 @@ void Process::make_coordinator() {
     coordinator_ = std::make_unique<two_phase::CoordinatorService>(
         loop_, two_phase::CoordinatorService::Options{settings.name, settings.vote_time_ms},
         participants);
-    coordinator_handler_ =
-        std::make_unique<release_0_1::CoordinatorHandler>(*coordinator_, settings_.data_dir);
-    listen_to_services(*coordinator_handler_, settings.port, report_of(*coordinator_));
+    release_0_1::add_records_route(coordinator_->router(), settings_.data_dir);
+    listen_to_services(*coordinator_, settings.port, report_of(*coordinator_));
     coordinator_->start();
 }
 
@@ -342,7 +357,7 @@ bool Process::auctions_are_a_cluster() const {
 
 ServiceClient& Process::auctions_client() {
     if (auction_node_) {
-        clients_.push_back(std::make_unique<LocalAuctions>(host_, *auction_node_, *node_handler_));
+        clients_.push_back(std::make_unique<LocalAuctions>(host_, *auction_node_));
         return *clients_.back();
     }
     if (!auctions_are_a_cluster()) {
@@ -396,7 +411,9 @@ void Process::listen_to_clients(const JSONRequestHandler& handler, std::uint16_t
             .secrets = settings_.secrets,
             .unread = &unread_answers_,
             .path_prefix = settings_.path_prefix,
-            .serves_frontends = port == settings_.gateway_port},
+            .serves_frontends = port == settings_.gateway_port,
+            .api_path = std::string(gateway::api_path),
+            .limit_of = gateway::limits_of_routes()},
            std::move(report));
 }
 

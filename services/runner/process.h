@@ -16,10 +16,10 @@
 #include "frontend/frontend_handler.h"
 #include "services/accounts/accounts_service.h"
 #include "services/auction/auction_service.h"
-#include "services/backup/release_0_1/handlers.h"
 #include "services/bidding/bidding_service.h"
 #include "services/compatibility/compatibility_handler.h"
 #include "services/compatibility/named_members.h"
+#include "services/compatibility/release_0_1/transactions.h"
 #include "services/gateway/gateway_service.h"
 #include "services/history/history_service.h"
 #include "services/node/auction_node.h"
@@ -52,6 +52,7 @@ class Process {
   private:
     void make_auction_service();
     void make_auction_node();
+    void find_older_transactions();
     void make_bidding_service();
     void make_history_service();
     void make_notifier_service();
@@ -62,9 +63,7 @@ class Process {
     // Logs who may do what.
     void log_access() const;
     // Adds the routes of a participant of two-phase commit.
-    const JSONRequestHandler& with_two_phase_routes(
-        const JSONRequestHandler& service, two_phase::ParticipantHandler::Role role =
-                                               two_phase::ParticipantHandler::Role::follows_log);
+    const JSONRequestHandler& with_two_phase_routes(const JSONRequestHandler& service);
     // The path of the database of a view.
     std::string view_path(const std::string& name) const;
     // A client for a service in another process.
@@ -110,7 +109,7 @@ class Process {
     // At most one of these two is set.
     std::unique_ptr<AuctionNode> auction_node_;
     std::unique_ptr<auction::AuctionService> auctions_in_memory_;
-    std::unique_ptr<release_0_1::NodeHandler> node_handler_;  // of auction_node_
+    std::unique_ptr<release_0_1::Transactions> older_transactions_;  // of auction_node_
     std::unique_ptr<history::HistoryService> history_;
     std::unique_ptr<accounts::AccountsService> accounts_;
     std::unique_ptr<notifier::NotifierService> notifier_;
@@ -118,7 +117,6 @@ class Process {
     std::unique_ptr<gateway::GatewayService> gateway_;
     std::unique_ptr<frontend::FrontendHandler> frontend_;
     std::unique_ptr<two_phase::CoordinatorService> coordinator_;
-    std::unique_ptr<release_0_1::CoordinatorHandler> coordinator_handler_;
     std::vector<std::unique_ptr<two_phase::ParticipantHandler>> participants_;
     std::unique_ptr<compatibility::NamedMembers> named_members_;
     std::vector<std::unique_ptr<BatchHandler>> batch_handlers_;

@@ -92,9 +92,9 @@ Framed frame(std::string_view bytes, std::size_t piece_bytes) {
 class EchoHandler : public JSONRequestHandler {
   public:
     explicit EchoHandler(EventLoop& loop) : JSONRequestHandler("fuzz"), loop_(loop) {
-        route("GET", "/now", &EchoHandler::now);
-        route("POST", "/now", &EchoHandler::now);
-        route("POST", "/later/<id>", &EchoHandler::later);
+        route("GET", "/now", internal(AnsweredBy::receiver), &EchoHandler::now);
+        route("POST", "/now", internal(AnsweredBy::receiver), &EchoHandler::now);
+        route("POST", "/later/<id>", internal(AnsweredBy::receiver), &EchoHandler::later);
     }
 
   private:

@@ -7,6 +7,8 @@
 #include "common/base/json.h"
 #include "common/http/caller.h"
 #include "services/contract/limits.h"
+#include "services/gateway/accounts/audit_values.h"
+#include "services/gateway/routes/route_table.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
 
@@ -19,16 +21,26 @@ struct Queue {
     testing::ManualScheduler scheduler;
     testing::FakeServiceClient accounts;
     AuditQueue queue{scheduler, &accounts};
+    Router routes{"gateway"};
+    std::string body;  // of the next requests
+
+    Queue() {
+        for (const Route& row : public_routes())
+            routes.add(row.method, row.pattern, row.policy, nullptr);
+    }
 
     // Answers a request with this status; `account` is its value of account_header, or "".
     void answer(const std::string& method, const std::string& target, int status,
                 const std::string& account = "", const std::string& address = "192.0.2.7") {
-        JSONRequest request(method, target);
+        JSONRequest request(method, target, body);
+        if (!account.empty()) request.set_caller({.credential = Digest()});
         request.set_client(address);
         Response response;
         response.status = status;
         if (!account.empty()) response.headers.set(account_header, account);
-        queue.recorder(request)(response);
+        const auto* const row = routes.find(method, request.path());
+        queue.recorder(request,
+                       row != nullptr ? row->policy.audit : Audit(Audit::When::refused))(response);
     }
     // The rows that are sent after the delay, as "account action target status*count".
     std::string sent() {
@@ -36,8 +48,8 @@ struct Queue {
         scheduler.advance_ms(limits::audit_delay_ms);
         if (accounts.requests().size() == before) return "";
         std::string text;
-        const json body = parse_json(accounts.last().body);
-        for (const auto& row : body["rows"]) {
+        const json list = parse_json(accounts.last().body);
+        for (const auto& row : list["rows"]) {
             text += json_text(row["account"]) + ' ' + row["action"].get<std::string>() + ' ' +
                     row["target"].get<std::string>() + ' ' + json_text(row["status"]) + '*' +
                     json_text(row["count"]) + '\n';
@@ -91,20 +103,51 @@ TEST_CASE("while the accounts service is down, rows wait, and no request does") 
 
 TEST_CASE("beyond the limit, requests are missing in the audit log, and counted") {
     Queue q;
-    const std::size_t places_of_strangers = limits::max_waiting_audit_rows / 2;
-    for (std::size_t i = 0; i < places_of_strangers + 2; ++i) {
+    for (std::size_t i = 0; i < limits::max_waiting_audit_strangers + 2; ++i) {
         q.answer("DELETE", "/api/tokens/" + std::to_string(i), 401);
     }
     // With the new address, the account has one row more.
-    for (std::size_t i = 0; i < limits::max_waiting_audit_rows - places_of_strangers; ++i) {
+    q.body = R"({"bidder":"#7","amount":5})";
+    for (auto i = limits::max_waiting_audit_strangers; i < limits::max_waiting_audit_bids; ++i) {
+        q.answer("POST", "/api/auctions/" + std::to_string(i) + "/bid", 200, "42");
+    }
+    for (auto i = limits::max_waiting_audit_bids; i < limits::max_waiting_audit_rows + 4; ++i) {
         q.answer("DELETE", "/api/accounts/" + std::to_string(i), 204, "42");
     }
-    q.scheduler.advance_ms(limits::audit_delay_ms);
-    CHECK(parse_json(q.accounts.last().body)["rows"].size() == limits::max_waiting_audit_rows);
-    CHECK(q.accounts.last().body.size() < limits::max_body_bytes);
+    std::size_t rows = 0;
+    for (q.scheduler.advance_ms(limits::audit_delay_ms); q.accounts.waiting() > 0;
+         q.scheduler.advance_ms(1)) {
+        rows += parse_json(q.accounts.last().body)["rows"].size();
+        CHECK(q.accounts.last().body.size() < limits::max_body_bytes);
+        q.accounts.answer(204, "");
+    }
+    CHECK(rows == limits::max_waiting_audit_rows);
     MetricsPage page;
     q.queue.append_to(page);
-    CHECK(page.text().find("gavel_audit_lost_total 3") != std::string::npos);
+    CHECK(page.text().find("gavel_audit_lost_total 7") != std::string::npos);
+}
+
+TEST_CASE("a row has no key of a path, whatever the method") {
+    Queue q;
+    q.answer("POST", "/api/unsubscribe/secret", 404);
+    q.answer("POST", "/api/unsubscribe/secret/", 404);
+    q.answer("PUT", "/api/unsubscribe/secret", 405);
+    CHECK(q.sent() == "null POST /api/unsubscribe/ 404*2\n");
+}
+
+TEST_CASE("no body puts a name or a long text into a row, or pushes a value out") {
+    CHECK(change_in(R"({"bidder":"Ann","Ann Lee":1,"email":null})", "bidder") ==
+          R"({"bidder":"set","email":null})");
+    CHECK(change_in(R"({"kind":")" + std::string(2'000, 'x') + "\"}", "kind") ==
+          R"({"kind":"set"})");
+    CHECK(change_in(R"({"kind":)" + std::string(100'000, '[') + std::string(100'000, ']') + '}',
+                    "kind")
+              .empty());
+    json many{{"price", 5}};
+    for (char c = 'a'; c <= 'z'; ++c) many[std::string("a") + c] = many[std::string("b") + c] = 1;
+    const json change = parse_json(change_in(json_text(many), "price"));
+    CHECK(change.size() == limits::max_audit_members + 1);
+    CHECK(change.at("price") == 5);
 }
 
 TEST_CASE("any path gives a valid row of limited length") {

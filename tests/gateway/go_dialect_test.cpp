@@ -236,7 +236,9 @@ TEST_CASE("an invalid answer of a service becomes 502") {
     AuditQueue audit(scheduler, nullptr);
     GoDialectHandler go(scheduler, view, writes, services, audit);
     const AccountLookup lookup(services);
-    const RouteHandler handler(go_routes(go), lookup, AccessMode::open);
+    APIs apis;
+    std::get<GoDialectHandler*>(apis) = &go;
+    const RouteHandler handler(go_routes(), apis, lookup, AccessMode::open);
     const auto close = R"({"command":"close","auction":{"id":"7"}})";
     for (const auto* body : {"", "<html>", "[]", "{}", R"({"auction":{}})", R"({"auction":7})"}) {
         CAPTURE(body);

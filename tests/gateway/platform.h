@@ -38,7 +38,6 @@ class Platform {
         if (service == "go_gateway") return gateway_.go_handler();
         return gateway_;
     }
-    std::vector<Route> routes() const { return gateway_.routes(); }
     // Sends a request and waits for the answer.
     Answer send(const std::string& service, std::string method, std::string target,
                 std::string body = {}, Headers headers = {}) {

@@ -21,11 +21,11 @@ using Texts = std::vector<std::string>;
 class Service : public JSONRequestHandler {
   public:
     Service() : JSONRequestHandler("service") {
-        route("POST", "/echo", &Service::echo);
-        route("POST", "/later", &Service::answer_later);
-        route("POST", "/never", &Service::never);
-        route("POST", "/long", &Service::answer_long);
-        route("POST", "/stream", &Service::answer_stream);
+        route("POST", "/echo", internal(AnsweredBy::receiver), &Service::echo);
+        route("POST", "/later", internal(AnsweredBy::receiver), &Service::answer_later);
+        route("POST", "/never", internal(AnsweredBy::receiver), &Service::never);
+        route("POST", "/long", internal(AnsweredBy::receiver), &Service::answer_long);
+        route("POST", "/stream", internal(AnsweredBy::receiver), &Service::answer_stream);
     }
 
     std::vector<JSONRequest> seen;

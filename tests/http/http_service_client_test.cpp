@@ -492,7 +492,7 @@ TEST_CASE("a forwarded stream ends when its reader resets the connection") {
       public:
         explicit PassOn(std::shared_ptr<ServiceResult> begun)
             : JSONRequestHandler("pass"), begun_(std::move(begun)) {
-            route("GET", "/", &PassOn::pass);
+            route("GET", "/", internal(AnsweredBy::receiver), &PassOn::pass);
         }
 
       private:

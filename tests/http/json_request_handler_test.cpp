@@ -14,14 +14,15 @@ namespace {
 class ExampleHandler : public JSONRequestHandler {
   public:
     ExampleHandler() : JSONRequestHandler("example") {
-        route("POST", "/echo", &ExampleHandler::echo);
-        route("GET", "/refuse", &ExampleHandler::refuse);
-        route("GET", "/fail", &ExampleHandler::fail);
-        route("GET", "/fail_oddly", &ExampleHandler::fail_oddly);
-        route("GET", "/later", &ExampleHandler::answer_later);
-        route("GET", "/drop", &ExampleHandler::drop);
-        route("GET", "/twice", &ExampleHandler::answer_twice);
-        route("GET", "/answer_and_fail", &ExampleHandler::answer_and_fail);
+        route("POST", "/echo", internal(AnsweredBy::receiver), &ExampleHandler::echo);
+        route("GET", "/refuse", internal(AnsweredBy::receiver), &ExampleHandler::refuse);
+        route("GET", "/fail", internal(AnsweredBy::receiver), &ExampleHandler::fail);
+        route("GET", "/fail_oddly", internal(AnsweredBy::receiver), &ExampleHandler::fail_oddly);
+        route("GET", "/later", internal(AnsweredBy::receiver), &ExampleHandler::answer_later);
+        route("GET", "/drop", internal(AnsweredBy::receiver), &ExampleHandler::drop);
+        route("GET", "/twice", internal(AnsweredBy::receiver), &ExampleHandler::answer_twice);
+        route("GET", "/answer_and_fail", internal(AnsweredBy::receiver),
+              &ExampleHandler::answer_and_fail);
     }
 
     JSONResponse echo(const JSONRequest& request) { return {200, request.object()}; }
@@ -140,6 +141,15 @@ TEST_CASE("a subclass may handle unknown paths") {
     CHECK(proxy.service() == "proxy");
 }
 
+constexpr RoutePolicy here = internal(AnsweredBy::receiver);
+
+bool dispatch(const Router& router, JSONRequest& request, const Responder& respond) {
+    const auto* const route = router.select(request);
+    if (route == nullptr) return router.answer_other_method(request, respond);
+    route->answer(request, respond);
+    return true;
+}
+
 // A router whose routes respond with their name and parameter.
 class Routes {
   public:
@@ -153,10 +163,11 @@ class Routes {
     }
 
     void add(std::string_view method, std::string_view pattern, const std::string& name) {
-        router_.add(method, pattern, [name](const JSONRequest& request, const Responder& respond) {
-            const std::string id(request.path_parameter("auction_id"));
-            respond(JSONResponse::rendered(200, name + "(" + id + ")"));
-        });
+        router_.add(method, pattern, here,
+                    [name](const JSONRequest& request, const Responder& respond) {
+                        const std::string id(request.path_parameter("auction_id"));
+                        respond(JSONResponse::rendered(200, name + "(" + id + ")"));
+                    });
     }
 
     // The body, or "405 Allow: …"; "" for an unknown path.
@@ -170,7 +181,7 @@ class Routes {
             }
         });
         try {
-            return router_.dispatch(request, respond) ? answer : "";
+            return dispatch(router_, request, respond) ? answer : "";
         } catch (const HTTPError& error) {
             return std::to_string(error.status()) +
                    " Allow: " + std::string(error.headers().find("Allow").value_or(""));
@@ -178,7 +189,7 @@ class Routes {
     }
 
   private:
-    Router router_;
+    Router router_{"test"};
 };
 
 TEST_CASE("method and path select the action") {
@@ -254,29 +265,74 @@ TEST_CASE("the first matching pattern is used") {
 }
 
 TEST_CASE("GET's action answers HEAD, and sees the method") {
-    Router router;
+    Router router("test");
     std::string method;
-    router.add("GET", "/x", [&](const JSONRequest& request, const Responder& respond) {
+    router.add("GET", "/x", here, [&](const JSONRequest& request, const Responder& respond) {
         method = request.method();
         respond(JSONResponse::rendered(200, "{}"));
     });
     JSONRequest request("HEAD", "/x");
     int status = 0;
-    CHECK(router.dispatch(request, Responder([&](const Response& r) { status = r.status; })));
+    CHECK(dispatch(router, request, Responder([&](const Response& r) { status = r.status; })));
     CHECK(status == 200);
     CHECK(method == "HEAD");
 }
 
+TEST_CASE("of several matching routes the first one answers, and none is registered twice") {
+    Routes routes;
+    routes.add("GET", "/auctions/newest", "hidden");
+    routes.add("GET", "/people/state", "state");
+    routes.add("GET", "/people/<auction_id>", "person");
+    CHECK(routes.ask("GET", "/auctions/newest") == "show(newest)");
+    CHECK(routes.ask("GET", "/people/state") == "state()");
+    CHECK(routes.ask("GET", "/people/7") == "person(7)");
+    CHECK_THROWS_AS(routes.add("GET", "/auctions", "again"), std::logic_error);
+}
+
+TEST_CASE("an included route keeps its policy, and answers its errors also when it runs later") {
+    Router part("part");
+    part.add("GET", "/x", internal(AnsweredBy::leader),
+             [](const auto&, const auto&) { throw HTTPError(409, "no"); });
+    ExampleHandler whole;
+    std::function<void()> go_on;
+    whole.router().include(part, [&](const auto& request, const auto& respond, const auto& next) {
+        go_on = [request, respond, &next] { next.answer(request, respond); };
+    });
+    CHECK(whole.router().at("GET", "/x").policy.node == AnsweredBy::leader);
+    const auto answers = ask(whole, "GET", "/x");
+    CHECK(answers->empty());
+    go_on();
+    CHECK(*answers == Answers{R"(409 {"error":"no"})"});
+    CHECK_THROWS_AS(whole.router().decorate("GET", "/y", nullptr), std::logic_error);
+}
+
+struct OpenHandler : JSONRequestHandler {
+    using JSONRequestHandler::route;
+};
+template <class... Policy>
+constexpr bool makes_route = requires(OpenHandler& handler, Policy... policy) {
+    handler.route("GET", "/", policy..., &ExampleHandler::echo);
+};
+
+TEST_CASE("a route without a whole policy does not compile") {
+    CHECK(makes_route<RoutePolicy>);
+    CHECK_FALSE(makes_route<>);
+    CHECK_FALSE(makes_route<Audit>);
+    CHECK_FALSE(makes_route<AnsweredBy>);
+    CHECK_FALSE(std::is_default_constructible_v<RoutePolicy>);
+    CHECK_FALSE(std::is_default_constructible_v<Audit>);
+}
+
 TEST_CASE("parameters are found by name, and an unknown name is empty") {
-    Router router;
+    Router router("test");
     std::string seen;
-    router.add("GET", "/a/<x>/b/<y>", [&](const JSONRequest& request, const Responder&) {
+    router.add("GET", "/a/<x>/b/<y>", here, [&](const JSONRequest& request, const Responder&) {
         seen = std::string(request.path_parameter("x")) + "," +
                std::string(request.path_parameter("y")) + "," +
                std::string(request.path_parameter("z"));
     });
     JSONRequest request("GET", "/a/1/b/2");
-    CHECK(router.dispatch(request, Responder([](const Response&) {})));
+    CHECK(dispatch(router, request, Responder([](const Response&) {})));
     CHECK(seen == "1,2,");
 }
 

@@ -24,7 +24,14 @@ struct Fixture {
                            .unix_us = [] { return std::int64_t{1'500'000'000'123'456}; },
                            .guard = guard,
                            .secrets = secrets,
-                           .path_prefix = "/gavel"}};
+                           .path_prefix = "/gavel",
+                           .api_path = "/api/",
+                           .limit_of =
+                               [this](const JSONRequest& one) {
+                                   return one.path().starts_with("/api/") ? limit
+                                                                          : ClientLimit::none;
+                               }}};
+    ClientLimit limit = ClientLimit::rate;
     Middleware::Exchange exchange;
     JSONRequest request;
 
@@ -84,17 +91,16 @@ TEST_CASE("the path of PUBLIC_URL is removed if the proxy has not done so") {
     CHECK(answer->headers.find("Location") == "/gavel/");
 }
 
-TEST_CASE("the rate limit is for the API alone, and in each of its responses") {
+TEST_CASE("the rate limit is for the routes that declare it, and in each of their responses") {
     Fixture f;
     CHECK_FALSE(f.ask("/api/auctions"));
     CHECK(f.finished().find("RateLimit"));
     const auto refusal = f.ask("/api/auctions");
     REQUIRE(refusal);
     CHECK(refusal->status == 429);
-    CHECK(f.ask("/auction.AuctionGateway/Execute")->status == 429);
-    for (const char* free :
-         {"/livez", "/readyz", "/metrics", "/", "/dashboard.js", "/api/images/1f"}) {
-        CHECK_FALSE(f.ask(free));
+    for (const auto limit : {ClientLimit::none, ClientLimit::pictures}) {
+        f.limit = limit;
+        CHECK_FALSE(f.ask("/api/auctions"));
         CHECK_FALSE(f.finished().find("RateLimit"));
     }
 }

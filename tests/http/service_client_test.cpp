@@ -17,12 +17,12 @@ using testing::ManualScheduler;
 class Service : public JSONRequestHandler {
   public:
     Service() : JSONRequestHandler("service") {
-        route("POST", "/echo", &Service::echo);
-        route("GET", "/later", &Service::answer_later);
-        route("GET", "/drop", &Service::drop);
-        route("GET", "/large/<bytes>", &Service::answer_large);
-        route("GET", "/stream", &Service::answer_stream);
-        route("GET", "/pieces", &Service::answer_pieces);
+        route("POST", "/echo", internal(AnsweredBy::receiver), &Service::echo);
+        route("GET", "/later", internal(AnsweredBy::receiver), &Service::answer_later);
+        route("GET", "/drop", internal(AnsweredBy::receiver), &Service::drop);
+        route("GET", "/large/<bytes>", internal(AnsweredBy::receiver), &Service::answer_large);
+        route("GET", "/stream", internal(AnsweredBy::receiver), &Service::answer_stream);
+        route("GET", "/pieces", internal(AnsweredBy::receiver), &Service::answer_pieces);
     }
     Response echo(const JSONRequest& request) {
         return JSONResponse(200, {{"body", request.body()},

@@ -15,14 +15,14 @@ namespace gavel::testing {
 class TestHandler : public JSONRequestHandler {
   public:
     TestHandler() : JSONRequestHandler("test") {
-        route("GET", "/hello", &TestHandler::hello);
-        route("POST", "/echo", &TestHandler::echo);
-        route("GET", "/big", &TestHandler::big);
-        route("GET", "/later", &TestHandler::later);
-        route("GET", "/never", &TestHandler::never);
-        route("GET", "/stream", &TestHandler::stream);
-        route("GET", "/pieces", &TestHandler::pieces);
-        route("POST", "/soon", &TestHandler::soon);
+        route("GET", "/hello", internal(AnsweredBy::receiver), &TestHandler::hello);
+        route("POST", "/echo", internal(AnsweredBy::receiver), &TestHandler::echo);
+        route("GET", "/big", internal(AnsweredBy::receiver), &TestHandler::big);
+        route("GET", "/later", internal(AnsweredBy::receiver), &TestHandler::later);
+        route("GET", "/never", internal(AnsweredBy::receiver), &TestHandler::never);
+        route("GET", "/stream", internal(AnsweredBy::receiver), &TestHandler::stream);
+        route("GET", "/pieces", internal(AnsweredBy::receiver), &TestHandler::pieces);
+        route("POST", "/soon", internal(AnsweredBy::receiver), &TestHandler::soon);
     }
 
     int handled = 0;

@@ -46,11 +46,16 @@ class Tier {
         options.node.token = cluster_secret;
         options.on_fatal = [this](const std::string& why) { fatal.push_back(why); };
         options.access = access;
+        if (id == patient) {
+            options.node.election_min_ms = 100'000;
+            options.node.election_max_ms = 200'000;
+        }
         std::filesystem::create_directories(folder);
         TierHost& host = hosts_.try_emplace(id, *this, id).first->second;
         services_[id] = std::make_unique<AuctionNode>(host, options);
         services_[id]->start();
     }
+    AuctionNode& node(raft::NodeId id) { return *services_.at(id); }
     void stop(raft::NodeId id) { services_.erase(id); }
     // REQUIRES: the node is stopped
     void lose_events(raft::NodeId id) const {
@@ -158,6 +163,9 @@ class Tier {
     AccessMode access = AccessMode::open;  // of nodes that start
     std::int64_t clock_delay_ms = 1;       // of POST /clock
     std::map<raft::NodeId, std::int64_t> wall_clock_error_us;
+    // From its next start, this node does not notice that the others are silent.
+    raft::NodeId patient = raft::no_node;
+    raft::NodeId cut_off = raft::no_node;  // nothing reaches this node, or leaves it
     // Can answer a request to the node at a URL in place of that node.
     std::function<std::optional<ServiceResult>(const std::string&, const ServiceRequest&)>
         intercept;
@@ -165,15 +173,23 @@ class Tier {
   private:
     class Link : public ServiceClient {
       public:
-        Link(Tier& tier, std::string to) : tier_(tier), to_(std::move(to)) {}
-        void send(ServiceRequest request, Callback callback) override {
+        Link(Tier& tier, std::string to, std::string from = "")
+            : tier_(tier), to_(std::move(to)), from_(std::move(from)) {}
+        void send(ServiceRequest request, Callback done) override {
+            const auto is_cut = [&tier = tier_, from = from_, to = to_] {
+                return url(tier.cut_off) == from || url(tier.cut_off) == to;
+            };
+            const Callback callback = [is_cut, done](ServiceResult result) {
+                done(is_cut() ? ServiceResult{ServiceFailure::lost, {}} : std::move(result));
+            };
             const std::int64_t delay_ms = request.target == "/clock" ? tier_.clock_delay_ms : 1;
-            tier_.scheduler.call_after_ms(delay_ms, [&tier = tier_, to = to_, request, callback] {
+            tier_.scheduler.call_after_ms(delay_ms, [&tier = tier_, to = to_, request, callback,
+                                                     is_cut] {
                 if (auto result = tier.intercept ? tier.intercept(to, request) : std::nullopt) {
                     return callback(std::move(*result));
                 }
                 for (const auto& [id, service] : tier.services_) {
-                    if (url(id) != to) continue;
+                    if (url(id) != to || is_cut()) continue;
                     JSONRequest incoming(request.method, request.target, request.body,
                                          request.headers);
                     incoming.set_from_service(has_cluster_token(request.headers, cluster_secret));
@@ -190,19 +206,24 @@ class Tier {
       private:
         Tier& tier_;
         std::string to_;
+        std::string from_;
     };
 
     class TierHost : public testing::TestHost {
       public:
         TierHost(Tier& tier, raft::NodeId id)
-            : TestHost(tier.scheduler), tier_(tier), error_us_(tier.wall_clock_error_us[id]) {}
+            : TestHost(tier.scheduler),
+              tier_(tier),
+              id_(id),
+              error_us_(tier.wall_clock_error_us[id]) {}
         std::int64_t wall_clock_us() override { return start_us + loop().now_us() + error_us_; }
         std::unique_ptr<ServiceClient> connect(const ServiceURL& to) override {
-            return std::make_unique<Link>(tier_, "http://" + to.authority());
+            return std::make_unique<Link>(tier_, "http://" + to.authority(), url(id_));
         }
 
       private:
         Tier& tier_;
+        const raft::NodeId id_;
         const std::int64_t& error_us_;
     };
 

@@ -60,8 +60,6 @@ struct BatchedRequest {
     std::string_view body;
     Headers headers;
     Caller caller;
-
-    RequestView view() const { return {method, target, body, id, "", headers, caller}; }
 };
 
 // The rules for the text of a request are those of RequestParser.
@@ -216,7 +214,6 @@ void BatchHandler::handle_batch(const JSONRequest& request, const Responder& res
         if (repeated) one.headers.set(repeat_header, std::string(*repeated));
         Responder answer(
             [batch, place](Response response) { batch->add(place, std::move(response)); });
-        if (is_request_id(one.id) && inner_.take_shortcut(one.view(), answer)) continue;
         inner_.handle(copy_of(one, request.is_from_service()), std::move(answer));
     }
 }

@@ -105,9 +105,6 @@ void InProcessServiceClient::send(ServiceRequest request, Callback callback) {
                 call->finish({ServiceFailure::none, std::move(response)});
             }
         });
-    const RequestView view{request.method, request.target,  request.body,  request.request_id,
-                           request.client, request.headers, request.caller};
-    if (handler_.take_shortcut(view, respond)) return;
     JSONRequest incoming(std::move(request.method), std::move(request.target),
                          std::move(request.body), std::move(request.headers));
     incoming.set_request_id(std::move(request.request_id));

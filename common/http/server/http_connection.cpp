@@ -44,10 +44,10 @@ const std::shared_ptr<const std::string>& chunk_end() {
     return text;
 }
 
-ConnectionUnread::Kind kind_of(const JSONRequest& request) {
+ConnectionUnread::Kind kind_of(const JSONRequest& request, ClientLimit limit) {
     using Kind = ConnectionUnread::Kind;
     if (!is_read(request.method())) return Kind::write;
-    return request.path().starts_with("/api/images/") ? Kind::picture : Kind::read;
+    return limit == ClientLimit::pictures ? Kind::picture : Kind::read;
 }
 
 }  // namespace
@@ -215,7 +215,7 @@ void HTTPConnection::dispatch() {
         deliver(JSONResponse::unavailable("too many connections, try again"));
         return;
     }
-    unread_.begin(request.client(), kind_of(request));
+    unread_.begin(request.client(), kind_of(request, exchange_.limit));
     if (unread_.must_wait()) {
         wait_for_reader(std::move(request));
     } else {

@@ -42,14 +42,6 @@ void RequestMetrics::append_to(MetricsPage& page) const {
 
 namespace {
 
-// The rate limit is for both dialects of the API, not for health checks, metrics and files. A list
-// of lots has many images, which a browser requests at once.
-bool is_limited(const JSONRequest& request) {
-    const std::string_view path = request.path();
-    if (is_read(request.method()) && path.starts_with("/api/images/")) return false;
-    return path.starts_with("/api/") || path.starts_with("/auction.");
-}
-
 // The same request may succeed later.
 bool is_temporary(int status) {
     return status == 429 || status >= 500;
@@ -63,11 +55,11 @@ Response redirect_to(const std::string& path) {
 }
 
 // Completes the URLs of this server in headers: clients see its API behind the prefix.
-void add_prefix(Headers& headers, const std::string& prefix) {
+void add_prefix(Headers& headers, const std::string& prefix, const std::string& api_path) {
     for (const auto& [name, start] : {std::pair("Location", ""), std::pair("Link", "<")}) {
         const auto value = headers.find(name);
         const std::string begin(start);
-        if (!value || !value->starts_with(begin + "/api/")) continue;
+        if (!value || !value->starts_with(begin + api_path)) continue;
         headers.set(name, begin + prefix + std::string(value->substr(begin.size())));
     }
 }
@@ -143,7 +135,8 @@ std::optional<Response> Middleware::check(JSONRequest& request, Exchange& exchan
     const bool is_preflight =
         request.method() == "OPTIONS" && request.header("Access-Control-Request-Method");
     if (is_preflight && !exchange.cors_origin.empty()) return preflight_response();
-    if (parts_.limiter != nullptr && is_limited(request)) {
+    exchange.limit = parts_.limit_of ? parts_.limit_of(request) : ClientLimit::none;
+    if (parts_.limiter != nullptr && exchange.limit == ClientLimit::rate) {
         exchange.rate = parts_.limiter->take(request.client(), request.caller(), exchange.began_us);
         if (exchange.rate) RateLimiter::check(*exchange.rate);
     }
@@ -219,7 +212,9 @@ void Middleware::finish(const Exchange& exchange, const std::string& request_id,
         response.headers.remove(account_header);
         response.headers.remove(unlimited_header);
     }
-    if (!parts_.path_prefix.empty()) add_prefix(response.headers, parts_.path_prefix);
+    if (!parts_.path_prefix.empty()) {
+        add_prefix(response.headers, parts_.path_prefix, parts_.api_path);
+    }
     if (parts_.guard.is_behind_tls()) add_tls_headers(exchange, response.headers);
     if (parts_.guard.has_cors_origins()) response.headers.add("Vary", "Origin");
     if (exchange.cors_origin.empty()) return;

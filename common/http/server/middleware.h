@@ -11,6 +11,7 @@
 #include "common/http/json_request.h"
 #include "common/http/json_request_handler.h"
 #include "common/http/response.h"
+#include "common/http/routing/route_metrics.h"
 #include "common/http/server/client_limits.h"
 #include "common/http/server/request_guard.h"
 #include "common/logging/logging.h"
@@ -57,6 +58,10 @@ class Middleware {
         UnreadResponses* unread = nullptr;  // null: no limit
         std::string path_prefix = {};       // of PUBLIC_URL: "/gavel"; proxies may remove it
         bool serves_frontends = false;  // they pass on requests from outside, and name the caller
+        // URLs in responses that begin with this path get the prefix.
+        std::string api_path = "/";
+        // The limit in the policy of the request's route. Empty: no route has one.
+        std::function<ClientLimit(const JSONRequest&)> limit_of = {};
     };
     // The state of one request between begin() and finish().
     struct Exchange {
@@ -72,6 +77,7 @@ class Middleware {
         bool has_plain_cookie = false;     // sign_in_cookie, where it now has a prefix
         std::optional<Digest> credential;  // of the caller
         std::string cors_origin;           // see RequestGuard
+        ClientLimit limit = ClientLimit::none;
         std::optional<RateLimiter::Result> rate;
     };
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/http/headers.h"
-#include "common/http/json_request_handler.h"
+#include "common/http/routing/router.h"
 #include "common/http/url.h"
 
 namespace gavel {

@@ -37,17 +37,22 @@ bool is_temporary(ProposeError refusal) {
 
 RaftHandler::RaftHandler(Scheduler& scheduler, RaftNode& node)
     : JSONRequestHandler("raft"), scheduler_(scheduler), node_(node) {
-    route("POST", "/raft/request_vote", &RaftHandler::take_messages);
-    route("POST", "/raft/append_entries", &RaftHandler::take_messages);
-    route("POST", "/raft/install_snapshot", &RaftHandler::take_messages);
-    route("POST", "/raft/timeout_now", &RaftHandler::take_messages);
-    route("POST", "/raft/hello", &RaftHandler::hello);
-    route("GET", "/raft/status", &RaftHandler::status);
-    route("GET", "/raft/members", &RaftHandler::members);
-    route("POST", "/raft/members", &RaftHandler::add_member);
-    route("DELETE", "/raft/members/<id>", &RaftHandler::remove_member);
-    route("POST", "/raft/removed", &RaftHandler::removed);
-    route("POST", "/raft/transfer_leadership", &RaftHandler::transfer_leadership);
+    route("POST", "/raft/request_vote", internal(AnsweredBy::receiver),
+          &RaftHandler::take_messages);
+    route("POST", "/raft/append_entries", internal(AnsweredBy::receiver),
+          &RaftHandler::take_messages);
+    route("POST", "/raft/install_snapshot", internal(AnsweredBy::receiver),
+          &RaftHandler::take_messages);
+    route("POST", "/raft/timeout_now", internal(AnsweredBy::receiver), &RaftHandler::take_messages);
+    route("POST", "/raft/hello", internal(AnsweredBy::receiver), &RaftHandler::hello);
+    route("GET", "/raft/status", internal(AnsweredBy::receiver), &RaftHandler::status);
+    route("GET", "/raft/members", internal(AnsweredBy::receiver), &RaftHandler::members);
+    route("POST", "/raft/members", internal(AnsweredBy::receiver), &RaftHandler::add_member);
+    route("DELETE", "/raft/members/<id>", internal(AnsweredBy::receiver),
+          &RaftHandler::remove_member);
+    route("POST", "/raft/removed", internal(AnsweredBy::receiver), &RaftHandler::removed);
+    route("POST", "/raft/transfer_leadership", internal(AnsweredBy::receiver),
+          &RaftHandler::transfer_leadership);
 }
 
 // ---- between nodes -----------------------------------------------------------------------------

@@ -184,7 +184,7 @@ void RaftNode::open() {
     auto restored = storage_.load(id(), &state);
     const auto snapshot_index = restored.snapshot.last.index;
     const auto last_index = restored.last_on_disk().index + restored.entries.size();
-    Opening opening{identity_.cluster_id, last_index, is_alone(restored, id()), std::nullopt};
+    Opening opening{identity_.cluster_id, last_index, raft::is_alone(restored, id()), std::nullopt};
     if (snapshot_index > 0) opening.snapshot = {snapshot_index, std::move(state)};
     storage_.drop_snapshots_before(snapshot_index);
     initial_ = storage_.initial_members().value_or(Membership());

@@ -156,8 +156,8 @@ bool TableLogNode::hand_over() {
 
 TableLogHandler::TableLogHandler(TableLogNode& node)
     : JSONRequestHandler("auction_service"), node_(node) {
-    route("GET", "/raft/status", &TableLogHandler::status);
-    route("GET", "/raft/members", &TableLogHandler::members);
+    route("GET", "/raft/status", internal(AnsweredBy::receiver), &TableLogHandler::status);
+    route("GET", "/raft/members", internal(AnsweredBy::receiver), &TableLogHandler::members);
 }
 
 Response TableLogHandler::status(const JSONRequest&) {

@@ -90,10 +90,11 @@ CoordinatorService::CoordinatorService(Scheduler& scheduler, const Options& opti
         names_.push_back(participant.name);
         participants_.emplace(participant.name, participant.client);
     }
-    route("POST", "/transactions", &CoordinatorService::begin);
-    route("GET", "/transactions", &CoordinatorService::read);
-    route("GET", "/transactions/<id>", &CoordinatorService::read);
-    route("POST", "/transactions/<id>/inquiry", &CoordinatorService::inquire);
+    route("POST", "/transactions", internal(AnsweredBy::receiver), &CoordinatorService::begin);
+    route("GET", "/transactions", internal(AnsweredBy::receiver), &CoordinatorService::read);
+    route("GET", "/transactions/<id>", internal(AnsweredBy::receiver), &CoordinatorService::read);
+    route("POST", "/transactions/<id>/inquiry", internal(AnsweredBy::receiver),
+          &CoordinatorService::inquire);
     add_health_routes(
         [this] { return ready_unless(is_ready_ ? "" : "the records cannot be read yet"); });
 }

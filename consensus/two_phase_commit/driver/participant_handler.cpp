@@ -13,20 +13,17 @@ using nlohmann::json;
 
 constexpr auto vote_to_commit = R"({"vote":"commit"})";
 constexpr auto acknowledgement = R"({"acknowledged":true})";
+constexpr MessageType to_participant[] = {MessageType::vote_request, MessageType::global_commit,
+                                          MessageType::global_abort, MessageType::finished};
 
-MessageType type_of(const JSONRequest& request) {
-    const auto name = request.path().substr(request.path().rfind('/') + 1);
-    for (const auto type : {MessageType::vote_request, MessageType::global_commit,
-                            MessageType::global_abort, MessageType::finished}) {
-        if (name == name_of(type)) return type;
-    }
-    throw HTTPError(404, "not found");
+std::string route_of(MessageType type) {
+    return "/two_phase/" + std::string(name_of(type));
 }
 
-Message read_message(const JSONRequest& request, const std::string& self) {
+Message read_message(MessageType type, const JSONRequest& request, const std::string& self) {
     const auto& body = request.object();
     Message message;
-    message.type = type_of(request);
+    message.type = type;
     message.from = body.value("coordinator", "");
     message.to = self;
     message.id = message.type == MessageType::vote_request
@@ -42,19 +39,10 @@ MessageType answer_to(MessageType type, const Response& response) {
     return response.body == vote_to_commit ? MessageType::vote_commit : MessageType::vote_abort;
 }
 
-}  // namespace
-
-ParticipantHandler::ParticipantHandler(const JSONRequestHandler& service, Role role)
-    : JSONRequestHandler(service.service()), service_handler_(service), role_(role) {
-    for (const char* path : {"/two_phase/vote_request", "/two_phase/global_commit",
-                             "/two_phase/global_abort", "/two_phase/finished"}) {
-        route("POST", path, &ParticipantHandler::answer);
-    }
-}
-
-void ParticipantHandler::answer(const JSONRequest& request, const Responder& respond) {
+void answer_logged(MessageType type, const std::string& service, const JSONRequest& request,
+                   const Responder& respond, const Router::Route& next) {
     require_from_service(request);
-    const Message message = read_message(request, service());
+    const Message message = read_message(type, request, service);
     log_received(message);
     const Responder answered([message, respond](Response response) {
         Message answer = message;
@@ -63,17 +51,38 @@ void ParticipantHandler::answer(const JSONRequest& request, const Responder& res
         log_sent(answer);
         respond(std::move(response));
     });
-    if (role_ == Role::owns_records) {
-        service_handler_.handle(request, answered);
-    } else if (message.type == MessageType::vote_request) {
-        service_handler_.handle(
-            JSONRequest("GET", "/readyz"), Responder([answered](Response ready) {
-                const bool agrees = ready.status == 200;
-                answered(agrees ? JSONResponse::rendered(200, vote_to_commit) : std::move(ready));
-            }));
-    } else {
-        answered(JSONResponse::rendered(200, acknowledgement));
+    next.answer(request, answered);
+}
+
+}  // namespace
+
+void guard_participant_routes(JSONRequestHandler& service) {
+    for (const MessageType type : to_participant) {
+        service.router().decorate("POST", route_of(type),
+                                  std::bind_front(answer_logged, type, service.service()));
     }
+}
+
+ParticipantHandler::ParticipantHandler(const JSONRequestHandler& service)
+    : JSONRequestHandler(service.service()), service_handler_(service) {
+    for (const MessageType type : to_participant) {
+        route("POST", route_of(type), internal(AnsweredBy::receiver),
+              type == MessageType::vote_request ? &ParticipantHandler::vote
+                                                : &ParticipantHandler::acknowledge);
+    }
+    guard_participant_routes(*this);
+}
+
+void ParticipantHandler::vote(const JSONRequest&, const Responder& respond) {
+    service_handler_.handle(
+        JSONRequest("GET", "/readyz"), Responder([respond](Response ready) {
+            const bool agrees = ready.status == 200;
+            respond(agrees ? JSONResponse::rendered(200, vote_to_commit) : std::move(ready));
+        }));
+}
+
+void ParticipantHandler::acknowledge(const JSONRequest&, const Responder& respond) {
+    respond(JSONResponse::rendered(200, acknowledgement));
 }
 
 void ParticipantHandler::handle_unmatched(const JSONRequest& request,

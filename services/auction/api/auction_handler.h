@@ -1,17 +1,17 @@
 #pragma once
 
 #include <memory>
-#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "common/http/json_request_handler.h"
 #include "common/metrics/metrics_page.h"
-#include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/submitter.h"
+#include "services/auction/attachments/people.h"
 
 namespace gavel::auction {
 
-// The auction service over HTTP: passes each request to the handler of its resource (handlers.h).
+// The auction service over HTTP: one router with the routes of all resources (handlers.h).
 // Loop thread only. Borrows the attachments and their house.
 class AuctionHandler : public JSONRequestHandler {
   public:
@@ -23,35 +23,17 @@ class AuctionHandler : public JSONRequestHandler {
     void set_mode(AccessMode mode) { submitter_.set_mode(mode); }
     void set_name_check(NameCheck check) { submitter_.set_name_check(std::move(check)); }
 
-    // First reads the auction in the path into memory, if it has left the book.
-    void handle(JSONRequest request, Responder respond) const override;
-    bool take_shortcut(const RequestView& request, const Responder& respond) const override {
-        return bids_->take_shortcut(request, respond);
-    }
-
   private:
-    // `part` is the segment of the path after an auction's id.
-    const JSONRequestHandler& handler_of(std::string_view resource, std::string_view part) const;
+    void add(std::unique_ptr<JSONRequestHandler> resource);
+    // First reads the auction in the path into memory, if it has left the book.
+    void read_archived(const JSONRequest& request, const Responder& respond,
+                       const Router::Route& next) const;
 
     AuctionHouse& house_;
     ImageLibrary image_library_;
     Submitter submitter_;
     People people_{image_library_.attachments()};
-    const std::unique_ptr<JSONRequestHandler> auctions_ = auctions_handler(submitter_);
-    const std::unique_ptr<JSONRequestHandler> bids_ = bids_handler(submitter_);
-    const std::unique_ptr<JSONRequestHandler> sales_ = sales_handler(submitter_);
-    const std::unique_ptr<JSONRequestHandler> settlement_ = settlement_handler(submitter_);
-    const std::unique_ptr<JSONRequestHandler> transactions_ = transactions_handler(submitter_);
-    const std::unique_ptr<JSONRequestHandler> settings_ = settings_handler(submitter_);
-    const std::unique_ptr<JSONRequestHandler> accounts_ = accounts_handler(submitter_);
-    const std::unique_ptr<JSONRequestHandler> images_ = images_handler(submitter_, image_library_);
-    const std::unique_ptr<JSONRequestHandler> persons_ =
-        people_handler(submitter_, image_library_.attachments(), people_);
-    const std::unique_ptr<JSONRequestHandler> invoices_ =
-        invoices_handler(submitter_, image_library_.attachments(), people_);
-    const std::unique_ptr<JSONRequestHandler> attachments_ =
-        attachments_handler(image_library_.attachments());
-    const std::unique_ptr<JSONRequestHandler> log_ = log_handler(house_);
+    std::vector<std::unique_ptr<JSONRequestHandler>> resources_;
 };
 
 }  // namespace gavel::auction

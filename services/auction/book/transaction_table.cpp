@@ -191,7 +191,7 @@ void TransactionTable::take(const Command& command, const Outcome& vote, std::in
     }
     entry.prepare = command;
     entry.deadline_us = deadline_of(command, now_us);
-    // A coordinator of release 0.1 may have decided to commit: see release_0_1::NodeHandler.
+    // A coordinator of release 0.1 may have decided to commit: see release_0_1::Transactions.
     if (prepare.began_us == 0) deadlines_.emplace(entry.deadline_us, prepare.transaction);
     prepared_.insert(prepare.transaction);
     if (const auto* close = close_in(entry)) {

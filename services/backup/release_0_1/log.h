@@ -9,7 +9,7 @@
 #include "consensus/raft/types.h"
 
 // This folder has the code for data of release 0.1 that no step of a schema can upgrade: the log of
-// a single machine (this file) and the records of coordinators (decisions.h, handlers.h). The
+// a single machine (this file) and the records of coordinators (services/compatibility). The
 // idempotency keys of that release are matched in services/auction/api/idempotency.cpp.
 //
 // All functions throw std::runtime_error with a sentence that says what to do.

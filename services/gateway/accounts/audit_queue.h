@@ -10,6 +10,7 @@
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
+#include "common/http/routing/route_policy.h"
 #include "common/metrics/metrics_page.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
@@ -27,9 +28,9 @@ class AuditQueue {
         : scheduler_(scheduler), accounts_(accounts) {}
 
     // Returns a function that records the request if its answer belongs into the audit log. Call it
-    // once. `closes`: it closes an auction, although its path does not say so.
+    // once.
     std::function<void(const Response& answer)> recorder(const JSONRequest& request,
-                                                         bool closes = false);
+                                                         const Audit& audit);
 
     void append_to(MetricsPage& page) const;
 
@@ -41,20 +42,24 @@ class AuditQueue {
         std::string target;
         int status = 0;
         std::string change = {};  // a JSON object, or ""
+        // These decide how many places the row may use.
+        bool is_of_house = false;
+        bool is_for_other = false;
         auto operator<=>(const Row&) const = default;
     };
     using Rows = std::map<Row, std::uint64_t>;  // with the number of equal requests
 
-    void note(Row& row, bool is_act, const Response& answer);
+    void note_address(const Row& row);
     void add(Row row, std::uint64_t count);
-    void send_later();
+    void send_later(std::int64_t delay_ms);
     void send();
 
     Scheduler& scheduler_;
     ServiceClient* const accounts_;
     Rows waiting_;
-    bool is_sending_ = false;  // or will do so soon
-    std::uint64_t lost_ = 0;   // requests that were not recorded
+    std::size_t sent_rows_ = 0;  // they keep their places until the service has them
+    bool is_sending_ = false;    // or will do so soon
+    std::uint64_t lost_ = 0;     // requests that were not recorded
     std::unordered_map<AccountNumber, std::string> last_addresses_;
     Lifetime lifetime_;
 };

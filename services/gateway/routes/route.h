@@ -5,7 +5,7 @@
 #include <functional>
 #include <initializer_list>
 #include <string_view>
-#include <utility>
+#include <tuple>
 
 #include "common/http/json_request_handler.h"
 #include "services/contract/account.h"
@@ -14,6 +14,21 @@
 // The parts of a row of the route table (route_table.cpp).
 
 namespace gavel::gateway {
+
+class AccountsAPI;
+class CredentialsAPI;
+class AuctionsAPI;
+class GoDialectHandler;
+class HouseAPI;
+class ImagesAPI;
+class InvoicesAPI;
+class RelayAPI;
+class SettlementAPI;
+class StreamAPI;
+
+// The objects that answer the routes. Those without a route on a port may be null there.
+using APIs = std::tuple<AccountsAPI*, CredentialsAPI*, AuctionsAPI*, GoDialectHandler*, HouseAPI*,
+                        ImagesAPI*, InvoicesAPI*, RelayAPI*, SettlementAPI*, StreamAPI*>;
 
 class Roles {
   public:
@@ -45,6 +60,9 @@ struct Callers {
     bool suspended_too = false;
     // The gateway passes the request on without a check of its own.
     bool is_checked_by_auction_service = false;
+    // With accounts, a request without a credential gets 401 before its path and body are read, so
+    // that a bidder without an account gets this error first.
+    bool needs_credential_first = false;
 };
 
 // The member function that answers a route. It has one of three forms:
@@ -55,38 +73,35 @@ struct Callers {
 //
 // The first two run after the gateway has checked the caller. The third runs before: it throws
 // HTTPError for a malformed request, and returns the work, which gets the caller's account. Only
-// the work has a responder, so no form can answer a caller that the table refuses. Borrows the
-// object.
+// the work has a responder, so no form can answer a caller that the table refuses.
 struct RouteAction {
     template <class API, std::derived_from<Response> Result>
-    RouteAction(API& api, Result (API::*member)(const JSONRequest&))
-        : answer([&api, member](const JSONRequest& request, const Responder& respond) {
-              respond((api.*member)(request));
+    RouteAction(Result (API::*member)(const JSONRequest&))
+        : answer([member](const APIs& apis, const JSONRequest& request, const Responder& respond) {
+              respond((std::get<API*>(apis)->*member)(request));
           }) {}
     template <class API>
-    RouteAction(API& api, void (API::*member)(const JSONRequest&, const Responder&))
-        : answer([&api, member](const JSONRequest& request, const Responder& respond) {
-              (api.*member)(request, respond);
+    RouteAction(void (API::*member)(const JSONRequest&, const Responder&))
+        : answer([member](const APIs& apis, const JSONRequest& request, const Responder& respond) {
+              (std::get<API*>(apis)->*member)(request, respond);
           }) {}
     template <class API>
-    RouteAction(API& api, AfterCheck (API::*member)(const JSONRequest&))
-        : prepare([&api, member](const JSONRequest& request) { return (api.*member)(request); }) {}
+    RouteAction(AfterCheck (API::*member)(const JSONRequest&))
+        : prepare([member](const APIs& apis, const JSONRequest& request) {
+              return (std::get<API*>(apis)->*member)(request);
+          }) {}
 
     // Exactly one of them is set.
-    Router::Action answer;
-    std::function<AfterCheck(const JSONRequest&)> prepare;
+    std::function<void(const APIs&, const JSONRequest&, const Responder&)> answer;
+    std::function<AfterCheck(const APIs&, const JSONRequest&)> prepare;
 };
 
+// A row does not compile without its policy and its action, which have no default constructors.
 struct Route {
-    // The only constructor, so that no route exists without its callers. Borrows the texts.
-    template <class API, class Member>
-    Route(std::string_view its_method, std::string_view its_pattern, Callers its_callers, API& api,
-          Member member)
-        : method(its_method), pattern(its_pattern), callers(its_callers), action(api, member) {}
-
     std::string_view method;
     std::string_view pattern;  // as Router::add() takes it
     Callers callers;
+    RoutePolicy policy;
     RouteAction action;
 };
 

@@ -24,50 +24,47 @@ void check_caller(const Callers& callers, AccessMode access,
     }
 }
 
-AfterCheck work_of(const RouteAction& action, const JSONRequest& request) {
-    if (action.prepare) return action.prepare(request);
-    return [&action, request](const auto&, const Responder& respond) {
-        action.answer(request, respond);
+AfterCheck work_of(const RouteAction& action, const APIs& apis, const JSONRequest& request) {
+    if (action.prepare) return action.prepare(apis, request);
+    return [&action, &apis, request](const auto&, const Responder& respond) {
+        action.answer(apis, request, respond);
     };
 }
 
 }  // namespace
 
-RouteHandler::RouteHandler(std::vector<Route> routes, const AccountLookup& lookup,
-                           AccessMode access, const JSONRequestHandler* others)
+RouteHandler::RouteHandler(std::vector<Route> routes, APIs apis, const AccountLookup& lookup,
+                           AccessMode access)
     : JSONRequestHandler("gateway"),
       routes_(std::move(routes)),
+      apis_(std::move(apis)),
       lookup_(lookup),
-      access_(access),
-      others_(others) {
-    for (const Route& row : routes_) guarded_routes_.add(row.method, row.pattern, guarded(row));
+      access_(access) {
+    for (const Route& row : routes_) {
+        router().add(row.method, row.pattern, row.policy,
+                     std::bind_front(&RouteHandler::answer, this, std::cref(row)));
+    }
 }
 
-Router::Action RouteHandler::guarded(const Route& row) const {
+void RouteHandler::answer(const Route& row, const JSONRequest& request,
+                          const Responder& respond) const {
+    if (row.callers.needs_credential_first) require_credential(request);
     const bool needs_no_check =
         row.callers.guests == Guests::always || row.callers.is_checked_by_auction_service;
-    if (needs_no_check && row.action.answer) return row.action.answer;
-    return [this, &row](const JSONRequest& request, const Responder& respond) {
-        AfterCheck after_check = work_of(row.action, request);
-        auto check = [this, &row, work = std::move(after_check)](const auto& caller,
-                                                                 const Responder& answer) {
-            check_caller(row.callers, access_, caller);
-            work(caller, answer);
-        };
-        lookup_.find(request, respond, lifetime_.guard(std::move(check)));
+    if (needs_no_check && row.action.answer) return row.action.answer(apis_, request, respond);
+    AfterCheck after_check = work_of(row.action, apis_, request);
+    auto check = [this, &row, work = std::move(after_check)](const auto& caller,
+                                                             const Responder& named) {
+        check_caller(row.callers, access_, caller);
+        work(caller, named);
     };
+    lookup_.find(request, respond, lifetime_.guard(std::move(check)));
 }
 
-void RouteHandler::handle(JSONRequest request, Responder respond) const {
-    const LoggedRequest logged{.request_id = request.request_id(),
-                               .method = request.method(),
-                               .path = request.path(),
-                               .client = request.client()};
-    answer_errors(logged, respond, [&] {
-        if (guarded_routes_.dispatch(request, respond)) return;
-        if (others_ == nullptr) return handle_unmatched(request, respond);
-        others_->handle(request, respond);
-    });
+void RouteHandler::require_credential(const JSONRequest& request) const {
+    if (access_ == AccessMode::accounts && !request.caller().has_credential()) {
+        throw unauthorized(account_needed_message);
+    }
 }
 
 }  // namespace gavel::gateway

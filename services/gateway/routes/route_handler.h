@@ -13,26 +13,23 @@ namespace gavel::gateway {
 // Serves rows of the route table, and refuses callers that a row does not admit: 401 without a
 // credential, 403 for a suspended account or another role. A check costs a request to the auction
 // service; rows for anybody, and rows that this service checks itself, cost nothing. Loop thread
-// only; borrows the lookup and `others`.
+// only; borrows the lookup and the APIs.
 class RouteHandler final : public JSONRequestHandler {
   public:
-    // `others` gets the requests for unknown paths; null: they get 404.
-    RouteHandler(std::vector<Route> routes, const AccountLookup& lookup, AccessMode access,
-                 const JSONRequestHandler* others = nullptr);
+    RouteHandler(std::vector<Route> routes, APIs apis, const AccountLookup& lookup,
+                 AccessMode access);
 
-    void handle(JSONRequest request, Responder respond) const override;
-
-    const std::vector<Route>& routes() const { return routes_; }
+    // With accounts, throws HTTPError 401 for a request without a credential.
+    void require_credential(const JSONRequest& request) const;
 
   private:
-    // The route's action behind the check of its callers. Borrows the route.
-    Router::Action guarded(const Route& row) const;
+    // Runs the row's action behind the check of its callers.
+    void answer(const Route& row, const JSONRequest& request, const Responder& respond) const;
 
     const std::vector<Route> routes_;
+    const APIs apis_;
     const AccountLookup& lookup_;
     const AccessMode access_;
-    const JSONRequestHandler* const others_;
-    Router guarded_routes_;
     Lifetime lifetime_;
 };
 

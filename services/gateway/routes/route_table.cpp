@@ -1,12 +1,15 @@
-// Every public route, and who may call it. RouteHandler enforces the rows.
+// Every public route: who may call it, what the audit log gets, and which limit applies. Any
+// gateway takes any request; the routes of the services behind it say which node answers.
 //
-// A new route needs a row here and an operation in openapi.json. tests/gateway/route_table_test.cpp
-// compares the two, and calls each row as each kind of caller.
+// A new route needs a row here and an operation in openapi.json. The tests in
+// tests/gateway/routes compare the two, and call each row as each kind of caller.
 //
 // One public route is not the gateway's: the port itself answers GET /metrics, with accounts only
 // to operators and auditors (services/runner/metrics_handler.h).
 
 #include "services/gateway/routes/route_table.h"
+
+#include <memory>
 
 #include "services/gateway/accounts/accounts_api.h"
 #include "services/gateway/accounts/credentials_api.h"
@@ -49,199 +52,268 @@ constexpr Callers by_log(Callers callers) {
     return callers;
 }
 
-}  // namespace
+constexpr Callers first(Callers callers) {
+    callers.needs_credential_first = true;
+    return callers;
+}
+
+constexpr RoutePolicy policy(Audit::When when, std::string_view values, ClientLimit limit) {
+    return {Audit(when, values), AnsweredBy::receiver, limit};
+}
+
+// Sign-ins and the acts of the staff.
+constexpr RoutePolicy audited(std::string_view values = "") {
+    return policy(Audit::When::always, values, ClientLimit::rate);
+}
+// Acts that anybody may do in open mode.
+constexpr RoutePolicy audited_with_credential(std::string_view values = "") {
+    return policy(Audit::When::with_credential, values, ClientLimit::rate);
+}
+// Acts of bidders, which the desk can do for them. The amount of a bid can be secret.
+constexpr RoutePolicy audited_for_others =
+    policy(Audit::When::for_others, "bidder", ClientLimit::rate);
+// Reads, and new lots with their pictures. The log has each lot with its caller.
+constexpr RoutePolicy unaudited = policy(Audit::When::refused, "", ClientLimit::rate);
+constexpr RoutePolicy picture = policy(Audit::When::refused, "", ClientLimit::pictures);
+constexpr RoutePolicy unlimited = policy(Audit::When::refused, "", ClientLimit::none);
+
+constexpr RoutePolicy with_secret_in_path(RoutePolicy changed) {
+    changed.audit.has_secret_in_path = true;
+    return changed;
+}
+
+// Values for the audit log: those that decide who pays how much, when, and to whom.
+constexpr std::string_view of_lot =
+    "starting_bid closes_at seller currency increments buy_now_price buy_now_policy "
+    "hammer_tax_percent";
+constexpr std::string_view of_sale =
+    "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees";
+constexpr std::string_view of_house =
+    "currency time_zone bidder_names staff_sign_in iban payment_link tax_number";
 
 // The first matching row answers. `Allow` lists the methods of a path in the order of their rows.
-std::vector<Route> rest_routes(const APIs& api) {
+std::vector<Route> rest_routes() {
     return {
         // Writes to auctions
-        {"POST", "/api/auctions", by_log(sellers), api.auctions, &AuctionsAPI::create},
-        {"POST", "/api/auctions/bulk", by_log(sellers), api.auctions, &AuctionsAPI::create_many},
-        {"PATCH", "/api/auctions/<auction_id>", by_log(sellers), api.auctions, &AuctionsAPI::edit},
-        {"POST", "/api/auctions/<auction_id>/bid", by_log(bidders), api.auctions,
+        {"POST", "/api/auctions", first(by_log(sellers)), unaudited, &AuctionsAPI::create},
+        {"POST", "/api/auctions/bulk", first(by_log(sellers)), unaudited,
+         &AuctionsAPI::create_many},
+        {"PATCH", "/api/auctions/<auction_id>", first(by_log(sellers)),
+         audited_with_credential(of_lot), &AuctionsAPI::edit},
+        {"POST", "/api/auctions/<auction_id>/bid", first(by_log(bidders)), audited_for_others,
          &AuctionsAPI::place_bid},
-        {"POST", "/api/auctions/<auction_id>/bids/bulk", by_log(bidders), api.auctions,
+        {"POST", "/api/auctions/<auction_id>/bids/bulk", first(by_log(bidders)), audited_for_others,
          &AuctionsAPI::place_bids},
-        {"POST", "/api/auctions/<auction_id>/buy_now", by_log(bidders), api.auctions,
+        {"POST", "/api/auctions/<auction_id>/buy_now", first(by_log(bidders)), audited_for_others,
          &AuctionsAPI::send_action},
-        {"POST", "/api/auctions/<auction_id>/retract", by_log(operators), api.auctions,
+        {"POST", "/api/auctions/<auction_id>/retract", first(by_log(operators)), audited("bidder"),
          &AuctionsAPI::send_action},
-        {"POST", "/api/auctions/<auction_id>/close", by_log(sellers), api.auctions,
-         &AuctionsAPI::close},
-        {"POST", "/api/auctions/<auction_id>/cancel", operators, api.auctions,
+        {"POST", "/api/auctions/<auction_id>/close", first(by_log(sellers)),
+         audited_with_credential(), &AuctionsAPI::close},
+        {"POST", "/api/auctions/<auction_id>/cancel", first(operators), audited(),
          &AuctionsAPI::cancel},
-        {"POST", "/api/auctions/extend", operators, api.relay, &RelayAPI::write},
-        {"POST", "/api/auctions/<auction_id>/corrections", desk, api.auctions,
-         &AuctionsAPI::correct},
-        {"GET", "/api/auctions/<auction_id>/reserve", by_log(consignors), api.relay,
+        {"POST", "/api/auctions/extend", first(operators), audited("seconds"), &RelayAPI::write},
+        {"POST", "/api/auctions/<auction_id>/corrections", first(desk),
+         audited("kind reason bidder all price force closes_at"), &AuctionsAPI::correct},
+        {"GET", "/api/auctions/<auction_id>/reserve", by_log(consignors), unaudited,
          &RelayAPI::read_secret},
-        {"GET", "/api/reserves", by_log(consignors), api.relay, &RelayAPI::read_secret},
+        {"GET", "/api/reserves", by_log(consignors), unaudited, &RelayAPI::read_secret},
 
         // Sales. The staff also reads their commission.
-        {"POST", "/api/sales", operators, api.relay, &RelayAPI::write},
-        {"GET", "/api/sales", anybody, api.relay, &RelayAPI::read_secret},
-        {"GET", "/api/sales/<sale_id>", anybody, api.relay, &RelayAPI::read_secret},
-        {"PATCH", "/api/sales/<sale_id>", operators, api.relay, &RelayAPI::write},
-        {"DELETE", "/api/sales/<sale_id>", operators, api.relay, &RelayAPI::write},
-        {"POST", "/api/sales/<sale_id>/open", operators, api.relay, &RelayAPI::write},
-        {"POST", "/api/sales/<sale_id>/pause", operators, api.relay, &RelayAPI::write},
-        {"POST", "/api/sales/<sale_id>/resume", operators, api.relay, &RelayAPI::write},
-        {"POST", "/api/sales/<sale_id>/close", operators, api.relay, &RelayAPI::write},
-        {"POST", "/api/sales/<sale_id>/terms/accept", by_log(bidders), api.relay, &RelayAPI::write},
+        {"POST", "/api/sales", operators, audited(of_sale), &RelayAPI::write},
+        {"GET", "/api/sales", anybody, unaudited, &RelayAPI::read_secret},
+        {"GET", "/api/sales/<sale_id>", anybody, unaudited, &RelayAPI::read_secret},
+        {"PATCH", "/api/sales/<sale_id>", operators, audited(of_sale), &RelayAPI::write},
+        {"DELETE", "/api/sales/<sale_id>", operators, audited(), &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/open", operators, audited(), &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/pause", operators, audited(), &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/resume", operators, audited(), &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/close", operators, audited(), &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/terms/accept", by_log(bidders), audited("bidder"),
+         &RelayAPI::write},
 
         // Invoices and statements. Guests reach only their own, and add only donations.
-        {"GET", "/api/sales/<sale_id>/invoices", by_log(staff), api.relay, &RelayAPI::read_secret},
-        {"POST", "/api/sales/<sale_id>/invoices/issue", by_log(desk), api.relay, &RelayAPI::write},
-        {"GET", "/api/sales/<sale_id>/invoices/<account>", by_log(any_account), api.invoices,
+        {"GET", "/api/sales/<sale_id>/invoices", by_log(staff), unaudited, &RelayAPI::read_secret},
+        {"POST", "/api/sales/<sale_id>/invoices/issue", by_log(desk), audited(), &RelayAPI::write},
+        {"GET", "/api/sales/<sale_id>/invoices/<account>", by_log(any_account), unaudited,
          &InvoicesAPI::read},
-        {"PATCH", "/api/sales/<sale_id>/invoices/<account>", by_log(desk), api.invoices,
+        {"PATCH", "/api/sales/<sale_id>/invoices/<account>", by_log(desk), audited("tax_exempt"),
          &InvoicesAPI::write},
-        {"POST", "/api/sales/<sale_id>/invoices/<account>/issue", by_log(desk), api.invoices,
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/issue", by_log(desk), audited(),
          &InvoicesAPI::write},
-        {"POST", "/api/sales/<sale_id>/invoices/<account>/lines", by_log(donors), api.invoices,
-         &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/lines", by_log(donors),
+         audited("kind amount tax_percent"), &InvoicesAPI::write},
         {"DELETE", "/api/sales/<sale_id>/invoices/<account>/lines/<line_id>", by_log(desk),
-         api.invoices, &InvoicesAPI::write},
-        {"POST", "/api/sales/<sale_id>/invoices/<account>/payments", by_log(desk), api.invoices,
-         &InvoicesAPI::write},
+         audited(), &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/payments", by_log(desk),
+         audited("amount method"), &InvoicesAPI::write},
         {"GET", "/api/sales/<sale_id>/invoices/<account>/payment_codes", by_log(any_account),
-         api.invoices, &InvoicesAPI::read_payment_codes},
-        {"GET", "/api/sales/<sale_id>/statements", by_log(staff), api.relay,
+         unaudited, &InvoicesAPI::read_payment_codes},
+        {"GET", "/api/sales/<sale_id>/statements", by_log(staff), unaudited,
          &RelayAPI::read_secret},
-        {"GET", "/api/sales/<sale_id>/statements/<account>", by_log(any_account), api.invoices,
+        {"GET", "/api/sales/<sale_id>/statements/<account>", by_log(any_account), unaudited,
          &InvoicesAPI::read},
-        {"PATCH", "/api/sales/<sale_id>/statements/<account>", by_log(operators), api.invoices,
-         &InvoicesAPI::write},
+        {"PATCH", "/api/sales/<sale_id>/statements/<account>", by_log(operators),
+         audited("commission"), &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/statements/<account>/payouts", by_log(operators),
-         api.invoices, &InvoicesAPI::write},
-        {"GET", "/api/sales/<sale_id>/report", by_log(staff), api.relay, &RelayAPI::read_secret},
-        {"GET", "/api/me/invoices", by_log(any_account), api.relay, &RelayAPI::read_secret},
+         audited("amount method"), &InvoicesAPI::write},
+        {"GET", "/api/sales/<sale_id>/report", by_log(staff), unaudited, &RelayAPI::read_secret},
+        {"GET", "/api/me/invoices", by_log(any_account), unaudited, &RelayAPI::read_secret},
 
         // After the end of an auction
-        {"POST", "/api/auctions/<auction_id>/offer", operators, api.relay, &RelayAPI::write},
-        {"POST", "/api/auctions/<auction_id>/offer/accept", by_log(bidders), api.auctions,
-         &AuctionsAPI::send_action},
-        {"POST", "/api/auctions/<auction_id>/offer/decline", by_log(bidders), api.auctions,
-         &AuctionsAPI::send_action},
-        {"POST", "/api/settlement", desk, api.relay, &RelayAPI::write},
-        {"GET", "/api/settlement", desk, api.settlement, &SettlementAPI::list},
-        {"GET", "/api/settlement/me", winners, api.settlement, &SettlementAPI::list_own},
-        {"POST", "/api/settlement/reminders", desk, api.settlement, &SettlementAPI::remind},
+        {"POST", "/api/auctions/<auction_id>/offer", first(operators),
+         audited("bidder seconds price"), &RelayAPI::write},
+        {"POST", "/api/auctions/<auction_id>/offer/accept", first(by_log(bidders)),
+         audited_for_others, &AuctionsAPI::send_action},
+        {"POST", "/api/auctions/<auction_id>/offer/decline", first(by_log(bidders)),
+         audited_for_others, &AuctionsAPI::send_action},
+        {"POST", "/api/settlement", desk, audited("auctions paid collected bidder"),
+         &RelayAPI::write},
+        {"GET", "/api/settlement", desk, unaudited, &SettlementAPI::list},
+        {"GET", "/api/settlement/me", winners, unaudited, &SettlementAPI::list_own},
+        {"POST", "/api/settlement/reminders", desk, audited(), &SettlementAPI::remind},
 
         // Auctions and their past
-        {"GET", "/api/auctions", anybody, api.auctions, &AuctionsAPI::list},
-        {"GET", "/api/auctions/<auction_id>", anybody, api.auctions, &AuctionsAPI::read},
-        {"GET", "/api/updates/stream", anybody, api.stream, &StreamAPI::subscribe},
-        {"GET", "/api/history", anybody, api.relay, &RelayAPI::read_history},
-        {"GET", "/api/notifications", anybody, api.relay, &RelayAPI::read_notifications},
-        {"GET", "/api/transactions", anybody, api.relay, &RelayAPI::read_transactions},
-        {"GET", "/api/auctions/<auction_id>/proof", anybody, api.relay,
+        {"GET", "/api/auctions", anybody, unaudited, &AuctionsAPI::list},
+        {"GET", "/api/auctions/<auction_id>", anybody, unaudited, &AuctionsAPI::read},
+        {"GET", "/api/updates/stream", anybody, unaudited, &StreamAPI::subscribe},
+        {"GET", "/api/history", anybody, unaudited, &RelayAPI::read_history},
+        {"GET", "/api/notifications", anybody, unaudited, &RelayAPI::read_notifications},
+        {"GET", "/api/transactions", anybody, unaudited, &RelayAPI::read_transactions},
+        {"GET", "/api/auctions/<auction_id>/proof", anybody, unaudited,
          &RelayAPI::read_linearizable},
-        {"GET", "/api/log/head", anybody, api.relay, &RelayAPI::read_linearizable},
-        {"GET", "/api/log/heads", anybody, api.relay, &RelayAPI::read_linearizable},
-        {"GET", "/api/log/heads/<day>", anybody, api.relay, &RelayAPI::read_linearizable},
+        {"GET", "/api/log/head", anybody, unaudited, &RelayAPI::read_linearizable},
+        {"GET", "/api/log/heads", anybody, unaudited, &RelayAPI::read_linearizable},
+        {"GET", "/api/log/heads/<day>", anybody, unaudited, &RelayAPI::read_linearizable},
 
         // Webhooks
-        {"POST", "/api/webhooks", operators, api.relay, &RelayAPI::ask_notifier},
-        {"GET", "/api/webhooks", operators, api.relay, &RelayAPI::ask_notifier},
-        {"DELETE", "/api/webhooks/<webhook_id>", operators, api.relay, &RelayAPI::ask_notifier},
-        {"PATCH", "/api/webhooks/<webhook_id>", operators, api.relay, &RelayAPI::ask_notifier},
-        {"POST", "/api/webhooks/<webhook_id>/secret", operators, api.relay,
+        {"POST", "/api/webhooks", operators, audited("kinds"), &RelayAPI::ask_notifier},
+        {"GET", "/api/webhooks", operators, unaudited, &RelayAPI::ask_notifier},
+        {"DELETE", "/api/webhooks/<webhook_id>", operators, audited(), &RelayAPI::ask_notifier},
+        {"PATCH", "/api/webhooks/<webhook_id>", operators, audited("kinds status"),
          &RelayAPI::ask_notifier},
-        {"POST", "/api/webhooks/<webhook_id>/test", operators, api.relay, &RelayAPI::ask_notifier},
-        {"GET", "/api/webhooks/<webhook_id>/deliveries", operators, api.relay,
+        {"POST", "/api/webhooks/<webhook_id>/secret", operators, audited("overlap_seconds"),
          &RelayAPI::ask_notifier},
-        {"POST", "/api/webhooks/<webhook_id>/deliveries/<delivery_id>/retry", operators, api.relay,
+        {"POST", "/api/webhooks/<webhook_id>/test", operators, audited(), &RelayAPI::ask_notifier},
+        {"GET", "/api/webhooks/<webhook_id>/deliveries", operators, unaudited,
          &RelayAPI::ask_notifier},
-        {"POST", "/api/webhooks/<webhook_id>/retry", operators, api.relay, &RelayAPI::ask_notifier},
+        {"POST", "/api/webhooks/<webhook_id>/deliveries/<delivery_id>/retry", operators, audited(),
+         &RelayAPI::ask_notifier},
+        {"POST", "/api/webhooks/<webhook_id>/retry", operators, audited("since all"),
+         &RelayAPI::ask_notifier},
 
         // Mails
-        {"GET", "/api/outbox", operators, api.relay, &RelayAPI::ask_notifier},
-        {"PATCH", "/api/outbox", operators, api.relay, &RelayAPI::ask_notifier},
-        {"POST", "/api/outbox/retry", operators, api.relay, &RelayAPI::ask_notifier},
-        {"GET", "/api/mails/server", operators, api.accounts, &AccountsAPI::ask_about_mails},
-        {"POST", "/api/mails/test", operators, api.accounts, &AccountsAPI::ask_about_mails},
+        {"GET", "/api/outbox", operators, unaudited, &RelayAPI::ask_notifier},
+        {"PATCH", "/api/outbox", operators, audited("status"), &RelayAPI::ask_notifier},
+        {"POST", "/api/outbox/retry", operators, audited(), &RelayAPI::ask_notifier},
+        {"GET", "/api/mails/server", operators, unaudited, &AccountsAPI::ask_about_mails},
+        {"POST", "/api/mails/test", operators, audited(), &AccountsAPI::ask_about_mails},
 
         // Web Push
-        {"GET", "/api/push", anybody, api.accounts, &AccountsAPI::ask_about_mails},
-        {"PUT", "/api/me/push", active_accounts, api.accounts, &AccountsAPI::change_push},
-        {"DELETE", "/api/me/push", any_account, api.accounts, &AccountsAPI::change_push},
+        {"GET", "/api/push", anybody, unaudited, &AccountsAPI::ask_about_mails},
+        {"PUT", "/api/me/push", active_accounts, audited(), &AccountsAPI::change_push},
+        {"DELETE", "/api/me/push", any_account, audited(), &AccountsAPI::change_push},
 
         // The house and its servers. Only operators see the log positions of the cluster.
-        {"GET", "/api/house", anybody, api.house, &HouseAPI::read_profile},
-        {"PUT", "/api/house", operators, api.relay, &RelayAPI::write},
-        {"GET", "/api/cluster", anybody, api.house, &HouseAPI::read_cluster},
-        {"GET", "/api/status", anybody, api.house, &HouseAPI::read_status},
-        {"GET", "/api/activity", anybody, api.house, &HouseAPI::read_activity},
-        {"GET", "/api/codes", anybody, api.house, &HouseAPI::read_codes},
+        {"GET", "/api/house", anybody, unaudited, &HouseAPI::read_profile},
+        {"PUT", "/api/house", operators, audited(of_house), &RelayAPI::write},
+        {"GET", "/api/cluster", anybody, unaudited, &HouseAPI::read_cluster},
+        {"GET", "/api/status", anybody, unaudited, &HouseAPI::read_status},
+        {"GET", "/api/activity", anybody, unaudited, &HouseAPI::read_activity},
+        {"GET", "/api/codes", anybody, unaudited, &HouseAPI::read_codes},
 
         // Signing in and out. The link, passkey or key in the request is the proof.
-        {"GET", "/api/me", anybody, api.accounts, &AccountsAPI::describe_caller},
-        {"POST", "/api/sign_in", anybody, api.accounts, &AccountsAPI::sign_in},
-        {"POST", "/api/sign_in/check", anybody, api.credentials, &CredentialsAPI::check_link},
-        {"GET", "/api/sign_in/provider", anybody, api.accounts, &AccountsAPI::begin_with_provider},
-        {"GET", "/api/sign_in/provider/callback", anybody, api.accounts,
+        {"GET", "/api/me", anybody, unaudited, &AccountsAPI::describe_caller},
+        {"POST", "/api/sign_in", anybody, audited(), &AccountsAPI::sign_in},
+        {"POST", "/api/sign_in/check", anybody, audited(), &CredentialsAPI::check_link},
+        {"GET", "/api/sign_in/provider", anybody, unaudited, &AccountsAPI::begin_with_provider},
+        {"GET", "/api/sign_in/provider/callback", anybody, audited(),
          &AccountsAPI::return_from_provider},
-        {"POST", "/api/unsubscribe/<key>", anybody, api.accounts, &AccountsAPI::unsubscribe},
-        {"POST", "/api/sign_out", anybody, api.credentials, &CredentialsAPI::sign_out},
+        {"POST", "/api/unsubscribe/<key>", anybody, with_secret_in_path(audited()),
+         &AccountsAPI::unsubscribe},
+        {"POST", "/api/sign_out", anybody, audited("everywhere"), &CredentialsAPI::sign_out},
 
         // Accounts and credentials. Only the desk reaches those of others; the rest read at most
         // their names. A token creates no tokens, and gives no other role than bidder.
-        {"GET", "/api/accounts", any_account, api.accounts, &AccountsAPI::list_accounts},
-        {"POST", "/api/accounts", by_log(desk), api.accounts, &AccountsAPI::create_accounts},
-        {"PATCH", "/api/accounts/<account>", active_accounts, api.accounts,
+        {"GET", "/api/accounts", any_account, unaudited, &AccountsAPI::list_accounts},
+        {"POST", "/api/accounts", by_log(desk), audited("count role limit expires_at"),
+         &AccountsAPI::create_accounts},
+        {"PATCH", "/api/accounts/<account>", active_accounts, audited("role state limit messages"),
          &AccountsAPI::change_account},
-        {"DELETE", "/api/accounts/<account>", active_accounts, api.accounts,
+        {"DELETE", "/api/accounts/<account>", active_accounts, audited(),
          &AccountsAPI::delete_account},
-        {"PUT", "/api/accounts/<account>/address", active_accounts, api.accounts,
+        {"PUT", "/api/accounts/<account>/address", active_accounts, audited(),
          &AccountsAPI::set_address},
-        {"PUT", "/api/accounts/<account>/email", desk, api.accounts, &AccountsAPI::give_email},
-        {"GET", "/api/links", by_log(desk), api.credentials, &CredentialsAPI::list_links},
-        {"POST", "/api/links", by_log(desk), api.credentials, &CredentialsAPI::create_link},
-        {"DELETE", "/api/links/<link_id>", by_log(any_account), api.credentials,
+        {"PUT", "/api/accounts/<account>/email", desk, audited(), &AccountsAPI::give_email},
+        {"GET", "/api/links", by_log(desk), unaudited, &CredentialsAPI::list_links},
+        {"POST", "/api/links", by_log(desk), audited("account uses role limit expires_at"),
+         &CredentialsAPI::create_link},
+        {"DELETE", "/api/links/<link_id>", by_log(any_account), audited(),
          &CredentialsAPI::delete_link},
-        {"POST", "/api/me/device_link", active_accounts, api.credentials,
+        {"POST", "/api/me/device_link", active_accounts, audited(),
          &CredentialsAPI::create_device_link},
-        {"POST", "/api/me/recovery_link", operators, api.credentials,
+        {"POST", "/api/me/recovery_link", operators, audited(),
          &CredentialsAPI::create_recovery_link},
-        {"GET", "/api/tokens", by_log(active_accounts), api.credentials,
-         &CredentialsAPI::list_tokens},
-        {"POST", "/api/tokens", active_accounts, api.credentials, &CredentialsAPI::create_token},
-        {"DELETE", "/api/tokens/<token_id>", by_log(any_account), api.credentials,
+        {"GET", "/api/tokens", by_log(active_accounts), unaudited, &CredentialsAPI::list_tokens},
+        {"POST", "/api/tokens", active_accounts, audited("expires_at"),
+         &CredentialsAPI::create_token},
+        {"DELETE", "/api/tokens/<token_id>", by_log(any_account), audited(),
          &CredentialsAPI::delete_token},
-        {"GET", "/api/sessions", by_log(active_accounts), api.credentials,
+        {"GET", "/api/sessions", by_log(active_accounts), unaudited,
          &CredentialsAPI::list_sessions},
-        {"DELETE", "/api/sessions/<session_id>", by_log(any_account), api.credentials,
+        {"DELETE", "/api/sessions/<session_id>", by_log(any_account), audited(),
          &CredentialsAPI::end_session},
-        {"POST", "/api/accounts/<account>/sign_out", by_log(any_account), api.credentials,
+        {"POST", "/api/accounts/<account>/sign_out", by_log(any_account), audited(),
          &CredentialsAPI::sign_account_out},
-        {"GET", "/api/audit", auditors, api.accounts, &AccountsAPI::read_audit_log},
+        {"GET", "/api/audit", auditors, unaudited, &AccountsAPI::read_audit_log},
 
         // Images
-        {"POST", "/api/images", by_log(sellers), api.images, &ImagesAPI::upload},
-        {"GET", "/api/images/<sha256>", anybody, api.images, &ImagesAPI::read},
-        {"DELETE", "/api/images/<sha256>", by_log(operators), api.images, &ImagesAPI::remove},
+        {"POST", "/api/images", by_log(sellers), unaudited, &ImagesAPI::upload},
+        {"GET", "/api/images/<sha256>", anybody, picture, &ImagesAPI::read},
+        {"DELETE", "/api/images/<sha256>", by_log(operators), audited(), &ImagesAPI::remove},
 
         // Documentation and health
-        {"GET", "/openapi.json", anybody, api.house, &HouseAPI::read_documentation},
-        {"GET", "/docs", anybody, api.house, &HouseAPI::read_documentation},
-        {"GET", "/docs/<file>", anybody, api.house, &HouseAPI::read_documentation},
-        {"GET", "/livez", anybody, api.house, &HouseAPI::read_liveness},
-        {"GET", "/readyz", anybody, api.house, &HouseAPI::read_readiness},
+        {"GET", "/openapi.json", anybody, unlimited, &HouseAPI::read_documentation},
+        {"GET", "/docs", anybody, unlimited, &HouseAPI::read_documentation},
+        {"GET", "/docs/<file>", anybody, unlimited, &HouseAPI::read_documentation},
+        {"GET", "/livez", anybody, unlimited, &HouseAPI::read_liveness},
+        {"GET", "/readyz", anybody, unlimited, &HouseAPI::read_readiness},
     };
 }
 
-// These have a port of their own, too.
-std::vector<Route> go_routes(GoDialectHandler& go) {
+}  // namespace
+
+std::vector<Route> go_routes() {
     return {
         // The body names a command. "list" is for anybody, "place_bid" for by_log(bidders),
-        // "create" and "close" for by_log(sellers). Refusals have status 200 in this dialect.
-        {"POST", "/auction.AuctionGateway/Execute", anybody, go, &GoDialectHandler::execute},
-        {"POST", "/auction.AuctionGateway/GetHistory", anybody, go, &GoDialectHandler::get_history},
+        // "create" and "close" for by_log(sellers). Refusals have status 200 in this dialect,
+        // so the handler writes the audit rows.
+        {"POST", "/auction.AuctionGateway/Execute", anybody, unaudited, &GoDialectHandler::execute},
+        {"POST", "/auction.AuctionGateway/GetHistory", anybody, unaudited,
+         &GoDialectHandler::get_history},
     };
 }
 
-bool needs_credential_first(const JSONRequest& request) {
+std::vector<Route> public_routes() {
+    std::vector<Route> all = rest_routes();
+    for (Route& row : go_routes()) all.push_back(std::move(row));
+    return all;
+}
+
+std::function<ClientLimit(const JSONRequest&)> limits_of_routes() {
+    const auto rows = std::make_shared<Router>("gateway");
+    for (const Route& row : public_routes())
+        rows->add(row.method, row.pattern, row.policy, nullptr);
+    return [rows](const JSONRequest& request) {
+        const std::string_view path = request.path();
+        if (const auto* const row = rows->find(request.method(), path)) return row->policy.limit;
+        // Wrong calls of the API count, too. Other paths are metrics and the dashboard's files.
+        const bool is_of_api = path.starts_with(api_path) || path.starts_with("/auction.");
+        return is_of_api ? ClientLimit::rate : ClientLimit::none;
+    };
+}
+
+bool is_unknown_write_to_lots(const JSONRequest& request) {
     const bool writes = request.method() == "POST" || request.method() == "PATCH";
     return writes && request.path().starts_with("/api/auctions");
 }

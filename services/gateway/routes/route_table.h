@@ -1,42 +1,26 @@
 #pragma once
 
+#include <functional>
+#include <string_view>
 #include <vector>
 
 #include "services/gateway/routes/route.h"
 
 namespace gavel::gateway {
 
-class AccountsAPI;
-class CredentialsAPI;
-class AuctionsAPI;
-class GoDialectHandler;
-class HouseAPI;
-class ImagesAPI;
-class InvoicesAPI;
-class RelayAPI;
-class SettlementAPI;
-class StreamAPI;
+// The paths of the REST API begin with this.
+inline constexpr std::string_view api_path = "/api/";
 
-// The objects that answer the routes of the REST API.
-struct APIs {
-    AuctionsAPI& auctions;
-    StreamAPI& stream;
-    SettlementAPI& settlement;
-    InvoicesAPI& invoices;
-    RelayAPI& relay;
-    HouseAPI& house;
-    AccountsAPI& accounts;
-    CredentialsAPI& credentials;
-    ImagesAPI& images;
-};
+// All public routes, of both dialects.
+std::vector<Route> public_routes();
+// Those of the Go dialect, which also have a port of their own.
+std::vector<Route> go_routes();
 
-// All public routes, each with who may call it. The rows borrow the objects.
-std::vector<Route> rest_routes(const APIs& api);
-std::vector<Route> go_routes(GoDialectHandler& go);
+// Returns the function that finds the limit of a request. A frontend's port needs it, too, in a
+// process without a gateway.
+std::function<ClientLimit(const JSONRequest&)> limits_of_routes();
 
-// With accounts, the gateway answers such a request with 401 if it has no credential. It does so
-// before it looks at the route and the body, so that a bidder without an account gets this error
-// first.
-bool needs_credential_first(const JSONRequest& request);
+// Callers::needs_credential_first for a request that no row matches.
+bool is_unknown_write_to_lots(const JSONRequest& request);
 
 }  // namespace gavel::gateway

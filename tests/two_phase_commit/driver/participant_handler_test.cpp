@@ -10,14 +10,16 @@ namespace gavel::two_phase {
 namespace {
 
 using gavel::testing::ask;
-using Role = ParticipantHandler::Role;
 
 // The service of the participant.
 class Behind : public JSONRequestHandler {
   public:
     Behind() : JSONRequestHandler("history_service") {
-        route("GET", "/readyz", &Behind::readyz);
-        route("POST", "/two_phase/vote_request", &Behind::vote);
+        route("GET", "/readyz", internal(AnsweredBy::receiver), &Behind::readyz);
+        for (const std::string type :
+             {"vote_request", "global_commit", "global_abort", "finished"}) {
+            route("POST", "/two_phase/" + type, internal(AnsweredBy::receiver), &Behind::vote);
+        }
     }
     bool is_ready = true;
 
@@ -36,7 +38,7 @@ constexpr auto request = R"({"coordinator":"c","transaction":{"id":"t"}})";
 
 TEST_CASE("a service that follows the log votes to commit when it is ready") {
     Behind service;
-    const ParticipantHandler handler(service, Role::follows_log);
+    const ParticipantHandler handler(service);
     const auto vote = [&] {
         return ask(handler, "POST", "/two_phase/vote_request", request, coordinator);
     };
@@ -50,15 +52,16 @@ TEST_CASE("a service that follows the log votes to commit when it is ready") {
 
 TEST_CASE("requests to the service that keeps the records are passed on") {
     Behind service;
-    const ParticipantHandler handler(service, Role::owns_records);
-    const auto answer = ask(handler, "POST", "/two_phase/vote_request", request, coordinator);
+    guard_participant_routes(service);
+    CHECK(ask(service, "POST", "/two_phase/vote_request", request)->status() == 401);
+    const auto answer = ask(service, "POST", "/two_phase/vote_request", request, coordinator);
     CHECK(answer->status() == 201);
     CHECK(answer->body() == R"({"key":"k"})");
 }
 
 TEST_CASE("coordinators need the cluster's secret; all other requests are passed on") {
     Behind service;
-    const ParticipantHandler handler(service, Role::follows_log);
+    const ParticipantHandler handler(service);
     CHECK(ask(handler, "POST", "/two_phase/vote_request", request)->status() == 401);
     CHECK(ask(handler, "GET", "/readyz")->status() == 200);
     CHECK(ask(handler, "GET", "/other")->status() == 404);

@@ -132,17 +132,23 @@ class AccountsHandler : public JSONRequestHandler {
   public:
     explicit AccountsHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
-        route("GET", "/caller", &AccountsHandler::get_caller);
-        route("GET", "/accounts", &AccountsHandler::list_accounts);
-        route("POST", "/accounts", &AccountsHandler::create_accounts);
-        route("GET", "/accounts/<account>", &AccountsHandler::get_account);
-        route("PATCH", "/accounts/<account>", &AccountsHandler::set_account);
-        route("DELETE", "/accounts/<account>/credentials", &AccountsHandler::revoke_all);
-        route("GET", "/credentials", &AccountsHandler::list_credentials);
-        route("POST", "/credentials", &AccountsHandler::add_credential);
-        route("DELETE", "/credentials/<id>", &AccountsHandler::revoke_credential);
-        route("POST", "/links/check", &AccountsHandler::check_link);
-        route("POST", "/links/redeem", &AccountsHandler::redeem_link);
+        route("GET", "/caller", internal(AnsweredBy::leader), &AccountsHandler::get_caller);
+        route("GET", "/accounts", internal(AnsweredBy::leader), &AccountsHandler::list_accounts);
+        route("POST", "/accounts", internal(AnsweredBy::leader), &AccountsHandler::create_accounts);
+        route("GET", "/accounts/<account>", internal(AnsweredBy::leader),
+              &AccountsHandler::get_account);
+        route("PATCH", "/accounts/<account>", internal(AnsweredBy::leader),
+              &AccountsHandler::set_account);
+        route("DELETE", "/accounts/<account>/credentials", internal(AnsweredBy::leader),
+              &AccountsHandler::revoke_all);
+        route("GET", "/credentials", internal(AnsweredBy::leader),
+              &AccountsHandler::list_credentials);
+        route("POST", "/credentials", internal(AnsweredBy::leader),
+              &AccountsHandler::add_credential);
+        route("DELETE", "/credentials/<id>", internal(AnsweredBy::leader),
+              &AccountsHandler::revoke_credential);
+        route("POST", "/links/check", internal(AnsweredBy::leader), &AccountsHandler::check_link);
+        route("POST", "/links/redeem", internal(AnsweredBy::leader), &AccountsHandler::redeem_link);
     }
 
   private:

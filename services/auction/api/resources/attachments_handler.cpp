@@ -12,9 +12,12 @@ class AttachmentsHandler : public JSONRequestHandler {
   public:
     explicit AttachmentsHandler(Attachments& attachments)
         : JSONRequestHandler("auction_service"), attachments_(attachments) {
-        route("PUT", "/attachments/records", &AttachmentsHandler::add_copies);
-        route("POST", "/attachments/records", &AttachmentsHandler::read_copies);
-        route("POST", "/attachments/copy", &AttachmentsHandler::copy_all);
+        route("PUT", "/attachments/records", internal(AnsweredBy::receiver),
+              &AttachmentsHandler::add_copies);
+        route("POST", "/attachments/records", internal(AnsweredBy::receiver),
+              &AttachmentsHandler::read_copies);
+        route("POST", "/attachments/copy", internal(AnsweredBy::receiver),
+              &AttachmentsHandler::copy_all);
     }
 
   private:

@@ -19,16 +19,21 @@ class AuctionsHandler : public JSONRequestHandler {
   public:
     explicit AuctionsHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
-        route("POST", "/auctions", &AuctionsHandler::create_auction);
-        route("GET", "/auctions", &AuctionsHandler::list_auctions);
-        route("GET", "/auctions/<auction_id>", &AuctionsHandler::get_auction);
-        route("GET", "/auctions/<auction_id>/reserve", &AuctionsHandler::get_reserve);
-        route("GET", "/reserves", &AuctionsHandler::list_reserves);
-        route("PATCH", "/auctions/<auction_id>", &AuctionsHandler::edit_auction);
-        route("POST", "/auctions/<auction_id>/close", &AuctionsHandler::end_auction<CloseAuction>);
-        route("POST", "/auctions/<auction_id>/cancel",
+        route("POST", "/auctions", internal(AnsweredBy::leader), &AuctionsHandler::create_auction);
+        route("GET", "/auctions", internal(AnsweredBy::any_node), &AuctionsHandler::list_auctions);
+        route("GET", "/auctions/<auction_id>", internal(AnsweredBy::any_node),
+              &AuctionsHandler::get_auction);
+        route("GET", "/auctions/<auction_id>/reserve", internal(AnsweredBy::any_node),
+              &AuctionsHandler::get_reserve);
+        route("GET", "/reserves", internal(AnsweredBy::any_node), &AuctionsHandler::list_reserves);
+        route("PATCH", "/auctions/<auction_id>", internal(AnsweredBy::leader),
+              &AuctionsHandler::edit_auction);
+        route("POST", "/auctions/<auction_id>/close", internal(AnsweredBy::leader),
+              &AuctionsHandler::end_auction<CloseAuction>);
+        route("POST", "/auctions/<auction_id>/cancel", internal(AnsweredBy::leader),
               &AuctionsHandler::end_auction<CancelAuction>);
-        route("POST", "/auctions/extend", &AuctionsHandler::extend_auctions);
+        route("POST", "/auctions/extend", internal(AnsweredBy::leader),
+              &AuctionsHandler::extend_auctions);
     }
 
   private:

@@ -24,17 +24,6 @@ PlaceBid read_place_bid(const JSONRequest& request) {
     }
 }
 
-// The id in "/auctions/ID/bid"; nothing for other targets.
-std::optional<AuctionId> auction_to_bid_on(std::string_view target) {
-    constexpr std::string_view begin = "/auctions/";
-    constexpr std::string_view end = "/bid";
-    if (!target.starts_with(begin)) return std::nullopt;
-    target.remove_prefix(begin.size());
-    if (!target.ends_with(end)) return std::nullopt;
-    target.remove_suffix(end.size());
-    return parse_id(target);
-}
-
 BulkItem read_item(const nlohmann::json& item, const Caller& caller, PlaceBids& bids) {
     static const nlohmann::json empty = nlohmann::json::object();
     const auto& object = item.is_object() ? item : empty;
@@ -60,39 +49,20 @@ class BidsHandler : public JSONRequestHandler {
   public:
     explicit BidsHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
-        route("POST", "/auctions/<auction_id>/bid", &BidsHandler::place_bid);
-        route("POST", "/auctions/<auction_id>/bids/bulk", &BidsHandler::place_bids);
-        route("POST", "/auctions/<auction_id>/buy_now", &BidsHandler::send<BuyNow>);
-        route("POST", "/auctions/<auction_id>/retract", &BidsHandler::send<RetractBids>);
-        add_shortcut(&BidsHandler::place_usual_bid);
+        route("POST", "/auctions/<auction_id>/bid", internal(AnsweredBy::leader),
+              &BidsHandler::place_bid);
+        route("POST", "/auctions/<auction_id>/bids/bulk", internal(AnsweredBy::leader),
+              &BidsHandler::place_bids);
+        route("POST", "/auctions/<auction_id>/buy_now", internal(AnsweredBy::leader),
+              &BidsHandler::send<BuyNow>);
+        route("POST", "/auctions/<auction_id>/retract", internal(AnsweredBy::leader),
+              &BidsHandler::send<RetractBids>);
     }
 
   private:
     void place_bid(const JSONRequest& request, const Responder& respond) {
         submitter_.submit(request, read_place_bid(request), submitter_.render_auction(request, 200),
                           respond);
-    }
-
-    // The shortcut for a bid in its usual form: without keys and conditions, on an auction in the
-    // book.
-    bool place_usual_bid(const RequestView& request, const Responder& respond) {
-        const bool lean = request.headers.has_token("Prefer", "return=minimal");
-        const bool has_others = request.headers.size() > (lean ? 1 : 0);
-        const auto id = request.method == "POST" && !has_others ? auction_to_bid_on(request.target)
-                                                                : std::nullopt;
-        if (!id || house_.live().book().may_have_left(*id)) return false;
-        auto bid = read_usual_bid(request.body, request.caller);
-        if (!bid) return false;
-        const LoggedRequest logged{.request_id = request.request_id,
-                                   .method = request.method,
-                                   .path = request.target,
-                                   .client = request.client};
-        answer_errors(logged, respond, [&] {
-            submitter_.submit(request.caller, nullptr,
-                              PlaceBid{*id, std::move(bid->bidder), bid->amount},
-                              submitter_.render_auction(lean, 200), respond);
-        });
-        return true;
     }
 
     void place_bids(const JSONRequest& request, const Responder& respond) {

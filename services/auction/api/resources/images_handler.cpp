@@ -30,11 +30,11 @@ class ImagesHandler : public JSONRequestHandler {
           library_(library),
           attachments_(library.attachments()),
           submitter_(submitter) {
-        route("POST", "/images", &ImagesHandler::upload);
-        route("GET", "/images", &ImagesHandler::list);
-        route("GET", "/images/<sha256>", &ImagesHandler::read);
-        route("PUT", "/images/<sha256>", &ImagesHandler::add_copy);
-        route("DELETE", "/images/<sha256>", &ImagesHandler::remove);
+        route("POST", "/images", internal(AnsweredBy::leader), &ImagesHandler::upload);
+        route("GET", "/images", internal(AnsweredBy::any_node), &ImagesHandler::list);
+        route("GET", "/images/<sha256>", internal(AnsweredBy::any_node), &ImagesHandler::read);
+        route("PUT", "/images/<sha256>", internal(AnsweredBy::receiver), &ImagesHandler::add_copy);
+        route("DELETE", "/images/<sha256>", internal(AnsweredBy::leader), &ImagesHandler::remove);
     }
 
   private:

@@ -36,39 +36,51 @@ class InvoicesHandler : public JSONRequestHandler {
           people_(people) {
         const std::string invoice = "/sales/<sale_id>/invoices/<party>";
         const std::string statement = "/sales/<sale_id>/statements/<party>";
-        route("GET", "/sales/<sale_id>/invoices", &InvoicesHandler::list<invoice_paper>);
-        route("POST", "/sales/<sale_id>/invoices/issue", &InvoicesHandler::issue_all);
-        route("GET", invoice, &InvoicesHandler::read<invoice_paper>);
-        route("PATCH", invoice, &InvoicesHandler::set_exemption);
-        route("POST", invoice + "/issue", &InvoicesHandler::issue);
-        route("POST", invoice + "/lines", &InvoicesHandler::add_line);
-        route("DELETE", invoice + "/lines/<line_id>", &InvoicesHandler::remove_line);
-        route("POST", invoice + "/payments", &InvoicesHandler::pay<false>);
-        route("GET", invoice + "/payment_codes", &InvoicesHandler::read_codes);
-        route("GET", "/sales/<sale_id>/statements", &InvoicesHandler::list<statement_paper>);
-        route("GET", statement, &InvoicesHandler::read<statement_paper>);
-        route("PATCH", statement, &InvoicesHandler::set_commission);
-        route("POST", statement + "/payouts", &InvoicesHandler::pay<true>);
-        route("GET", "/sales/<sale_id>/report", &InvoicesHandler::read_report);
-        route("GET", "/me/invoices", &InvoicesHandler::list_own);
+        route("GET", "/sales/<sale_id>/invoices", internal(AnsweredBy::any_node),
+              &InvoicesHandler::list<invoice_paper>);
+        route("POST", "/sales/<sale_id>/invoices/issue", internal(AnsweredBy::leader),
+              &InvoicesHandler::issue_all);
+        route("GET", invoice, internal(AnsweredBy::any_node),
+              &InvoicesHandler::read<invoice_paper>);
+        route("PATCH", invoice, internal(AnsweredBy::leader), &InvoicesHandler::set_exemption);
+        route("POST", invoice + "/issue", internal(AnsweredBy::leader), &InvoicesHandler::issue);
+        route("POST", invoice + "/lines", internal(AnsweredBy::leader), &InvoicesHandler::add_line);
+        route("DELETE", invoice + "/lines/<line_id>", internal(AnsweredBy::leader),
+              &InvoicesHandler::remove_line);
+        route("POST", invoice + "/payments", internal(AnsweredBy::leader),
+              &InvoicesHandler::pay<false>);
+        route("GET", invoice + "/payment_codes", internal(AnsweredBy::any_node),
+              &InvoicesHandler::read_codes);
+        route("GET", "/sales/<sale_id>/statements", internal(AnsweredBy::any_node),
+              &InvoicesHandler::list<statement_paper>);
+        route("GET", statement, internal(AnsweredBy::any_node),
+              &InvoicesHandler::read<statement_paper>);
+        route("PATCH", statement, internal(AnsweredBy::leader), &InvoicesHandler::set_commission);
+        route("POST", statement + "/payouts", internal(AnsweredBy::leader),
+              &InvoicesHandler::pay<true>);
+        route("GET", "/sales/<sale_id>/report", internal(AnsweredBy::any_node),
+              &InvoicesHandler::read_report);
+        route("GET", "/me/invoices", internal(AnsweredBy::any_node), &InvoicesHandler::list_own);
+        router().decorate_all(std::bind_front(&InvoicesHandler::admit, this));
     }
 
+  private:
     // A document must not be shown without a name that is only on its way to this node.
-    void handle(JSONRequest request, Responder respond) const override {
+    void admit(const JSONRequest& request, const Responder& respond,
+               const Router::Route& next) const {
         if (!is_read(request.method())) {
             const SubmitError missing = house_.not_caught_up();
             if (missing != SubmitError::none) return respond(answer_for(missing));
         }
         if (!is_read(request.method()) || attachments_.has_all_records()) {
-            return JSONRequestHandler::handle(std::move(request), std::move(respond));
+            return next.answer(request, respond);
         }
-        people_.when_complete([this, request, respond](bool is_complete) {
+        people_.when_complete([&next, request, respond](bool is_complete) {
             if (!is_complete) return respond(JSONResponse::error(people_are_missing()));
-            JSONRequestHandler::handle(request, respond);
+            next.answer(request, respond);
         });
     }
 
-  private:
     const AuctionBook& book() const { return house_.live().book(); }
     PersonOf person_of() const {
         return [&people = people_](AccountNumber account) { return people.of(account); };

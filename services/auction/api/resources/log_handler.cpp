@@ -19,13 +19,15 @@ class LogHandler : public JSONRequestHandler {
   public:
     explicit LogHandler(AuctionHouse& house)
         : JSONRequestHandler("auction_service"), house_(house) {
-        route("GET", "/auctions/<auction_id>/proof", &LogHandler::read_proof);
-        route("GET", "/log/head", &LogHandler::read_heads);
-        route("GET", "/log/heads", &LogHandler::list_daily_heads);
-        route("GET", "/log/heads/<day>", &LogHandler::read_daily_heads);
-        route("GET", "/feed", &LogHandler::read_feed);
-        route("GET", "/feed/book", &LogHandler::read_book);
-        route("GET", "/archive", &LogHandler::read_archive);
+        route("GET", "/auctions/<auction_id>/proof", internal(AnsweredBy::any_node),
+              &LogHandler::read_proof);
+        route("GET", "/log/head", internal(AnsweredBy::any_node), &LogHandler::read_heads);
+        route("GET", "/log/heads", internal(AnsweredBy::any_node), &LogHandler::list_daily_heads);
+        route("GET", "/log/heads/<day>", internal(AnsweredBy::any_node),
+              &LogHandler::read_daily_heads);
+        route("GET", "/feed", internal(AnsweredBy::node_with_leader), &LogHandler::read_feed);
+        route("GET", "/feed/book", internal(AnsweredBy::any_node), &LogHandler::read_book);
+        route("GET", "/archive", internal(AnsweredBy::any_node), &LogHandler::read_archive);
     }
     ~LogHandler() override { *alive_ = false; }
 

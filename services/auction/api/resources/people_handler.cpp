@@ -23,30 +23,37 @@ class PeopleHandler : public JSONRequestHandler {
           submitter_(submitter),
           attachments_(attachments),
           people_(people) {
-        route("GET", "/people", &PeopleHandler::list);
-        route("POST", "/people", &PeopleHandler::sign_up);
-        route("GET", "/people/state", &PeopleHandler::read_state);
-        route("GET", "/people/records", &PeopleHandler::send_records);
-        route("POST", "/people/find", &PeopleHandler::find);
-        route("POST", "/people/older", &PeopleHandler::add_older);
-        route("GET", "/people/<account>", &PeopleHandler::read);
-        route("PATCH", "/people/<account>", &PeopleHandler::change);
-        route("DELETE", "/people/<account>", &PeopleHandler::await_erasure);
-        route("POST", "/people/<account>/links", &PeopleHandler::use_link);
-    }
-
-    void handle(JSONRequest request, Responder respond) const override {
-        if (!request.is_from_service()) {
-            return respond(JSONResponse::error(401, wrong_cluster_token));
-        }
-        if (const auto missing = house_.not_caught_up(); missing != SubmitError::none) {
-            return respond(answer_for(missing));
-        }
-        JSONRequestHandler::handle(std::move(request), std::move(respond));
+        route("GET", "/people", internal(AnsweredBy::confirmed_leader), &PeopleHandler::list);
+        route("POST", "/people", internal(AnsweredBy::confirmed_leader), &PeopleHandler::sign_up);
+        route("GET", "/people/state", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::read_state);
+        route("GET", "/people/records", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::send_records);
+        route("POST", "/people/find", internal(AnsweredBy::confirmed_leader), &PeopleHandler::find);
+        route("POST", "/people/older", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::add_older);
+        route("GET", "/people/<account>", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::read);
+        route("PATCH", "/people/<account>", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::change);
+        route("DELETE", "/people/<account>", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::await_erasure);
+        route("POST", "/people/<account>/links", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::use_link);
+        router().decorate_all(std::bind_front(&PeopleHandler::admit, this));
     }
 
   private:
     using json = nlohmann::json;
+
+    void admit(const JSONRequest& request, const Responder& respond,
+               const Router::Route& next) const {
+        require_from_service(request);
+        if (const auto missing = house_.not_caught_up(); missing != SubmitError::none) {
+            return respond(answer_for(missing));
+        }
+        next.answer(request, respond);
+    }
 
     const AuctionBook& book() const { return house_.live().book(); }
 

@@ -56,16 +56,22 @@ class SalesHandler : public JSONRequestHandler {
   public:
     explicit SalesHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), submitter_(submitter) {
-        route("POST", "/sales", &SalesHandler::create_sale);
-        route("GET", "/sales", &SalesHandler::list_sales);
-        route("GET", "/sales/<sale_id>", &SalesHandler::get_sale);
-        route("PATCH", "/sales/<sale_id>", &SalesHandler::edit_sale);
-        route("DELETE", "/sales/<sale_id>", &SalesHandler::steer_sale<SaleStep::discard>);
-        route("POST", "/sales/<sale_id>/open", &SalesHandler::steer_sale<SaleStep::open>);
-        route("POST", "/sales/<sale_id>/pause", &SalesHandler::steer_sale<SaleStep::pause>);
-        route("POST", "/sales/<sale_id>/resume", &SalesHandler::steer_sale<SaleStep::resume>);
-        route("POST", "/sales/<sale_id>/close", &SalesHandler::steer_sale<SaleStep::close>);
-        route("POST", "/sales/<sale_id>/terms/accept", &SalesHandler::accept_terms);
+        route("POST", "/sales", internal(AnsweredBy::leader), &SalesHandler::create_sale);
+        route("GET", "/sales", internal(AnsweredBy::any_node), &SalesHandler::list_sales);
+        route("GET", "/sales/<sale_id>", internal(AnsweredBy::any_node), &SalesHandler::get_sale);
+        route("PATCH", "/sales/<sale_id>", internal(AnsweredBy::leader), &SalesHandler::edit_sale);
+        route("DELETE", "/sales/<sale_id>", internal(AnsweredBy::leader),
+              &SalesHandler::steer_sale<SaleStep::discard>);
+        route("POST", "/sales/<sale_id>/open", internal(AnsweredBy::leader),
+              &SalesHandler::steer_sale<SaleStep::open>);
+        route("POST", "/sales/<sale_id>/pause", internal(AnsweredBy::leader),
+              &SalesHandler::steer_sale<SaleStep::pause>);
+        route("POST", "/sales/<sale_id>/resume", internal(AnsweredBy::leader),
+              &SalesHandler::steer_sale<SaleStep::resume>);
+        route("POST", "/sales/<sale_id>/close", internal(AnsweredBy::leader),
+              &SalesHandler::steer_sale<SaleStep::close>);
+        route("POST", "/sales/<sale_id>/terms/accept", internal(AnsweredBy::leader),
+              &SalesHandler::accept_terms);
     }
 
   private:

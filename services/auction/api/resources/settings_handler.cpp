@@ -14,12 +14,13 @@ class SettingsHandler : public JSONRequestHandler {
   public:
     explicit SettingsHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
-        route("GET", "/settings", &SettingsHandler::list_settings);
-        route("PUT", "/settings/<name>", &SettingsHandler::set_setting);
-        route("GET", "/house", &SettingsHandler::read_house);
-        route("PUT", "/house", &SettingsHandler::change_house);
-        route("GET", "/messages", &SettingsHandler::list_messages);
-        route("POST", "/messages", &SettingsHandler::queue_reminders);
+        route("GET", "/settings", internal(AnsweredBy::any_node), &SettingsHandler::list_settings);
+        route("PUT", "/settings/<name>", internal(AnsweredBy::leader),
+              &SettingsHandler::set_setting);
+        route("GET", "/house", internal(AnsweredBy::any_node), &SettingsHandler::read_house);
+        route("PUT", "/house", internal(AnsweredBy::leader), &SettingsHandler::change_house);
+        route("GET", "/messages", internal(AnsweredBy::any_node), &SettingsHandler::list_messages);
+        route("POST", "/messages", internal(AnsweredBy::leader), &SettingsHandler::queue_reminders);
     }
 
   private:

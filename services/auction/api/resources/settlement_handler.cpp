@@ -16,12 +16,18 @@ class SettlementHandler : public JSONRequestHandler {
   public:
     explicit SettlementHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
-        route("POST", "/auctions/<auction_id>/offer", &SettlementHandler::offer_lot);
-        route("POST", "/auctions/<auction_id>/offer/accept", &SettlementHandler::answer_lot_offer);
-        route("POST", "/auctions/<auction_id>/offer/decline", &SettlementHandler::answer_lot_offer);
-        route("POST", "/auctions/<auction_id>/corrections", &SettlementHandler::correct);
-        route("POST", "/settlement", &SettlementHandler::mark_settlement);
-        route("GET", "/settlement", &SettlementHandler::list_settlement);
+        route("POST", "/auctions/<auction_id>/offer", internal(AnsweredBy::leader),
+              &SettlementHandler::offer_lot);
+        route("POST", "/auctions/<auction_id>/offer/accept", internal(AnsweredBy::leader),
+              &SettlementHandler::answer_lot_offer<true>);
+        route("POST", "/auctions/<auction_id>/offer/decline", internal(AnsweredBy::leader),
+              &SettlementHandler::answer_lot_offer<false>);
+        route("POST", "/auctions/<auction_id>/corrections", internal(AnsweredBy::leader),
+              &SettlementHandler::correct);
+        route("POST", "/settlement", internal(AnsweredBy::leader),
+              &SettlementHandler::mark_settlement);
+        route("GET", "/settlement", internal(AnsweredBy::any_node),
+              &SettlementHandler::list_settlement);
     }
     ~SettlementHandler() override { *alive_ = false; }
 
@@ -36,9 +42,9 @@ class SettlementHandler : public JSONRequestHandler {
         submitter_.submit(request, offer, submitter_.render_auction(request, 200), respond);
     }
 
+    template <bool accepts>
     void answer_lot_offer(const JSONRequest& request, const Responder& respond) {
         const AuctionId id = auction_id_of(request);
-        const bool accepts = request.path().ends_with("/accept");
         submitter_.submit(
             request, AnswerLotOffer{id, read_bidder(request.object(), request.caller()), accepts},
             submitter_.render_auction(request, 200), respond);

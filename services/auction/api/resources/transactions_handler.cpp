@@ -44,12 +44,18 @@ class TransactionsHandler : public JSONRequestHandler {
   public:
     explicit TransactionsHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
-        route("POST", "/two_phase/vote_request", &TransactionsHandler::prepare_transaction);
-        route("POST", "/two_phase/global_commit", &TransactionsHandler::commit_transaction);
-        route("POST", "/two_phase/global_abort", &TransactionsHandler::abort_transaction);
-        route("POST", "/two_phase/finished", &TransactionsHandler::finish_transaction);
-        route("GET", "/transactions", &TransactionsHandler::list_transactions);
-        route("GET", "/transactions/<id>", &TransactionsHandler::get_transaction);
+        // A message has the id of its transaction.
+        constexpr RoutePolicy message = idempotent(internal(AnsweredBy::leader));
+        route("POST", "/two_phase/vote_request", message,
+              &TransactionsHandler::prepare_transaction);
+        route("POST", "/two_phase/global_commit", message,
+              &TransactionsHandler::commit_transaction);
+        route("POST", "/two_phase/global_abort", message, &TransactionsHandler::abort_transaction);
+        route("POST", "/two_phase/finished", message, &TransactionsHandler::finish_transaction);
+        route("GET", "/transactions", internal(AnsweredBy::any_node),
+              &TransactionsHandler::list_transactions);
+        route("GET", "/transactions/<id>", internal(AnsweredBy::any_node),
+              &TransactionsHandler::get_transaction);
     }
 
   private:

@@ -1,4 +1,4 @@
-#include "services/backup/release_0_1/handlers.h"
+#include "services/compatibility/release_0_1/transactions.h"
 
 #include <algorithm>
 #include <utility>
@@ -9,7 +9,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/logging/logging.h"
 #include "services/auction/house/auction_house.h"
-#include "services/backup/release_0_1/decisions.h"
+#include "services/compatibility/release_0_1/decisions.h"
 #include "services/contract/limits.h"
 
 namespace gavel::release_0_1 {
@@ -19,22 +19,12 @@ using auction::TransactionTable;
 using nlohmann::json;
 
 constexpr const char* records_path = "/decisions/0.1";
-constexpr std::string_view list_path = "/transactions";
 constexpr std::int64_t watch_ms = 500;
 constexpr std::int64_t read_again_ms = 20;
 constexpr std::int64_t coordinator_timeout_ms = 1'000;
 // An undecided transaction locks its auction so long if no coordinator answers.
 constexpr std::int64_t coordinator_wait_us = 300'000'000;
-constexpr std::int64_t refusal_log_interval_us = 10'000'000;
 constexpr const char* abort_reason = "it was not decided before the upgrade";
-
-// A body is a list of messages, each with its length (4 bytes) and then its version.
-bool is_raft_message(const JSONRequest& request) {
-    const auto path = request.path();
-    const bool has_messages = path == "/raft/request_vote" || path == "/raft/append_entries" ||
-                              path == "/raft/install_snapshot";
-    return has_messages && request.body().size() > 4 && request.body()[4] == 1;
-}
 
 const json* find_record(const json& records, std::string_view id) {
     const auto found = std::find_if(records.begin(), records.end(), [id](const json& record) {
@@ -45,42 +35,21 @@ const json* find_record(const json& records, std::string_view id) {
 
 }  // namespace
 
-NodeHandler::NodeHandler(Parts parts)
-    : JSONRequestHandler(parts.node.service()),
-      parts_(std::move(parts)),
-      loop_(parts_.host.loop()) {
-    route("GET", "/transactions", &NodeHandler::read_transactions);
-    route("GET", "/transactions/<id>", &NodeHandler::read_transactions);
+Transactions::Transactions(Parts parts) : parts_(std::move(parts)), loop_(parts_.host.loop()) {
+    for (const char* pattern : {"/transactions", "/transactions/<id>"}) {
+        parts_.routes.decorate("GET", pattern,
+                               std::bind_front(&Transactions::read_transactions, this));
+    }
     loop_.call_after_ms(watch_ms, lifetime_.guard([this] { watch(); }));
 }
 
-NodeHandler::~NodeHandler() {
+Transactions::~Transactions() {
     stopping_ = true;
-}
-
-void NodeHandler::handle(JSONRequest request, Responder respond) const {
-    if (is_raft_message(request)) return refuse_node(request, respond);
-    if (stage_ != Stage::not_needed && request.path().starts_with(list_path)) {
-        return JSONRequestHandler::handle(std::move(request), std::move(respond));
-    }
-    parts_.node.handle(std::move(request), std::move(respond));
-}
-
-void NodeHandler::refuse_node(const JSONRequest& request, const Responder& respond) const {
-    const auto node = parse_number<std::uint64_t>(request.header("Gavel-Node").value_or(""));
-    const std::string why = "node " + std::to_string(node.value_or(0)) +
-                            " runs release 0.1, which cannot be in a cluster with this version; "
-                            "stop all nodes of release 0.1, then start this version on their data";
-    if (loop_.now_us() >= quiet_until_us_) {
-        quiet_until_us_ = loop_.now_us() + refusal_log_interval_us;
-        service_logger("raft")->error("{}", why);
-    }
-    respond(JSONResponse::error(409, why));
 }
 
 // ---- Finding the records -----------------------------------------------------------------------
 
-void NodeHandler::watch() {
+void Transactions::watch() {
     const auto again = [this] {
         loop_.call_after_ms(watch_ms, lifetime_.guard([this] { watch(); }));
     };
@@ -93,10 +62,9 @@ void NodeHandler::watch() {
 }
 
 // A current book has applied all entries of that release that were committed.
-void NodeHandler::begin() {
-    const auto* const house = parts_.house();
-    if (stage_ != Stage::starting || house == nullptr || !house->is_current()) return;
-    const auto& book = house->live().book();
+void Transactions::begin() {
+    if (stage_ != Stage::starting || !parts_.house.is_current()) return;
+    const auto& book = parts_.house.live().book();
     const auto& entries = book.transactions().entries();
     // The book has no participants for a transaction of that release.
     const bool is_needed = std::any_of(entries.begin(), entries.end(), [](const auto& item) {
@@ -127,7 +95,7 @@ void NodeHandler::begin() {
     }));
 }
 
-void NodeHandler::find_records(std::function<void()> then) {
+void Transactions::find_records(std::function<void()> then) {
     if (records_) return then();
     ServiceRequest request = by_house("GET", records_path);
     request.timeout_ms = coordinator_timeout_ms;
@@ -143,8 +111,8 @@ void NodeHandler::find_records(std::function<void()> then) {
 }
 
 // A decision that is appended twice takes effect once.
-bool NodeHandler::complete_transactions() {
-    auction::AuctionHouse& house = *parts_.house();
+bool Transactions::complete_transactions() {
+    auction::AuctionHouse& house = parts_.house;
     const TransactionTable& table = house.live().book().transactions();
     std::vector<std::string> undecided;
     for (const auto& id : table.prepared()) {
@@ -169,34 +137,35 @@ bool NodeHandler::complete_transactions() {
 
 // ---- Showing the records -----------------------------------------------------------------------
 
-void NodeHandler::read_transactions(const JSONRequest& request, const Responder& respond) {
+void Transactions::read_transactions(const JSONRequest& request, const Responder& respond,
+                                     const Router::Route& next) {
     begin();
     const bool is_for_records = request.query("unfinished") != "1";
     if (!is_for_records || stage_ == Stage::starting || stage_ == Stage::not_needed) {
-        return parts_.node.handle(request, respond);
+        return next.answer(request, respond);
     }
     if (stage_ == Stage::reading_disk) {
-        loop_.call_after_ms(read_again_ms, lifetime_.guard([this, request, respond] {
-            read_transactions(request, respond);
+        loop_.call_after_ms(read_again_ms, lifetime_.guard([this, request, respond, &next] {
+            read_transactions(request, respond, next);
         }));
         return;
     }
-    find_records([this, request, respond] {
+    find_records([this, request, respond, &next] {
         auto add = lifetime_.guard([this, request](Response& response) {
             if (records_ && !records_->empty()) add_records(request, response);
         });
-        parts_.node.handle(request, Responder([add, respond](Response response) mutable {
-                               add(response);
-                               respond(std::move(response));
-                           }));
+        next.answer(request, Responder([add, respond](Response response) mutable {
+                        add(response);
+                        respond(std::move(response));
+                    }));
     });
 }
 
 // The node has checked the request. Its own transactions are newer than all records.
-void NodeHandler::add_records(const JSONRequest& request, Response& response) const {
+void Transactions::add_records(const JSONRequest& request, Response& response) const {
     if (response.status != 200 && response.status != 404) return;
-    if (request.path().size() > list_path.size() + 1) {
-        const json* const record = find_record(*records_, request.path_parameter("id"));
+    if (const auto id = request.path_parameter("id"); !id.empty()) {
+        const json* const record = find_record(*records_, id);
         if (record != nullptr) response = JSONResponse(200, as_of_now(*record));
         return;
     }
@@ -217,8 +186,8 @@ void NodeHandler::add_records(const JSONRequest& request, Response& response) co
     response.body = json_text(body);
 }
 
-json NodeHandler::as_of_now(json record) const {
-    const auto& live = parts_.house()->live();
+json Transactions::as_of_now(json record) const {
+    const auto& live = parts_.house.live();
     const json& auction_id = record["auction_id"];
     if (auction_id.is_string()) {
         const auto id = parse_number<std::uint64_t>(auction_id.get<std::string>());
@@ -243,17 +212,13 @@ json NodeHandler::as_of_now(json record) const {
 
 // ---- The coordinator ---------------------------------------------------------------------------
 
-CoordinatorHandler::CoordinatorHandler(const JSONRequestHandler& coordinator, std::string data_dir)
-    : JSONRequestHandler(coordinator.service()),
-      coordinator_(coordinator),
-      data_dir_(std::move(data_dir)) {
-    route("GET", records_path, &CoordinatorHandler::read_records);
-}
-
-// Blocks the loop. An auction service asks once after its start, on the day of the upgrade.
-Response CoordinatorHandler::read_records(const JSONRequest& request) {
-    require_from_service(request);
-    return JSONResponse(200, decisions_in_folder(data_dir_));
+void add_records_route(Router& coordinator, const std::string& data_dir) {
+    // Blocks the loop. An auction service asks once after its start, on the day of the upgrade.
+    const auto read = [data_dir](const JSONRequest& request, const Responder& respond) {
+        require_from_service(request);
+        respond(JSONResponse(200, decisions_in_folder(data_dir)));
+    };
+    coordinator.add("GET", records_path, internal(AnsweredBy::receiver), read);
 }
 
 }  // namespace gavel::release_0_1

@@ -1,35 +1,30 @@
-#include "services/gateway/routes/route_table.h"
+#pragma once
 
 #include <doctest/doctest.h>
 
-#include <map>
+#include <memory>
 #include <optional>
-#include <regex>
-#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "common/base/crypto.h"
 #include "common/base/json.h"
+#include "services/gateway/routes/route_table.h"
 #include "tests/auction/images.h"
 #include "tests/gateway/fake_sink.h"
 #include "tests/gateway/platform.h"
-#include "tests/support/fake_service_client.h"
 
-// The route table is true: with all services, each row admits exactly the callers that it names. A
-// new row is tested at once. If `{}` is no valid body for it, or its path has a new parameter, it
-// needs a line in Rehearsal::request_for().
+// Makes a valid request for each row of the route table and each kind of caller, so a new row is
+// tested at once. If `{}` is no valid body for it, or its path has a new parameter, it needs a line
+// in Rehearsal::request_for().
 
-namespace gavel::gateway {
-namespace {
+namespace gavel::gateway::rehearsal {
 
 using nlohmann::json;
 
-const Headers as_house{{caller_header, "house"}};
-const std::string execute_route = "POST /auction.AuctionGateway/Execute";
+inline const Headers as_house{{caller_header, "house"}};
+inline const std::string execute_route = "POST /auction.AuctionGateway/Execute";
 
-std::string key_of(const Route& route) {
+inline std::string key_of(const Route& route) {
     return std::string(route.method) + ' ' + std::string(route.pattern);
 }
 
@@ -43,7 +38,7 @@ struct Kind {
 };
 
 // The status with which the table refuses this kind of caller; 0 if it admits it.
-int refusal_by(const Callers& callers, AccessMode mode, const Kind& kind) {
+inline int refusal_by(const Callers& callers, AccessMode mode, const Kind& kind) {
     if (callers.guests == Guests::always) return 0;
     const bool is_free = callers.guests == Guests::in_open_mode && mode == AccessMode::open;
     if (!kind.role) return is_free && kind.secret == Kind::none ? 0 : 401;
@@ -311,191 +306,4 @@ class Rehearsal {
     int images_ = 0;  // a removed one cannot be uploaded again
 };
 
-void check_each_route(AccessMode mode) {
-    Rehearsal site(mode);
-    const std::vector<Kind> kinds = site.kinds();
-    std::map<std::string, Visitor> visitors;
-    for (const Route& route : site.platform.routes()) {
-        for (const Kind& kind : kinds) {
-            if (!visitors.contains(kind.name)) visitors[kind.name] = site.visitor(kind);
-            const Visitor& who = visitors[kind.name];
-            const Attempt attempt = site.request_for(route, who);
-            const std::string method(route.method);
-            const auto answer = site.platform.send(
-                "gateway", method, attempt.path, is_read(method) ? "" : attempt.body, who.headers);
-            INFO(key_of(route) << " as " << kind.name << ": " << answer->body().substr(0, 200));
-            const int refusal = refusal_by(route.callers, mode, kind);
-            if (refusal != 0 || attempt.status != 0) {
-                CHECK(answer->status() == (refusal != 0 ? refusal : attempt.status));
-            } else {
-                CHECK(answer->status() / 100 == 2);
-            }
-        }
-        const bool ends_credentials =
-            route.method == "DELETE" || route.pattern.ends_with("/sign_out");
-        if (ends_credentials) visitors.clear();
-    }
-}
-
-TEST_CASE("route table: with accounts, each route admits exactly the callers of its row") {
-    check_each_route(AccessMode::accounts);
-}
-
-TEST_CASE("route table: in open mode, each route admits exactly the callers of its row") {
-    check_each_route(AccessMode::open);
-}
-
-TEST_CASE("route table: each command of the Go dialect admits the callers of its REST route") {
-    for (const AccessMode mode : {AccessMode::open, AccessMode::accounts}) {
-        Rehearsal site(mode);
-        std::map<std::string, Callers> rows;
-        for (const Route& route : site.platform.routes())
-            rows.emplace(key_of(route), route.callers);
-        for (const Kind& kind : site.kinds()) {
-            const Visitor who = site.visitor(kind);
-            for (const char* port : {"gateway", "go_gateway"}) {
-                const std::map<std::string, json> commands{
-                    {"GET /api/auctions", {{"command", "list"}}},
-                    {"POST /api/auctions",
-                     {{"command", "create"}, {"auction", {{"name", "Lamp"}, {"starting_bid", 5}}}}},
-                    {"POST /api/auctions/<auction_id>/bid",
-                     {{"command", "place_bid"},
-                      {"auction", {{"id", site.lot(0)}}},
-                      {"bidder", site.bidder(who)},
-                      {"bid_amount", 60}}},
-                    {"POST /api/auctions/<auction_id>/close",
-                     {{"command", "close"}, {"auction", {{"id", site.lot(who.number)}}}}}};
-                for (const auto& [key, command] : commands) {
-                    const json answer = site.done("POST", "/auction.AuctionGateway/Execute",
-                                                  command, who.headers, port);
-                    const std::string step = key + " as " + kind.name + ": " + json_text(answer);
-                    INFO(step);
-                    CHECK(answer.value("ok", false) == (refusal_by(rows.at(key), mode, kind) == 0));
-                }
-            }
-        }
-    }
-}
-
-TEST_CASE("route table: only operators reach the lots, bids and credentials of other accounts") {
-    Rehearsal site(AccessMode::accounts);
-    const std::set<std::string> about_one_account{
-        "PATCH /api/auctions/<auction_id>",
-        "POST /api/auctions/<auction_id>/close",
-        "POST /api/auctions/<auction_id>/bid",
-        "POST /api/auctions/<auction_id>/bids/bulk",
-        "POST /api/auctions/<auction_id>/buy_now",
-        "POST /api/auctions/<auction_id>/offer/accept",
-        "POST /api/auctions/<auction_id>/offer/decline",
-        "PATCH /api/accounts/<account>",
-        "PUT /api/accounts/<account>/address",
-        "GET /api/sales/<sale_id>/invoices/<account>",
-        "POST /api/sales/<sale_id>/invoices/<account>/lines",
-        "GET /api/sales/<sale_id>/invoices/<account>/payment_codes",
-        "GET /api/sales/<sale_id>/statements/<account>",
-        "DELETE /api/accounts/<account>",
-        "POST /api/accounts/<account>/sign_out",
-        "DELETE /api/sessions/<session_id>",
-        "DELETE /api/links/<link_id>",
-        "DELETE /api/tokens/<token_id>"};
-    const Kind seller{"seller", Kind::cookie, Role::seller};
-    const Visitor stranger = site.visitor(seller);
-    const Visitor manager = site.visitor({"operator", Kind::cookie, Role::manager});
-    std::size_t found = 0;
-    for (const Route& route : site.platform.routes()) {
-        if (!about_one_account.contains(key_of(route))) continue;
-        ++found;
-        const Attempt attempt = site.request_for(route, site.visitor(seller));
-        const auto status_for = [&](const Visitor& who) {
-            return site.platform
-                .send("gateway", std::string(route.method), attempt.path, attempt.body, who.headers)
-                ->status();
-        };
-        INFO(key_of(route));
-        CHECK(status_for(stranger) == 403);
-        const int status = status_for(manager);
-        CHECK((attempt.status != 0 ? status == attempt.status : status / 100 == 2));
-    }
-    CHECK(found == about_one_account.size());
-}
-
-TEST_CASE("route table: /openapi.json has the same routes, and says which need a credential") {
-    Rehearsal site(AccessMode::open);
-    const json document = site.openapi();
-    std::map<std::string, json> described;  // the `security` of each operation
-    for (const auto& [path, operations] : document.at("paths").items()) {
-        for (const auto& [name, operation] : operations.items()) {
-            std::string method = name;
-            for (char& c : method) c = static_cast<char>(c - 'a' + 'A');
-            const std::string pattern =
-                std::regex_replace(path, std::regex(R"(\{(\w+)\})"), "<$1>");
-            described[method + ' ' + pattern] = operation.at("security");
-        }
-    }
-    CHECK(described.erase("GET /metrics") == 1);  // the port's own
-    for (const Route& route : site.platform.routes()) {
-        if (route.pattern.starts_with("/docs")) continue;  // a page for people
-        INFO(key_of(route));
-        const auto operation = described.extract(key_of(route));
-        CHECK_FALSE(operation.empty());
-        if (operation.empty()) continue;
-        bool takes_guests = operation.mapped().empty();
-        bool takes_credentials = false;
-        for (const json& way : operation.mapped())
-            (way.empty() ? takes_guests : takes_credentials) = true;
-        CHECK(takes_guests == (route.callers.guests != Guests::never));
-        if (route.callers.guests != Guests::always) CHECK(takes_credentials);
-    }
-    for (const auto& operation : described) FAIL_CHECK("the table has no " << operation.first);
-}
-
-TEST_CASE("route table: no write is for anybody, unless it has a check of its own") {
-    std::set<std::string> open_writes;
-    for (const Route& route : Platform().routes()) {
-        if (route.method != "GET" && route.callers.guests == Guests::always)
-            open_writes.insert(key_of(route));
-    }
-    CHECK(open_writes == std::set<std::string>{"POST /api/sign_in", "POST /api/sign_in/check",
-                                               "POST /api/sign_out", "POST /api/unsubscribe/<key>",
-                                               execute_route,
-                                               "POST /auction.AuctionGateway/GetHistory"});
-}
-
-TEST_CASE("route table: a malformed request is refused before its caller, where it always was") {
-    Platform platform(AccessMode::open);
-    const auto status_of = [&](const char* method, const char* path, const char* body = "") {
-        return platform.send("gateway", method, path, body)->status();
-    };
-    CHECK(status_of("POST", "/api/auctions/x/cancel") == 404);
-    CHECK(status_of("POST", "/api/auctions/x/offer") == 404);
-    CHECK(status_of("GET", "/api/settlement?format=x") == 400);
-    CHECK(status_of("GET", "/api/accounts?numbers=x") == 400);
-    CHECK(status_of("PATCH", "/api/accounts/1", "{}") == 400);
-    CHECK(status_of("DELETE", "/api/accounts/x") == 404);
-    CHECK(status_of("POST", "/api/tokens", R"({"expires_at":"x"})") == 400);
-    // The service behind the gateway reads these.
-    CHECK(status_of("PUT", "/api/house", "[") == 401);
-    CHECK(status_of("POST", "/api/webhooks", "[") == 401);
-    CHECK(status_of("GET", "/api/audit?limit=x") == 401);
-}
-
-TEST_CASE("route table: a bid with a credential causes no request but its own") {
-    testing::ManualScheduler scheduler;
-    testing::TestHost host(scheduler);
-    testing::FakeServiceClient auctions;
-    testing::FakeServiceClient bidding;
-    const GatewayService gateway(host, {.auctions = auctions,
-                                        .bidding = bidding,
-                                        .history = auctions,
-                                        .access = AccessMode::accounts});
-    const auto answer = testing::ask(gateway, "POST", "/api/auctions/1/bid", R"({"amount":5})",
-                                     {{"Authorization", "Bearer gavel_x"}});
-    REQUIRE(bidding.requests().size() == 1);
-    CHECK(bidding.last().body == R"({"amount":5.0})");
-    bidding.answer(200, "{}");
-    CHECK(answer->status() == 200);
-    CHECK(auctions.requests().empty());
-}
-
-}  // namespace
-}  // namespace gavel::gateway
+}  // namespace gavel::gateway::rehearsal

@@ -1,0 +1,87 @@
+#include "services/gateway/accounts/audit_values.h"
+
+#include <algorithm>
+#include <set>
+
+#include "common/base/json.h"
+#include "common/http/json_request.h"
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+
+namespace gavel::gateway {
+namespace {
+
+using nlohmann::json;
+
+// A route that ignores its body accepts any, so the limits of a request apply here, too.
+json audited_object(const std::string& body) {
+    try {
+        return JSONRequest("POST", "/", body).object();
+    } catch (const HTTPError&) {
+        return json::object();
+    }
+}
+
+// The caller chooses the names of unknown members.
+bool is_plain_name(std::string_view name) {
+    return !name.empty() && name.size() <= limits::max_audit_name_bytes &&
+           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string_view::npos;
+}
+
+bool has_word(std::string_view words, const std::string& word) {
+    return (' ' + std::string(words) + ' ').find(' ' + word + ' ') != std::string::npos;
+}
+
+json value_or_set(const json& value) {
+    return json_text(value).size() <= limits::max_audit_value_bytes ? value : json("set");
+}
+
+std::set<std::string> bidders_of_list(const json& object) {
+    std::set<std::string> bidders;
+    const auto bids = object.find("bids");
+    if (bids == object.end() || !bids->is_array()) return bidders;
+    for (const json& bid : *bids) {
+        if (bid.is_object()) bidders.insert(text_member(bid, "bidder"));
+    }
+    return bidders;
+}
+
+}  // namespace
+
+std::string change_in(const std::string& body, std::string_view shown) {
+    const json object = audited_object(body);
+    json change = json::object();
+    for (const auto& [name, value] : object.items()) {
+        if (!is_plain_name(name)) continue;
+        const bool is_free_name = (name == "bidder" || name == "seller") &&
+                                  !parse_account_name(text_member(object, name.c_str()));
+        if (has_word(shown, name) && !is_free_name) {
+            change[name] = value_or_set(value);
+        } else if (change.size() < limits::max_audit_members) {
+            change[name] = value.is_null() ? json() : json("set");
+        }
+    }
+    std::set<std::string> accounts = bidders_of_list(object);
+    std::erase_if(accounts, [](const std::string& name) { return !parse_account_name(name); });
+    if (!accounts.empty() && has_word(shown, "bidder")) change["bidders"] = value_or_set(accounts);
+    return change.empty() ? "" : json_text(change);
+}
+
+// The name of a member can be written with escapes.
+bool may_name_bidder(std::string_view body) {
+    return body.find("bidder") != std::string_view::npos ||
+           body.find('\\') != std::string_view::npos;
+}
+
+bool names_other_bidder(const std::string& body, std::optional<AccountNumber> caller) {
+    const auto is_other = [caller](const std::string& name) {
+        return !name.empty() && (!caller || parse_account_name(name) != caller);
+    };
+    if (const auto bid = read_usual_bid(body, {})) return is_other(bid->bidder);
+    const json object = audited_object(body);
+    const std::set<std::string> listed = bidders_of_list(object);
+    return is_other(text_member(object, "bidder")) ||
+           std::any_of(listed.begin(), listed.end(), is_other);
+}
+
+}  // namespace gavel::gateway

@@ -1,0 +1,178 @@
+#include "services/node/cluster_agreement.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "common/base/json.h"
+#include "common/logging/logging.h"
+#include "services/auction/api/auction_handler.h"
+
+namespace gavel {
+namespace {
+
+constexpr std::int64_t clock_exchange_ms = 1'000;
+
+}  // namespace
+
+ClusterAgreement::ClusterAgreement(const Parts& parts)
+    : JSONRequestHandler(parts.auctions.service()),
+      host_(parts.house.host()),
+      node_(parts.node),
+      house_(parts.house),
+      auctions_(parts.auctions),
+      on_settled_(parts.on_settled),
+      rules_(auction::Command::current_rules_version) {
+    rules_.note_agreed(parts.founders_version);
+    if (!parts.begins_alone) house_.set_common_rules(rules_.agreed());
+    route("POST", "/clock", internal(AnsweredBy::receiver), &ClusterAgreement::clock);
+}
+
+ClusterAgreement::~ClusterAgreement() {
+    host_.loop().cancel(clock_timer_);
+}
+
+void ClusterAgreement::exchange() {
+    host_.loop().cancel(clock_timer_);
+    if (!node_.leads()) {
+        rules_.forget_answers();
+        has_asked_others_ = false;
+        has_marked_lots_ = false;
+        compare_rules();
+        on_settled_();
+        return;
+    }
+    clock_timer_ = host_.loop().call_after_ms(clock_exchange_ms, [this] { exchange(); });
+    const auto members = node_.members();
+    std::vector<LogClock::Voter> voters;
+    for (const auto& member : members) {
+        if (member.is_voter && member.id != node_.id()) voters.push_back(member.id);
+    }
+    house_.clock().set_voters(voters);
+    compare_rules();
+    require_accounts_for_open_lots();
+    // The round itself counts as one, so that it also ends without other nodes.
+    const auto unanswered = std::make_shared<std::size_t>(1);
+    const bool is_guess = !house_.clock().is_running();
+    const auto count_answer = [this, unanswered, is_guess] {
+        if (--*unanswered == 0 && node_.leads()) has_asked_others_ = true;
+        if (is_guess && node_.leads()) house_.owner_changed();
+        if (!waits_for_others()) on_settled_();
+    };
+    for (const auto& member : members) {
+        auto* const client = node_.client(member.id);
+        if (client == nullptr) continue;
+        ServiceRequest request;
+        request.method = "POST";
+        request.target = "/clock";
+        request.timeout_ms = clock_exchange_ms;
+        request.body = json_text(nlohmann::json{{"log_time_us", house_.clock().now_us()},
+                                                {"log_time_is_guess", is_guess},
+                                                {"agreed_rules_version", rules_.agreed()},
+                                                {"requires_accounts", requires_accounts()}});
+        auto read_answer = [this, id = member.id, sent_us = host_.loop().now_us(),
+                            count_answer](const ServiceResult& result) {
+            read_clock(id, sent_us, result);
+            count_answer();
+        };
+        ++*unanswered;
+        client->send(std::move(request), lifetime_.guard(std::move(read_answer)));
+    }
+    count_answer();
+}
+
+void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
+                                  const ServiceResult& result) {
+    if (!result.ok() || result.response.status != 200) return;
+    const auto answer = try_parse_json(result.response.body);
+    if (!answer.is_object()) return;
+    const std::int64_t error_us = (host_.loop().now_us() - sent_us) / 2;
+    const std::int64_t then_us = host_.wall_clock_us() - error_us;
+    house_.clock().saw_clock(node, answer.value("wall_clock_us", std::int64_t{0}) - then_us,
+                             error_us);
+    if (!house_.clock().is_running() && answer.contains("log_time_us")) {
+        house_.clock().follow(answer.value("log_time_us", std::int64_t{0}));
+    }
+    rules_.note_agreed(answer.value("agreed_rules_version", std::uint8_t{0}));
+    if (node_.leads()) {
+        rules_.note_answer(
+            node, answer.value("rules_version", auction::Command::oldest_rules_in_cluster));
+    }
+    compare_rules();
+    compare_access(answer);
+}
+
+// Commands use new rules only when every node knows them.
+void ClusterAgreement::compare_rules() {
+    if (!node_.leads() && !node_.is_alone()) return house_.set_common_rules(rules_.agreed());
+    std::vector<LogNode::Id> others;
+    for (const auto& member : node_.members()) {
+        if (member.id != node_.id()) others.push_back(member.id);
+    }
+    const std::uint8_t common = rules_.common_with(others);
+    rules_.note_agreed(common);
+    house_.set_common_rules(common);
+}
+
+bool ClusterAgreement::waits_for_time() const {
+    return !house_.clock().is_running() && !has_asked_others_ && !node_.is_alone();
+}
+
+bool ClusterAgreement::waits_for_others() const {
+    return node_.leads() && !has_asked_others_ &&
+           (waits_for_time() || house_.rules_version() < auction::Command::current_rules_version);
+}
+
+Response ClusterAgreement::clock(const JSONRequest& request) {
+    require_from_service(request);
+    LogClock& time = house_.clock();
+    if (!node_.leads() && !request.object().value("log_time_is_guess", false)) {
+        time.follow(request.object().value("log_time_us", std::int64_t{0}));
+    }
+    rules_.note_agreed(request.object().value("agreed_rules_version", std::uint8_t{0}));
+    compare_rules();
+    compare_access(request.object());
+    nlohmann::json answer{{"wall_clock_us", host_.wall_clock_us()},
+                          {"rules_version", auction::Command::current_rules_version},
+                          {"agreed_rules_version", rules_.agreed()},
+                          {"requires_accounts", requires_accounts()}};
+    if (time.is_running()) answer["log_time_us"] = time.now_us();
+    return JSONResponse(200, answer);
+}
+
+bool ClusterAgreement::requires_accounts() const {
+    return auctions_.mode() == AccessMode::accounts;
+}
+
+// Any node can become the leader, which decides who can bid. So one that was started without the
+// ACCESS or PUBLIC_URL of the others must not open the auctions to everybody.
+void ClusterAgreement::compare_access(const nlohmann::json& other_node) {
+    if (requires_accounts() || !other_node.value("requires_accounts", false)) return;
+    auctions_.set_mode(AccessMode::accounts);
+    service_logger("auction_service")
+        ->warn(
+            "only people with an account can bid, because another machine of the cluster has "
+            "this setting; start this one with the same ACCESS and PUBLIC_URL");
+}
+
+// New lots get the mark in their create.
+void ClusterAgreement::require_accounts_for_open_lots() {
+    if (has_marked_lots_ || !requires_accounts() || !house_.is_caught_up_owner() ||
+        house_.rules_version() < auction::Command::rules_with_people) {
+        return;
+    }
+    const auto& auctions = house_.live().book().auctions();
+    has_marked_lots_ = std::all_of(auctions.begin(), auctions.end(), [](const auto& lot) {
+        return lot->needs_account || is_over(lot->status);
+    });
+    if (has_marked_lots_) return;
+    // After a failure the next call tries again.
+    const auto report = [](auction::SubmitError, const auction::Outcome* outcome) {
+        if (outcome == nullptr) return;
+        service_logger("auction_service")->info("all open lots need an account from now on");
+    };
+    house_.submit({.action = auction::RequireAccounts()}, report);
+}
+
+}  // namespace gavel

@@ -1,0 +1,70 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <nlohmann/json_fwd.hpp>
+
+#include "common/host/host.h"
+#include "common/http/client/service_client.h"
+#include "common/http/json_request_handler.h"
+#include "common/log/log_node.h"
+#include "common/runtime/lifetime.h"
+#include "services/node/common_rules.h"
+
+namespace gavel {
+
+namespace auction {
+class AuctionHandler;
+class AuctionHouse;
+}  // namespace auction
+
+// Any node can become the leader, so the nodes must agree on three things that a leader decides
+// before a command is in the log: the time, the format of new commands, and ACCESS. The leader
+// sends its values to each node in `POST /clock`, once a second, and reads theirs in the response.
+//
+// Loop thread only. Borrows its parts.
+class ClusterAgreement : public JSONRequestHandler {
+  public:
+    struct Parts {
+        LogNode& node;
+        auction::AuctionHouse& house;
+        auction::AuctionHandler& auctions;
+        // The format that all nodes knew when the log began; 0 if it is unknown.
+        std::uint8_t founders_version;
+        bool begins_alone;
+        // Called when waits_for_others() may have become false.
+        std::function<void()> on_settled;
+    };
+    explicit ClusterAgreement(const Parts& parts);
+    ~ClusterAgreement() override;
+
+    // Starts a round of messages if this node leads, and else ends the rounds. Call it after each
+    // change of the leader.
+    void exchange();
+    // This node has heard no leader since its start, so it has only its wall clock. If that is
+    // ahead, auctions would end early. As the leader it asks the others first.
+    bool waits_for_time() const;
+    // This node has just begun to lead, and the others may know the time or allow a newer format.
+    bool waits_for_others() const;
+
+  private:
+    Response clock(const JSONRequest& request);
+    void read_clock(LogNode::Id node, std::int64_t sent_us, const ServiceResult& result);
+    void compare_rules();
+    bool requires_accounts() const;
+    void compare_access(const nlohmann::json& other_node);
+    void require_accounts_for_open_lots();
+
+    Host& host_;
+    LogNode& node_;
+    auction::AuctionHouse& house_;
+    auction::AuctionHandler& auctions_;
+    const std::function<void()> on_settled_;
+    CommonRules rules_;
+    TimerId clock_timer_;
+    bool has_asked_others_ = false;  // as the leader; each node has answered or failed to
+    bool has_marked_lots_ = false;   // as the leader; see RequireAccounts
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel

@@ -1,0 +1,160 @@
+#include "services/node/node_gate.h"
+
+#include <memory>
+#include <stdexcept>
+#include <utility>
+
+#include "common/http/client/cluster_service_client.h"
+#include "common/http/client/forwarding.h"
+#include "services/auction/house/auction_house.h"
+
+namespace gavel {
+namespace {
+
+constexpr std::size_t max_waiting_for_others = 1'000;
+constexpr const char* forwarded_header = "Gavel-Forwarded";
+constexpr const char* no_leader_message = "no leader is known at the moment, try again";
+
+// A newer book may have the credential, the right or the record.
+bool may_be_outdated(const Response& refusal) {
+    return refusal.status == 401 || refusal.status == 403 || refusal.status == 404;
+}
+
+}  // namespace
+
+void NodeGate::pass(const JSONRequest& request, const Responder& respond,
+                    const Router::Route& route) {
+    if (route.policy.node != AnsweredBy::receiver && !house_.is_current()) {
+        return respond(JSONResponse::unavailable(house_.not_ready_because()));
+    }
+    switch (route.policy.node) {
+        case AnsweredBy::receiver: return route.answer(request, respond);
+        case AnsweredBy::any_node:
+        case AnsweredBy::node_with_leader: return read(request, respond, route);
+        case AnsweredBy::leader:
+        case AnsweredBy::confirmed_leader: return answer_at_leader(request, respond, route);
+        case AnsweredBy::equipped_machine: throw std::logic_error("nodes have equal equipment");
+    }
+}
+
+void NodeGate::release_waiting() {
+    for (const Waiting& one : std::exchange(waiting_for_others_, {})) {
+        try {
+            pass(one.request, one.respond, *one.route);
+        } catch (const HTTPError& error) {
+            one.respond(JSONResponse::error(error));
+        }
+    }
+}
+
+void NodeGate::answer_here(const JSONRequest& request, const Responder& respond,
+                           const Router::Route& route) const {
+    if (node_.is_alone()) return route.answer(request, respond);
+    route.answer(request, with_leader_header(respond));
+}
+
+std::string NodeGate::leader() const {
+    return node_.leads() ? "self" : node_.url(node_.owner());
+}
+
+Responder NodeGate::with_leader_header(const Responder& respond) const {
+    if (node_.is_alone()) return respond;
+    auto add_leader = lifetime_.guard([this](Response& response) {
+        const std::string name = leader();
+        if (!name.empty()) response.headers.set(leader_header, name);
+    });
+    return Responder([add_leader = std::move(add_leader), respond](Response response) mutable {
+        add_leader(response);
+        respond(std::move(response));
+    });
+}
+
+void NodeGate::refuse_without_leader(const Responder& respond) const {
+    with_leader_header(respond)(JSONResponse::unavailable(no_leader_message));
+}
+
+void NodeGate::answer_at_leader(const JSONRequest& request, const Responder& respond,
+                                const Router::Route& route) {
+    if (agreement_.waits_for_others()) {
+        if (waiting_for_others_.size() < max_waiting_for_others) {
+            waiting_for_others_.push_back({request, respond, &route});
+        } else {
+            respond(JSONResponse::unavailable("too many requests are waiting, try again"));
+        }
+        return;
+    }
+    // A single machine without a leader has a full disk or has just started; the answer says so.
+    if (node_.is_alone()) return answer_here(request, respond, route);
+    if (node_.leads()) return answer_as_leader(request, respond, route);
+    ServiceClient* const client = node_.client(node_.owner());
+    // A request is forwarded only once, even if the other node was wrong about the leader.
+    if (client == nullptr || request.header(forwarded_header)) {
+        return refuse_without_leader(respond);
+    }
+    auto outgoing = relayed(request);
+    outgoing.headers.set(forwarded_header, std::to_string(node_.id()));
+    if (!request.is_from_service()) outgoing.headers.set(from_client_header, "1");
+    if (route.policy.is_idempotent) outgoing.idempotent = true;
+    pass_on(*client, "leader", std::move(outgoing), with_leader_header(respond));
+}
+
+// A leader that was cut off does not know yet that another one has taken over.
+void NodeGate::answer_as_leader(const JSONRequest& request, const Responder& respond,
+                                const Router::Route& route) {
+    if (route.policy.node == AnsweredBy::confirmed_leader ||
+        request.query("level") == "linearizable") {
+        return when_confirmed(respond, [this, request, respond, &route] {
+            if (node_.leads()) return answer_here(request, respond, route);
+            refuse_without_leader(respond);
+        });
+    }
+    auto hold = lifetime_.guard([this, respond, epoch = node_.log()->epoch()](Response refusal) {
+        const auto send = [this, respond, epoch,
+                           held = std::make_shared<Response>(std::move(refusal))] {
+            if (node_.leads() && node_.log()->epoch() == epoch) return respond(std::move(*held));
+            refuse_without_leader(respond);
+        };
+        // The refusal may come while the log is being applied.
+        house_.scheduler().post(
+            lifetime_.guard([this, respond, send] { when_confirmed(respond, send); }));
+    });
+    const Responder checked([respond, hold = std::move(hold)](Response answer) mutable {
+        if (may_be_outdated(answer)) return hold(std::move(answer));
+        respond(std::move(answer));
+    });
+    answer_here(request, checked, route);
+}
+
+void NodeGate::when_confirmed(const Responder& respond, std::function<void()> then) const {
+    node_.log()->confirm(lifetime_.guard([this, respond, then = std::move(then)](bool is_so) {
+        if (is_so) return then();
+        with_leader_header(respond)(
+            JSONResponse::unavailable("no majority confirmed the read in time, try again"));
+    }));
+}
+
+void NodeGate::read(const JSONRequest& request, const Responder& respond,
+                    const Router::Route& route) {
+    if (route.policy.node == AnsweredBy::node_with_leader && !node_.is_alone() &&
+        leader().empty()) {
+        respond(JSONResponse::unavailable(no_leader_message));
+        return;
+    }
+    const auto level = request.query("level").value_or("none");
+    if (level != "none" && level != "linearizable") {
+        respond(JSONResponse::error(400, "level must be none or linearizable"));
+        return;
+    }
+    // A node that lacks the reader's write catches up as for a linearizable read.
+    const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);
+    const bool is_behind = house_.live().book().last_index() < min_index;
+    const bool has_all_writes = node_.is_alone() && house_.is_caught_up_owner();
+    if (has_all_writes || (level == "none" && !is_behind)) {
+        answer_here(request, respond, route);
+        return;
+    }
+    when_confirmed(respond,
+                   [this, request, respond, &route] { answer_here(request, respond, route); });
+}
+
+}  // namespace gavel

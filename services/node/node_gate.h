@@ -1,0 +1,61 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "common/http/routing/router.h"
+#include "common/log/log_node.h"
+#include "common/runtime/lifetime.h"
+#include "services/node/cluster_agreement.h"
+
+namespace gavel {
+
+// Set on a forwarded request that did not come from a service. The leader must not mistake it for
+// one, although the forwarding node adds the cluster's secret.
+inline constexpr const char* from_client_header = "Gavel-From-Client";
+
+// Enforces the AnsweredBy of a route: answers a request at this node, forwards it to the leader, or
+// holds it until a majority has confirmed this node's state. With several nodes, responses name the
+// leader in `Gavel-Leader`.
+//
+// Loop thread only. Borrows its parts and the routes.
+class NodeGate {
+  public:
+    NodeGate(LogNode& node, auction::AuctionHouse& house, const ClusterAgreement& agreement)
+        : node_(node), house_(house), agreement_(agreement) {}
+
+    // Throws HTTPError for a malformed request.
+    void pass(const JSONRequest& request, const Responder& respond, const Router::Route& route);
+    // Passes the requests again that wait for ClusterAgreement.
+    void release_waiting();
+    // "self", the leader's URL, or "" if there is no known leader.
+    std::string leader() const;
+
+  private:
+    struct Waiting {
+        JSONRequest request;
+        Responder respond;
+        const Router::Route* route;
+    };
+
+    void read(const JSONRequest& request, const Responder& respond, const Router::Route& route);
+    void answer_at_leader(const JSONRequest& request, const Responder& respond,
+                          const Router::Route& route);
+    void answer_as_leader(const JSONRequest& request, const Responder& respond,
+                          const Router::Route& route);
+    void answer_here(const JSONRequest& request, const Responder& respond,
+                     const Router::Route& route) const;
+    // Calls `then` when this node has applied all acknowledged writes, or else responds with 503.
+    void when_confirmed(const Responder& respond, std::function<void()> then) const;
+    Responder with_leader_header(const Responder& respond) const;
+    void refuse_without_leader(const Responder& respond) const;
+
+    LogNode& node_;
+    auction::AuctionHouse& house_;
+    const ClusterAgreement& agreement_;
+    std::vector<Waiting> waiting_for_others_;
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel
