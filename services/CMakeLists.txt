@@ -5,10 +5,13 @@ gavel_library(gavel_auction_rules NORMAL FOLDER auction/rules LINKS gavel_base)
 block()
   set(sources_in_a_unit 7)  # the book changes often, and its sources are the slowest to compile
   gavel_compile_alone(auction/book/format/record.cpp)
-  gavel_library(gavel_auction_book NORMAL FOLDER auction/book auction/book/format auction/book/ledger
+  gavel_library(gavel_auction_book NORMAL
+    FOLDER auction/book auction/book/decisions auction/book/format auction/book/keys
+           auction/book/ledger auction/book/tables
     LINKS gavel_auction_rules gavel_contract)
 endblock()
-gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_auction_book)
+gavel_library(gavel_auction_json NORMAL FOLDER auction/json LINKS gavel_auction_book)
+gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_auction_json)
 gavel_library(gavel_auction_house NORMAL FOLDER auction/house
   LINKS gavel_auction_proofs gavel_log)
 gavel_library(gavel_auction_attachments LIGHT FOLDER auction/attachments LINKS gavel_auction_house)

@@ -8,7 +8,7 @@
 
 #include "common/http/headers.h"
 #include "common/http/response.h"
-#include "services/auction/book/create_input.h"
+#include "services/auction/json/create_input.h"
 
 namespace gavel::compatibility {
 namespace {

@@ -35,7 +35,7 @@ namespace gavel::gateway {
 //   the gateway adds a header `Gavel-Write-Number: GATEWAY-NUMBER-LOWEST`, if the auction service
 //   is a cluster or the write goes to a coordinator. LOWEST is the lowest number that still waits
 //   for its answer; the auction service forgets the outcomes below it
-//   (services/auction/book/idempotency_table.h).
+//   (services/auction/book/keys/idempotency_table.h).
 //
 // The highest log index among the answers is kept, so that reads can include all earlier writes.
 // Loop thread only; borrows the clients and the view.

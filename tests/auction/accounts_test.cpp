@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "services/auction/book/account_table.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/tables/account_table.h"
 #include "services/auction/proofs/proof.h"
 #include "services/auction/proofs/proof_check.h"
 #include "services/contract/limits.h"

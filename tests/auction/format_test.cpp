@@ -5,9 +5,9 @@
 #include <string>
 
 #include "common/base/json.h"
-#include "services/auction/book/create_input.h"
 #include "services/auction/book/format/codec.h"
 #include "services/auction/house/live_book.h"
+#include "services/auction/json/create_input.h"
 #include "services/auction/proofs/proof.h"
 #include "services/auction/proofs/proof_check.h"
 #include "tests/auction/ruled_commands.h"

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "services/auction/book/idempotency_table.h"
+#include "services/auction/book/keys/idempotency_table.h"
 #include "services/contract/limits.h"
 #include "tests/auction/commands.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/http/client/forwarding.h"
-#include "services/auction/book/key_table.h"
+#include "services/auction/book/keys/key_table.h"
 #include "services/auction/house/archive.h"
 #include "tests/auction/commands.h"
 #include "tests/auction/service.h"

@@ -1,8 +1,8 @@
 #include <doctest/doctest.h>
 
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/public_auction.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/json/public_auction.h"
 #include "tests/auction/ruled_commands.h"
 
 namespace gavel::auction {

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "services/auction/api/settlements.h"
-#include "services/auction/book/public_auction.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/house/live_book.h"
+#include "services/auction/json/public_auction.h"
 #include "tests/auction/ruled_commands.h"
 
 // Lots after the end of their auctions: payment, collection, and offers to other bidders.

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "common/base/crypto.h"
-#include "services/auction/book/key_table.h"
+#include "services/auction/book/keys/key_table.h"
 #include "services/contract/bid_list.h"
 #include "tests/fuzz/require.h"
 

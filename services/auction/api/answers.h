@@ -9,7 +9,7 @@
 #include "common/runtime/scheduler.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/public_clock.h"
-#include "services/auction/book/transaction_table.h"
+#include "services/auction/book/tables/transaction_table.h"
 #include "services/contract/auction_document.h"
 
 // HTTP answers. They follow from the outcome and the auction alone, so a repeated request gets the

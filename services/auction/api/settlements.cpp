@@ -7,10 +7,10 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
 #include "services/auction/book/journal.h"
-#include "services/auction/book/ledger/fees_json.h"
 #include "services/auction/book/ledger/positions.h"
-#include "services/auction/book/public_auction.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/json/fees_json.h"
+#include "services/auction/json/public_auction.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 

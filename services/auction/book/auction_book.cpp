@@ -5,7 +5,7 @@
 #include <type_traits>
 
 #include "common/base/mutant.h"
-#include "services/auction/book/outcomes.h"
+#include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {

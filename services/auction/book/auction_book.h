@@ -11,19 +11,19 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/book/account_table.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/format/snapshot_draft.h"
 #include "services/auction/book/heads.h"
-#include "services/auction/book/idempotency_table.h"
 #include "services/auction/book/journal.h"
-#include "services/auction/book/key_table.h"
-#include "services/auction/book/message_table.h"
+#include "services/auction/book/keys/idempotency_table.h"
+#include "services/auction/book/keys/key_table.h"
 #include "services/auction/book/public_clock.h"
-#include "services/auction/book/sale_table.h"
-#include "services/auction/book/settings_table.h"
-#include "services/auction/book/transaction_table.h"
+#include "services/auction/book/tables/account_table.h"
+#include "services/auction/book/tables/message_table.h"
+#include "services/auction/book/tables/sale_table.h"
+#include "services/auction/book/tables/settings_table.h"
+#include "services/auction/book/tables/transaction_table.h"
 #include "services/contract/event.h"
 
 namespace gavel::auction {

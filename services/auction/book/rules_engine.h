@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "services/auction/book/account_table.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/command.h"
+#include "services/auction/book/tables/account_table.h"
 #include "services/auction/rules/auction_result.h"
 
 namespace gavel::auction {

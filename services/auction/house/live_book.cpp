@@ -8,8 +8,8 @@
 #include "common/base/bytes.h"
 #include "common/base/crypto.h"
 #include "common/base/json_text.h"
-#include "services/auction/book/public_auction.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/json/public_auction.h"
 #include "services/contract/event.h"
 #include "services/contract/limits.h"
 

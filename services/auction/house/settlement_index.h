@@ -5,9 +5,9 @@
 #include <set>
 #include <string>
 
-#include "services/auction/book/account_table.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/tables/account_table.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {

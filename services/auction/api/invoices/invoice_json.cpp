@@ -4,9 +4,9 @@
 
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
-#include "services/auction/book/account_table.h"
-#include "services/auction/book/ledger/fees_json.h"
 #include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/tables/account_table.h"
+#include "services/auction/json/fees_json.h"
 #include "services/contract/input.h"
 #include "services/contract/person.h"
 

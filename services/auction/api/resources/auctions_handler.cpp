@@ -8,8 +8,8 @@
 #include "services/auction/api/auction_list.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
-#include "services/auction/book/create_input.h"
-#include "services/auction/book/sale_input.h"
+#include "services/auction/json/create_input.h"
+#include "services/auction/json/sale_input.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {

@@ -11,7 +11,7 @@
 #include "services/auction/api/invoices/payment_codes.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
-#include "services/auction/book/ledger/fees_json.h"
+#include "services/auction/json/fees_json.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {

@@ -4,9 +4,9 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/book/input_fields.h"
-#include "services/auction/book/ledger/fees_json.h"
-#include "services/auction/book/sale_input.h"
+#include "services/auction/json/fees_json.h"
+#include "services/auction/json/input_fields.h"
+#include "services/auction/json/sale_input.h"
 
 namespace gavel::auction {
 namespace {

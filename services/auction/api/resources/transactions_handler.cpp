@@ -3,7 +3,7 @@
 #include "common/base/json.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/book/create_input.h"
+#include "services/auction/json/create_input.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {

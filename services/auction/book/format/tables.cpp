@@ -1,7 +1,7 @@
 #include "common/base/mutant.h"
-#include "services/auction/book/account_table.h"
 #include "services/auction/book/format/encoding.h"
-#include "services/auction/book/transaction_table.h"
+#include "services/auction/book/tables/account_table.h"
+#include "services/auction/book/tables/transaction_table.h"
 
 // The tables of the book in snapshots (snapshot.cpp).
 namespace gavel::auction {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "common/base/mutant.h"
-#include "services/auction/book/account_table.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/tables/account_table.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {

@@ -11,7 +11,7 @@
 
 #include "services/auction/book/command.h"
 #include "services/auction/book/format/codec.h"
-#include "services/auction/book/key_index.h"
+#include "services/auction/book/keys/key_index.h"
 
 namespace gavel::auction {
 

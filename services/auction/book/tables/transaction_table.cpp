@@ -1,4 +1,4 @@
-#include "services/auction/book/transaction_table.h"
+#include "services/auction/book/tables/transaction_table.h"
 
 #include <algorithm>
 #include <cassert>

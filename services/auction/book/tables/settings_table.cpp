@@ -1,4 +1,4 @@
-#include "services/auction/book/settings_table.h"
+#include "services/auction/book/tables/settings_table.h"
 
 #include <algorithm>
 #include <iterator>

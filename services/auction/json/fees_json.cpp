@@ -1,4 +1,4 @@
-#include "services/auction/book/ledger/fees_json.h"
+#include "services/auction/json/fees_json.h"
 
 #include <algorithm>
 #include <cmath>

@@ -11,8 +11,8 @@
 
 #include "common/base/crypto.h"
 #include "services/auction/book/command.h"
-#include "services/auction/book/commitments.h"
 #include "services/auction/book/format/codec.h"
+#include "services/auction/book/tables/commitments.h"
 #include "services/contract/account.h"
 
 namespace gavel::auction {

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/outcomes.h"
+#include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/rules_engine.h"
 
 // The part of AuctionBook that corrects slips (rules/correction.h). No refusal depends on a secret

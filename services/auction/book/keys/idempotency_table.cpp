@@ -1,4 +1,4 @@
-#include "services/auction/book/idempotency_table.h"
+#include "services/auction/book/keys/idempotency_table.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "services/auction/book/account_table.h"
+#include "services/auction/book/tables/account_table.h"
 
 #include <algorithm>
 #include <cassert>

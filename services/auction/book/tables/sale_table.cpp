@@ -1,4 +1,4 @@
-#include "services/auction/book/sale_table.h"
+#include "services/auction/book/tables/sale_table.h"
 
 #include <algorithm>
 #include <array>

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/base/currency.h"
-#include "services/auction/book/input_fields.h"
+#include "services/auction/json/input_fields.h"
 #include "services/auction/rules/invoice_sums.h"
 
 // Fees, percentages and sums in requests and responses. The functions `read_…` throw HTTPError 400,

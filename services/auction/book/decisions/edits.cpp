@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/outcomes.h"
+#include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/rules/catalogue.h"
 

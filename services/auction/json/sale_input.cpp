@@ -1,12 +1,12 @@
-#include "services/auction/book/sale_input.h"
+#include "services/auction/json/sale_input.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "common/base/json.h"
-#include "services/auction/book/create_input.h"
-#include "services/auction/book/input_fields.h"
-#include "services/auction/book/ledger/fees_json.h"
+#include "services/auction/json/create_input.h"
+#include "services/auction/json/fees_json.h"
+#include "services/auction/json/input_fields.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {

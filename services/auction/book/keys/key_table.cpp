@@ -1,4 +1,4 @@
-#include "services/auction/book/key_table.h"
+#include "services/auction/book/keys/key_table.h"
 
 #include <cstring>
 #include <utility>

@@ -1,11 +1,11 @@
-#include "services/auction/book/public_auction.h"
+#include "services/auction/json/public_auction.h"
 
 #include <utility>
 #include <vector>
 
 #include "common/base/json_writer.h"
-#include "services/auction/book/ledger/fees_json.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/json/fees_json.h"
 #include "services/auction/rules/buy_now.h"
 
 namespace gavel::auction {

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/outcomes.h"
+#include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/rules/catalogue.h"
 
 // The part of AuctionBook that runs sales. A lot has all that its bids depend on, except for the

@@ -1,4 +1,4 @@
-#include "services/auction/book/key_index.h"
+#include "services/auction/book/keys/key_index.h"
 
 #include <algorithm>
 #include <cstring>
