@@ -22,6 +22,9 @@ Allowed includes:
     tests/support/    common, services/contract, tests/support
     other tests       everything
 
+A folder of services/auction includes no later one of AUCTION_LAYERS, and the rules and the book
+include nothing of HTTP.
+
 A file of consensus/NAME is a driver file when it lies in a folder `driver` or when its name has one
 of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIBRARY_HOMES.
 """
@@ -49,6 +52,7 @@ TEXT_NAMES = {"Dockerfile", ".clang-format", ".clang-tidy", ".dockerignore", ".g
 MAX_LINE_CHARACTERS = 100
 PAGE_SUFFIXES = {".css", ".html", ".js"}  # of the dashboard
 DRIVER_WORDS = {"client", "driver", "handler", "service", "storage", "store", "transport"}
+AUCTION_LAYERS = ("rules", "book", "json", "proofs", "house", "attachments", "api")
 
 # A library's headers, and the only folders that may include them.
 LIBRARY_HOMES = (
@@ -192,6 +196,16 @@ def allowed_folders(path: str) -> tuple[str, ...]:
     return tuple(folder + "/" for folder in OUR_FOLDERS)
 
 
+def higher_layers(path: str) -> tuple[str, ...]:
+    """The folders that a file of the auction service must not include from."""
+    folders = tuple(f"services/auction/{layer}/" for layer in AUCTION_LAYERS)
+    for place, folder in enumerate(folders):
+        if path.startswith(folder):
+            http = ("common/http/",) if place < AUCTION_LAYERS.index("json") else ()
+            return folders[place + 1:] + http
+    return ()
+
+
 def include_law(path: str, text: str) -> Iterator[Offence]:
     if not is_cpp(path) or Path(path).parts[0] not in OUR_FOLDERS:
         return
@@ -204,6 +218,8 @@ def include_law(path: str, text: str) -> Iterator[Offence]:
             yield Offence(path, line, f"<{name}>: our own files stand in quotes")
         elif ours and (".." in name.split("/") or not name.startswith(allowed)):
             yield Offence(path, line, f"{path} must not include {name}")
+        elif name.startswith(higher_layers(path)):
+            yield Offence(path, line, f"{name} is in a layer above {path}")
         elif not ours and is_consensus_core(path) and name not in STANDARD_HEADERS | {"libdeflate.h"}:
             yield Offence(path, line, f"a consensus core includes the standard library, not {name}")
 
@@ -437,6 +453,11 @@ class TheRules(unittest.TestCase):
             ("services/auction/x.h", '"services/auction/../history/y.h"', False),
             ("services/auction/x.h", '"frontend/y.h"', False),
             ("services/auction/x.h", '"consensus/raft/y.h"', False),
+            ("services/auction/json/x.h", '"services/auction/book/y.h"', True),
+            ("services/auction/json/x.h", '"common/http/y.h"', True),
+            ("services/auction/json/x.h", '"services/auction/house/y.h"', False),
+            ("services/auction/book/ledger/x.h", '"services/auction/json/y.h"', False),
+            ("services/auction/book/x.h", '"common/http/y.h"', False),
             ("services/backup/x.cpp", '"consensus/raft/y.h"', True),
             ("services/backup/x.cpp", '"services/node/y.h"', False),
             ("services/node/x.cpp", '"services/backup/y.h"', True),

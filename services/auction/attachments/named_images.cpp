@@ -5,6 +5,8 @@
 #include <type_traits>
 #include <variant>
 
+#include "services/auction/json/house_profile.h"
+
 namespace gavel::auction {
 namespace {
 

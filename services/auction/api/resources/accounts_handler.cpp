@@ -12,6 +12,7 @@
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/bound_accounts.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

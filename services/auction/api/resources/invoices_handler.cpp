@@ -12,6 +12,7 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/json/fees_json.h"
+#include "services/auction/json/house_profile.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {

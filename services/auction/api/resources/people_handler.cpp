@@ -8,6 +8,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
+#include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 #include "services/contract/person.h"

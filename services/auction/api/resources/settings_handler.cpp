@@ -5,6 +5,7 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {

@@ -1,16 +1,6 @@
 #include "services/auction/book/tables/settings_table.h"
 
-#include <algorithm>
-#include <iterator>
-#include <nlohmann/json.hpp>
-
-#include "common/base/crypto.h"
-#include "common/base/currency.h"
-#include "common/base/json.h"
 #include "common/base/text.h"
-#include "common/http/json_request.h"
-#include "services/contract/input.h"
-#include "services/contract/person.h"
 
 namespace gavel::auction {
 
@@ -44,121 +34,6 @@ void SettingsTable::read_own_settings() {
         number(archive_setting, limits::max_archive_days, limits::archive_after_days) * us_per_day;
     constexpr auto most_keys = static_cast<std::int64_t>(limits::key_batch_keys);
     key_batch_ = static_cast<std::size_t>(number(key_batch_setting, most_keys, most_keys));
-}
-
-// ---- The profile of the house ------------------------------------------------------------------
-
-namespace {
-
-bool is_colour(const std::string& text) {
-    return text.size() == 7 && text.front() == '#' &&
-           text.find_first_not_of("0123456789abcdefABCDEF", 1) == std::string::npos;
-}
-
-bool is_payment_link(const std::string& text) {
-    const auto is_visible = [](char c) { return c > ' ' && c < 127; };
-    return text.starts_with("https://") && text.size() <= limits::max_address_bytes &&
-           std::all_of(text.begin(), text.end(), is_visible);
-}
-
-// ISO 13616: with its first four characters at the end, and letters as numbers, it is 1 modulo 97.
-bool is_iban(const std::string& text) {
-    constexpr std::string_view signs = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    if (text.size() < 15 || text.size() > 34 || text.front() < 'A') return false;
-    std::size_t rest = 0;
-    for (const char c : text.substr(4) + text.substr(0, 4)) {
-        const std::size_t value = signs.find(c);
-        if (value == std::string_view::npos) return false;
-        rest = (rest * (value < 10 ? 10 : 100) + value) % 97;
-    }
-    return rest == 1;
-}
-
-struct TextField {
-    const char* name;
-    std::size_t max_bytes;
-};
-constexpr TextField text_fields[] = {{"name", limits::max_house_name_bytes},
-                                     {"terms", limits::max_house_text_bytes},
-                                     {"payment", limits::max_house_text_bytes},
-                                     {"opening_hours", limits::max_house_text_bytes}};
-
-// A field that is null or a text with a certain form.
-struct FormattedField {
-    const char* name;
-    bool (*is_valid)(const std::string& text);
-    const char* form;
-};
-const FormattedField formatted_fields[] = {
-    {"currency", [](const std::string& text) { return find_currency(text).has_value(); },
-     "a code of ISO 4217, like EUR"},
-    {"logo", [](const std::string& text) { return digest_from_hex(text).has_value(); },
-     "the hash of an image"},
-    {"accent", is_colour, "a colour, like #1a2b3c"}};
-// These are left out unless they are set, so that nodes of release 0.2 accept the profile.
-const FormattedField optional_fields[] = {
-    {"time_zone", [](const std::string& text) { return !text.empty(); },
-     "a time zone, like Europe/Berlin"},
-    {"language", [](const std::string& text) { return is_mail_language(text); }, "en or de"},
-    {"bidder_names", [](const std::string& text) { return text == "shown" || text == "hidden"; },
-     "shown or hidden"},
-    {"staff_sign_in", [](const std::string& text) { return text == "any" || text == "passkey"; },
-     "any or passkey"},
-    {"address", [](const std::string& text) { return text.size() <= limits::max_address_bytes; },
-     "a text of at most 500 bytes"},
-    {"tax_number",
-     [](const std::string& text) { return text.size() <= limits::max_house_name_bytes; },
-     "a text of at most 200 bytes"},
-    {"payment_link", is_payment_link, "an https:// URL of at most 500 bytes without blanks"},
-    {"iban", is_iban, "an IBAN with its check digits, in capitals and without blanks"}};
-
-}  // namespace
-
-std::string read_profile(const nlohmann::json& object) {
-    nlohmann::ordered_json profile;
-    for (const auto& [name, max_bytes] : text_fields) {
-        const auto& value = profile[name] = object.value(name, nlohmann::json(""));
-        if (!value.is_string()) throw bad_request(std::string(name) + " must be text");
-        if (value.get_ref<const std::string&>().size() > max_bytes) {
-            throw bad_request(std::string(name) + " is longer than " + std::to_string(max_bytes) +
-                              " bytes");
-        }
-    }
-    for (const auto& [name, is_valid, form] : formatted_fields) {
-        const auto& value = profile[name] = object.value(name, nlohmann::json());
-        const bool is_allowed =
-            value.is_null() || (value.is_string() && is_valid(value.get<std::string>()));
-        if (!is_allowed) throw bad_request(std::string(name) + " must be null, or " + form);
-    }
-    for (const auto& [name, value] : object.items()) {
-        if (profile.contains(name)) continue;
-        const auto* const field =
-            std::find_if(std::begin(optional_fields), std::end(optional_fields),
-                         [&wanted = name](const auto& one) { return wanted == one.name; });
-        if (field == std::end(optional_fields)) throw bad_request("a house has no " + name);
-        if (value.is_null()) continue;
-        if (!value.is_string() || !field->is_valid(value.get<std::string>())) {
-            throw bad_request(name + " must be null, or " + field->form);
-        }
-        profile[name] = value;
-    }
-    std::string text = json_text(profile);
-    if (text.size() > limits::max_setting_value_bytes) {
-        throw bad_request("the texts of a house have at most " +
-                          std::to_string(limits::max_setting_value_bytes) + " bytes together");
-    }
-    return text;
-}
-
-std::string profile_in(const SettingsTable& settings) {
-    const auto found = settings.all().find(profile_setting);
-    return found == settings.all().end() ? read_profile(nlohmann::json::object())
-                                         : found->second.value;
-}
-
-std::string profile_field(const SettingsTable& settings, const char* name) {
-    const auto profile = try_parse_json(profile_in(settings));
-    return profile.is_object() ? text_member(profile, name) : "";
 }
 
 }  // namespace gavel::auction

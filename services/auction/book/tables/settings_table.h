@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <map>
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <type_traits>
 
@@ -62,15 +61,5 @@ class SettingsTable {
 // `terms`, `payment` and `opening_hours`, and perhaps `time_zone`, `language`, `bidder_names` and
 // `staff_sign_in`. It is a setting in the log (SettingsTable).
 inline constexpr const char* profile_setting = "house";
-
-// The whole profile that a request describes. An absent `currency`, `logo` or `accent` is null, and
-// any other absent field "". Throws HTTPError 400 for an invalid or unknown field, and for more
-// text than a setting can have.
-std::string read_profile(const nlohmann::json& object);
-
-// The profile in force.
-std::string profile_in(const SettingsTable& settings);
-// One of its fields; "" if that is not set.
-std::string profile_field(const SettingsTable& settings, const char* name);
 
 }  // namespace gavel::auction
