@@ -34,7 +34,7 @@ TEST_CASE("all open auctions that have an end are extended, once for each key") 
     const Applied extended = b.apply(with_key(extend(600), "k"));
     CHECK(event_names(extended) == "extended extended");
     CHECK(extended.outcome.code == OutcomeCode::accepted);
-    CHECK(extended.outcome.bid_count == 2);
+    CHECK(extended.outcome.affected == 2);
     CHECK(b.apply(with_key(extend(600), "k")).outcome == extended.outcome);
     CHECK(end_of(b, one) == start_us + 11 * one_minute_us);
     CHECK(end_of(b, other) == start_us + 12 * one_minute_us);

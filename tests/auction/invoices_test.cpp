@@ -129,8 +129,8 @@ TEST_CASE("invoices: a lot has its own tax rate, and an exempt buyer pays none")
 TEST_CASE("invoices: the house's numbers have no gaps, across sales and rehearsals") {
     Evening e;
     e.sell("bob", 1'000);
-    CHECK(e.apply(e.issue()).outcome.bid_count == 2);
-    CHECK(e.apply(e.issue()).outcome.bid_count == 0);
+    CHECK(e.apply(e.issue()).outcome.affected == 2);
+    CHECK(e.apply(e.issue()).outcome.affected == 0);
     CHECK(e.party("bob").documents.at(0).number == 2);
     e.begin(true);
     e.done(e.issue());

@@ -78,7 +78,7 @@ struct SaleBook : TimedBook {
     AuctionId done(Command command) {
         const Outcome outcome = apply(std::move(command)).outcome;
         REQUIRE(outcome.code == OutcomeCode::accepted);
-        return outcome.auction_id;
+        return outcome.sale_id != 0 ? outcome.sale_id : outcome.auction_id;
     }
     SaleId sale(SaleDetails details = evening()) {
         return done({.action = CreateSale{std::move(details)}});

@@ -28,7 +28,7 @@ class RandomSales {
             details.fees = house_fees();
             details.fees.hammer_tax = 7'125;
             if (below(3) == 0) details.closes_at_us = 0;
-            sales_.push_back(apply({.action = CreateSale{details}}).auction_id);
+            sales_.push_back(apply({.action = CreateSale{details}}).sale_id);
             add_lot(sales_.back());
         }
     }

@@ -70,7 +70,7 @@ TEST_CASE("marks are acts of each auction's journal, and all auctions are marked
     CHECK(b.at(one).settlement == nullptr);
 
     const auto both = b.apply(paid({one, two}));
-    CHECK(both.outcome.bid_count == 2);
+    CHECK(both.outcome.affected == 2);
     CHECK(event_names(both) == "settled settled");
     CHECK(b.at(two).settlement->paid_us == b.now_us);
     CHECK(b.apply(paid({one, two})).events.empty());

@@ -90,7 +90,7 @@ class ScriptedSale {
     AuctionId must(Command command) {
         const Outcome outcome = book_.apply(std::move(command)).outcome;
         if (outcome.code != OutcomeCode::accepted) throw std::runtime_error("the book refuses");
-        return outcome.auction_id;
+        return outcome.sale_id != 0 ? outcome.sale_id : outcome.auction_id;
     }
 
     bool sell(const json& step) {

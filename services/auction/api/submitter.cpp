@@ -90,7 +90,7 @@ bool needs_current_book(const Caller& caller, const Action& action) {
 Render render_count(const char* name) {
     return [name](const Outcome& outcome) -> Response {
         if (outcome.code != OutcomeCode::accepted) return answer_for(outcome, nullptr, 200, true);
-        Response response = JSONResponse(200, {{name, outcome.bid_count}});
+        Response response = JSONResponse(200, {{name, outcome.affected}});
         response.headers.set("Gavel-Index", std::to_string(outcome.index));
         return response;
     };

@@ -149,9 +149,11 @@ std::optional<Outcome> AuctionBook::failed_condition(const Command& command) con
 std::optional<Outcome> AuctionBook::first_outcome(const Command& command) const {
     if (mutated("condition_before_key") && failed_condition(command)) return std::nullopt;
     if (auto known = transactions_.first_outcome(command)) return known;
-    if (command.idempotency) return first_outcome(*command.idempotency);
-    if (command.session) return sessions_.find(*command.session);
-    return std::nullopt;
+    std::optional<Outcome> stored;
+    if (command.idempotency) stored = first_outcome(*command.idempotency);
+    if (command.session) stored = sessions_.find(*command.session);
+    if (!stored) return std::nullopt;
+    return restored_outcome(*std::move(stored), command.action);
 }
 
 std::optional<Outcome> AuctionBook::first_outcome(const IdempotencyKey& key) const {
@@ -534,10 +536,10 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
         if (!settlement_of(auction).mark(mark.paid, mark.collected, time_us_)) continue;
         add_act(auction, MarkSettlement{{}, mark.paid, mark.collected});
         add_event(Event::Type::settled, auction);
-        ++outcome.bid_count;
+        ++outcome.affected;
     }
     for (const auto& [sale_id, ids] : in_sales) {
-        outcome.bid_count += mark_in_ledger(*sales_.find_mutable(sale_id), ids, mark, command);
+        outcome.affected += mark_in_ledger(*sales_.find_mutable(sale_id), ids, mark, command);
     }
     return outcome;
 }
@@ -872,7 +874,7 @@ Outcome AuctionBook::decide(const ExtendAuctions& extension, const Command&) {
         shift_clock(*auction, -extension.seconds * us_per_second - late_us);
         add_act(*auction, extension);
         add_end_event(*auction);
-        ++outcome.bid_count;
+        ++outcome.affected;
     }
     for (const auto& [id, sale] : sales_.all()) {
         if (sale.state != SaleState::open || sale.details.closes_at_us == 0) continue;

@@ -225,7 +225,7 @@ class AuctionBook {
     Outcome decide(const OnLedger auto& action, const Command& command) {
         Sale* const sale = sales_.find_mutable(action.sale_id);
         return {.code = sale == nullptr ? OutcomeCode::no_such_sale : bill(*sale, action, command),
-                .auction_id = action.sale_id};
+                .sale_id = action.sale_id};
     }
     template <class OnAccounts>
     requires requires(AccountTable& accounts, OnAccounts action) {

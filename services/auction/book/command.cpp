@@ -1,5 +1,8 @@
 #include "services/auction/book/command.h"
 
+#include <type_traits>
+#include <utility>
+
 #include "services/auction/book/action_traits.h"
 
 namespace gavel::auction {
@@ -33,6 +36,20 @@ AuctionId auction_of(const Action& action) {
         if constexpr (requires { known.auction_id; }) return known.auction_id;
         return 0;
     });
+}
+
+Outcome restored_outcome(Outcome stored, const Action& action) {
+    const auto is_on_sale = []<class T>(const T& known) {
+        if constexpr (requires { known.sale_id; }) return !std::is_same_v<T, CreateAuction>;
+        return std::is_same_v<T, CreateSale>;
+    };
+    if (stored.auction_id != 0 && std::visit(is_on_sale, action)) {
+        stored.sale_id = std::exchange(stored.auction_id, 0);
+    }
+    if (stored.auction_id == 0 && stored.bid_count != 0) {
+        stored.affected = std::exchange(stored.bid_count, 0);
+    }
+    return stored;
 }
 
 }  // namespace gavel::auction

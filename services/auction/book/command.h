@@ -495,6 +495,10 @@ struct Command {
 // The auction that the action names, or 0, which is no id.
 AuctionId auction_of(const Action& action);
 
+// The outcome that the action had, from one that was stored under its key. Stored outcomes have
+// `sale_id` and `affected` in the places of `auction_id` and `bid_count` (format/encoding.h).
+Outcome restored_outcome(Outcome stored, const Action& action);
+
 // These five functions are in format/record.cpp.
 
 // The first version that has this action, with all fields that it uses.

@@ -111,12 +111,96 @@ enum class OutcomeCode : std::uint8_t {
 };
 inline constexpr OutcomeCode last_outcome_code = OutcomeCode::key_on_disk;
 
-// True if a repeated key gets this outcome again. All others are temporary.
+enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
+
+// The switch has no default, so a new code does not compile until it is listed here.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic error "-Wswitch"
+constexpr Permanence permanence_of(OutcomeCode code) {
+    switch (code) {
+        case OutcomeCode::accepted:
+        case OutcomeCode::not_found:
+        case OutcomeCode::not_open:
+        case OutcomeCode::too_low:
+        case OutcomeCode::bulk:
+        case OutcomeCode::ignored:
+        case OutcomeCode::no_maximums:
+        case OutcomeCode::seller_bids:
+        case OutcomeCode::too_fine:
+        case OutcomeCode::not_for_sale:
+        case OutcomeCode::no_retractions:
+        case OutcomeCode::nothing_to_retract:
+        case OutcomeCode::too_late_to_retract:
+        case OutcomeCode::hard_end_before_end:
+        case OutcomeCode::over_limit:
+        case OutcomeCode::too_many_auctions:
+        case OutcomeCode::accounts_changed:
+        case OutcomeCode::link_used:
+        case OutcomeCode::ends_too_early:
+        case OutcomeCode::has_bids:
+        case OutcomeCode::breaks_rules:
+        case OutcomeCode::too_many_edits:
+        case OutcomeCode::edited:
+        case OutcomeCode::not_sold:
+        case OutcomeCode::settled:
+        case OutcomeCode::offered:
+        case OutcomeCode::not_next_bidder:
+        case OutcomeCode::no_lot_offer:
+        case OutcomeCode::estimates_reversed:
+        case OutcomeCode::no_such_sale:
+        case OutcomeCode::sale_state:
+        case OutcomeCode::sale_paused:
+        case OutcomeCode::sale_has_bids:
+        case OutcomeCode::sale_has_lots:
+        case OutcomeCode::sale_full:
+        case OutcomeCode::lot_number_taken:
+        case OutcomeCode::breaks_sale:
+        case OutcomeCode::terms_not_accepted:
+        case OutcomeCode::ends_too_late:
+        case OutcomeCode::no_journal:
+        case OutcomeCode::too_many_corrections:
+        case OutcomeCode::sealed:
+        case OutcomeCode::nothing_to_void:
+        case OutcomeCode::below_price:
+        case OutcomeCode::reserve_not_met:
+        case OutcomeCode::reserve_rises:
+        case OutcomeCode::not_own_entry:
+        case OutcomeCode::fees_rise:
+        case OutcomeCode::fee_too_fine:
+        case OutcomeCode::above_balance:
+        case OutcomeCode::above_paid:
+        case OutcomeCode::above_total:
+        case OutcomeCode::no_such_line:
+        case OutcomeCode::invoice_full:
+        case OutcomeCode::other_winner: return Permanence::lasting;
+
+        case OutcomeCode::key_reused:
+        case OutcomeCode::keys_full:
+        case OutcomeCode::session_expired:
+        case OutcomeCode::locked:
+        case OutcomeCode::in_transaction:
+        case OutcomeCode::prepared:
+        case OutcomeCode::aborted:
+        case OutcomeCode::not_prepared:
+        case OutcomeCode::contradicts:
+        case OutcomeCode::transactions_full:
+        case OutcomeCode::changed:
+        case OutcomeCode::suspended:
+        case OutcomeCode::accounts_full:
+        case OutcomeCode::too_many_credentials:
+        case OutcomeCode::key_on_disk: return Permanence::temporary;
+    }
+    return Permanence::no_such_code;
+}
+#pragma GCC diagnostic pop
+
+static_assert(permanence_of(OutcomeCode{static_cast<std::uint8_t>(last_outcome_code) + 1}) ==
+                  Permanence::no_such_code,
+              "last_outcome_code must name the last OutcomeCode");
+
+// True if a repeated key gets this outcome again.
 constexpr bool is_lasting(OutcomeCode code) {
-    return code <= OutcomeCode::ignored ||
-           (code >= OutcomeCode::no_maximums && code != OutcomeCode::changed &&
-            code != OutcomeCode::suspended && code != OutcomeCode::accounts_full &&
-            code != OutcomeCode::too_many_credentials && code != OutcomeCode::key_on_disk);
+    return permanence_of(code) == Permanence::lasting;
 }
 
 // The outcome of one bid. Small, since the answer can be rendered again from it and the auction's
@@ -133,15 +217,18 @@ struct BidOutcome {
 struct Outcome {
     std::uint64_t index = 0;  // the entry of the log with the command
     OutcomeCode code = OutcomeCode::accepted;
-    AuctionId auction_id = 0;  // or the id of the sale, for commands on sales
+    AuctionId auction_id = 0;
     AuctionStatus status = AuctionStatus::open;
-    // Of the auction. Of an ExtendAuctions or MarkSettlement: the number of changed auctions.
-    // Of an IssueInvoices: that of the documents.
-    std::uint32_t bid_count = 0;
+    std::uint32_t bid_count = 0;        // of the auction
     std::vector<BidOutcome> bids = {};  // one for each offer of a PlaceBids
     std::int64_t left_units = 0;        // as in BidOutcome
     AccountNumber account = 0;          // accounts_changed: the account, or the first new one
-    bool is_replayed = false;           // of an earlier command with the same key; set by the house
+    // These two are 0 if there is an auction_id.
+    SaleId sale_id = 0;  // of a command on a sale or its ledger
+    std::uint32_t affected =
+        0;  // the number of extended or marked auctions, or of issued documents
+
+    bool is_replayed = false;  // of an earlier command with the same key; set by the house
     bool operator==(const Outcome&) const = default;
 };
 

@@ -234,6 +234,7 @@ void AuctionHouse::search_key(Command command, Done done, std::function<void(Com
                 });
             if (left == found->end()) return done(SubmitError::keys_unreadable, nullptr);
             if (auto first = KeyTable::find_in(left->state, *command.idempotency, book.time_us())) {
+                first = restored_outcome(*std::move(first), command.action);
                 first->is_replayed = true;
                 return done(SubmitError::none, &*first);
             }

@@ -371,7 +371,7 @@ class Replay {
         if (!currency) contradict(act, "a lot of a sale needs a currency");
         SaleDetails sale{.name = "", .currency = *currency};
         if (!act.object.contains("preview")) sale.opens_at_us = 1;
-        lot.sale_id = apply_at(1, CreateSale{std::move(sale)}).auction_id;
+        lot.sale_id = apply_at(1, CreateSale{std::move(sale)}).sale_id;
         lot.rules->opens_at_us = 0;
         id_ = apply(act, std::move(lot)).auction_id;
     }

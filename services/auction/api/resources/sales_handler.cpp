@@ -143,12 +143,11 @@ class SalesHandler : public JSONRequestHandler {
         return [this, status, is_for_staff = is_by_staff(request)](const Outcome& outcome) {
             if (outcome.code != OutcomeCode::accepted)
                 return answer_for(outcome, nullptr, 200, true);
-            Response response = status == 204
-                                    ? no_content()
-                                    : sale_answer(outcome.auction_id, status, is_for_staff);
+            Response response =
+                status == 204 ? no_content() : sale_answer(outcome.sale_id, status, is_for_staff);
             response.headers.set("Gavel-Index", std::to_string(outcome.index));
             if (response.status == 201) {
-                response.headers.set("Location", "/sales/" + std::to_string(outcome.auction_id));
+                response.headers.set("Location", "/sales/" + std::to_string(outcome.sale_id));
             }
             return response;
         };

@@ -11,7 +11,7 @@ namespace gavel::auction {
 namespace {
 
 Outcome sale_outcome(SaleId id, OutcomeCode code) {
-    return {.code = code, .auction_id = id};
+    return {.code = code, .sale_id = id};
 }
 
 SaleState state_after(SaleStep step) {

@@ -20,9 +20,13 @@ void fields(Is<BidOutcome> auto& outcome, auto& codec) {
                   "an outcome has an unknown code or status");
 }
 
-void fields(Is<Outcome> auto& outcome, auto& codec) {
-    codec(outcome.index, outcome.auction_id, outcome.code, outcome.status, outcome.bid_count,
-          outcome.bids);
+// The bytes have one id and one count. They are read as those of an auction, since only the action
+// shows whose they are: see restored_outcome() in command.h.
+template <class Codec>
+void fields(Is<Outcome> auto& outcome, Codec& codec) {
+    auto& id = Codec::reads || outcome.sale_id == 0 ? outcome.auction_id : outcome.sale_id;
+    auto& count = Codec::reads || outcome.affected == 0 ? outcome.bid_count : outcome.affected;
+    codec(outcome.index, id, outcome.code, outcome.status, count, outcome.bids);
     if (outcome.code == OutcomeCode::over_limit) codec(outcome.left_units);
     if (outcome.code == OutcomeCode::accounts_changed) codec(outcome.account);
     codec.require(outcome.code <= last_outcome_code && outcome.status <= AuctionStatus::cancelled,

@@ -65,7 +65,7 @@ OutcomeCode AuctionBook::bill(Sale& sale, const SetPartyTerms& terms, const Comm
 
 // A number is taken in the step that stores its document, so there are no gaps.
 Outcome AuctionBook::decide(const IssueInvoices& issue, const Command&) {
-    Outcome outcome{.code = OutcomeCode::no_such_sale, .auction_id = issue.sale_id};
+    Outcome outcome{.code = OutcomeCode::no_such_sale, .sale_id = issue.sale_id};
     Sale* const sale = sales_.find_mutable(issue.sale_id);
     if (sale == nullptr) return outcome;
     Ledger& ledger = sale->ledger;
@@ -97,7 +97,7 @@ Outcome AuctionBook::decide(const IssueInvoices& issue, const Command&) {
                                    static_cast<std::uint32_t>(ledger.profiles.size() - 1)});
         buyer.changed_index = ledger.changed_index = last_index_;
     }
-    outcome.bid_count = static_cast<std::uint32_t>(messages.size());
+    outcome.affected = static_cast<std::uint32_t>(messages.size());
     queue(Notice::Kind::invoice_issued, *sale, std::move(messages));
     return outcome;
 }
