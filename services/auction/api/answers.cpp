@@ -8,7 +8,7 @@
 
 #include "common/http/client/cluster_service_client.h"
 #include "common/http/piece_stream.h"
-#include "services/auction/json/create_input.h"
+#include "services/auction/json/lot_fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

@@ -14,6 +14,7 @@
 #include "common/base/append_only.h"
 #include "common/base/crypto.h"
 #include "common/base/money.h"
+#include "services/auction/book/lot.h"
 #include "services/auction/rules/auction_result.h"
 #include "services/auction/rules/auction_rules.h"
 #include "services/auction/rules/correction.h"
@@ -53,29 +54,6 @@ class Boxed {
 
   private:
     std::unique_ptr<T> value_;
-};
-
-// An image of a lot in two sizes. Each file is named by its SHA-256.
-struct LotImage {
-    Digest large{};
-    Digest small{};
-    bool operator==(const LotImage&) const = default;
-};
-
-// What a catalogue has besides the name and the description of a lot.
-struct LotDetails {
-    std::string category;
-    std::vector<LotImage> images;  // at most limits::max_images
-    // The price that the house expects. They have no effect on bids.
-    std::optional<Money> estimate_low = {};
-    std::optional<Money> estimate_high = {};
-    std::string donor = {};                  // public text, which the log cannot forget
-    std::optional<Percent> hammer_tax = {};  // in a sale; no value: that of its fees
-    bool has_reversed_estimates() const {
-        return estimate_low && estimate_high && *estimate_low > *estimate_high;
-    }
-    bool is_empty() const { return *this == LotDetails(); }
-    bool operator==(const LotDetails&) const = default;
 };
 
 // The rules of an auction and the values that follow from them and the bids. Part of the book.
@@ -184,9 +162,6 @@ struct SalePlace {
     bool operator==(const SalePlace&) const = default;
 };
 
-// Log time of creation in milliseconds, or the next free number.
-using AuctionId = std::uint64_t;
-
 // One auction in the book. The list of bids only grows, so its first n bids are the state after the
 // nth bid. Each bid is above the one before, except where RuleState says otherwise.
 struct Auction {
@@ -231,6 +206,8 @@ struct Auction {
 
     Money current_bid() const { return bids.empty() ? starting_bid : bids.back().amount; }
     std::string highest_bidder() const { return bids.empty() ? "" : bids.back().bidder; }
+    LotDetails details_or_empty() const { return details ? *details : LotDetails(); }
+    AuctionRules rules_or_plain() const { return rule_state ? rule_state->rules : AuctionRules(); }
     SaleId sale_id() const { return place ? place->sale_id : 0; }
     bool is_paused() const { return place && place->paused_us != 0; }
     bool is_discarded() const { return place && place->is_discarded; }

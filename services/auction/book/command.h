@@ -40,35 +40,6 @@ struct CreateAuction {
     bool operator==(const CreateAuction&) const = default;
 };
 
-// Changes an auction that has no bids yet. Values that are absent stay.
-struct EditAuction {
-    AuctionId auction_id = 0;
-    std::optional<std::string> name = {};
-    std::optional<std::optional<std::string>> description = {};
-    std::optional<std::string> category = {};
-    std::optional<std::vector<LotImage>> images = {};
-    std::optional<Money> starting_bid = {};
-    std::optional<std::int64_t> closes_at_us = {};  // Unix time; 0: it does not end by itself
-    std::optional<std::optional<Money>> estimate_low = {};
-    std::optional<std::optional<Money>> estimate_high = {};
-    std::optional<std::string> donor = {};
-    std::optional<std::optional<Money>> reserve = {};
-    std::optional<std::string> seller = {};
-    std::optional<std::optional<Currency>> currency = {};
-    std::optional<std::string> lot_number = {};  // in its sale
-    // Set by the log's owner if it changes rules: a plain auction has no seed yet (CreateAuction).
-    std::string seed = {};
-    std::optional<Increments> increments = {};
-    std::optional<std::optional<Money>> buy_now_price = {};
-    std::optional<BuyNowPolicy> buy_now_policy = {};
-    std::optional<std::optional<Percent>> hammer_tax = {};
-
-    bool changes_rules() const {
-        return reserve || seller || currency || increments || buy_now_price || buy_now_policy;
-    }
-    bool operator==(const EditAuction&) const = default;
-};
-
 // The house corrects a slip in public (rules/correction.h).
 struct CorrectAuction {
     AuctionId auction_id = 0;

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "services/auction/book/auction.h"
+#include "services/auction/json/lot_fields.h"
 #include "services/auction/rules/catalogue.h"
 #include "services/contract/names.h"
 
@@ -18,8 +19,8 @@ class SearchText {
                                 : std::to_string(auction.number)),
           category_(auction.details ? searchable_text(normalize_name(auction.details->category))
                                     : ""),
-          text_(searchable_text(auction.name + ' ' + auction.description.value_or("") + ' ' +
-                                (auction.details ? auction.details->donor : "")) +
+          text_(searchable_text(auction.name + ' ' + auction.description.value_or("") +
+                                (auction.details ? searched_details(*auction.details) : "")) +
                 ' ' + category_) {}
 
     bool has_category(std::string_view category) const { return category == category_; }

@@ -10,12 +10,6 @@
 
 namespace gavel::auction {
 
-inline constexpr auto reversed_estimates_message = "estimate_low must not be above estimate_high";
-
-struct Field;  // input_fields.h
-Currency read_currency(const Field& field);
-std::string read_lot_number(const Field& field);
-
 // The optional fields of a create that are the auction's rules; nothing if all are absent, null or
 // have their default. Throws HTTPError 400 for a malformed field, and for rules that contradict
 // each other (refusal_of() in auction_rules.h).

@@ -6,6 +6,7 @@
 #include <initializer_list>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -96,6 +97,9 @@ class Fields {
 
     // Refuses all other fields, and names the most similar known one.
     void allow_only(std::initializer_list<std::string_view> known) const {
+        allow_only(std::span(known.begin(), known.size()));
+    }
+    void allow_only(std::span<const std::string_view> known) const {
         for (const auto& [name, value] : object_.items()) {
             if (std::find(known.begin(), known.end(), name) != known.end()) continue;
             throw bad_request((name.size() > limits::max_search_bytes ? "a long name" : name) +
@@ -104,8 +108,7 @@ class Fields {
     }
 
   private:
-    static std::string hint_for(std::string_view name,
-                                std::initializer_list<std::string_view> known) {
+    static std::string hint_for(std::string_view name, std::span<const std::string_view> known) {
         constexpr std::size_t least_common = 4;
         std::string all;
         std::string_view best;

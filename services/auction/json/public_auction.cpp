@@ -5,7 +5,8 @@
 
 #include "common/base/json_writer.h"
 #include "services/auction/book/rules_engine.h"
-#include "services/auction/json/fees_json.h"
+#include "services/auction/json/lot_fields.h"
+#include "services/auction/json/lot_values.h"
 #include "services/auction/rules/buy_now.h"
 
 namespace gavel::auction {
@@ -51,16 +52,6 @@ void append_offer(std::string& out, const LotOffer& offer, const PublicClock& cl
     members.time("ends_at", clock.at(offer.made_us) + offer.seconds * 1'000'000);
     if (offer.answer == LotOffer::Answer::none) return;
     members.text("answer", offer.answer == LotOffer::Answer::accepted ? "ACCEPTED" : "DECLINED");
-}
-
-void append_images(std::string& out, const std::vector<LotImage>& images) {
-    out += '[';
-    for (const LotImage& image : images) {
-        JSONObject members(out);
-        members.hex("large", bytes_of(image.large));
-        members.hex("small", bytes_of(image.small));
-    }
-    out += ']';
 }
 
 // The fields that an amendment has changed.
@@ -131,15 +122,7 @@ std::string public_details(const Auction& auction, const PublicClock& clock) {
     }
     if (!auction.corrections.empty())
         append_corrections(members.begin("corrections"), auction, clock);
-    if (!auction.details) return out;
-    const LotDetails& details = *auction.details;
-    if (!details.category.empty()) members.text("category", details.category);
-    if (!details.images.empty()) append_images(members.begin("images"), details.images);
-    if (details.estimate_low) members.money("estimate_low", *details.estimate_low);
-    if (details.estimate_high) members.money("estimate_high", *details.estimate_high);
-    if (!details.donor.empty()) members.text("donor", details.donor);
-    if (details.hammer_tax)
-        append_percent(members.begin("hammer_tax_percent"), *details.hammer_tax);
+    if (auction.details) append_details(members, *auction.details);
     return out;
 }
 

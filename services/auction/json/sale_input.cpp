@@ -7,6 +7,8 @@
 #include "services/auction/json/create_input.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/input_fields.h"
+#include "services/auction/json/lot_fields.h"
+#include "services/auction/json/lot_values.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {
@@ -110,30 +112,11 @@ SaleId sale_of_create(const json& object) {
 }
 
 CreateAuction read_new_lot(json object, const Sale& sale) {
-    Fields(object).allow_only({"sale_id",
-                               "lot_number",
-                               "name",
-                               "description",
-                               "starting_bid",
-                               "closes_at",
-                               "duration_seconds",
-                               "category",
-                               "images",
-                               "estimate_low",
-                               "estimate_high",
-                               "donor",
-                               "hammer_tax_percent",
-                               "format",
-                               "currency",
-                               "seller",
-                               "increments",
-                               "proxy",
-                               "reserve",
-                               "buy_now_price",
-                               "buy_now_policy",
-                               "soft_close",
-                               "dutch",
-                               "retractions"});
+    std::vector<std::string_view> known;
+    for (const LotField& row : lot_fields()) {
+        if (row.is_allowed_in_sale) known.emplace_back(row.name);
+    }
+    Fields(object).allow_only(known);
     if (!Fields(object).find("currency")) object["currency"] = sale.details.currency.code;
     if (!sale.details.defaults.empty()) {
         const json own = object;

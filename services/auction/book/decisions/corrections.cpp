@@ -28,7 +28,7 @@ bool has_shown_maximum(const Auction& auction) {
 }
 
 void note_earlier_values(Correction& made, const Auction& auction, const EditAuction& amendment) {
-    const LotDetails details = auction.details ? *auction.details : LotDetails();
+    const LotDetails details = auction.details_or_empty();
     if (amendment.name) made.name = auction.name;
     if (amendment.description) made.description.emplace(auction.description);
     if (amendment.category) made.category = details.category;
@@ -138,7 +138,7 @@ Outcome AuctionBook::award(Auction& auction, Correction& made, bool force) {
         return outcome_for(auction, OutcomeCode::not_open);
     }
     if (hides_its_bids(auction)) return outcome_for(auction, OutcomeCode::sealed);
-    const AuctionRules rules = auction.rule_state ? auction.rule_state->rules : AuctionRules();
+    const AuctionRules rules = auction.rules_or_plain();
     const Money price = made.price.value_or(Money());
     if (made.bidder == rules.seller) return outcome_for(auction, OutcomeCode::seller_bids);
     if (!amount_refusal(rules, price, "").empty())

@@ -9,29 +9,6 @@
 namespace gavel::auction {
 namespace {
 
-LotDetails details_after(const EditAuction& edit, const Auction& auction) {
-    LotDetails details = auction.details ? *auction.details : LotDetails();
-    if (edit.category) details.category = *edit.category;
-    if (edit.images) details.images = *edit.images;
-    if (edit.estimate_low) details.estimate_low = *edit.estimate_low;
-    if (edit.estimate_high) details.estimate_high = *edit.estimate_high;
-    if (edit.donor) details.donor = *edit.donor;
-    if (edit.hammer_tax) details.hammer_tax = *edit.hammer_tax;
-    return details;
-}
-
-AuctionRules rules_after(const EditAuction& edit, const Auction& auction) {
-    AuctionRules rules = auction.rule_state ? auction.rule_state->rules : AuctionRules();
-    if (edit.reserve) rules.reserve = *edit.reserve;
-    if (edit.seller) rules.seller = *edit.seller;
-    if (edit.currency) rules.currency = *edit.currency;
-    if (edit.increments) rules.increments = *edit.increments;
-    if (edit.buy_now_price) rules.buy_now_price = *edit.buy_now_price;
-    if (!rules.buy_now_price) rules.buy_now_policy = BuyNowPolicy::until_first_bid;
-    if (edit.buy_now_policy) rules.buy_now_policy = *edit.buy_now_policy;
-    return rules;
-}
-
 std::optional<OutcomeCode> refusal_in_sale(const Sale* sale, const Auction& auction,
                                            const EditAuction& edit) {
     if (sale == nullptr) {
@@ -83,10 +60,10 @@ Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Com
 void AuctionBook::change_lot(Auction& auction, const EditAuction& edit) {
     if (edit.name) auction.name = *edit.name;
     if (edit.description) auction.description = *edit.description;
-    LotDetails details = details_after(edit, auction);
+    LotDetails details = details_after(edit, auction.details_or_empty());
     auction.details = details.is_empty() ? Boxed<LotDetails>() : std::move(details);
     if (edit.starting_bid) auction.starting_bid = *edit.starting_bid;
-    AuctionRules rules = rules_after(edit, auction);
+    AuctionRules rules = rules_after(edit, auction.rules_or_plain());
     if (!edit.changes_rules() || (!auction.rule_state && rules == AuctionRules())) return;
 
     count(auction, -1);
@@ -114,10 +91,10 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const Auction& auction, const
     if (edit.closes_at_us && end_us != 0 && end_us <= earliest_us) {
         return OutcomeCode::ends_too_early;
     }
-    const LotDetails details = details_after(edit, auction);
+    const LotDetails details = details_after(edit, auction.details_or_empty());
     if (details.has_reversed_estimates()) return OutcomeCode::estimates_reversed;
     if (!auction.rule_state && !edit.changes_rules()) return std::nullopt;
-    const AuctionRules rules = rules_after(edit, auction);
+    const AuctionRules rules = rules_after(edit, auction.rules_or_plain());
     const bool has_new_owner =
         edit.seller && !(auction.rule_state && auction.rule_state->rules.seller == *edit.seller);
     if (has_new_owner && accounts_.open_auctions(account_named(rules.seller)) >=

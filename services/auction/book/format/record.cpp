@@ -230,27 +230,6 @@ void fields(Is<PlaceBids> auto& bids, auto& codec) {
     });
 }
 
-void fields(Is<EditAuction> auto& edit, auto& codec) {
-    codec(edit.auction_id, edit.name, edit.description, edit.category, edit.images,
-          edit.starting_bid, edit.closes_at_us);
-    codec.numbered(field<1, 17>(edit.estimate_low),     //
-                   field<2, 17>(edit.estimate_high),    //
-                   field<3, 17>(edit.donor),            //
-                   field<4, 19>(edit.reserve),          //
-                   field<5, 19>(edit.seller),           //
-                   field<6, 19>(edit.currency),         //
-                   field<7, 19>(edit.lot_number),       //
-                   field<8, 19>(edit.seed),             //
-                   field<9, 19>(edit.increments),       //
-                   field<10, 19>(edit.buy_now_price),   //
-                   field<11, 19>(edit.buy_now_policy),  //
-                   field<12, 19>(edit.hammer_tax));
-    codec.require(edit.buy_now_policy.value_or(BuyNowPolicy::always) <= BuyNowPolicy::always,
-                  "a rule of an auction has an unknown value");
-    require_percent(edit.hammer_tax.value_or(0).value_or(0), codec);
-    require_time(edit.closes_at_us.value_or(0), codec);
-}
-
 void fields(Is<CorrectAuction> auto& correct, auto& codec) {
     codec(correct.auction_id, correct.kind, correct.reason, correct.bidder);
     codec.numbered(field<1, 19>(correct.all),    //

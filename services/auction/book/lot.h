@@ -1,0 +1,92 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/crypto.h"
+#include "common/base/money.h"
+#include "services/auction/rules/auction_rules.h"
+#include "services/auction/rules/invoice_sums.h"
+
+// The details of a lot, and its edits. json/lot_fields.cpp has their names in requests.
+namespace gavel::auction {
+
+// Log time of creation in milliseconds, or the next free number.
+using AuctionId = std::uint64_t;
+
+// An image of a lot in two sizes. Each file is named by its SHA-256.
+struct LotImage {
+    Digest large{};
+    Digest small{};
+    bool operator==(const LotImage&) const = default;
+};
+
+// What a catalogue has besides the name and the description of a lot.
+struct LotDetails {
+    std::string category;
+    std::vector<LotImage> images;  // at most limits::max_images
+    // The price that the house expects. They have no effect on bids.
+    std::optional<Money> estimate_low = {};
+    std::optional<Money> estimate_high = {};
+    std::string donor = {};                  // public text, which the log cannot forget
+    std::optional<Percent> hammer_tax = {};  // in a sale; no value: that of its fees
+    bool has_reversed_estimates() const {
+        return estimate_low && estimate_high && *estimate_low > *estimate_high;
+    }
+    bool is_empty() const { return *this == LotDetails(); }
+    bool operator==(const LotDetails&) const = default;
+};
+
+// Changes an auction that has no bids yet. Values that are absent stay.
+struct EditAuction {
+    AuctionId auction_id = 0;
+    std::optional<std::string> name = {};
+    std::optional<std::optional<std::string>> description = {};
+    std::optional<std::string> category = {};
+    std::optional<std::vector<LotImage>> images = {};
+    std::optional<Money> starting_bid = {};
+    std::optional<std::int64_t> closes_at_us = {};  // Unix time; 0: it does not end by itself
+    std::optional<std::optional<Money>> estimate_low = {};
+    std::optional<std::optional<Money>> estimate_high = {};
+    std::optional<std::string> donor = {};
+    std::optional<std::optional<Money>> reserve = {};
+    std::optional<std::string> seller = {};
+    std::optional<std::optional<Currency>> currency = {};
+    std::optional<std::string> lot_number = {};  // in its sale
+    // Set by the log's owner if it changes rules: a plain auction has no seed yet (CreateAuction).
+    std::string seed = {};
+    std::optional<Increments> increments = {};
+    std::optional<std::optional<Money>> buy_now_price = {};
+    std::optional<BuyNowPolicy> buy_now_policy = {};
+    std::optional<std::optional<Percent>> hammer_tax = {};
+
+    bool changes_rules() const {
+        return reserve || seller || currency || increments || buy_now_price || buy_now_policy;
+    }
+    bool operator==(const EditAuction&) const = default;
+};
+
+inline LotDetails details_after(const EditAuction& edit, LotDetails details) {
+    if (edit.category) details.category = *edit.category;
+    if (edit.images) details.images = *edit.images;
+    if (edit.estimate_low) details.estimate_low = *edit.estimate_low;
+    if (edit.estimate_high) details.estimate_high = *edit.estimate_high;
+    if (edit.donor) details.donor = *edit.donor;
+    if (edit.hammer_tax) details.hammer_tax = *edit.hammer_tax;
+    return details;
+}
+
+inline AuctionRules rules_after(const EditAuction& edit, AuctionRules rules) {
+    if (edit.reserve) rules.reserve = *edit.reserve;
+    if (edit.seller) rules.seller = *edit.seller;
+    if (edit.currency) rules.currency = *edit.currency;
+    if (edit.increments) rules.increments = *edit.increments;
+    if (edit.buy_now_price) rules.buy_now_price = *edit.buy_now_price;
+    if (!rules.buy_now_price) rules.buy_now_policy = BuyNowPolicy::until_first_bid;
+    if (edit.buy_now_policy) rules.buy_now_policy = *edit.buy_now_policy;
+    return rules;
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <span>
+#include <string>
+
+#include "common/base/json_writer.h"
+#include "services/auction/book/command.h"
+
+// The one list of a lot's fields, from which creates, edits, their allowed names, the public
+// details and the search follow.
+namespace gavel::auction {
+
+struct Field;  // input_fields.h
+
+inline constexpr auto reversed_estimates_message = "estimate_low must not be above estimate_high";
+
+// A member of a lot's JSON object. Its functions throw HTTPError 400 for an unusable value.
+struct LotField {
+    // A create reads one group after the other (create_input.cpp).
+    enum class Group : std::uint8_t {
+        basic,    // read by services/contract/input.h, or by the caller
+        end,      // excludes a duration
+        rule,     // a member of AuctionRules
+        detail,   // outside a sale, a create ignores an unusable value
+        of_sale,  // outside a sale, a create ignores the field
+    };
+    static constexpr int last_in_edit = 100;
+
+    const char* name = "";
+    Group group = Group::basic;
+    // Changes the create only if it does not throw. Null in the groups `basic` and `end`.
+    // REQUIRES for a rule: the create has rules
+    void (*read)(const Field& field, CreateAuction& create) = nullptr;
+    // Null if the field cannot be edited. REQUIRES: the object has the member `name`
+    void (*read_edit)(const nlohmann::json& object, const char* name, EditAuction& edit) = nullptr;
+    // Edits name and refuse their fields in another order than creates.
+    int place_in_edit = last_in_edit;
+    // Writes the value if it is set. Null unless it is a member of LotDetails.
+    void (*write)(JSONMembers& members, const char* name, const LotDetails& details) = nullptr;
+    // The text in which a search looks for words, or null.
+    std::string LotDetails::*searched = nullptr;
+    bool is_allowed_in_sale = true;
+};
+
+// All fields, in the order of responses and of a create's error texts.
+std::span<const LotField> lot_fields();
+
+// The public members of the details that are set.
+void append_details(JSONMembers& members, const LotDetails& details);
+
+// The searched texts of the details, each after a blank.
+std::string searched_details(const LotDetails& details);
+
+}  // namespace gavel::auction
