@@ -6,6 +6,7 @@
 
 #include "common/base/mutant.h"
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
@@ -507,6 +508,26 @@ AuctionStatus AuctionBook::effective_status(const Auction& auction) const {
 
 // ---- Settlements -------------------------------------------------------------------------------
 
+namespace {
+
+// The lot of a sale is paid or collected.
+bool is_taken_in_sale(const SaleTable& sales, const Auction& auction) {
+    const Sale* const sale = sales.find(auction.sale_id());
+    return sale != nullptr && is_taken(*sale, auction.id);
+}
+
+}  // namespace
+
+Billing::Context AuctionBook::billing_context(const Command& command) {
+    return {.index = last_index_,
+            .log_us = time_us_,
+            .unix_us = clock_.at(time_us_),
+            .caller = command.caller.value_or(""),
+            .settings = settings_,
+            .accounts = accounts_,
+            .messages = messages_};
+}
+
 Settlement& AuctionBook::settlement_of(Auction& auction) {
     if (!auction.settlement) auction.settlement = Settlement{auction.journal.last_us};
     return *auction.settlement;
@@ -539,13 +560,14 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
         ++outcome.affected;
     }
     for (const auto& [sale_id, ids] : in_sales) {
-        outcome.affected += mark_in_ledger(*sales_.find_mutable(sale_id), ids, mark, command);
+        outcome.affected +=
+            Billing::mark_lots(*sales_.find_mutable(sale_id), ids, mark, billing_context(command));
     }
     return outcome;
 }
 
 Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Command&) {
-    if (is_taken_in_sale(auction)) return outcome_for(auction, OutcomeCode::settled);
+    if (is_taken_in_sale(sales_, auction)) return outcome_for(auction, OutcomeCode::settled);
     if (auction.settlement) {
         Settlement& settlement = *auction.settlement;
         if (settlement.is_marked()) return outcome_for(auction, OutcomeCode::settled);
@@ -576,7 +598,7 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
                             const Command& command) {
     LotOffer* const offer = auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
     // A private payment cannot withdraw the offer in public.
-    if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(auction)) {
+    if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(sales_, auction)) {
         return outcome_for(auction, OutcomeCode::no_lot_offer);
     }
     if (answer.accepts) {

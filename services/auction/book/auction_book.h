@@ -18,6 +18,7 @@
 #include "services/auction/book/journal.h"
 #include "services/auction/book/keys/idempotency_table.h"
 #include "services/auction/book/keys/key_table.h"
+#include "services/auction/book/ledger/billing.h"
 #include "services/auction/book/public_clock.h"
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/message_table.h"
@@ -221,12 +222,11 @@ class AuctionBook {
     Outcome decide(const RequireAccounts&, const Command&);
     Outcome decide(const QueueMessages& queued, const Command&);
     Outcome decide(const BeginGeneration& generation, const Command&);
-    Outcome decide(const IssueInvoices& issue, const Command&);
     Outcome decide(const OnLedger auto& action, const Command& command) {
-        Sale* const sale = sales_.find_mutable(action.sale_id);
-        return {.code = sale == nullptr ? OutcomeCode::no_such_sale : bill(*sale, action, command),
-                .sale_id = action.sale_id};
+        return billing_.apply(sales_.find_mutable(action.sale_id), action,
+                              billing_context(command));
     }
+    Billing::Context billing_context(const Command& command);
     template <class OnAccounts>
     requires requires(AccountTable& accounts, OnAccounts action) {
         accounts.apply(action, AccountTable::Context());
@@ -279,19 +279,6 @@ class AuctionBook {
     std::int64_t end_in_sale(const Sale& sale, std::size_t ends_before) const;
     const std::string* lock_on(const Sale& sale) const;
     bool has_bids(const Sale& sale) const;
-
-    // Invoices (ledger/book_invoices.cpp).
-    OutcomeCode bill(Sale& sale, const AddInvoiceLine& add, const Command&);
-    OutcomeCode bill(Sale& sale, const RemoveInvoiceLine& removal, const Command&);
-    OutcomeCode bill(Sale& sale, const RecordPayment& payment, const Command& command);
-    OutcomeCode bill(Sale& sale, const SetPartyTerms& terms, const Command&);
-    // Returns the number of changed lots. REQUIRES: all are sold lots of the sale
-    std::uint32_t mark_in_ledger(Sale& sale, const std::set<AuctionId>& ids,
-                                 const MarkSettlement& mark, const Command& command);
-    void note_if_paid(const Sale& sale, const Party& buyer);
-    void queue(Notice::Kind kind, const Sale& sale, std::vector<InvoiceMessage> messages);
-    // The lot of a sale is paid or collected.
-    bool is_taken_in_sale(const Auction& auction) const;
 
     BidOutcome decide_bid(Auction& auction, const Offer& offer, const Command& command);
     template <class ApplyRules>
@@ -376,7 +363,7 @@ class AuctionBook {
     std::map<Digest, std::uint64_t> removed_images_;
     AccountTable accounts_;
     SaleTable sales_;
-    std::uint64_t last_invoice_number_ = 0;
+    Billing billing_;
     MessageTable messages_;
     std::map<std::uint64_t, std::string> generations_;
     std::vector<Event> events_;  // of the command that apply() is applying

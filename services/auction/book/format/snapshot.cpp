@@ -328,10 +328,10 @@ std::size_t usual_bytes(const std::vector<std::unique_ptr<const Auction>>& aucti
 }  // namespace
 
 void AuctionBook::numbered_fields(auto& book, auto& codec) {
-    codec.numbered(field<1, 18>(book.messages_),             //
-                   field<2, 18>(book.generations_),          //
-                   field<3, 19>(book.sales_),                //
-                   field<4, 19>(book.last_invoice_number_),  //
+    codec.numbered(field<1, 18>(book.messages_),     //
+                   field<2, 18>(book.generations_),  //
+                   field<3, 19>(book.sales_),        //
+                   field<4, 19>(book.billing_),      //
                    field<5, 19>(book.keys_));
 }
 
