@@ -443,9 +443,8 @@ BidOutcome AuctionBook::decide_by_rules(Auction& auction, const std::string& bid
 void AuctionBook::open_if_due(Auction& auction) {
     const bool is_scheduled = auction.status == AuctionStatus::scheduled && !auction.place;
     if (!is_scheduled || due_time_us(auction) > time_us_) return;
-    unwatch(auction);
+    const Change change(*this, auction);
     auction.status = AuctionStatus::open;
-    watch(auction);
     add_event(Event::Type::opened, auction);
 }
 
@@ -478,16 +477,18 @@ Outcome AuctionBook::decide(Auction& auction, const ExpireAuction&, const Comman
 }
 
 void AuctionBook::end_auction(Auction& auction, AuctionStatus status) {
-    unwatch(auction);
-    count(auction, -1);
-    const std::size_t first_new = auction.bids.size();
-    const bool opens_bids = auction.rule_state != nullptr && status != AuctionStatus::cancelled;
-    if (opens_bids) RulesEngine(auction, time_us_).open_sealed();
-    add_bid_events(auction, first_new);
-    const bool was_scheduled = std::exchange(auction.status, status) == AuctionStatus::scheduled;
-    if (auction.place) auction.place->paused_us = 0;
-    auction.bids.shrink_to_fit();
-    if (!mutated("wins_are_free")) count(auction, 1);
+    const bool was_scheduled = auction.status == AuctionStatus::scheduled;
+    {
+        const Change change(*this, auction);
+        const std::size_t first_new = auction.bids.size();
+        const bool opens_bids = auction.rule_state != nullptr && status != AuctionStatus::cancelled;
+        if (opens_bids) RulesEngine(auction, time_us_).open_sealed();
+        add_bid_events(auction, first_new);
+        auction.status = status;
+        if (auction.place) auction.place->paused_us = 0;
+        auction.bids.shrink_to_fit();
+    }
+    if (mutated("wins_are_free")) count(auction, -1);
     add_event(status == AuctionStatus::ended ? Event::Type::ended : Event::Type::closed, auction);
     if (auction.place && was_scheduled) reorder(auction, auction.place->lot_number);
 }
@@ -611,9 +612,10 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
             return refused;
         }
     }
-    if (!mutated("winners_keep_debts")) count(auction, -1);
-    offer->answer = answer.accepts ? LotOffer::Answer::accepted : LotOffer::Answer::declined;
-    if (!mutated("winners_keep_debts")) count(auction, 1);
+    const auto given = answer.accepts ? LotOffer::Answer::accepted : LotOffer::Answer::declined;
+    if (mutated("winners_keep_debts")) offer->answer = given;
+    const Change change(*this, auction);
+    offer->answer = given;
     add_event(Event::Type::settled, auction);
     events_.back().has_new_winner =
         answer.accepts && command.rules_version >= Command::rules_with_people;
@@ -912,9 +914,8 @@ std::int64_t AuctionBook::shift_clock(Auction& auction, std::int64_t change_us) 
     const std::int64_t end_us = auction.in_log_time(auction.closing_time_us);
     if (end_us != 0 && !auction.waits_for_sale())
         change_us = std::min(change_us, end_us - time_us_);
-    unwatch(auction);
+    const Change change(*this, auction);
     auction.ahead_us += change_us;
-    watch(auction);
     return change_us;
 }
 
@@ -954,6 +955,29 @@ void AuctionBook::add_bid_events(const Auction& auction, std::size_t first) {
         const bool retracted = !auction.bids[number].retracted_by.empty();
         add_event(retracted ? Event::Type::retracted : Event::Type::bid, auction, number);
     }
+}
+
+AuctionBook::Change::Change(AuctionBook& book, const Auction& auction)
+    : book_(book), auction_(auction) {
+    book_.unwatch(auction_);
+    book_.count(auction_, -1);
+}
+
+AuctionBook::Change::~Change() {
+    book_.count(auction_, 1);
+    book_.watch(auction_);
+}
+
+void AuctionBook::count(const Auction& auction, int sign) {
+    each_cost(auction, [&](const Cost& cost) { accounts_.add_cost(cost, sign); });
+    if (is_over(auction.status))
+        ended_bids_ += sign * static_cast<std::int64_t>(auction.bids.size());
+    if (auction.place) {
+        sales_.count(auction.place->sale_id, is_over(auction.status),
+                     current_result(auction).price.units, sign);
+    }
+    if (auction.rule_state == nullptr || is_over(auction.status)) return;
+    accounts_.add_open_auction(account_named(auction.rule_state->rules.seller), sign);
 }
 
 void AuctionBook::watch(const Auction& auction) {

@@ -174,6 +174,22 @@ class AuctionBook {
     static AuctionBook deserialize(std::string_view bytes);
 
   private:
+    // Takes an auction out of the due times and of the sums of accounts and sales, and puts it back
+    // at the end of the scope. Each change of its status, times, owner or result needs one. Only
+    // bids do without: they replace the one cost and the end that they change.
+    // REQUIRES: the auction has no other Change at the same time
+    class Change {
+      public:
+        [[nodiscard]] Change(AuctionBook& book, const Auction& auction);
+        Change(const Change&) = delete;
+        Change& operator=(const Change&) = delete;
+        ~Change();
+
+      private:
+        AuctionBook& book_;
+        const Auction& auction_;
+    };
+
     Applied take_effect(const Command& command);
     // Auction::changed_index is valid.
     bool tracks_changes() const { return rules_version_ >= Command::rules_with_conditions; }

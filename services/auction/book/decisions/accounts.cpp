@@ -90,18 +90,6 @@ std::vector<Commitments> AuctionBook::public_commitments(
     return sums;
 }
 
-void AuctionBook::count(const Auction& auction, int sign) {
-    each_cost(auction, [&](const Cost& cost) { accounts_.add_cost(cost, sign); });
-    if (is_over(auction.status))
-        ended_bids_ += sign * static_cast<std::int64_t>(auction.bids.size());
-    if (auction.place) {
-        sales_.count(auction.place->sale_id, is_over(auction.status),
-                     current_result(auction).price.units, sign);
-    }
-    if (auction.rule_state == nullptr || is_over(auction.status)) return;
-    accounts_.add_open_auction(account_named(auction.rule_state->rules.seller), sign);
-}
-
 void AuctionBook::begin_people() {
     accounts_.begin_people();
     for (const auto& auction : auctions_) {

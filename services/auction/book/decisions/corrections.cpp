@@ -112,8 +112,7 @@ Outcome AuctionBook::void_bid(Auction& auction, Correction& made) {
     const std::int64_t end_us = auction.closing_time_us;
     const bool has_led = auction.highest_bidder() == made.bidder;
     made.bid_number = static_cast<std::uint32_t>(auction.bids.size());
-    unwatch(auction);
-    count(auction, -1);
+    const Change change(*this, auction);
     if (auction.rule_state) {
         RulesEngine(auction, time_us_).keep_only(std::move(offers), made.bidder);
         const bool is_overtaken = has_led && auction.highest_bidder() != made.bidder;
@@ -124,8 +123,6 @@ Outcome AuctionBook::void_bid(Auction& auction, Correction& made) {
         auction.bids.push_back(
             {offers.back().bidder, offers.back().amount, time_us_, false, made.bidder});
     }
-    count(auction, 1);
-    watch(auction);
     auction.corrections.push_back(made);
     add_bid_events(auction, made.bid_number);
     if (auction.closing_time_us != end_us) add_end_event(auction);
@@ -185,7 +182,7 @@ void AuctionBook::replace_result(Auction& auction, Correction& made) {
     made.affected = before.winner;
     const bool has_new_winner = made.bidder != before.winner;
     if (!was_over) end_auction(auction, AuctionStatus::closed);
-    count(auction, -1);
+    const Change change(*this, auction);
     if (was_over) {
         Settlement& settlement = settlement_of(auction);
         settlement.overrule(time_us_);
@@ -193,7 +190,6 @@ void AuctionBook::replace_result(Auction& auction, Correction& made) {
         if (has_new_winner) settlement.collected_us = 0;
     }
     auction.corrections.push_back(made);
-    count(auction, 1);
     add_event(Event::Type::corrected, auction);
     events_.back().has_new_winner = was_over && has_new_winner && !made.bidder.empty();
 }
@@ -237,9 +233,8 @@ Outcome AuctionBook::amend(Auction& auction, Correction& made, const EditAuction
     }
     if (amendment.reserve && auction.rule_state && auction.status == AuctionStatus::open) {
         const std::size_t first_new = auction.bids.size();
-        unwatch(auction);
+        const Change change(*this, auction);
         RulesEngine(auction, time_us_).lift_to_reserve();
-        watch(auction);
         add_bid_events(auction, first_new);
     }
     auction.corrections.push_back(made);

@@ -66,7 +66,7 @@ void AuctionBook::change_lot(Auction& auction, const EditAuction& edit) {
     AuctionRules rules = rules_after(edit, auction.rules_or_plain());
     if (!edit.changes_rules() || (!auction.rule_state && rules == AuctionRules())) return;
 
-    count(auction, -1);
+    const Change change(*this, auction);
     if (!auction.rule_state) {
         auction.rule_state = RuleState();
         auction.rule_state->opened_us = static_cast<std::int64_t>(auction.id) * 1000;
@@ -77,7 +77,6 @@ void AuctionBook::change_lot(Auction& auction, const EditAuction& edit) {
     if (edit.reserve && !first_reserve) first_reserve.emplace(auction.rule_state->rules.reserve);
     auction.rule_state->rules = std::move(rules);
     note_seller(auction);
-    count(auction, 1);
 }
 
 // `end_us` is by the auction's own clock.
@@ -116,7 +115,7 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const Auction& auction, const
 
 // `end_us` is by the auction's own clock. REQUIRES: no bid has extended the auction.
 void AuctionBook::set_end(Auction& auction, std::int64_t end_us) {
-    unwatch(auction);
+    const Change change(*this, auction);
     auction.closing_time_us = end_us;
     auto opened_us = static_cast<std::int64_t>(auction.id) * 1000;  // without rules: when created
     if (auction.rule_state) {
@@ -125,7 +124,6 @@ void AuctionBook::set_end(Auction& auction, std::int64_t end_us) {
     }
     auction.duration_seconds = seconds_between(opened_us, end_us);
     auction.has_exact_end = end_us != 0;
-    watch(auction);
 }
 
 // The own clock of a running auction moves with its end, so its lines, its extensions and its hard
@@ -138,9 +136,8 @@ void AuctionBook::move_end(Auction& auction, std::int64_t log_us) {
         auction.status == AuctionStatus::scheduled || auction.closing_time_us == 0 ||
         (rules != nullptr && auction.bids.empty() && (rules->dutch || rules->opens_at_us != 0));
     if (!keeps_clock) {
-        unwatch(auction);
+        const Change change(*this, auction);
         auction.ahead_us += auction.in_log_time(auction.closing_time_us) - log_us;
-        watch(auction);
         return;
     }
     keep_lines(auction, rules != nullptr && rules->soft_close ? UINT32_MAX : 1);

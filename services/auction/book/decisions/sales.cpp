@@ -272,27 +272,30 @@ Outcome AuctionBook::decide(Auction& auction, const SteerLot& act, const Command
 void AuctionBook::steer(Auction& auction, const SteerLot& act) {
     const bool falls = auction.rule_state->rules.dutch.has_value();
     switch (act.step) {
-        case SaleStep::open:
+        case SaleStep::open: {
             if (falls || act.end_us != auction.in_log_time(auction.closing_time_us)) {
                 keep_lines(auction, 1);
                 auction.rule_state->opened_us = time_us_ + auction.ahead_us;
                 move_end(auction, act.end_us);
                 add_event(Event::Type::edited, auction);
             }
+            const Change change(*this, auction);
             auction.status = AuctionStatus::open;
-            watch(auction);
             return add_event(Event::Type::opened, auction);
-        case SaleStep::pause:
-            unwatch(auction);
+        }
+        case SaleStep::pause: {
+            const Change change(*this, auction);
             auction.place->paused_us = time_us_;
             return add_event(Event::Type::paused, auction);
-        case SaleStep::resume:
+        }
+        case SaleStep::resume: {
+            const Change change(*this, auction);
             auction.ahead_us -= time_us_ - auction.place->paused_us;
             auction.place->paused_us = 0;
-            watch(auction);
             add_event(Event::Type::opened, auction);
             if (falls || auction.closing_time_us != 0) add_end_event(auction);
             return;
+        }
         case SaleStep::move_end: move_end(auction, act.end_us); return add_end_event(auction);
         case SaleStep::close:
         case SaleStep::discard: break;
@@ -302,9 +305,8 @@ void AuctionBook::steer(Auction& auction, const SteerLot& act) {
     } else {
         end_auction(auction, AuctionStatus::cancelled);
     }
-    count(auction, -1);
+    const Change change(*this, auction);
     auction.place->is_discarded = true;
-    count(auction, 1);
     add_event(Event::Type::corrected, auction);
 }
 
