@@ -215,11 +215,27 @@ struct Auction {
     bool waits_for_sale() const {
         return place && (status == AuctionStatus::scheduled || place->paused_us != 0);
     }
+    // Log time at which it opens or ends by itself; 0: never.
+    std::int64_t due_us() const {
+        if (waits_for_sale()) return 0;
+        if (status == AuctionStatus::scheduled) return in_log_time(rule_state->opened_us);
+        return status == AuctionStatus::open ? in_log_time(closing_time_us) : 0;
+    }
+    // Its closing time has come at this log time. The status stays until the expire command.
+    bool time_is_over(std::int64_t log_us) const {
+        return closing_time_us != 0 && !waits_for_sale() && log_us >= in_log_time(closing_time_us);
+    }
     // The last award or void_result; null if there was none.
     const Correction* corrected_result() const;
     bool has_voided_bids() const;
     bool operator==(const Auction&) const = default;
 };
+
+// Adds one if the auction has none. REQUIRES: the auction is over.
+inline Settlement& settlement_of(Auction& auction) {
+    if (!auction.settlement) auction.settlement = Settlement{auction.journal.last_us};
+    return *auction.settlement;
+}
 
 // The auction is sealed and not over: neither its bidders nor the number of its bids are public.
 // With `status`: at the time when the auction had that status.

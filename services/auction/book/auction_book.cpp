@@ -40,15 +40,6 @@ bool has_valid_end(const CreateAuction& create, std::int64_t now_us) {
     return hard_end_us == 0 || hard_end_us >= end_us;
 }
 
-// When the auction opens or ends by itself; 0: never.
-std::int64_t due_time_us(const Auction& auction) {
-    if (auction.waits_for_sale()) return 0;
-    if (auction.status == AuctionStatus::scheduled) {
-        return auction.in_log_time(auction.rule_state->opened_us);
-    }
-    return auction.status == AuctionStatus::open ? auction.in_log_time(auction.closing_time_us) : 0;
-}
-
 }  // namespace
 
 // A repeated command has its first outcome. The condition comes after the key, since the condition
@@ -61,7 +52,8 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
         // An old snapshot does not have earlier changes. All of them count as made by the entry
         // before this one, so that a book from a snapshot equals a book that has applied the whole
         // log.
-        for (const auto& auction : auctions_) to_change(*auction).changed_index = last_index_ - 1;
+        for (const auto& auction : auctions())
+            auctions_.to_change(*auction).changed_index = last_index_ - 1;
     }
     const bool had_archive = has_archive();
     if (rules_version_ < Command::rules_with_people &&
@@ -70,22 +62,21 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
     }
     rules_version_ = std::max(rules_version_, command.rules_version);
     if (has_archive() && !had_archive) {
-        for (const auto& auction : auctions_) begin_rest(to_change(*auction));
+        for (const auto& auction : auctions()) begin_rest(auctions_.to_change(*auction));
     }
-    keys_.evict(time_us_);
-    older_keys_.evict(time_us_);
+    outcomes_.evict(time_us_);
     transactions_.evict(time_us_);
     accounts_.evict(time_us_);
     messages_.evict(time_us_);
     if (daily_heads_.must_end(time_us_)) {
-        daily_heads_.end_day([this](AuctionId id) -> const Auction& { return *by_id_.at(id); });
+        daily_heads_.end_day([this](AuctionId id) -> const Auction& { return auctions_.at(id); });
     }
     Applied applied = take_effect(command);
     if (has_archive()) {
         archive_old_auctions(applied.left);
         archive_old_heads(applied.left);
     }
-    if (auto batch = keys_.take_batch(settings_.key_batch())) {
+    if (auto batch = outcomes_.keys.take_batch(settings_.key_batch())) {
         applied.left.push_back(
             {LeftAuction::id_of_keys(batch->number), last_index_, std::move(batch->state)});
     }
@@ -105,7 +96,8 @@ Applied AuctionBook::take_effect(const Command& command) {
     if (!refused && respects_keys && transactions_.holds_key_of(command) != nullptr) {
         refused = Outcome{.code = OutcomeCode::in_transaction};
     }
-    if (!refused && !make_room(command)) refused = Outcome{.code = OutcomeCode::keys_full};
+    if (!refused && !outcomes_.make_room(command, time_us_))
+        refused = Outcome{.code = OutcomeCode::keys_full};
     applied.outcome = refused ? std::move(*refused) : decide(command);
     applied.outcome.index = last_index_;
     if (refused) return applied;
@@ -113,7 +105,7 @@ Applied AuctionBook::take_effect(const Command& command) {
     applied.events = std::exchange(events_, {});
     if (tracks_changes()) {
         for (const auto& event : applied.events) {
-            Auction& auction = *find_mutable(event.auction_id);
+            Auction& auction = *auctions_.find_mutable(event.auction_id);
             auction.changed_index = last_index_;
             if (has_archive()) begin_rest(auction);
             if (rules_version_ >= Command::rules_with_people) note_public_account(auction, event);
@@ -123,9 +115,7 @@ Applied AuctionBook::take_effect(const Command& command) {
         }
     }
     applied.receipt = write_journal(command, applied);
-    if (!is_lasting(applied.outcome.code)) return applied;
-    if (command.idempotency) remember_key(command, applied.outcome);
-    if (command.session) sessions_.remember(*command.session, applied.outcome);
+    if (is_lasting(applied.outcome.code)) outcomes_.remember(command, applied.outcome, time_us_);
     return applied;
 }
 
@@ -150,47 +140,20 @@ std::optional<Outcome> AuctionBook::failed_condition(const Command& command) con
 std::optional<Outcome> AuctionBook::first_outcome(const Command& command) const {
     if (mutated("condition_before_key") && failed_condition(command)) return std::nullopt;
     if (auto known = transactions_.first_outcome(command)) return known;
-    std::optional<Outcome> stored;
-    if (command.idempotency) stored = first_outcome(*command.idempotency);
-    if (command.session) stored = sessions_.find(*command.session);
-    if (!stored) return std::nullopt;
-    return restored_outcome(*std::move(stored), command.action);
-}
-
-std::optional<Outcome> AuctionBook::first_outcome(const IdempotencyKey& key) const {
-    auto first = keys_.find(key, time_us_);
-    return first || !has_older_keys() ? std::move(first) : older_keys_.find(key);
+    return outcomes_.find(command, time_us_);
 }
 
 std::vector<std::uint64_t> AuctionBook::batches_to_search(const Command& command) const {
     if (!command.idempotency || mutated("keys_on_disk_are_new")) return {};
-    auto batches = keys_.batches_with(*command.idempotency, command.searched_batches);
+    auto batches = outcomes_.keys.batches_with(*command.idempotency, command.searched_batches);
     if (!batches.empty() && first_outcome(command)) batches.clear();
     return batches;
-}
-
-// REQUIRES: the command has an idempotency key.
-void AuctionBook::remember_key(const Command& command, const Outcome& outcome) {
-    if (command.rules_version >= Command::rules_with_packing) {
-        keys_.remember(*command.idempotency, outcome, time_us_);
-    } else {
-        older_keys_.remember(*command.idempotency, outcome, time_us_);
-    }
-}
-
-// Room for the outcome of a command with a new key.
-bool AuctionBook::make_room(const Command& command) {
-    if (command.idempotency) {
-        return command.rules_version >= Command::rules_with_packing ? !keys_.full()
-                                                                    : !older_keys_.full();
-    }
-    return !command.session || sessions_.make_room(*command.session, time_us_);
 }
 
 // Adds an act to the auction's journal, if the command changed an auction.
 std::optional<Receipt> AuctionBook::write_journal(const Command& command, const Applied& applied) {
     if (command.rules_version < Command::rules_with_receipts) return std::nullopt;
-    Auction* auction = find_mutable(applied.outcome.auction_id);
+    Auction* auction = auctions_.find_mutable(applied.outcome.auction_id);
     if (auction == nullptr) return std::nullopt;
     JournalAct act{last_index_, time_us_, static_cast<std::uint32_t>(auction->bids.size()),
                    auction->status};
@@ -209,7 +172,7 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
             act.entered_by = command.caller.value_or("");
             if (const auto& amendment = correct->amendment) {
                 amendment->seed.clear();
-                if (auto& end_us = amendment->closes_at_us) *end_us = to_log_us(*end_us);
+                if (auto& end_us = amendment->closes_at_us) *end_us = clock_.to_log_us(*end_us);
             }
         }
     }
@@ -229,13 +192,13 @@ void AuctionBook::skip(std::uint64_t index) {
 Outcome AuctionBook::decide(const Command& command) {
     const auto decide_action = [&]<class T>(const T& action) {
         if constexpr (requires { action.auction_id; }) {
-            Auction* auction = find_mutable(action.auction_id);
+            Auction* auction = auctions_.find_mutable(action.auction_id);
             if (auction == nullptr) {
                 Sale* const sale = sales_.find_mutable(action.auction_id);
                 const bool is_of_sale = std::is_same_v<T, ExpireAuction> && sale != nullptr;
                 return is_of_sale ? expire(*sale) : not_found(action.auction_id);
             }
-            if (is_locked(auction->id) && (ends_auction<T> || !time_is_over(*auction))) {
+            if (is_locked(auction->id) && (ends_auction<T> || !auction->time_is_over(time_us_))) {
                 return outcome_for(*auction, code_when_locked<T>());
             }
             return decide(*auction, action, command);
@@ -275,17 +238,13 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const CreateAuction& create,
 
 // Clients send Unix times.
 CreateAuction AuctionBook::in_log_time(CreateAuction create) const {
-    const auto convert = [this](std::int64_t& time_us) { time_us = to_log_us(time_us); };
+    const auto convert = [this](std::int64_t& time_us) { time_us = clock_.to_log_us(time_us); };
     if (create.rules) {
         convert(create.rules->opens_at_us);
         if (create.rules->soft_close) convert(create.rules->soft_close->hard_end_us);
     }
     convert(create.closes_at_us);
     return create;
-}
-
-std::int64_t AuctionBook::to_log_us(std::int64_t unix_us) const {
-    return unix_us == 0 ? 0 : std::max<std::int64_t>(unix_us - clock_.offset_us(), 1);
 }
 
 AuctionId AuctionBook::next_id() {
@@ -311,7 +270,7 @@ Outcome AuctionBook::make_auction(AuctionId id, const CreateAuction& create, con
         auction->place = SalePlace{sale->id, create.lot_number, has_own_end};
         if (sale->state != SaleState::open) auction->status = AuctionStatus::scheduled;
         if (sale->state == SaleState::preview) {
-            opened_us = std::max(opened_us, to_log_us(sale->details.opens_at_us));
+            opened_us = std::max(opened_us, clock_.to_log_us(sale->details.opens_at_us));
         }
     }
     auction->closing_time_us = end_of(create, opened_us);
@@ -423,9 +382,7 @@ BidOutcome AuctionBook::decide_by_rules(Auction& auction, const std::string& bid
     accounts_.replace_cost(before, cost_changed_by(bidder, auction));
     add_bid_events(auction, first_new);
     if (auction.closing_time_us != end_us) {
-        auto due = due_.extract({auction.in_log_time(end_us), auction.id});
-        due.value().first = auction.in_log_time(auction.closing_time_us);
-        due_.insert(due_.end(), std::move(due));  // probably later than all others
+        auctions_.postpone(auction, auction.in_log_time(end_us));
         add_event(Event::Type::extended, auction, auction.bids.size() - 1);
     }
     if (decision.bought) end_auction(auction, AuctionStatus::bought);
@@ -442,7 +399,7 @@ BidOutcome AuctionBook::decide_by_rules(Auction& auction, const std::string& bid
 // A scheduled auction opens when its time has come, even before its expire command.
 void AuctionBook::open_if_due(Auction& auction) {
     const bool is_scheduled = auction.status == AuctionStatus::scheduled && !auction.place;
-    if (!is_scheduled || due_time_us(auction) > time_us_) return;
+    if (!is_scheduled || auction.due_us() > time_us_) return;
     const Change change(*this, auction);
     auction.status = AuctionStatus::open;
     add_event(Event::Type::opened, auction);
@@ -452,7 +409,8 @@ void AuctionBook::open_if_due(Auction& auction) {
 Outcome AuctionBook::decide(Auction& auction, const CloseAuction&, const Command&) {
     open_if_due(auction);
     if (!is_over(auction.status)) {
-        end_auction(auction, time_is_over(auction) ? AuctionStatus::ended : AuctionStatus::closed);
+        end_auction(auction,
+                    auction.time_is_over(time_us_) ? AuctionStatus::ended : AuctionStatus::closed);
     }
     return outcome_for(auction, OutcomeCode::accepted);
 }
@@ -470,7 +428,7 @@ Outcome AuctionBook::decide(Auction& auction, const CancelAuction&, const Comman
 
 Outcome AuctionBook::decide(Auction& auction, const ExpireAuction&, const Command&) {
     open_if_due(auction);
-    if (auction.status == AuctionStatus::open && time_is_over(auction)) {
+    if (auction.status == AuctionStatus::open && auction.time_is_over(time_us_)) {
         end_auction(auction, AuctionStatus::ended);
     }
     return outcome_for(auction, events_.empty() ? OutcomeCode::ignored : OutcomeCode::accepted);
@@ -493,17 +451,8 @@ void AuctionBook::end_auction(Auction& auction, AuctionStatus status) {
     if (auction.place && was_scheduled) reorder(auction, auction.place->lot_number);
 }
 
-bool AuctionBook::time_is_over(const Auction& auction) const {
-    return ends_until(auction, time_us_);
-}
-
-bool AuctionBook::ends_until(const Auction& auction, std::int64_t log_us) const {
-    return auction.closing_time_us != 0 && !auction.waits_for_sale() &&
-           log_us >= auction.in_log_time(auction.closing_time_us);
-}
-
 AuctionStatus AuctionBook::effective_status(const Auction& auction) const {
-    const bool over = !is_over(auction.status) && time_is_over(auction);
+    const bool over = !is_over(auction.status) && auction.time_is_over(time_us_);
     return over ? AuctionStatus::ended : auction.status;
 }
 
@@ -529,11 +478,6 @@ Billing::Context AuctionBook::billing_context(const Command& command) {
             .messages = messages_};
 }
 
-Settlement& AuctionBook::settlement_of(Auction& auction) {
-    if (!auction.settlement) auction.settlement = Settlement{auction.journal.last_us};
-    return *auction.settlement;
-}
-
 // All auctions are marked, or none.
 Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) {
     for (const AuctionId id : mark.auctions) {
@@ -550,7 +494,7 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
     Outcome outcome{.code = OutcomeCode::accepted};
     std::map<SaleId, std::set<AuctionId>> in_sales;
     for (const AuctionId id : mark.auctions) {
-        Auction& auction = *find_mutable(id);
+        Auction& auction = *auctions_.find_mutable(id);
         if (sales_.find(auction.sale_id()) != nullptr) {
             in_sales[auction.sale_id()].insert(id);
             continue;
@@ -646,17 +590,16 @@ void count_archived(Sale* sale, const Auction& auction, int sign) {
 // Call it after each change of an auction that is over; does nothing for others.
 void AuctionBook::begin_rest(Auction& auction) {
     if (!is_over(auction.status)) return;
-    resting_.erase({auction.resting_since_us, auction.id});
-    auction.resting_since_us = time_us_;
+    std::int64_t since_us = time_us_;
     const LotOffer* const offer =
         auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
     if (offer != nullptr) {
-        auction.resting_since_us = offer->made_us + offer->seconds * us_per_second;
+        since_us = offer->made_us + offer->seconds * us_per_second;
     }
     // A rehearsal stays until it is discarded, which changes all of its lots.
     const Sale* const sale = sales_.find(auction.sale_id());
-    if (sale != nullptr && sale->details.is_rehearsal) auction.resting_since_us = never;
-    resting_.emplace(auction.resting_since_us, auction.id);
+    if (sale != nullptr && sale->details.is_rehearsal) since_us = never;
+    auctions_.rest(auction, since_us);
 }
 
 std::int64_t AuctionBook::rest_us() const {
@@ -668,18 +611,16 @@ std::int64_t AuctionBook::rest_us() const {
 // Limits how many leave at once, so that the first entry after an upgrade does not take long.
 void AuctionBook::archive_old_auctions(std::vector<LeftAuction>& left) {
     const std::int64_t until_us = time_us_ - rest_us();
-    const bool is_time =
-        !resting_.empty() && resting_.begin()->first <= until_us - limits::archive_delay_us;
-    if (!is_time) return;
+    if (auctions_.resting_since(until_us - limits::archive_delay_us) == nullptr) return;
     constexpr std::size_t share = 64;
-    const std::size_t most = std::max(share, auctions_.size() / share);
-    while (!resting_.empty() && resting_.begin()->first <= until_us && left.size() < most) {
-        Auction& auction = to_change(*by_id_.at(resting_.begin()->second));
-        resting_.erase(resting_.begin());
+    const std::size_t most = std::max(share, auctions().size() / share);
+    while (left.size() < most) {
+        const Auction* const oldest = auctions_.resting_since(until_us);
+        if (oldest == nullptr) break;
+        Auction& auction = auctions_.to_change(*oldest);
         std::string state = write_auction(auction);
         if (state.size() > limits::max_archived_bytes) {
-            auction.resting_since_us = never;
-            resting_.emplace(never, auction.id);
+            auctions_.rest(auction, never);
             continue;
         }
         count(auction, -1);
@@ -687,17 +628,10 @@ void AuctionBook::archive_old_auctions(std::vector<LeftAuction>& left) {
             accounts_.add_archived_cost(archived_cost(cost, state), won_us(auction));
         });
         count_archived(sales_.find_mutable(auction.sale_id()), auction, 1);
-        if (auction.details) {
-            for (const LotImage& image : auction.details->images) {
-                archived_images_.insert(image.large);
-                archived_images_.insert(image.small);
-            }
-        }
         left.push_back({auction.id, last_index_, std::move(state)});
-        by_id_.erase(auction.id);
+        auctions_.archive(auction);
     }
-    last_used_ = nullptr;
-    std::erase_if(auctions_, [this](const auto& auction) { return !by_id_.contains(auction->id); });
+    auctions_.drop_archived();
 }
 
 // One day for each entry: after an upgrade there are years of them.
@@ -753,12 +687,12 @@ Outcome AuctionBook::decide(const PrepareTransaction& prepare, const Command& co
 }
 
 Outcome AuctionBook::vote_to_close(AuctionId id) {
-    Auction* auction = find_mutable(id);
+    Auction* auction = auctions_.find_mutable(id);
     if (auction == nullptr) return not_found(id);
     if (is_locked(id)) return outcome_for(*auction, OutcomeCode::in_transaction);
     // The auction is over. This records its end if the expire command has not come yet.
     if (is_over(effective_status(*auction))) return decide(*auction, CloseAuction{id}, {});
-    unwatch(*auction);
+    auctions_.unwatch(*auction);
     return outcome_for(*auction, OutcomeCode::prepared);
 }
 
@@ -772,19 +706,16 @@ Outcome AuctionBook::decide(const CommitTransaction& commit, const Command&) {
         outcome = make_auction(entry->vote.auction_id, in_log_time(*create));
     } else {
         // The auction was open when it was locked, so it is closed even if its time is over now.
-        Auction& auction = *find_mutable(entry->vote.auction_id);
+        Auction& auction = *auctions_.find_mutable(entry->vote.auction_id);
         end_auction(auction, AuctionStatus::closed);
         outcome = outcome_for(auction, OutcomeCode::accepted);
     }
     outcome.index = last_index_;
     transactions_.commit(commit.transaction, outcome, time_us_);
-    // The prepare reserved its key, so it is remembered even if the table is full.
-    if (command.idempotency && !first_outcome(*command.idempotency)) {
-        remember_key(command, outcome);
-    }
-    if (command.session && !sessions_.find(*command.session) &&
-        sessions_.make_room(*command.session, time_us_)) {
-        sessions_.remember(*command.session, outcome);
+    // The prepare reserved a client's key, so that is remembered even if the table is full.
+    const bool is_new = !outcomes_.find(command, time_us_);
+    if (is_new && (command.idempotency || outcomes_.make_room(command, time_us_))) {
+        outcomes_.remember(command, outcome, time_us_);
     }
     return outcome;
 }
@@ -801,10 +732,10 @@ Outcome AuctionBook::decide(const AbortTransaction& abort, const Command&) {
     }
     outcome.auction_id = entry->vote.auction_id;
     transactions_.abort(abort, outcome, time_us_);
-    Auction* auction = find_mutable(outcome.auction_id);
+    Auction* auction = auctions_.find_mutable(outcome.auction_id);
     if (auction == nullptr) return outcome;  // it was a create
     open_if_due(*auction);
-    if (time_is_over(*auction)) {
+    if (auction->time_is_over(time_us_)) {
         end_auction(*auction, AuctionStatus::ended);
     } else {
         watch(*auction);
@@ -866,9 +797,9 @@ Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
     const std::int64_t change_us = change.offset_us - clock_.offset_us();
     const PublicClock before = clock_;
     clock_.change(time_us_, change.offset_us);
-    for (const auto& listed : auctions_) {
+    for (const auto& listed : auctions()) {
         if (is_over(effective_status(*listed))) continue;
-        Auction* const auction = &to_change(*listed);
+        Auction* const auction = &auctions_.to_change(*listed);
         const std::int64_t end_us = before.at(auction->in_log_time(auction->closing_time_us));
         const auto created_us = static_cast<std::int64_t>(auction->id) * 1000;
         const bool keeps_remaining_time = auction->status == AuctionStatus::open &&
@@ -888,9 +819,9 @@ Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
 // continues with the price that it had this long ago.
 Outcome AuctionBook::decide(const ExtendAuctions& extension, const Command&) {
     Outcome outcome{.code = OutcomeCode::accepted};
-    for (const auto& listed : auctions_) {
+    for (const auto& listed : auctions()) {
         if (is_over(listed->status) || listed->waits_for_sale()) continue;
-        Auction* const auction = &to_change(*listed);
+        Auction* const auction = &auctions_.to_change(*listed);
         if (!is_locked(auction->id)) open_if_due(*auction);
         if (auction->status != AuctionStatus::open || auction->closing_time_us == 0) continue;
         const std::int64_t end_us = auction->in_log_time(auction->closing_time_us);
@@ -959,7 +890,7 @@ void AuctionBook::add_bid_events(const Auction& auction, std::size_t first) {
 
 AuctionBook::Change::Change(AuctionBook& book, const Auction& auction)
     : book_(book), auction_(auction) {
-    book_.unwatch(auction_);
+    book_.auctions_.unwatch(auction_);
     book_.count(auction_, -1);
 }
 
@@ -981,59 +912,27 @@ void AuctionBook::count(const Auction& auction, int sign) {
 }
 
 void AuctionBook::watch(const Auction& auction) {
-    const std::int64_t due_us = due_time_us(auction);
-    if (due_us != 0 && !is_locked(auction.id)) due_.emplace(due_us, auction.id);
-}
-
-void AuctionBook::unwatch(const Auction& auction) {
-    due_.erase({due_time_us(auction), auction.id});
-}
-
-const Auction* AuctionBook::look_up(AuctionId id) const {
-    if (last_used_ != nullptr && last_used_->id == id) return last_used_;
-    const auto found = by_id_.find(id);
-    return found == by_id_.end() ? nullptr : found->second;
-}
-
-const Auction* AuctionBook::find(AuctionId id) const {
-    return look_up(id);
+    if (!is_locked(auction.id)) auctions_.watch(auction);
 }
 
 bool AuctionBook::may_create(AuctionId id) const {
     return id > last_id_ || transactions_.creates(id);
 }
 
-Auction* AuctionBook::find_mutable(AuctionId id) {
-    const Auction* const found = look_up(id);
-    if (found == nullptr) return nullptr;
-    last_used_ = found;
-    return &to_change(*found);
-}
-
-Auction& AuctionBook::to_change(const Auction& auction) {
-    if (draft_) draft_->before_change(auction);
-    return const_cast<Auction&>(auction);  // insert() got it as a mutable object
-}
-
 void AuctionBook::insert(std::unique_ptr<Auction> auction) {
-    if (auction->number == 0) auction->number = ++created_count_;
     watch(*auction);
     count(*auction, 1);
     if (has_archive() && is_over(auction->status)) {
-        resting_.emplace(auction->resting_since_us, auction->id);
+        auctions_.rest(*auction, auction->resting_since_us);
     }
-    by_id_.emplace(auction->id, auction.get());
-    const auto later = std::partition_point(
-        auctions_.begin(), auctions_.end(),
-        [&auction](const auto& other) { return other->number < auction->number; });
-    auctions_.insert(later, std::move(auction));
+    auctions_.add(std::move(auction));
 }
 
 std::optional<std::int64_t> AuctionBook::next_due_us(std::int64_t held_us) const {
     std::optional<std::int64_t> of_sale;
-    if (!sales_.due().empty()) of_sale = to_log_us(sales_.due().begin()->first);
-    for (const auto& [due_us, id] : due_) {
-        if (due_us > held_us || !ends_until(*by_id_.at(id), held_us)) {
+    if (!sales_.due().empty()) of_sale = clock_.to_log_us(sales_.due().begin()->first);
+    for (const auto& [due_us, id] : auctions_.due()) {
+        if (due_us > held_us || !auctions_.at(id).time_is_over(held_us)) {
             return std::min(due_us, of_sale.value_or(due_us));
         }
     }
@@ -1044,12 +943,12 @@ std::vector<AuctionId> AuctionBook::due_auctions(std::int64_t now_us, std::size_
                                                  std::int64_t held_us) const {
     std::vector<AuctionId> due;
     for (const auto& [unix_us, id] : sales_.due()) {
-        if (to_log_us(unix_us) > now_us || due.size() == max_count) break;
+        if (clock_.to_log_us(unix_us) > now_us || due.size() == max_count) break;
         due.push_back(id);
     }
-    for (const auto& [due_us, id] : due_) {
+    for (const auto& [due_us, id] : auctions_.due()) {
         if (due_us > now_us || due.size() == max_count) break;
-        const bool is_held = due_us <= held_us && ends_until(*by_id_.at(id), held_us);
+        const bool is_held = due_us <= held_us && auctions_.at(id).time_is_over(held_us);
         if (!is_held) due.push_back(id);
     }
     return due;

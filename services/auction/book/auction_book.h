@@ -7,20 +7,18 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "services/auction/book/auction.h"
 #include "services/auction/book/command.h"
-#include "services/auction/book/format/snapshot_draft.h"
 #include "services/auction/book/heads.h"
 #include "services/auction/book/journal.h"
-#include "services/auction/book/keys/idempotency_table.h"
-#include "services/auction/book/keys/key_table.h"
+#include "services/auction/book/keys/first_outcomes.h"
 #include "services/auction/book/ledger/billing.h"
 #include "services/auction/book/public_clock.h"
 #include "services/auction/book/tables/account_table.h"
+#include "services/auction/book/tables/auction_table.h"
 #include "services/auction/book/tables/message_table.h"
 #include "services/auction/book/tables/sale_table.h"
 #include "services/auction/book/tables/settings_table.h"
@@ -78,19 +76,21 @@ class AuctionBook {
     void skip(std::uint64_t index);
 
     // The first outcome of this key; nothing when the book does not have it. `session_expired` when
-    // the gateway already has the answer.
-    std::optional<Outcome> first_outcome(const IdempotencyKey& key) const;
+    // the gateway already has the answer. It is in its stored form: see restored_outcome().
+    std::optional<Outcome> first_outcome(const IdempotencyKey& key) const {
+        return outcomes_.find(key, time_us_);
+    }
     std::optional<Outcome> first_outcome(const SessionKey& key) const {
-        return sessions_.find(key);
+        return outcomes_.sessions.find(key);
     }
     // The first outcome of a repeated command, by its transaction or its key.
     std::optional<Outcome> first_outcome(const Command& command) const;
     // The batches on disk that must be searched for the command's key before the book can decide
     // it. None if first_outcome() has it.
     std::vector<std::uint64_t> batches_to_search(const Command& command) const;
-    const KeyTable& keys() const { return keys_; }
+    const KeyTable& keys() const { return outcomes_.keys; }
     // There are keys of commands before Command::rules_with_packing.
-    bool has_older_keys() const { return older_keys_.size() > 0; }
+    bool has_older_keys() const { return outcomes_.older_keys.size() > 0; }
 
     // The outcome `changed`, if the command names an entry of the log and its auction or party has
     // changed after that entry.
@@ -98,11 +98,11 @@ class AuctionBook {
 
     // Null when there is no such auction, or it has left the book. Valid until the next change of
     // the book.
-    const Auction* find(AuctionId id) const;
+    const Auction* find(AuctionId id) const { return auctions_.find(id); }
     // There is no such auction yet, but a later entry may create it.
     bool may_create(AuctionId id) const;
     // At least one auction has left the book.
-    bool some_have_left() const { return auctions_.size() < created_count_; }
+    bool some_have_left() const { return auctions().size() < created_count(); }
     // An auction with this id may have left the book.
     bool may_have_left(AuctionId id) const {
         return some_have_left() && id <= last_id_ && find(id) == nullptr;
@@ -111,11 +111,11 @@ class AuctionBook {
     // a little later.
     AuctionStatus effective_status(const Auction& auction) const;
     // In order of creation. Ids need not rise, since a prepared transaction reserves its id.
-    const std::vector<std::unique_ptr<const Auction>>& auctions() const { return auctions_; }
+    const std::vector<std::unique_ptr<const Auction>>& auctions() const { return auctions_.all(); }
     // The number of all auctions, including those that have left the book.
-    std::uint64_t created_count() const { return created_count_; }
+    std::uint64_t created_count() const { return auctions_.created_count(); }
     // The images of auctions that have left the book.
-    const std::set<Digest>& archived_images() const { return archived_images_; }
+    const std::set<Digest>& archived_images() const { return auctions_.archived_images(); }
 
     const TransactionTable& transactions() const { return transactions_; }
     bool is_locked(AuctionId id) const { return transactions_.locks(id) != nullptr; }
@@ -168,8 +168,10 @@ class AuctionBook {
     // book as it is at begin_snapshot(). Each step writes about `step_bytes`; the last one returns
     // the snapshot. It shares the pieces that never change with the book, and so with the next one.
     void begin_snapshot();
-    std::optional<Pieces> continue_snapshot(std::size_t step_bytes);
-    bool has_begun_snapshot() const { return draft_ != nullptr; }
+    std::optional<Pieces> continue_snapshot(std::size_t step_bytes) {
+        return auctions_.continue_snapshot(step_bytes);
+    }
+    bool has_begun_snapshot() const { return auctions_.has_begun_snapshot(); }
     // Throws MalformedBytes when the bytes are not a book.
     static AuctionBook deserialize(std::string_view bytes);
 
@@ -201,8 +203,6 @@ class AuctionBook {
     std::string write_auction(const Auction& auction) const;
     void write_before_auctions(Encoder& out) const;
     void write_after_auctions(Encoder& out) const;
-    bool make_room(const Command& command);
-    void remember_key(const Command& command, const Outcome& outcome);
     // How long auctions stay in the book after their last change.
     std::int64_t rest_us() const;
     std::optional<Receipt> write_journal(const Command& command, const Applied& applied);
@@ -318,19 +318,11 @@ class AuctionBook {
 
     AuctionId next_id();
     CreateAuction in_log_time(CreateAuction create) const;
-    // A client's Unix time; 0 stays 0.
-    std::int64_t to_log_us(std::int64_t unix_us) const;
     // `sale` is null, or has a place for the lot.
     Outcome make_auction(AuctionId id, const CreateAuction& create, const Sale* sale = nullptr,
                          bool has_own_end = false);
-    // Adds one if the auction has none. REQUIRES: the auction is over.
-    static Settlement& settlement_of(Auction& auction);
     void open_if_due(Auction& auction);
     void end_auction(Auction& auction, AuctionStatus status);
-    // The closing time is not after this log time.
-    bool ends_until(const Auction& auction, std::int64_t log_us) const;
-    // The closing time has come, though the status stays `open` until the expire command.
-    bool time_is_over(const Auction& auction) const;
 
     // Adds an event for the caller of apply().
     void add_event(Event::Type type, const Auction& auction, std::size_t bid_number = 0);
@@ -342,32 +334,16 @@ class AuctionBook {
     // Adds the auction to the sums of the accounts and its sale (sign 1), or subtracts it (-1).
     void count(const Auction& auction, int sign);
 
-    // Adds the auction to `due_` unless it is locked, or removes it. It must not change its times
-    // or status between.
+    // The auction opens and ends by itself, unless it is locked.
     void watch(const Auction& auction);
-    void unwatch(const Auction& auction);
-    const Auction* look_up(AuctionId id) const;
-    // The only way to change an auction of the book, since a snapshot may still need it.
-    Auction& to_change(const Auction& auction);
-    Auction* find_mutable(AuctionId id);
     void insert(std::unique_ptr<Auction> auction);
     void lock_prepared(const Decoder& in);
     // The end of a snapshot: members of the book that are numbered fields (format/codec.h).
     static void numbered_fields(auto& book, auto& codec);
 
-    std::vector<std::unique_ptr<const Auction>> auctions_;  // by number
-    std::uint64_t created_count_ = 0;
-    std::unordered_map<AuctionId, const Auction*> by_id_;
-    const Auction* last_used_ = nullptr;  // by a command: most look-ups ask for it again
-    // When auctions open or end by themselves.
-    std::set<std::pair<std::int64_t, AuctionId>> due_;
-    // The auctions that are over, by Auction::resting_since_us.
-    std::set<std::pair<std::int64_t, AuctionId>> resting_;
-    std::set<Digest> archived_images_;
+    AuctionTable auctions_;
     std::int64_t ended_bids_ = 0;  // of the auctions that are over
-    KeyTable keys_;
-    IdempotencyTable older_keys_;
-    SessionTable sessions_;
+    FirstOutcomes outcomes_;
     TransactionTable transactions_;
     AuctionId last_id_ = 0;  // the highest one in use
     std::uint64_t last_index_ = 0;
@@ -383,7 +359,6 @@ class AuctionBook {
     MessageTable messages_;
     std::map<std::uint64_t, std::string> generations_;
     std::vector<Event> events_;  // of the command that apply() is applying
-    std::unique_ptr<SnapshotDraft> draft_;
 };
 
 }  // namespace gavel::auction

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 
@@ -28,6 +29,10 @@ class PublicClock {
             if (change->since_us <= log_us) return log_us + change->offset_us;
         }
         return log_us;
+    }
+    // Converts a client's Unix time with the current offset. 0 is no time.
+    std::int64_t to_log_us(std::int64_t unix_us) const {
+        return unix_us == 0 ? 0 : std::max<std::int64_t>(unix_us - offset_us(), 1);
     }
     // Each log time is the Unix time.
     bool was_never_corrected() const { return changes_.empty(); }

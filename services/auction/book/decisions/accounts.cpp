@@ -82,7 +82,7 @@ std::vector<Commitments> AuctionBook::public_commitments(
         if (found == accounts.end() || *found != cost.account) return;
         sums[static_cast<std::size_t>(found - accounts.begin())].add(cost.scope, sign * cost.units);
     };
-    for (const auto& auction : auctions_) {
+    for (const auto& auction : auctions()) {
         if (auction->rule_state == nullptr || is_over(auction->status)) continue;
         each_cost(*auction, [&](const Cost& cost) { add(cost, -1); });
         add(public_cost(*auction), 1);
@@ -92,7 +92,7 @@ std::vector<Commitments> AuctionBook::public_commitments(
 
 void AuctionBook::begin_people() {
     accounts_.begin_people();
-    for (const auto& auction : auctions_) {
+    for (const auto& auction : auctions()) {
         if (auction->rule_state) accounts_.make_public(auction->rule_state->rules.seller);
         for (const auto& bid : auction->bids) accounts_.make_public(bid.bidder);
     }
@@ -115,8 +115,8 @@ void AuctionBook::note_seller(const Auction& auction) {
 }
 
 Outcome AuctionBook::decide(const RequireAccounts&, const Command&) {
-    for (const auto& auction : auctions_) {
-        if (!is_over(auction->status)) to_change(*auction).needs_account = true;
+    for (const auto& auction : auctions()) {
+        if (!is_over(auction->status)) auctions_.to_change(*auction).needs_account = true;
     }
     return {.code = OutcomeCode::accepted};
 }

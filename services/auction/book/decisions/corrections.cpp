@@ -199,7 +199,7 @@ Outcome AuctionBook::amend(Auction& auction, Correction& made, const EditAuction
     if (is_ended && (amendment.closes_at_us || amendment.reserve)) {
         return outcome_for(auction, OutcomeCode::not_open);
     }
-    const std::int64_t end_us = to_log_us(amendment.closes_at_us.value_or(0));
+    const std::int64_t end_us = clock_.to_log_us(amendment.closes_at_us.value_or(0));
     if (amendment.closes_at_us) {
         const bool opens_later = auction.status == AuctionStatus::scheduled;
         const std::int64_t opens_us =

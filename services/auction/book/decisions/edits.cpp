@@ -35,7 +35,8 @@ Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Com
     if (!is_editable(auction)) return outcome_for(auction, OutcomeCode::has_bids);
     std::int64_t end_us = auction.closing_time_us;
     if (edit.closes_at_us) {
-        end_us = *edit.closes_at_us == 0 ? 0 : to_log_us(*edit.closes_at_us) + auction.ahead_us;
+        end_us =
+            *edit.closes_at_us == 0 ? 0 : clock_.to_log_us(*edit.closes_at_us) + auction.ahead_us;
     }
     if (auction.edits && auction.edits->count >= limits::max_edits) {
         return outcome_for(auction, OutcomeCode::too_many_edits);

@@ -53,7 +53,7 @@ std::optional<OutcomeCode> AuctionBook::refusal_of(const SaleDetails& details,
     if (!details.currency.can_express({details.fees.lot_fee_units}))
         return OutcomeCode::fee_too_fine;
     if (details.closes_at_us == 0) return std::nullopt;
-    const std::int64_t end_us = to_log_us(details.closes_at_us);
+    const std::int64_t end_us = clock_.to_log_us(details.closes_at_us);
     if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= time_us_)) {
         return OutcomeCode::ends_too_early;
     }
@@ -134,7 +134,7 @@ const std::string* AuctionBook::lock_on(const Sale& sale) const {
 }
 
 Outcome AuctionBook::expire(Sale& sale) {
-    const std::int64_t due_us = to_log_us(sales_.due_us(sale.id));
+    const std::int64_t due_us = clock_.to_log_us(sales_.due_us(sale.id));
     if (due_us == 0 || due_us > time_us_) return sale_outcome(sale.id, OutcomeCode::ignored);
     steer(sale, sale.state == SaleState::preview ? SaleStep::open : SaleStep::close, {});
     return sale_outcome(sale.id, OutcomeCode::accepted);
@@ -152,7 +152,7 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     for (const Sale::Lot& lot : sale.lots) {
         const std::int64_t end_us = end_in_sale(sale, ends_before);
         ends_before += lot.is_withdrawn ? 0 : 1;
-        Auction* const auction = find_mutable(lot.id);
+        Auction* const auction = auctions_.find_mutable(lot.id);
         if (auction == nullptr || (is_over(auction->status) && step != SaleStep::discard)) continue;
         SteerLot act{lot.id, step};
         if (step == SaleStep::close) {
@@ -213,8 +213,8 @@ Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
 }
 
 std::int64_t AuctionBook::end_in_sale(const Sale& sale, std::size_t ends_before) const {
-    return staggered_end_us(to_log_us(sale.details.closes_at_us), sale.details.interval_seconds,
-                            ends_before);
+    return staggered_end_us(clock_.to_log_us(sale.details.closes_at_us),
+                            sale.details.interval_seconds, ends_before);
 }
 
 // The end of a lot that has not opened moves without a line in its journal, since each new lot can
@@ -226,7 +226,7 @@ void AuctionBook::schedule(const Sale& sale, std::size_t first, const Command& c
         const Sale::Lot& lot = sale.lots[position];
         if (lot.is_withdrawn) continue;
         const SteerLot act{lot.id, SaleStep::move_end, end_in_sale(sale, ends_before++)};
-        Auction* const auction = find_mutable(lot.id);
+        Auction* const auction = auctions_.find_mutable(lot.id);
         if (auction == nullptr || is_over(auction->status) || auction->place->has_own_end) continue;
         if (auction->status == AuctionStatus::open) {
             if (decide(*auction, act, command).code != OutcomeCode::accepted) continue;

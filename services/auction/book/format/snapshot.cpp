@@ -332,15 +332,15 @@ void AuctionBook::numbered_fields(auto& book, auto& codec) {
                    field<2, 18>(book.generations_),  //
                    field<3, 19>(book.sales_),        //
                    field<4, 19>(book.billing_),      //
-                   field<5, 19>(book.keys_));
+                   field<5, 19>(book.outcomes_.keys));
 }
 
 // Nodes of the previous version must read the snapshot as long as they can read the log.
 std::string AuctionBook::serialize() const {
     Encoder out(layout_for(rules_version_));
-    out.reserve(usual_bytes(auctions_));
+    out.reserve(usual_bytes(auctions()));
     write_before_auctions(out);
-    for (const auto& auction : auctions_) out(*auction);
+    for (const auto& auction : auctions()) out(*auction);
     write_after_auctions(out);
     return out.take();
 }
@@ -352,29 +352,23 @@ void AuctionBook::begin_snapshot() {
     before.keeps_pieces = after.keeps_pieces = true;
     write_before_auctions(before);
     write_after_auctions(after);
-    draft_ = std::make_unique<SnapshotDraft>(std::move(before), auctions_, after.take_pieces());
-}
-
-std::optional<Pieces> AuctionBook::continue_snapshot(std::size_t step_bytes) {
-    auto snapshot = draft_->step(step_bytes);
-    if (snapshot) draft_.reset();
-    return snapshot;
+    auctions_.begin_snapshot(std::move(before), after.take_pieces());
 }
 
 void AuctionBook::write_before_auctions(Encoder& out) const {
     out(out.version, last_index_, time_us_, last_id_, rules_version_,
-        static_cast<std::uint32_t>(auctions_.size()));
+        static_cast<std::uint32_t>(auctions().size()));
 }
 
 void AuctionBook::write_after_auctions(Encoder& out) const {
-    older_keys_.write(out);
-    out(sessions_);
+    outcomes_.older_keys.write(out);
+    out(outcomes_.sessions);
     transactions_.write(out);
     daily_heads_.write(out);
     out(clock_, settings_);
     accounts_.write(out);
     if (out.version >= Layout::with_edits) out(removed_images_);
-    if (out.version >= Layout::with_archive) out(created_count_, archived_images_);
+    if (out.version >= Layout::with_archive) auctions_.write_archived(out);
     numbered_fields(*this, out);
 }
 
@@ -405,32 +399,28 @@ AuctionBook AuctionBook::deserialize(std::string_view bytes) {
         }
         in.require(auction->id <= book.last_id_ && book.find(auction->id) == nullptr,
                    "the id of an auction was not assigned, or is another auction's");
-        const std::uint64_t last = book.auctions_.empty() ? 0 : book.auctions_.back()->number;
+        const std::uint64_t last = book.auctions().empty() ? 0 : book.auctions().back()->number;
         in.require(auction->number == 0 || auction->number > last,
                    "the auctions are not in order of creation");
         if (mutated("snapshots_lack_images")) auction->details = {};
         book.insert(std::move(auction));
     }
-    book.older_keys_.read(in);
-    if (in.version >= Layout::with_sessions) in(book.sessions_);
+    book.outcomes_.older_keys.read(in);
+    if (in.version >= Layout::with_sessions) in(book.outcomes_.sessions);
     if (in.version >= Layout::with_transactions) {
         book.transactions_.read(in, book.time_us_);
         book.lock_prepared(in);
     }
     if (in.version >= Layout::with_daily_heads) {
-        book.daily_heads_.read(in, book.auctions_);
+        book.daily_heads_.read(in, book.auctions());
     } else {
-        book.daily_heads_.compute(book.auctions_, book.time_us_);
+        book.daily_heads_.compute(book.auctions(), book.time_us_);
     }
     if (in.version >= Layout::with_clock) in(book.clock_);
     if (in.version >= Layout::with_settings) in(book.settings_);
     if (in.version >= Layout::with_accounts) book.accounts_.read(in);
     if (in.version >= Layout::with_edits) in(book.removed_images_);
-    if (in.version >= Layout::with_archive) {
-        in(book.created_count_, book.archived_images_);
-        in.require(book.auctions_.empty() || book.auctions_.back()->number <= book.created_count_,
-                   "an auction has a number that was not assigned");
-    }
+    if (in.version >= Layout::with_archive) book.auctions_.read_archived(in);
     numbered_fields(book, in);
     book.sales_.watch_all();
     in.expect_end();
@@ -451,7 +441,7 @@ void AuctionBook::lock_prepared(const Decoder& in) {
                 ? auction != nullptr && close->auction_id == id && !is_over(auction->status)
                 : auction == nullptr && id <= last_id_ && reserved.insert(id).second;
         in.require(fits, "a prepared transaction does not fit the auctions");
-        if (close != nullptr) unwatch(*auction);
+        if (close != nullptr) auctions_.unwatch(*auction);
     }
 }
 
