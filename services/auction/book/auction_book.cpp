@@ -6,13 +6,12 @@
 
 #include "common/base/mutant.h"
 #include "services/auction/book/decisions/outcomes.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
 namespace {
-
-constexpr std::int64_t us_per_second = 1'000'000;
 
 // The outcome of an action on an auction that a transaction has locked.
 template <class T>
@@ -25,20 +24,6 @@ constexpr OutcomeCode code_when_locked() {
 template <class T>
 constexpr bool ends_auction = std::is_same_v<T, CloseAuction> || std::is_same_v<T, CancelAuction> ||
                               std::is_same_v<T, ExpireAuction> || std::is_same_v<T, CorrectAuction>;
-
-// The end of an auction that opens at that time; 0: none.
-std::int64_t end_of(const CreateAuction& create, std::int64_t opened_us) {
-    if (create.closes_at_us != 0) return create.closes_at_us;
-    return create.duration_seconds > 0 ? opened_us + create.duration_seconds * us_per_second : 0;
-}
-
-// The soft close of a new auction must not have a hard end before the end.
-bool has_valid_end(const CreateAuction& create, std::int64_t now_us) {
-    if (!create.rules || !create.rules->soft_close) return true;
-    const std::int64_t hard_end_us = create.rules->soft_close->hard_end_us;
-    const std::int64_t end_us = end_of(create, std::max(now_us, create.rules->opens_at_us));
-    return hard_end_us == 0 || hard_end_us >= end_us;
-}
 
 }  // namespace
 
@@ -182,6 +167,18 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
     return receipt;
 }
 
+// Adds an act to the journal that a client did not cause by a command for this auction, so that a
+// check of the proof can do the same.
+void AuctionBook::add_act(Auction& auction, Action action, std::string entered_by) {
+    if (!auction.journal.is_kept()) return;
+    const std::int64_t before_us = auction.journal.last_us;
+    append_act(auction,
+               {last_index_, time_us_, static_cast<std::uint32_t>(auction.bids.size()),
+                auction.status, std::move(action), std::move(entered_by)},
+               rules_version_);
+    daily_heads_.add(auction, before_us);
+}
+
 void AuctionBook::skip(std::uint64_t index) {
     assert(index == last_index_ + 1);
     last_index_ = index;
@@ -214,26 +211,8 @@ Outcome AuctionBook::decide(const Command& command) {
 Outcome AuctionBook::decide(const CreateAuction& create, const Command& command) {
     CreateAuction timed = in_log_time(create);
     if (create.sale_id != 0) return add_to_sale(std::move(timed), command);
-    if (const auto refusal = refusal_of(timed, command)) return {.code = *refusal};
+    if (const auto refusal = refusal_of(*this, timed, command)) return {.code = *refusal};
     return make_auction(next_id(), timed);
-}
-
-// REQUIRES: the times of the create are log time.
-std::optional<OutcomeCode> AuctionBook::refusal_of(const CreateAuction& create,
-                                                   const Command& command) const {
-    const std::int64_t opens_at_us = create.rules ? create.rules->opens_at_us : 0;
-    if (create.closes_at_us != 0 && create.closes_at_us <= std::max(time_us_, opens_at_us)) {
-        return OutcomeCode::ends_too_early;
-    }
-    if (!has_valid_end(create, time_us_)) return OutcomeCode::hard_end_before_end;
-    if (!create.rules || command.rules_version < Command::rules_with_accounts) return std::nullopt;
-    const AccountNumber owner = account_named(create.rules->seller);
-    const bool is_by_house =
-        command.rules_version >= Command::rules_with_sales && operator_of(command) != nullptr;
-    const bool has_too_many =
-        accounts_.open_auctions(owner) >=
-        (is_by_house ? limits::max_open_auctions_by_house : limits::max_open_auctions);
-    return has_too_many ? std::optional(OutcomeCode::too_many_auctions) : std::nullopt;
 }
 
 // Clients send Unix times.
@@ -311,8 +290,10 @@ Outcome AuctionBook::decide(Auction& auction, const PlaceBids& bids, const Comma
 // one in the log must exceed the first.
 BidOutcome AuctionBook::decide_bid(Auction& auction, const Offer& offer, const Command& command) {
     if (const auto refusal = refusal_after_edit(auction, command)) return *refusal;
-    if (const auto refusal = refusal_by_sale(auction, offer.bidder, command)) return *refusal;
-    const auto affordable = affordable_units(auction, offer.bidder, offer.amount.units, command);
+    if (const auto refusal = refusal_by_sale(*this, auction, offer.bidder, command))
+        return *refusal;
+    const auto affordable =
+        affordable_units(*this, auction, offer.bidder, offer.amount.units, command);
     const std::string* const caller = bidding_caller(command);
     if (auction.rule_state != nullptr) {
         return decide_by_rules(auction, offer.bidder, affordable, OutcomeCode::accepted,
@@ -340,12 +321,12 @@ Outcome AuctionBook::decide(Auction& auction, const BuyNow& purchase, const Comm
     if (const auto refusal = refusal_after_edit(auction, command)) {
         return outcome_for(auction, *refusal);
     }
-    if (const auto refusal = refusal_by_sale(auction, purchase.bidder, command)) {
+    if (const auto refusal = refusal_by_sale(*this, auction, purchase.bidder, command)) {
         return outcome_for(auction, *refusal);
     }
     const std::string* const caller = bidding_caller(command);
     return outcome_for(auction, decide_by_rules(auction, purchase.bidder,
-                                                affordable_units(auction, purchase.bidder,
+                                                affordable_units(*this, auction, purchase.bidder,
                                                                  limits::max_money_units, command),
                                                 OutcomeCode::not_for_sale, [&](RulesEngine& rules) {
                                                     return rules.buy_now(purchase.bidder, caller);
@@ -454,412 +435,6 @@ void AuctionBook::end_auction(Auction& auction, AuctionStatus status) {
 AuctionStatus AuctionBook::effective_status(const Auction& auction) const {
     const bool over = !is_over(auction.status) && auction.time_is_over(time_us_);
     return over ? AuctionStatus::ended : auction.status;
-}
-
-// ---- Settlements -------------------------------------------------------------------------------
-
-namespace {
-
-// The lot of a sale is paid or collected.
-bool is_taken_in_sale(const SaleTable& sales, const Auction& auction) {
-    const Sale* const sale = sales.find(auction.sale_id());
-    return sale != nullptr && is_taken(*sale, auction.id);
-}
-
-}  // namespace
-
-Billing::Context AuctionBook::billing_context(const Command& command) {
-    return {.index = last_index_,
-            .log_us = time_us_,
-            .unix_us = clock_.at(time_us_),
-            .caller = command.caller.value_or(""),
-            .settings = settings_,
-            .accounts = accounts_,
-            .messages = messages_};
-}
-
-// All auctions are marked, or none.
-Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) {
-    for (const AuctionId id : mark.auctions) {
-        const Auction* const auction = find(id);
-        if (auction == nullptr) return not_found(id);
-        const AuctionResult result = current_result(*auction);
-        if (result.kind != AuctionResult::Kind::sold) {
-            return outcome_for(*auction, OutcomeCode::not_sold);
-        }
-        if (!mark.bidder.empty() && PartyId::of(mark.bidder) != PartyId::of(result.winner)) {
-            return outcome_for(*auction, OutcomeCode::other_winner);
-        }
-    }
-    Outcome outcome{.code = OutcomeCode::accepted};
-    std::map<SaleId, std::set<AuctionId>> in_sales;
-    for (const AuctionId id : mark.auctions) {
-        Auction& auction = *auctions_.find_mutable(id);
-        if (sales_.find(auction.sale_id()) != nullptr) {
-            in_sales[auction.sale_id()].insert(id);
-            continue;
-        }
-        if (!settlement_of(auction).mark(mark.paid, mark.collected, time_us_)) continue;
-        add_act(auction, MarkSettlement{{}, mark.paid, mark.collected});
-        add_event(Event::Type::settled, auction);
-        ++outcome.affected;
-    }
-    for (const auto& [sale_id, ids] : in_sales) {
-        outcome.affected +=
-            Billing::mark_lots(*sales_.find_mutable(sale_id), ids, mark, billing_context(command));
-    }
-    return outcome;
-}
-
-Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Command&) {
-    if (is_taken_in_sale(sales_, auction)) return outcome_for(auction, OutcomeCode::settled);
-    if (auction.settlement) {
-        Settlement& settlement = *auction.settlement;
-        if (settlement.is_marked()) return outcome_for(auction, OutcomeCode::settled);
-        if (settlement.open_offer(time_us_) != nullptr) {
-            return outcome_for(auction, OutcomeCode::offered);
-        }
-    }
-    auto next = next_lot_offer(auction);
-    if (!next || next->bidder != offer.bidder) {
-        return outcome_for(auction, OutcomeCode::not_next_bidder);
-    }
-    if (offer.price) {
-        const bool is_too_fine =
-            auction.rule_state &&
-            !amount_refusal(auction.rule_state->rules, *offer.price, "").empty();
-        if (is_too_fine) return outcome_for(auction, OutcomeCode::too_fine);
-        next->price = *offer.price;
-    }
-    next->made_us = time_us_;
-    next->seconds = offer.seconds;
-    settlement_of(auction).offers.push_back(std::move(*next));
-    add_event(Event::Type::settled, auction);
-    return outcome_for(auction, OutcomeCode::accepted);
-}
-
-// The new winner owes the price, and the earlier one owes nothing.
-Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
-                            const Command& command) {
-    LotOffer* const offer = auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
-    // A private payment cannot withdraw the offer in public.
-    if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(sales_, auction)) {
-        return outcome_for(auction, OutcomeCode::no_lot_offer);
-    }
-    if (answer.accepts) {
-        const auto affordable =
-            affordable_units(auction, answer.bidder, offer->price.units, command);
-        if (!affordable) return outcome_for(auction, OutcomeCode::suspended);
-        if (offer->price.units > *affordable) {
-            Outcome refused = outcome_for(auction, OutcomeCode::over_limit);
-            refused.left_units = std::max<std::int64_t>(*affordable, 0);
-            return refused;
-        }
-    }
-    const auto given = answer.accepts ? LotOffer::Answer::accepted : LotOffer::Answer::declined;
-    if (mutated("winners_keep_debts")) offer->answer = given;
-    const Change change(*this, auction);
-    offer->answer = given;
-    add_event(Event::Type::settled, auction);
-    events_.back().has_new_winner =
-        answer.accepts && command.rules_version >= Command::rules_with_people;
-    return outcome_for(auction, OutcomeCode::accepted);
-}
-
-// ---- The archive -------------------------------------------------------------------------------
-
-namespace {
-
-constexpr std::int64_t never = INT64_MAX / 2;
-
-// `state` is that of the LeftAuction, which begins with the version at which it left.
-Cost archived_cost(Cost cost, const std::string& state) {
-    const auto version = static_cast<std::uint8_t>(state.front());
-    if (version < Command::rules_with_sales) cost.scope = unknown_currency;
-    return cost;
-}
-
-void count_archived(Sale* sale, const Auction& auction, int sign) {
-    if (sale == nullptr) return;
-    sale->archived_units += static_cast<std::uint64_t>(sign * current_result(auction).price.units);
-    if (may_have_bids(auction)) sale->archived_with_bids += static_cast<std::uint32_t>(sign);
-}
-
-}  // namespace
-
-// Call it after each change of an auction that is over; does nothing for others.
-void AuctionBook::begin_rest(Auction& auction) {
-    if (!is_over(auction.status)) return;
-    std::int64_t since_us = time_us_;
-    const LotOffer* const offer =
-        auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
-    if (offer != nullptr) {
-        since_us = offer->made_us + offer->seconds * us_per_second;
-    }
-    // A rehearsal stays until it is discarded, which changes all of its lots.
-    const Sale* const sale = sales_.find(auction.sale_id());
-    if (sale != nullptr && sale->details.is_rehearsal) since_us = never;
-    auctions_.rest(auction, since_us);
-}
-
-std::int64_t AuctionBook::rest_us() const {
-    const bool is_crowded =
-        ended_bids_ > limits::ended_bids_in_book && rules_version_ >= Command::rules_with_packing;
-    return is_crowded ? us_per_day : settings_.archive_after_us();
-}
-
-// Limits how many leave at once, so that the first entry after an upgrade does not take long.
-void AuctionBook::archive_old_auctions(std::vector<LeftAuction>& left) {
-    const std::int64_t until_us = time_us_ - rest_us();
-    if (auctions_.resting_since(until_us - limits::archive_delay_us) == nullptr) return;
-    constexpr std::size_t share = 64;
-    const std::size_t most = std::max(share, auctions().size() / share);
-    while (left.size() < most) {
-        const Auction* const oldest = auctions_.resting_since(until_us);
-        if (oldest == nullptr) break;
-        Auction& auction = auctions_.to_change(*oldest);
-        std::string state = write_auction(auction);
-        if (state.size() > limits::max_archived_bytes) {
-            auctions_.rest(auction, never);
-            continue;
-        }
-        count(auction, -1);
-        each_cost(auction, [&](const Cost& cost) {
-            accounts_.add_archived_cost(archived_cost(cost, state), won_us(auction));
-        });
-        count_archived(sales_.find_mutable(auction.sale_id()), auction, 1);
-        left.push_back({auction.id, last_index_, std::move(state)});
-        auctions_.archive(auction);
-    }
-    auctions_.drop_archived();
-}
-
-// One day for each entry: after an upgrade there are years of them.
-void AuctionBook::archive_old_heads(std::vector<LeftAuction>& left) {
-    const auto day = daily_heads_.archive_day(time_us_ - settings_.archive_after_us());
-    if (!day) return;
-    Encoder out(Layout::with_archive);
-    out(out.version, *day);
-    left.push_back({LeftAuction::id_of_heads(day->day), last_index_, out.take()});
-}
-
-Outcome AuctionBook::decide(const RecallAuction& recall, const Command&) {
-    auto auction = std::make_unique<Auction>(read_auction(recall.state));
-    if (find(auction->id) != nullptr) return {.code = OutcomeCode::ignored};
-    Outcome outcome = outcome_for(*auction, OutcomeCode::accepted);
-    each_cost(*auction, [&](const Cost& cost) {
-        accounts_.remove_archived_cost(archived_cost(cost, recall.state));
-    });
-    count_archived(sales_.find_mutable(auction->sale_id()), *auction, -1);
-    auction->resting_since_us = time_us_;
-    insert(std::move(auction));
-    return outcome;
-}
-
-// ---- Transactions ------------------------------------------------------------------------------
-
-// The vote of the auction service. A prepared create reserves its id; the auction exists from the
-// commit on, and its duration counts from there. A prepared close locks its auction.
-Outcome AuctionBook::decide(const PrepareTransaction& prepare, const Command& command) {
-    if (transactions_.full()) return {.code = OutcomeCode::transactions_full};
-    const bool is_older = command.rules_version < Command::rules_with_records;
-    if (is_older && prepare.began_us <= transactions_.forgotten_us()) {
-        return {.code = OutcomeCode::aborted};  // if it was committed, nobody waits for this vote
-    }
-    Outcome outcome;
-    std::string name;
-    if (const auto* create = std::get_if<CreateAuction>(&prepare.action)) {
-        // The sale could change before the commit, which cannot refuse.
-        const auto refusal = create->sale_id != 0 ? std::optional(OutcomeCode::breaks_sale)
-                                                  : refusal_of(in_log_time(*create), command);
-        outcome.code = refusal.value_or(OutcomeCode::prepared);
-        if (!refusal) outcome.auction_id = next_id();
-        name = create->name;
-    } else {
-        outcome = vote_to_close(std::get<CloseAuction>(prepare.action).auction_id);
-        if (const Auction* auction = find(outcome.auction_id)) name = auction->name;
-    }
-    outcome.index = last_index_;
-    // Not remembered: the coordinator repeats it after the decision of the other transaction.
-    if (!is_older && outcome.code == OutcomeCode::in_transaction) return outcome;
-    transactions_.take(command, outcome, time_us_, std::move(name));
-    return outcome;
-}
-
-Outcome AuctionBook::vote_to_close(AuctionId id) {
-    Auction* auction = auctions_.find_mutable(id);
-    if (auction == nullptr) return not_found(id);
-    if (is_locked(id)) return outcome_for(*auction, OutcomeCode::in_transaction);
-    // The auction is over. This records its end if the expire command has not come yet.
-    if (is_over(effective_status(*auction))) return decide(*auction, CloseAuction{id}, {});
-    auctions_.unwatch(*auction);
-    return outcome_for(*auction, OutcomeCode::prepared);
-}
-
-Outcome AuctionBook::decide(const CommitTransaction& commit, const Command&) {
-    const auto* entry = transactions_.find(commit.transaction);
-    if (entry == nullptr) return {.code = OutcomeCode::not_prepared};
-    const Command command = *entry->prepare;
-    const auto& prepared = std::get<PrepareTransaction>(command.action);
-    Outcome outcome;
-    if (const auto* create = std::get_if<CreateAuction>(&prepared.action)) {
-        outcome = make_auction(entry->vote.auction_id, in_log_time(*create));
-    } else {
-        // The auction was open when it was locked, so it is closed even if its time is over now.
-        Auction& auction = *auctions_.find_mutable(entry->vote.auction_id);
-        end_auction(auction, AuctionStatus::closed);
-        outcome = outcome_for(auction, OutcomeCode::accepted);
-    }
-    outcome.index = last_index_;
-    transactions_.commit(commit.transaction, outcome, time_us_);
-    // The prepare reserved a client's key, so that is remembered even if the table is full.
-    const bool is_new = !outcomes_.find(command, time_us_);
-    if (is_new && (command.idempotency || outcomes_.make_room(command, time_us_))) {
-        outcomes_.remember(command, outcome, time_us_);
-    }
-    return outcome;
-}
-
-// Unlocks the auction, and ends it if its time is over.
-Outcome AuctionBook::decide(const AbortTransaction& abort, const Command&) {
-    Outcome outcome{.code = OutcomeCode::aborted};
-    outcome.index = last_index_;
-    const auto* entry = transactions_.find(abort.transaction);
-    if (entry == nullptr) {
-        // Its prepare may still come, and must find it aborted.
-        transactions_.refuse(abort.transaction, outcome, time_us_);
-        return outcome;
-    }
-    outcome.auction_id = entry->vote.auction_id;
-    transactions_.abort(abort, outcome, time_us_);
-    Auction* auction = auctions_.find_mutable(outcome.auction_id);
-    if (auction == nullptr) return outcome;  // it was a create
-    open_if_due(*auction);
-    if (auction->time_is_over(time_us_)) {
-        end_auction(*auction, AuctionStatus::ended);
-    } else {
-        watch(*auction);
-    }
-    return outcome;
-}
-
-Outcome AuctionBook::decide(const FinishTransaction& finish, const Command&) {
-    transactions_.finish(finish, time_us_);
-    return {};
-}
-
-const std::string* AuctionBook::lock_on(const Command& command) const {
-    const auto can_wait = []<class T>(const T&) {
-        return std::is_same_v<T, CreateAuction> || std::is_same_v<T, PrepareTransaction> ||
-               (requires(T action) { action.auction_id; } && !std::is_same_v<T, ExpireAuction>);
-    };
-    if (transactions_.prepared().empty()) return nullptr;
-    if (const auto* const change = std::get_if<SteerSale>(&command.action)) {
-        const Sale* const sale = sales_.find(change->sale_id);
-        const bool ends = change->step == SaleStep::close || change->step == SaleStep::discard;
-        return sale != nullptr && ends ? lock_on(*sale) : nullptr;
-    }
-    if (!std::visit(can_wait, command.action)) return nullptr;
-    // A repeated prepare has its vote.
-    if (transactions_.first_outcome(command)) return nullptr;
-    const std::string* const transaction = transactions_.locks(auction_of(command.action));
-    return transaction != nullptr ? transaction : transactions_.holds_key_of(command);
-}
-
-// ---- Settings and clock ------------------------------------------------------------------------
-
-Outcome AuctionBook::decide(const SetSetting& change, const Command&) {
-    const bool applied = settings_.apply(change, last_index_);
-    return {.code = applied ? OutcomeCode::accepted : OutcomeCode::ignored};
-}
-
-Outcome AuctionBook::decide(const BeginGeneration& generation, const Command&) {
-    generations_.emplace(last_index_, generation.id);
-    return {.code = OutcomeCode::accepted};
-}
-
-Outcome AuctionBook::decide(const RemoveImage& removal, const Command&) {
-    const bool is_known = removed_images_.contains(removal.sha256);
-    if (!is_known && removed_images_.size() >= limits::max_removed_images) {
-        return {.code = OutcomeCode::ignored};
-    }
-    removed_images_.emplace(removal.sha256, last_index_);
-    return {};
-}
-
-// The offset between log time and Unix time was corrected. Auctions keep the Unix time at which
-// they were announced to end, and end at once if it has passed. Exception: an open auction that was
-// created with a duration, within the last ten minutes and after the owner started, keeps its
-// remaining time, since the clock was wrong when its end was announced.
-Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
-    constexpr std::int64_t recent_us = 600 * us_per_second;
-    const std::int64_t recent_since_us = std::max(change.started_us, time_us_ - recent_us);
-    const std::int64_t change_us = change.offset_us - clock_.offset_us();
-    const PublicClock before = clock_;
-    clock_.change(time_us_, change.offset_us);
-    for (const auto& listed : auctions()) {
-        if (is_over(effective_status(*listed))) continue;
-        Auction* const auction = &auctions_.to_change(*listed);
-        const std::int64_t end_us = before.at(auction->in_log_time(auction->closing_time_us));
-        const auto created_us = static_cast<std::int64_t>(auction->id) * 1000;
-        const bool keeps_remaining_time = auction->status == AuctionStatus::open &&
-                                          !auction->has_exact_end && created_us >= recent_since_us;
-        if (!keeps_remaining_time) {
-            const std::int64_t shift_us = shift_clock(*auction, change_us);
-            const bool has_times = auction->closing_time_us != 0 || auction->rule_state != nullptr;
-            if (has_times) add_act(*auction, SetClockOffset{shift_us, time_us_});
-        }
-        if (clock_.at(auction->in_log_time(auction->closing_time_us)) == end_us) continue;
-        add_end_event(*auction);
-    }
-    return {};
-}
-
-// All times of the rules move with the end: a soft close keeps its windows, and a falling price
-// continues with the price that it had this long ago.
-Outcome AuctionBook::decide(const ExtendAuctions& extension, const Command&) {
-    Outcome outcome{.code = OutcomeCode::accepted};
-    for (const auto& listed : auctions()) {
-        if (is_over(listed->status) || listed->waits_for_sale()) continue;
-        Auction* const auction = &auctions_.to_change(*listed);
-        if (!is_locked(auction->id)) open_if_due(*auction);
-        if (auction->status != AuctionStatus::open || auction->closing_time_us == 0) continue;
-        const std::int64_t end_us = auction->in_log_time(auction->closing_time_us);
-        const std::int64_t late_us = std::max<std::int64_t>(time_us_ - end_us, 0);
-        shift_clock(*auction, -extension.seconds * us_per_second - late_us);
-        add_act(*auction, extension);
-        add_end_event(*auction);
-        ++outcome.affected;
-    }
-    for (const auto& [id, sale] : sales_.all()) {
-        if (sale.state != SaleState::open || sale.details.closes_at_us == 0) continue;
-        sales_.find_mutable(id)->details.closes_at_us += extension.seconds * us_per_second;
-        sales_.watch(id);
-    }
-    return outcome;
-}
-
-// Changes the offset of the auction's own clock, but not so far that its end is before now. Returns
-// the change.
-std::int64_t AuctionBook::shift_clock(Auction& auction, std::int64_t change_us) {
-    const std::int64_t end_us = auction.in_log_time(auction.closing_time_us);
-    if (end_us != 0 && !auction.waits_for_sale())
-        change_us = std::min(change_us, end_us - time_us_);
-    const Change change(*this, auction);
-    auction.ahead_us += change_us;
-    return change_us;
-}
-
-// Adds an act to the journal that a client did not cause by a command for this auction, so that a
-// check of the proof can do the same.
-void AuctionBook::add_act(Auction& auction, Action action, std::string entered_by) {
-    if (!auction.journal.is_kept()) return;
-    const std::int64_t before_us = auction.journal.last_us;
-    append_act(auction,
-               {last_index_, time_us_, static_cast<std::uint32_t>(auction.bids.size()),
-                auction.status, std::move(action), std::move(entered_by)},
-               rules_version_);
-    daily_heads_.add(auction, before_us);
 }
 
 // ---- Events and look-ups -----------------------------------------------------------------------

@@ -207,6 +207,7 @@ class AuctionBook {
     std::int64_t rest_us() const;
     std::optional<Receipt> write_journal(const Command& command, const Applied& applied);
 
+    // Creating, bidding and ending are in auction_book.cpp, all other decisions in decisions/.
     Outcome decide(const Command& command);
     Outcome decide(Auction& auction, const PlaceBid& bid, const Command& command);
     Outcome decide(Auction& auction, const PlaceBids& bids, const Command& command);
@@ -258,32 +259,23 @@ class AuctionBook {
     // REQUIRES: the auction has rules
     void note_seller(const Auction& auction);
 
-    // Edits (book_edits.cpp).
+    // Edits (decisions/edits.cpp).
     // The bid or purchase may have been sent before its bidder saw an edit of the auction.
     std::optional<BidOutcome> refusal_after_edit(Auction& auction, const Command& command);
-    std::optional<OutcomeCode> refusal_of(const Auction& auction, const EditAuction& edit,
-                                          std::int64_t end_us) const;
     // Changes all that the edit has but the end and the lot number. REQUIRES: keep_lines()
     void change_lot(Auction& auction, const EditAuction& edit);
     void set_end(Auction& auction, std::int64_t end_us);
     void move_end(Auction& auction, std::int64_t log_us);
 
-    // Corrections (book_corrections.cpp). Each adds what it has changed to `made`.
+    // Corrections (decisions/corrections.cpp). Each adds what it has changed to `made`.
     Outcome void_bid(Auction& auction, Correction& made);
     Outcome award(Auction& auction, Correction& made, bool force);
     Outcome void_result(Auction& auction, Correction& made);
     Outcome amend(Auction& auction, Correction& made, const EditAuction& amendment);
     void replace_result(Auction& auction, Correction& made);
-    bool is_own_last_entry(const Auction& auction, const CorrectAuction& correct,
-                           const std::string& clerk) const;
 
-    // Sales (book_sales.cpp).
+    // Sales (decisions/sales.cpp).
     Outcome add_to_sale(CreateAuction create, const Command& command);
-    std::optional<OutcomeCode> refusal_of(const SaleDetails& details, bool has_new_end) const;
-    std::optional<OutcomeCode> refusal_of(const Sale& sale, SaleStep step) const;
-    // Nothing if `bidder` may bid on the lot as far as its sale is concerned.
-    std::optional<BidOutcome> refusal_by_sale(const Auction& auction, const std::string& bidder,
-                                              const Command& command) const;
     Outcome expire(Sale& sale);
     void steer(Sale& sale, SaleStep step, const Command& command);
     void steer(Auction& auction, const SteerLot& act);
@@ -291,27 +283,12 @@ class AuctionBook {
     void schedule(const Sale& sale, std::size_t first, const Command& command);
     // The lot has left its place in the catalogue: it has a new number or end, or is over.
     void reorder(Auction& auction, const std::string& lot_number);
-    // Log time; 0: none.
-    std::int64_t end_in_sale(const Sale& sale, std::size_t ends_before) const;
-    const std::string* lock_on(const Sale& sale) const;
-    bool has_bids(const Sale& sale) const;
 
     BidOutcome decide_bid(Auction& auction, const Offer& offer, const Command& command);
     template <class ApplyRules>
     BidOutcome decide_by_rules(Auction& auction, const std::string& bidder,
                                std::optional<std::int64_t> affordable_units,
                                OutcomeCode without_rules, ApplyRules action);
-    // The most that the bidder can pay for the auction; nothing if the account is not active. The
-    // action costs at most `wanted_units`.
-    std::optional<std::int64_t> affordable_units(const Auction& auction, const std::string& bidder,
-                                                 std::int64_t wanted_units,
-                                                 const Command& command) const;
-    // The same if maximums and sealed bids are left out. `shown` is the auction's public cost.
-    // REQUIRES: the account exists
-    std::int64_t publicly_affordable_units(const Auction& auction, AccountNumber number,
-                                           const Cost& shown, std::uint8_t rules_version) const;
-    std::optional<OutcomeCode> refusal_of(const CreateAuction& create,
-                                          const Command& command) const;
     Outcome vote_to_close(AuctionId id);
     std::int64_t shift_clock(Auction& auction, std::int64_t change_us);
     void add_act(Auction& auction, Action action, std::string entered_by = {});

@@ -1,20 +1,7 @@
-#include <algorithm>
-
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/rules_engine.h"
 
-// The part of AuctionBook that connects auctions with accounts: callers, limits and costs.
+// The part of AuctionBook that connects auctions with accounts: callers and public names.
 namespace gavel::auction {
-namespace {
-
-// The sum that counts against the limit for this auction.
-std::int64_t counted_units(const Commitments& sums, const Auction& auction,
-                           std::uint8_t rules_version) {
-    const bool has_scopes = rules_version >= Command::rules_with_sales;
-    return has_scopes ? sums.in(scope_of(auction)) : sums.without_sales();
-}
-
-}  // namespace
 
 const std::string* AuctionBook::operator_of(const Command& command) const {
     const bool knows_accounts = command.rules_version >= Command::rules_with_accounts;
@@ -24,70 +11,6 @@ const std::string* AuctionBook::operator_of(const Command& command) const {
 
 const std::string* AuctionBook::bidding_caller(const Command& command) const {
     return !command.caller || operator_of(command) != nullptr ? nullptr : &*command.caller;
-}
-
-// The account's rights may have changed since the command was appended.
-//
-// For a bid that somebody enters for the bidder, the limit is counted at public prices. Otherwise
-// its refusals would reveal the bidder's maximums and sealed bids.
-std::optional<std::int64_t> AuctionBook::affordable_units(const Auction& auction,
-                                                          const std::string& bidder,
-                                                          std::int64_t wanted_units,
-                                                          const Command& command) const {
-    const AccountNumber number = account_named(bidder);
-    if (number == 0 || command.rules_version < Command::rules_with_accounts) return any_amount;
-    const Cost own = cost_changed_by(bidder, auction);
-    const std::int64_t all_units =
-        counted_units(accounts_.commitments(number), auction, command.rules_version);
-    const auto affordable =
-        accounts_.affordable_units(number, all_units - (own.account == number ? own.units : 0));
-    if (!affordable || *affordable >= wanted_units) return affordable;
-    const bool is_entered = command.rules_version >= Command::rules_with_people &&
-                            operator_of(command) != nullptr && *command.caller != bidder;
-    if (!is_entered) return affordable;
-    const Cost shown = public_cost(auction);
-    const bool counts_result =
-        command.rules_version >= Command::rules_with_sales && is_over(auction.status);
-    return publicly_affordable_units(
-        auction, number, counts_result ? cost_to_leader(auction) : shown, command.rules_version);
-}
-
-std::int64_t AuctionBook::publicly_affordable_units(const Auction& auction, AccountNumber number,
-                                                    const Cost& shown,
-                                                    std::uint8_t rules_version) const {
-    return accounts_.find(number)->rights.limit_units -
-           counted_units(public_commitments({number}).front(), auction, rules_version) +
-           (shown.account == number ? shown.units : 0);
-}
-
-std::optional<std::int64_t> AuctionBook::exceeded_limit(const Auction& auction, const Offer& offer,
-                                                        const Command& command) const {
-    if (bidding_caller(command) == nullptr) return std::nullopt;
-    const auto* const rules = auction.rule_state ? &auction.rule_state->rules : nullptr;
-    const bool may_cost_less =
-        rules != nullptr && (rules->buy_now_price || rules->format == Format::dutch);
-    const auto affordable = affordable_units(auction, offer.bidder, offer.amount.units, command);
-    if (!affordable || offer.amount.units <= *affordable) return std::nullopt;
-    if (may_cost_less && *affordable > 0) return std::nullopt;
-    return std::max<std::int64_t>(*affordable, 0);
-}
-
-// Only auctions that are not over have secrets.
-std::vector<Commitments> AuctionBook::public_commitments(
-    const std::vector<AccountNumber>& accounts) const {
-    std::vector<Commitments> sums;
-    for (const AccountNumber number : accounts) sums.push_back(accounts_.commitments(number));
-    const auto add = [&](const Cost& cost, int sign) {
-        const auto found = std::lower_bound(accounts.begin(), accounts.end(), cost.account);
-        if (found == accounts.end() || *found != cost.account) return;
-        sums[static_cast<std::size_t>(found - accounts.begin())].add(cost.scope, sign * cost.units);
-    };
-    for (const auto& auction : auctions()) {
-        if (auction->rule_state == nullptr || is_over(auction->status)) continue;
-        each_cost(*auction, [&](const Cost& cost) { add(cost, -1); });
-        add(public_cost(*auction), 1);
-    }
-    return sums;
 }
 
 void AuctionBook::begin_people() {

@@ -3,6 +3,8 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/rules_engine.h"
 
 // The part of AuctionBook that corrects slips (rules/correction.h). No refusal depends on a secret
@@ -37,46 +39,9 @@ void note_earlier_values(Correction& made, const Auction& auction, const EditAuc
     made.changes_reserve = amendment.reserve.has_value();
 }
 
-}  // namespace
-
-// A lot whose time is over first ends by its own entry of the log, which follows at once: each
-// entry has one line in a journal.
-Outcome AuctionBook::decide(Auction& auction, const CorrectAuction& correct,
-                            const Command& command) {
-    if (!auction.journal.is_kept()) return outcome_for(auction, OutcomeCode::no_journal);
-    if (auction.is_discarded()) return outcome_for(auction, OutcomeCode::no_such_sale);
-    if (effective_status(auction) != auction.status) {
-        return outcome_for(auction, OutcomeCode::not_open, AuctionStatus::ended);
-    }
-    if (auction.corrections.size() >= limits::max_corrections) {
-        return outcome_for(auction, OutcomeCode::too_many_corrections);
-    }
-    const std::string by = command.caller.value_or("");
-    const Account* const account = accounts_.find(account_named(by));
-    const bool is_undo = account != nullptr && account->rights.role == Role::clerk &&
-                         correct.kind != CorrectionKind::award;
-    if (is_undo && !is_own_last_entry(auction, correct, by)) {
-        return outcome_for(auction, OutcomeCode::not_own_entry);
-    }
-    Correction made{.kind = correct.kind,
-                    .reason = correct.reason,
-                    .by = by,
-                    .time_us = time_us_,
-                    .bidder = correct.bidder,
-                    .all = correct.all,
-                    .price = correct.price};
-    switch (correct.kind) {
-        case CorrectionKind::void_bid: return void_bid(auction, made);
-        case CorrectionKind::award: return award(auction, made, correct.force);
-        case CorrectionKind::void_result: return void_result(auction, made);
-        case CorrectionKind::amend: break;
-    }
-    return amend(auction, made, *correct.amendment);
-}
-
 // The clerk's last entry for this lot is the bidder's latest bid, or has given the lot its result.
-bool AuctionBook::is_own_last_entry(const Auction& auction, const CorrectAuction& correct,
-                                    const std::string& clerk) const {
+bool is_own_last_entry(const AuctionBook& book, const Auction& auction,
+                       const CorrectAuction& correct, const std::string& clerk) {
     bool is_own = false;
     for (JournalPlace place; place.n < auction.journal.acts;) {
         const JournalAct act = read_act(auction, place);
@@ -96,10 +61,47 @@ bool AuctionBook::is_own_last_entry(const Auction& auction, const CorrectAuction
             is_later = true;
         }
         if (!is_later) continue;
-        is_own =
-            is_undone && act.entered_by == clerk && time_us_ - act.time_us <= limits::clerk_undo_us;
+        is_own = is_undone && act.entered_by == clerk &&
+                 book.time_us() - act.time_us <= limits::clerk_undo_us;
     }
     return is_own;
+}
+
+}  // namespace
+
+// A lot whose time is over first ends by its own entry of the log, which follows at once: each
+// entry has one line in a journal.
+Outcome AuctionBook::decide(Auction& auction, const CorrectAuction& correct,
+                            const Command& command) {
+    if (!auction.journal.is_kept()) return outcome_for(auction, OutcomeCode::no_journal);
+    if (auction.is_discarded()) return outcome_for(auction, OutcomeCode::no_such_sale);
+    if (effective_status(auction) != auction.status) {
+        return outcome_for(auction, OutcomeCode::not_open, AuctionStatus::ended);
+    }
+    if (auction.corrections.size() >= limits::max_corrections) {
+        return outcome_for(auction, OutcomeCode::too_many_corrections);
+    }
+    const std::string by = command.caller.value_or("");
+    const Account* const account = accounts_.find(account_named(by));
+    const bool is_undo = account != nullptr && account->rights.role == Role::clerk &&
+                         correct.kind != CorrectionKind::award;
+    if (is_undo && !is_own_last_entry(*this, auction, correct, by)) {
+        return outcome_for(auction, OutcomeCode::not_own_entry);
+    }
+    Correction made{.kind = correct.kind,
+                    .reason = correct.reason,
+                    .by = by,
+                    .time_us = time_us_,
+                    .bidder = correct.bidder,
+                    .all = correct.all,
+                    .price = correct.price};
+    switch (correct.kind) {
+        case CorrectionKind::void_bid: return void_bid(auction, made);
+        case CorrectionKind::award: return award(auction, made, correct.force);
+        case CorrectionKind::void_result: return void_result(auction, made);
+        case CorrectionKind::amend: break;
+    }
+    return amend(auction, made, *correct.amendment);
 }
 
 Outcome AuctionBook::void_bid(Auction& auction, Correction& made) {
@@ -154,7 +156,8 @@ Outcome AuctionBook::award(Auction& auction, Correction& made, bool force) {
     }
     if (account != nullptr) {
         const Cost shown = is_over(auction.status) ? cost_to_leader(auction) : public_cost(auction);
-        std::int64_t left_units = publicly_affordable_units(auction, number, shown, rules_version_);
+        std::int64_t left_units =
+            publicly_affordable_units(*this, auction, number, shown, rules_version_);
         // Force lifts the account's limit, but not that of all accounts.
         if (force) left_units += any_amount - account->rights.limit_units;
         if (price.units > left_units) {
@@ -215,8 +218,8 @@ Outcome AuctionBook::amend(Auction& auction, Correction& made, const EditAuction
         if (may_have_bids(auction) && amendment.reserve->value_or(Money()) > now) {
             return outcome_for(auction, OutcomeCode::reserve_rises);
         }
-        const auto refusal =
-            refusal_of(auction, EditAuction{.reserve = amendment.reserve}, auction.closing_time_us);
+        const auto refusal = refusal_of(*this, auction, EditAuction{.reserve = amendment.reserve},
+                                        auction.closing_time_us);
         if (refusal) return outcome_for(auction, *refusal);
     }
 

@@ -1,32 +1,12 @@
-#include <algorithm>
+#include <utility>
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/rules_engine.h"
-#include "services/auction/rules/catalogue.h"
 
 // The part of AuctionBook that changes a lot's texts, rules and end.
 namespace gavel::auction {
-namespace {
-
-std::optional<OutcomeCode> refusal_in_sale(const Sale* sale, const Auction& auction,
-                                           const EditAuction& edit) {
-    if (sale == nullptr) {
-        const bool needs_sale = edit.lot_number || edit.hammer_tax;
-        return needs_sale ? std::optional(OutcomeCode::breaks_sale) : std::nullopt;
-    }
-    if (edit.currency && *edit.currency != sale->details.currency) return OutcomeCode::breaks_sale;
-    // Only in the preview can a lot return to the end that its place gives.
-    if (edit.closes_at_us == 0 && auction.status != AuctionStatus::scheduled) {
-        return OutcomeCode::breaks_sale;
-    }
-    const bool is_taken =
-        edit.lot_number && sale->has_lot(*edit.lot_number) &&
-        std::is_neq(compare_lot_numbers(*edit.lot_number, auction.place->lot_number));
-    return is_taken ? std::optional(OutcomeCode::lot_number_taken) : std::nullopt;
-}
-
-}  // namespace
 
 Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Command&) {
     open_if_due(auction);
@@ -41,7 +21,7 @@ Outcome AuctionBook::decide(Auction& auction, const EditAuction& edit, const Com
     if (auction.edits && auction.edits->count >= limits::max_edits) {
         return outcome_for(auction, OutcomeCode::too_many_edits);
     }
-    if (const auto refusal = refusal_of(auction, edit, end_us)) {
+    if (const auto refusal = refusal_of(*this, auction, edit, end_us)) {
         return outcome_for(auction, *refusal);
     }
 
@@ -78,40 +58,6 @@ void AuctionBook::change_lot(Auction& auction, const EditAuction& edit) {
     if (edit.reserve && !first_reserve) first_reserve.emplace(auction.rule_state->rules.reserve);
     auction.rule_state->rules = std::move(rules);
     note_seller(auction);
-}
-
-// `end_us` is by the auction's own clock.
-std::optional<OutcomeCode> AuctionBook::refusal_of(const Auction& auction, const EditAuction& edit,
-                                                   std::int64_t end_us) const {
-    if (const auto refusal = refusal_in_sale(sales_.find(auction.sale_id()), auction, edit)) {
-        return refusal;
-    }
-    const std::int64_t opened_us = auction.rule_state ? auction.rule_state->opened_us : 0;
-    const std::int64_t earliest_us = std::max(time_us_ + auction.ahead_us, opened_us);
-    if (edit.closes_at_us && end_us != 0 && end_us <= earliest_us) {
-        return OutcomeCode::ends_too_early;
-    }
-    const LotDetails details = details_after(edit, auction.details_or_empty());
-    if (details.has_reversed_estimates()) return OutcomeCode::estimates_reversed;
-    if (!auction.rule_state && !edit.changes_rules()) return std::nullopt;
-    const AuctionRules rules = rules_after(edit, auction.rules_or_plain());
-    const bool has_new_owner =
-        edit.seller && !(auction.rule_state && auction.rule_state->rules.seller == *edit.seller);
-    if (has_new_owner && accounts_.open_auctions(account_named(rules.seller)) >=
-                             limits::max_open_auctions_by_house) {
-        return OutcomeCode::too_many_auctions;
-    }
-    for (const auto& estimate : {details.estimate_low, details.estimate_high}) {
-        if (estimate && !amount_refusal(rules, *estimate, "").empty()) return OutcomeCode::too_fine;
-    }
-    const Money starting_bid = edit.starting_bid.value_or(auction.starting_bid);
-    if (!amount_refusal(rules, starting_bid, "").empty()) return OutcomeCode::too_fine;
-    if (!auction::refusal_of(rules, starting_bid, end_us != 0 || auction.place).empty()) {
-        return OutcomeCode::breaks_rules;
-    }
-    const std::int64_t hard_end_us = rules.soft_close ? rules.soft_close->hard_end_us : 0;
-    const bool is_too_late = edit.closes_at_us && hard_end_us != 0 && hard_end_us < end_us;
-    return is_too_late ? std::optional(OutcomeCode::hard_end_before_end) : std::nullopt;
 }
 
 // `end_us` is by the auction's own clock. REQUIRES: no bid has extended the auction.

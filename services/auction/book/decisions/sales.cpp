@@ -3,6 +3,7 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/decisions/refusals.h"
 #include "services/auction/rules/catalogue.h"
 
 // The part of AuctionBook that runs sales. A lot has all that its bids depend on, except for the
@@ -36,29 +37,59 @@ SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     return details;
 }
 
+bool has_bids(const AuctionBook& book, const Sale& sale) {
+    return sale.archived_with_bids > 0 ||
+           std::any_of(sale.lots.begin(), sale.lots.end(), [&book](const Sale::Lot& lot) {
+               const Auction* const auction = book.find(lot.id);
+               return auction != nullptr && may_have_bids(*auction);
+           });
+}
+
+std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const SaleDetails& details,
+                                      bool has_new_end) {
+    if (!details.currency.can_express({details.fees.lot_fee_units}))
+        return OutcomeCode::fee_too_fine;
+    if (details.closes_at_us == 0) return std::nullopt;
+    const std::int64_t end_us = book.public_clock().to_log_us(details.closes_at_us);
+    if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= book.time_us())) {
+        return OutcomeCode::ends_too_early;
+    }
+    if (end_us > book.time_us() + limits::max_time_to_end_us) return OutcomeCode::ends_too_late;
+    return std::nullopt;
+}
+
+std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const Sale& sale, SaleStep step) {
+    if (state_after(step) != SaleState::closed) {
+        const SaleState needed = step == SaleStep::open    ? SaleState::preview
+                                 : step == SaleStep::pause ? SaleState::open
+                                                           : SaleState::paused;
+        if (sale.state != needed) return OutcomeCode::sale_state;
+        return step == SaleStep::open ? refusal_of(book, sale.details, true) : std::nullopt;
+    }
+    if (step == SaleStep::discard && !sale.details.is_rehearsal &&
+        (has_bids(book, sale) || sale.ledger.has_entries())) {
+        return OutcomeCode::sale_has_bids;
+    }
+    return lock_on_sale(book, sale) == nullptr ? std::nullopt
+                                               : std::optional(OutcomeCode::in_transaction);
+}
+
+// Log time; 0: none.
+std::int64_t end_in_sale(const AuctionBook& book, const Sale& sale, std::size_t ends_before) {
+    return staggered_end_us(book.public_clock().to_log_us(sale.details.closes_at_us),
+                            sale.details.interval_seconds, ends_before);
+}
+
 }  // namespace
 
 // ---- Sales -------------------------------------------------------------------------------------
 
 Outcome AuctionBook::decide(const CreateSale& create, const Command&) {
     if (sales_.all().size() >= limits::max_sales) return {.code = OutcomeCode::sale_full};
-    if (const auto refusal = refusal_of(create.details, true)) return {.code = *refusal};
+    if (const auto refusal = refusal_of(*this, create.details, true)) return {.code = *refusal};
     Sale& sale = sales_.add({.id = next_id(), .details = create.details});
     expire(sale);
     return sale_outcome(sale.id, OutcomeCode::accepted);
-}
-
-std::optional<OutcomeCode> AuctionBook::refusal_of(const SaleDetails& details,
-                                                   bool has_new_end) const {
-    if (!details.currency.can_express({details.fees.lot_fee_units}))
-        return OutcomeCode::fee_too_fine;
-    if (details.closes_at_us == 0) return std::nullopt;
-    const std::int64_t end_us = clock_.to_log_us(details.closes_at_us);
-    if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= time_us_)) {
-        return OutcomeCode::ends_too_early;
-    }
-    if (end_us > time_us_ + limits::max_time_to_end_us) return OutcomeCode::ends_too_late;
-    return std::nullopt;
 }
 
 Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
@@ -77,9 +108,10 @@ Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
     if (details.currency != now.currency && (!sale->lots.empty() || sale->ledger.has_entries())) {
         return sale_outcome(sale->id, OutcomeCode::sale_has_lots);
     }
-    if (const auto refusal = refusal_of(details, moves_ends))
+    if (const auto refusal = refusal_of(*this, details, moves_ends))
         return sale_outcome(sale->id, *refusal);
-    if (costs_buyers_more(details.fees, now.fees, limits::max_money_units) && has_bids(*sale)) {
+    if (costs_buyers_more(details.fees, now.fees, limits::max_money_units) &&
+        has_bids(*this, *sale)) {
         return sale_outcome(sale->id, OutcomeCode::fees_rise);
     }
     if (details.fees != now.fees) sale->ledger.fees_index = last_index_;
@@ -95,42 +127,11 @@ Outcome AuctionBook::decide(const SteerSale& change, const Command& command) {
     Sale* const sale = sales_.find_mutable(change.sale_id);
     if (sale == nullptr) return sale_outcome(change.sale_id, OutcomeCode::no_such_sale);
     if (change.step == SaleStep::discard || state_after(change.step) != sale->state) {
-        if (const auto refusal = refusal_of(*sale, change.step))
+        if (const auto refusal = refusal_of(*this, *sale, change.step))
             return sale_outcome(sale->id, *refusal);
         steer(*sale, change.step, command);
     }
     return sale_outcome(change.sale_id, OutcomeCode::accepted);
-}
-
-std::optional<OutcomeCode> AuctionBook::refusal_of(const Sale& sale, SaleStep step) const {
-    if (state_after(step) != SaleState::closed) {
-        const SaleState needed = step == SaleStep::open    ? SaleState::preview
-                                 : step == SaleStep::pause ? SaleState::open
-                                                           : SaleState::paused;
-        if (sale.state != needed) return OutcomeCode::sale_state;
-        return step == SaleStep::open ? refusal_of(sale.details, true) : std::nullopt;
-    }
-    if (step == SaleStep::discard && !sale.details.is_rehearsal &&
-        (has_bids(sale) || sale.ledger.has_entries())) {
-        return OutcomeCode::sale_has_bids;
-    }
-    return lock_on(sale) == nullptr ? std::nullopt : std::optional(OutcomeCode::in_transaction);
-}
-
-bool AuctionBook::has_bids(const Sale& sale) const {
-    return sale.archived_with_bids > 0 ||
-           std::any_of(sale.lots.begin(), sale.lots.end(), [this](const Sale::Lot& lot) {
-               const Auction* const auction = find(lot.id);
-               return auction != nullptr && may_have_bids(*auction);
-           });
-}
-
-const std::string* AuctionBook::lock_on(const Sale& sale) const {
-    if (transactions_.prepared().empty()) return nullptr;
-    for (const Sale::Lot& lot : sale.lots) {
-        if (const std::string* const transaction = transactions_.locks(lot.id)) return transaction;
-    }
-    return nullptr;
 }
 
 Outcome AuctionBook::expire(Sale& sale) {
@@ -150,7 +151,7 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     const std::string by = command.caller.value_or("");
     std::size_t ends_before = 0;
     for (const Sale::Lot& lot : sale.lots) {
-        const std::int64_t end_us = end_in_sale(sale, ends_before);
+        const std::int64_t end_us = end_in_sale(*this, sale, ends_before);
         ends_before += lot.is_withdrawn ? 0 : 1;
         Auction* const auction = auctions_.find_mutable(lot.id);
         if (auction == nullptr || (is_over(auction->status) && step != SaleStep::discard)) continue;
@@ -203,18 +204,13 @@ Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
     if (sale->has_lot(create.lot_number)) return {.code = OutcomeCode::lot_number_taken};
     const std::size_t position = sale->position_of(create.lot_number);
     const bool has_own_end = create.closes_at_us != 0 || create.duration_seconds > 0;
-    if (!has_own_end) create.closes_at_us = end_in_sale(*sale, sale->ends_before(position));
-    if (const auto refusal = refusal_of(create, command)) return {.code = *refusal};
+    if (!has_own_end) create.closes_at_us = end_in_sale(*this, *sale, sale->ends_before(position));
+    if (const auto refusal = refusal_of(*this, create, command)) return {.code = *refusal};
     Outcome outcome = make_auction(next_id(), create, sale, has_own_end);
     sale->lots.insert(sale->lots.begin() + static_cast<std::ptrdiff_t>(position),
                       {create.lot_number, outcome.auction_id});
     if (sale->state == SaleState::preview) schedule(*sale, position + 1, command);
     return outcome;
-}
-
-std::int64_t AuctionBook::end_in_sale(const Sale& sale, std::size_t ends_before) const {
-    return staggered_end_us(clock_.to_log_us(sale.details.closes_at_us),
-                            sale.details.interval_seconds, ends_before);
 }
 
 // The end of a lot that has not opened moves without a line in its journal, since each new lot can
@@ -225,7 +221,7 @@ void AuctionBook::schedule(const Sale& sale, std::size_t first, const Command& c
     for (std::size_t position = first; position < sale.lots.size(); ++position) {
         const Sale::Lot& lot = sale.lots[position];
         if (lot.is_withdrawn) continue;
-        const SteerLot act{lot.id, SaleStep::move_end, end_in_sale(sale, ends_before++)};
+        const SteerLot act{lot.id, SaleStep::move_end, end_in_sale(*this, sale, ends_before++)};
         Auction* const auction = auctions_.find_mutable(lot.id);
         if (auction == nullptr || is_over(auction->status) || auction->place->has_own_end) continue;
         if (auction->status == AuctionStatus::open) {
@@ -308,23 +304,6 @@ void AuctionBook::steer(Auction& auction, const SteerLot& act) {
     const Change change(*this, auction);
     auction.place->is_discarded = true;
     add_event(Event::Type::corrected, auction);
-}
-
-// A bid that the desk enters is on paper, and so are its terms.
-std::optional<BidOutcome> AuctionBook::refusal_by_sale(const Auction& auction,
-                                                       const std::string& bidder,
-                                                       const Command& command) const {
-    if (!auction.place || effective_status(auction) != AuctionStatus::open) return std::nullopt;
-    BidOutcome refused{OutcomeCode::sale_paused, auction.status,
-                       static_cast<std::uint32_t>(auction.bids.size())};
-    if (auction.is_paused()) return refused;
-    const Sale* const sale = sales_.find(auction.sale_id());
-    if (sale == nullptr || sale->details.terms.empty() || sale->accepted.contains(bidder)) {
-        return std::nullopt;
-    }
-    if (operator_of(command) != nullptr && *command.caller != bidder) return std::nullopt;
-    refused.code = OutcomeCode::terms_not_accepted;
-    return refused;
 }
 
 }  // namespace gavel::auction

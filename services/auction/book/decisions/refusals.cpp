@@ -1,0 +1,118 @@
+#include "services/auction/book/decisions/refusals.h"
+
+#include <algorithm>
+
+#include "services/auction/rules/catalogue.h"
+
+namespace gavel::auction {
+namespace {
+
+// The soft close of a new auction must not have a hard end before the end.
+bool has_valid_end(const CreateAuction& create, std::int64_t now_us) {
+    if (!create.rules || !create.rules->soft_close) return true;
+    const std::int64_t hard_end_us = create.rules->soft_close->hard_end_us;
+    const std::int64_t end_us = end_of(create, std::max(now_us, create.rules->opens_at_us));
+    return hard_end_us == 0 || hard_end_us >= end_us;
+}
+
+std::optional<OutcomeCode> refusal_in_sale(const Sale* sale, const Auction& auction,
+                                           const EditAuction& edit) {
+    if (sale == nullptr) {
+        const bool needs_sale = edit.lot_number || edit.hammer_tax;
+        return needs_sale ? std::optional(OutcomeCode::breaks_sale) : std::nullopt;
+    }
+    if (edit.currency && *edit.currency != sale->details.currency) return OutcomeCode::breaks_sale;
+    // Only in the preview can a lot return to the end that its place gives.
+    if (edit.closes_at_us == 0 && auction.status != AuctionStatus::scheduled) {
+        return OutcomeCode::breaks_sale;
+    }
+    const bool is_taken =
+        edit.lot_number && sale->has_lot(*edit.lot_number) &&
+        std::is_neq(compare_lot_numbers(*edit.lot_number, auction.place->lot_number));
+    return is_taken ? std::optional(OutcomeCode::lot_number_taken) : std::nullopt;
+}
+
+}  // namespace
+
+std::int64_t end_of(const CreateAuction& create, std::int64_t opened_us) {
+    if (create.closes_at_us != 0) return create.closes_at_us;
+    return create.duration_seconds > 0 ? opened_us + create.duration_seconds * 1'000'000 : 0;
+}
+
+std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const CreateAuction& create,
+                                      const Command& command) {
+    const std::int64_t opens_at_us = create.rules ? create.rules->opens_at_us : 0;
+    if (create.closes_at_us != 0 && create.closes_at_us <= std::max(book.time_us(), opens_at_us)) {
+        return OutcomeCode::ends_too_early;
+    }
+    if (!has_valid_end(create, book.time_us())) return OutcomeCode::hard_end_before_end;
+    if (!create.rules || command.rules_version < Command::rules_with_accounts) return std::nullopt;
+    const AccountNumber owner = account_named(create.rules->seller);
+    const bool is_by_house =
+        command.rules_version >= Command::rules_with_sales && book.operator_of(command) != nullptr;
+    const bool has_too_many =
+        book.accounts().open_auctions(owner) >=
+        (is_by_house ? limits::max_open_auctions_by_house : limits::max_open_auctions);
+    return has_too_many ? std::optional(OutcomeCode::too_many_auctions) : std::nullopt;
+}
+
+std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const Auction& auction,
+                                      const EditAuction& edit, std::int64_t end_us) {
+    if (const auto refusal = refusal_in_sale(book.sales().find(auction.sale_id()), auction, edit)) {
+        return refusal;
+    }
+    const std::int64_t opened_us = auction.rule_state ? auction.rule_state->opened_us : 0;
+    const std::int64_t earliest_us = std::max(book.time_us() + auction.ahead_us, opened_us);
+    if (edit.closes_at_us && end_us != 0 && end_us <= earliest_us) {
+        return OutcomeCode::ends_too_early;
+    }
+    const LotDetails details = details_after(edit, auction.details_or_empty());
+    if (details.has_reversed_estimates()) return OutcomeCode::estimates_reversed;
+    if (!auction.rule_state && !edit.changes_rules()) return std::nullopt;
+    const AuctionRules rules = rules_after(edit, auction.rules_or_plain());
+    const bool has_new_owner =
+        edit.seller && !(auction.rule_state && auction.rule_state->rules.seller == *edit.seller);
+    if (has_new_owner && book.accounts().open_auctions(account_named(rules.seller)) >=
+                             limits::max_open_auctions_by_house) {
+        return OutcomeCode::too_many_auctions;
+    }
+    for (const auto& estimate : {details.estimate_low, details.estimate_high}) {
+        if (estimate && !amount_refusal(rules, *estimate, "").empty()) return OutcomeCode::too_fine;
+    }
+    const Money starting_bid = edit.starting_bid.value_or(auction.starting_bid);
+    if (!amount_refusal(rules, starting_bid, "").empty()) return OutcomeCode::too_fine;
+    if (!refusal_of(rules, starting_bid, end_us != 0 || auction.place).empty()) {
+        return OutcomeCode::breaks_rules;
+    }
+    const std::int64_t hard_end_us = rules.soft_close ? rules.soft_close->hard_end_us : 0;
+    const bool is_too_late = edit.closes_at_us && hard_end_us != 0 && hard_end_us < end_us;
+    return is_too_late ? std::optional(OutcomeCode::hard_end_before_end) : std::nullopt;
+}
+
+// A bid that the desk enters is on paper, and so are its terms.
+std::optional<BidOutcome> refusal_by_sale(const AuctionBook& book, const Auction& auction,
+                                          const std::string& bidder, const Command& command) {
+    if (!auction.place || book.effective_status(auction) != AuctionStatus::open)
+        return std::nullopt;
+    BidOutcome refused{OutcomeCode::sale_paused, auction.status,
+                       static_cast<std::uint32_t>(auction.bids.size())};
+    if (auction.is_paused()) return refused;
+    const Sale* const sale = book.sales().find(auction.sale_id());
+    if (sale == nullptr || sale->details.terms.empty() || sale->accepted.contains(bidder)) {
+        return std::nullopt;
+    }
+    if (book.operator_of(command) != nullptr && *command.caller != bidder) return std::nullopt;
+    refused.code = OutcomeCode::terms_not_accepted;
+    return refused;
+}
+
+const std::string* lock_on_sale(const AuctionBook& book, const Sale& sale) {
+    if (book.transactions().prepared().empty()) return nullptr;
+    for (const Sale::Lot& lot : sale.lots) {
+        if (const std::string* const transaction = book.transactions().locks(lot.id))
+            return transaction;
+    }
+    return nullptr;
+}
+
+}  // namespace gavel::auction

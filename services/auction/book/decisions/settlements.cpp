@@ -1,0 +1,123 @@
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "common/base/mutant.h"
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/decisions/spending.h"
+#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/rules_engine.h"
+
+// The part of AuctionBook that marks lots as paid and collected, and offers them to other bidders.
+namespace gavel::auction {
+namespace {
+
+// The lot of a sale is paid or collected.
+bool is_taken_in_sale(const SaleTable& sales, const Auction& auction) {
+    const Sale* const sale = sales.find(auction.sale_id());
+    return sale != nullptr && is_taken(*sale, auction.id);
+}
+
+}  // namespace
+
+Billing::Context AuctionBook::billing_context(const Command& command) {
+    return {.index = last_index_,
+            .log_us = time_us_,
+            .unix_us = clock_.at(time_us_),
+            .caller = command.caller.value_or(""),
+            .settings = settings_,
+            .accounts = accounts_,
+            .messages = messages_};
+}
+
+// All auctions are marked, or none.
+Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) {
+    for (const AuctionId id : mark.auctions) {
+        const Auction* const auction = find(id);
+        if (auction == nullptr) return not_found(id);
+        const AuctionResult result = current_result(*auction);
+        if (result.kind != AuctionResult::Kind::sold) {
+            return outcome_for(*auction, OutcomeCode::not_sold);
+        }
+        if (!mark.bidder.empty() && PartyId::of(mark.bidder) != PartyId::of(result.winner)) {
+            return outcome_for(*auction, OutcomeCode::other_winner);
+        }
+    }
+    Outcome outcome{.code = OutcomeCode::accepted};
+    std::map<SaleId, std::set<AuctionId>> in_sales;
+    for (const AuctionId id : mark.auctions) {
+        Auction& auction = *auctions_.find_mutable(id);
+        if (sales_.find(auction.sale_id()) != nullptr) {
+            in_sales[auction.sale_id()].insert(id);
+            continue;
+        }
+        if (!settlement_of(auction).mark(mark.paid, mark.collected, time_us_)) continue;
+        add_act(auction, MarkSettlement{{}, mark.paid, mark.collected});
+        add_event(Event::Type::settled, auction);
+        ++outcome.affected;
+    }
+    for (const auto& [sale_id, ids] : in_sales) {
+        outcome.affected +=
+            Billing::mark_lots(*sales_.find_mutable(sale_id), ids, mark, billing_context(command));
+    }
+    return outcome;
+}
+
+Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Command&) {
+    if (is_taken_in_sale(sales_, auction)) return outcome_for(auction, OutcomeCode::settled);
+    if (auction.settlement) {
+        Settlement& settlement = *auction.settlement;
+        if (settlement.is_marked()) return outcome_for(auction, OutcomeCode::settled);
+        if (settlement.open_offer(time_us_) != nullptr) {
+            return outcome_for(auction, OutcomeCode::offered);
+        }
+    }
+    auto next = next_lot_offer(auction);
+    if (!next || next->bidder != offer.bidder) {
+        return outcome_for(auction, OutcomeCode::not_next_bidder);
+    }
+    if (offer.price) {
+        const bool is_too_fine =
+            auction.rule_state &&
+            !amount_refusal(auction.rule_state->rules, *offer.price, "").empty();
+        if (is_too_fine) return outcome_for(auction, OutcomeCode::too_fine);
+        next->price = *offer.price;
+    }
+    next->made_us = time_us_;
+    next->seconds = offer.seconds;
+    settlement_of(auction).offers.push_back(std::move(*next));
+    add_event(Event::Type::settled, auction);
+    return outcome_for(auction, OutcomeCode::accepted);
+}
+
+// The new winner owes the price, and the earlier one owes nothing.
+Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
+                            const Command& command) {
+    LotOffer* const offer = auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
+    // A private payment cannot withdraw the offer in public.
+    if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(sales_, auction)) {
+        return outcome_for(auction, OutcomeCode::no_lot_offer);
+    }
+    if (answer.accepts) {
+        const auto affordable =
+            affordable_units(*this, auction, answer.bidder, offer->price.units, command);
+        if (!affordable) return outcome_for(auction, OutcomeCode::suspended);
+        if (offer->price.units > *affordable) {
+            Outcome refused = outcome_for(auction, OutcomeCode::over_limit);
+            refused.left_units = std::max<std::int64_t>(*affordable, 0);
+            return refused;
+        }
+    }
+    const auto given = answer.accepts ? LotOffer::Answer::accepted : LotOffer::Answer::declined;
+    if (mutated("winners_keep_debts")) offer->answer = given;
+    const Change change(*this, auction);
+    offer->answer = given;
+    add_event(Event::Type::settled, auction);
+    events_.back().has_new_winner =
+        answer.accepts && command.rules_version >= Command::rules_with_people;
+    return outcome_for(auction, OutcomeCode::accepted);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,121 @@
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/decisions/refusals.h"
+
+// The part of AuctionBook that takes part in two-phase commit.
+namespace gavel::auction {
+
+// The vote of the auction service. A prepared create reserves its id; the auction exists from the
+// commit on, and its duration counts from there. A prepared close locks its auction.
+Outcome AuctionBook::decide(const PrepareTransaction& prepare, const Command& command) {
+    if (transactions_.full()) return {.code = OutcomeCode::transactions_full};
+    const bool is_older = command.rules_version < Command::rules_with_records;
+    if (is_older && prepare.began_us <= transactions_.forgotten_us()) {
+        return {.code = OutcomeCode::aborted};  // if it was committed, nobody waits for this vote
+    }
+    Outcome outcome;
+    std::string name;
+    if (const auto* create = std::get_if<CreateAuction>(&prepare.action)) {
+        // The sale could change before the commit, which cannot refuse.
+        const auto refusal = create->sale_id != 0
+                                 ? std::optional(OutcomeCode::breaks_sale)
+                                 : refusal_of(*this, in_log_time(*create), command);
+        outcome.code = refusal.value_or(OutcomeCode::prepared);
+        if (!refusal) outcome.auction_id = next_id();
+        name = create->name;
+    } else {
+        outcome = vote_to_close(std::get<CloseAuction>(prepare.action).auction_id);
+        if (const Auction* auction = find(outcome.auction_id)) name = auction->name;
+    }
+    outcome.index = last_index_;
+    // Not remembered: the coordinator repeats it after the decision of the other transaction.
+    if (!is_older && outcome.code == OutcomeCode::in_transaction) return outcome;
+    transactions_.take(command, outcome, time_us_, std::move(name));
+    return outcome;
+}
+
+Outcome AuctionBook::vote_to_close(AuctionId id) {
+    Auction* auction = auctions_.find_mutable(id);
+    if (auction == nullptr) return not_found(id);
+    if (is_locked(id)) return outcome_for(*auction, OutcomeCode::in_transaction);
+    // The auction is over. This records its end if the expire command has not come yet.
+    if (is_over(effective_status(*auction))) return decide(*auction, CloseAuction{id}, {});
+    auctions_.unwatch(*auction);
+    return outcome_for(*auction, OutcomeCode::prepared);
+}
+
+Outcome AuctionBook::decide(const CommitTransaction& commit, const Command&) {
+    const auto* entry = transactions_.find(commit.transaction);
+    if (entry == nullptr) return {.code = OutcomeCode::not_prepared};
+    const Command command = *entry->prepare;
+    const auto& prepared = std::get<PrepareTransaction>(command.action);
+    Outcome outcome;
+    if (const auto* create = std::get_if<CreateAuction>(&prepared.action)) {
+        outcome = make_auction(entry->vote.auction_id, in_log_time(*create));
+    } else {
+        // The auction was open when it was locked, so it is closed even if its time is over now.
+        Auction& auction = *auctions_.find_mutable(entry->vote.auction_id);
+        end_auction(auction, AuctionStatus::closed);
+        outcome = outcome_for(auction, OutcomeCode::accepted);
+    }
+    outcome.index = last_index_;
+    transactions_.commit(commit.transaction, outcome, time_us_);
+    // The prepare reserved a client's key, so that is remembered even if the table is full.
+    const bool is_new = !outcomes_.find(command, time_us_);
+    if (is_new && (command.idempotency || outcomes_.make_room(command, time_us_))) {
+        outcomes_.remember(command, outcome, time_us_);
+    }
+    return outcome;
+}
+
+// Unlocks the auction, and ends it if its time is over.
+Outcome AuctionBook::decide(const AbortTransaction& abort, const Command&) {
+    Outcome outcome{.code = OutcomeCode::aborted};
+    outcome.index = last_index_;
+    const auto* entry = transactions_.find(abort.transaction);
+    if (entry == nullptr) {
+        // Its prepare may still come, and must find it aborted.
+        transactions_.refuse(abort.transaction, outcome, time_us_);
+        return outcome;
+    }
+    outcome.auction_id = entry->vote.auction_id;
+    transactions_.abort(abort, outcome, time_us_);
+    Auction* auction = auctions_.find_mutable(outcome.auction_id);
+    if (auction == nullptr) return outcome;  // it was a create
+    open_if_due(*auction);
+    if (auction->time_is_over(time_us_)) {
+        end_auction(*auction, AuctionStatus::ended);
+    } else {
+        watch(*auction);
+    }
+    return outcome;
+}
+
+Outcome AuctionBook::decide(const FinishTransaction& finish, const Command&) {
+    transactions_.finish(finish, time_us_);
+    return {};
+}
+
+const std::string* AuctionBook::lock_on(const Command& command) const {
+    const auto can_wait = []<class T>(const T&) {
+        return std::is_same_v<T, CreateAuction> || std::is_same_v<T, PrepareTransaction> ||
+               (requires(T action) { action.auction_id; } && !std::is_same_v<T, ExpireAuction>);
+    };
+    if (transactions_.prepared().empty()) return nullptr;
+    if (const auto* const change = std::get_if<SteerSale>(&command.action)) {
+        const Sale* const sale = sales_.find(change->sale_id);
+        const bool ends = change->step == SaleStep::close || change->step == SaleStep::discard;
+        return sale != nullptr && ends ? lock_on_sale(*this, *sale) : nullptr;
+    }
+    if (!std::visit(can_wait, command.action)) return nullptr;
+    // A repeated prepare has its vote.
+    if (transactions_.first_outcome(command)) return nullptr;
+    const std::string* const transaction = transactions_.locks(auction_of(command.action));
+    return transaction != nullptr ? transaction : transactions_.holds_key_of(command);
+}
+
+}  // namespace gavel::auction
