@@ -20,6 +20,7 @@ gavel_unit_test(ruled_auction_test
 
 gavel_unit_test(sale_test
   SOURCES sales_test.cpp corrections_test.cpp invoices_test.cpp sale_properties_test.cpp
+          lot_fields_test.cpp
   LINKS gavel_auction_house)
 
 # scripts/test --label book
