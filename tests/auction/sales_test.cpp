@@ -226,4 +226,25 @@ TEST_CASE("sales: a close waits for a transaction that has locked one of the lot
     b.check_proofs();
 }
 
+TEST_CASE("a repeated command has its sale and its count again, also after a snapshot") {
+    SaleBook b;
+    const AuctionId lamp = b.make("Lamp", 50, 60);
+    const auto repeated = [&b](Command command, const char* key) {
+        command = with_key(std::move(command), key);
+        Outcome first = b.apply(command).outcome;
+        CHECK(b.apply(command).outcome == first);
+        CHECK(AuctionBook::deserialize(b.book.serialize()).first_outcome(command) == first);
+        return first;
+    };
+    const Outcome made = repeated({.action = CreateSale{evening()}}, "sale");
+    CHECK(made.auction_id == 0);
+    CHECK(repeated({.action = ExtendAuctions{5}}, "extend").affected == 1);
+    CHECK(repeated(bid(lamp, "ann", 60), "bid").bid_count == 1);
+    b.done({.action = AddInvoiceLine{made.sale_id, "ann", LineKind::charge, money(5)}});
+    const Outcome issued = repeated({.action = IssueInvoices{made.sale_id, ""}}, "issue");
+    CHECK(issued.sale_id == made.sale_id);
+    CHECK(issued.affected == 1);
+    CHECK(issued.bid_count == 0);
+}
+
 }  // namespace gavel::auction
