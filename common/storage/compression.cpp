@@ -44,6 +44,30 @@ std::string decompress(std::string_view packed, std::size_t max_bytes) {
     return plain;
 }
 
+std::string decompress_any_size(std::string_view packed) {
+    constexpr std::size_t step_bytes = 4 * 1024 * 1024;
+    if (ZSTD_getFrameContentSize(packed.data(), packed.size()) <= step_bytes) {
+        return decompress(packed, step_bytes);
+    }
+    const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
+                                                                       &ZSTD_freeDCtx);
+    if (!context) throw std::bad_alloc();
+    ZSTD_inBuffer in{packed.data(), packed.size(), 0};
+    std::string plain;
+    for (std::size_t missing = 1; missing != 0;) {
+        const std::size_t before = plain.size();
+        plain.resize(before + step_bytes);
+        ZSTD_outBuffer out{plain.data(), plain.size(), before};
+        missing = ZSTD_decompressStream(context.get(), &out, &in);
+        if (ZSTD_isError(missing) || (missing != 0 && out.pos == before)) {
+            throw MalformedBytes("compressed data is damaged");
+        }
+        plain.resize(out.pos);
+    }
+    if (in.pos != in.size) throw MalformedBytes("bytes follow the compressed data");
+    return plain;
+}
+
 void write_column(ByteWriter& out, const std::vector<std::uint64_t>& numbers) {
     std::uint64_t all_bits = 0;
     for (const auto number : numbers) all_bits |= number;

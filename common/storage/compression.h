@@ -21,6 +21,10 @@ std::string decompress_next(std::string_view& packed, std::size_t max_bytes);
 // The content of a single frame.
 std::string decompress(std::string_view packed, std::size_t max_bytes);
 
+// Likewise for a writer without a limit. Memory grows with the content, so a damaged size in the
+// frame's header allocates nothing.
+std::string decompress_any_size(std::string_view packed);
+
 // A column of numbers, of which many are small or equal, in a form that compresses well: the lowest
 // byte of each number, then the next byte of each, and so on.
 void write_column(ByteWriter& out, const std::vector<std::uint64_t>& numbers);

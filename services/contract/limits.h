@@ -162,15 +162,17 @@ inline constexpr std::size_t clock_changes_kept = 1'000;  // older times are not
 
 // ---- The feed -------------------------------------------------------------------------------
 inline constexpr std::size_t feed_window_events = 65'536;  // in memory; older ones are on disk
+inline constexpr std::size_t feed_window_bytes = 64 * 1024 * 1024;  // likewise
 // Events are written to the disk when there are so many new entries, or after this time.
 inline constexpr std::uint64_t feed_store_batch_entries = 2'000;
 inline constexpr std::int64_t feed_store_delay_ms = 200;
 // Events and archived auctions that are not on the disk yet. Then no entry is applied until some
 // are, and new commands: 503.
 inline constexpr std::size_t max_unstored_bytes = 64 * 1024 * 1024;
-inline constexpr std::size_t max_event_block_bytes = 64 * 1024 * 1024;  // a larger one is damaged
-inline constexpr std::size_t max_feed_page_entries = 5'000;             // a higher ?limit=: 400
-inline constexpr std::int64_t max_feed_wait_ms = 25'000;                // a higher ?wait_ms=: 400
+// A page of the feed ends soon after this size, but never within an entry.
+inline constexpr std::size_t feed_page_bytes = 4 * 1024 * 1024;
+inline constexpr std::size_t max_feed_page_entries = 5'000;  // a higher ?limit=: 400
+inline constexpr std::int64_t max_feed_wait_ms = 25'000;     // a higher ?wait_ms=: 400
 // A view that needs no past reads a feed up to this entry from its beginning, and then has all
 // events that browsers may have missed. If the feed is longer it begins with the auctions in the
 // book, in pages of this size.

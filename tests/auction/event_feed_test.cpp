@@ -663,5 +663,33 @@ TEST_CASE("a damaged store is set aside for an empty one") {
     CHECK(store.read(0, 1, 9).events_json == R"("1a")");
 }
 
+TEST_CASE("a block of any size is read, and refused if it is cut or altered") {
+    EventBatch batch;
+    batch.next_event(7).append(70'000'000, 'x');
+    std::string packed = pack_events(batch);
+    CHECK((unpack_events(packed).json(0, 1) == batch.json(0, 1)));
+    CHECK_THROWS_AS(unpack_events(packed.substr(0, packed.size() - 1)), MalformedBytes);
+    CHECK_THROWS_AS(unpack_events(packed + 'x'), MalformedBytes);
+    packed.back() ^= 1;
+    CHECK_THROWS_AS(unpack_events(packed), MalformedBytes);
+}
+
+TEST_CASE("a page of long events ends at its size, in memory and on disk") {
+    const testing::TemporaryDirectory directory;
+    EventStore store(directory.file("events"), "log");
+    MemoryFeed f;
+    for (std::uint64_t index = 1; index <= 5; ++index) {
+        f.feed.next_batch().next_event(index).append(limits::feed_page_bytes / 2, '1');
+        const auto batch = std::make_shared<EventBatch>();
+        batch->next_event(index).append(limits::feed_page_bytes / 2, '1');
+        store.append({batch}, index);
+    }
+    f.feed.publish(5);
+    for (const auto& [after, through] : {std::pair(0U, 2U), {2U, 4U}, {4U, 5U}}) {
+        CHECK((*read(f.feed, after))->index == through);
+        CHECK(store.read(after, 5, 100).index == through);
+    }
+}
+
 }  // namespace
 }  // namespace gavel::auction

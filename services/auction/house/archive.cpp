@@ -4,7 +4,6 @@
 #include "common/base/crypto.h"
 #include "common/base/json.h"
 #include "common/storage/compression.h"
-#include "services/contract/limits.h"
 
 namespace gavel::auction {
 namespace {
@@ -40,8 +39,7 @@ LeftAuction auction_in(const Statement& row) {
     LeftAuction left{static_cast<AuctionId>(row.column_int(0)),
                      static_cast<std::uint64_t>(row.column_int(1)),
                      {}};
-    left.state = decompress(row.column_bytes(2), left.is_auction() ? limits::max_archived_bytes
-                                                                   : limits::max_event_block_bytes);
+    left.state = decompress_any_size(row.column_bytes(2));
     return left;
 }
 

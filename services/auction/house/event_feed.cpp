@@ -59,6 +59,7 @@ EventBatch& EventFeed::next_batch() {
 void EventFeed::close_batch() {
     if (next_batch_->is_empty()) return;
     window_events_ += next_batch_->event_count();
+    window_bytes_ += next_batch_->size_bytes();
     unstored_bytes_ += next_batch_->size_bytes();
     window_.push_back(std::exchange(next_batch_, std::make_shared<EventBatch>()));
 }
@@ -92,7 +93,7 @@ void EventFeed::restart(std::uint64_t index) {
     ++restarts_;
     storing_ = false;
     window_.clear();
-    window_events_ = 0;
+    window_events_ = window_bytes_ = 0;
     unstored_bytes_ = 0;
     index_ = window_start_ = stored_index_ = index;
     next_batch_ = std::make_shared<EventBatch>();
@@ -174,9 +175,11 @@ EventFeed::Page EventFeed::page_from_window(std::uint64_t after, std::size_t max
     auto batch = std::partition_point(
         window_.begin(), window_.end(),
         [after](const auto& candidate) { return candidate->last_index() <= after; });
-    for (; batch != window_.end() && max_events > 0; ++batch) {
+    for (std::size_t bytes = 0; batch != window_.end() && max_events > 0; ++batch) {
         const EventBatch::Part part = (*batch)->part(after, index_, max_events);
         if (!part.json.empty()) page.pieces.push_back(part.json);
+        bytes += part.json.size();
+        if (bytes >= limits::feed_page_bytes) max_events = 0;
         if (max_events == 0) page.index = part.index;
     }
     return page;
@@ -269,9 +272,11 @@ void EventFeed::on_stored(std::uint64_t index, const std::string& error) {
 
 void EventFeed::trim_window() {
     if (store_ == nullptr) return;
-    while (window_events_ > limits::feed_window_events &&
+    while ((window_events_ > limits::feed_window_events ||
+            window_bytes_ > limits::feed_window_bytes) &&
            window_.front()->last_index() <= stored_index_) {
         window_events_ -= window_.front()->event_count();
+        window_bytes_ -= window_.front()->size_bytes();
         window_start_ = window_.front()->last_index();
         window_.pop_front();
     }

@@ -103,6 +103,7 @@ class EventFeed {
     std::shared_ptr<EventBatch> next_batch_ = std::make_shared<EventBatch>();
     std::uint64_t window_start_;
     std::size_t window_events_ = 0;
+    std::size_t window_bytes_ = 0;
 
     std::uint64_t stored_index_;  // the store has all events up to it
     std::size_t unstored_bytes_ = 0;

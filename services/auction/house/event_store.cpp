@@ -99,7 +99,8 @@ std::string pack_events(const EventBatch& batch) {
 }
 
 EventBatch unpack_events(std::string_view block) {
-    const std::string plain = decompress(block, limits::max_event_block_bytes);
+    // A block has whole entries, and one entry can describe each lot of a sale.
+    const std::string plain = decompress_any_size(block);
     ByteReader in(plain);
     EventBatch batch;
     std::uint64_t index = in.u64();
@@ -252,7 +253,7 @@ void EventStore::write(const EventBatches& batches, std::uint64_t reached_index)
     const std::string value = reached_text(reached_index);
     reached.bind_text(1, value).run();
     transaction.commit();
-    last_block_ = std::move(block);
+    last_block_ = block.size_bytes() < block_bytes ? std::move(block) : EventBatch();
     reached_index_ = reached_index;
 }
 
@@ -294,6 +295,7 @@ EventStore::Stretch EventStore::read(std::uint64_t after, std::uint64_t through,
             const EventBatch::Part part = block.part(after, through, max_events);
             if (!stretch.events_json.empty() && !part.json.empty()) stretch.events_json += ',';
             stretch.events_json += part.json;
+            if (stretch.events_json.size() >= limits::feed_page_bytes) max_events = 0;
             if (max_events == 0) stretch.index = part.index;
             has_more = max_events > 0 && block.last_index() < through;
         }
