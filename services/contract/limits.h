@@ -104,11 +104,12 @@ inline constexpr std::size_t max_settlement_csv_lots = 100'000;
 inline constexpr std::size_t max_settings_file_bytes = 1024 * 1024;  // a longer one is refused
 
 // ---- Invoices -------------------------------------------------------------------------------
-inline constexpr std::size_t max_fee_tiers = 20;       // more: 400
-inline constexpr std::size_t max_free_lines = 200;     // of a buyer in a sale; a further one: 409
-inline constexpr std::size_t max_payments = 1'000;     // likewise
-inline constexpr std::size_t max_documents = 1'000;    // likewise
-inline constexpr std::size_t max_address_bytes = 500;  // a longer postal address: 400
+inline constexpr std::size_t max_fee_tiers = 20;     // more: 400
+inline constexpr std::size_t max_free_lines = 200;   // of a buyer in a sale; a further one: 409
+inline constexpr std::size_t max_payments = 1'000;   // likewise
+inline constexpr std::size_t max_documents = 1'000;  // likewise
+inline constexpr std::uint64_t max_skipped_invoice_number = 999'999'999'999;  // a higher one: 400
+inline constexpr std::size_t max_address_bytes = 500;          // a longer postal address: 400
 inline constexpr std::size_t max_invoiced_title_bytes = 200;   // of a lot; a longer one is cut
 inline constexpr std::size_t parties_published_at_once = 200;  // to PostgreSQL
 

@@ -251,5 +251,22 @@ TEST_CASE("sales: an edit of increments and buy-now price counts, and the proof 
     b.check_proofs();
 }
 
+TEST_CASE("invoices: numbers continue above a named one, and never go back") {
+    Evening b;
+    const auto number_after = [&b](std::uint64_t last) {
+        b.done({.action = SkipInvoiceNumbers{last}});
+        CHECK(AuctionBook::deserialize(b.book.serialize()).billing() == b.book.billing());
+        b.done(b.line(LineKind::charge, 100));
+        b.done(b.issue("ann"));
+        return b.party().documents.back().number;
+    };
+    b.done({.action = SkipInvoiceNumbers{5'000}});
+    CHECK(number_after(500) == 501);
+    CHECK(number_after(7) == 502);
+    b.begin(true);
+    CHECK(number_after(900) == 1);
+    CHECK(b.book.billing().next_number() == 901);
+}
+
 }  // namespace
 }  // namespace gavel::auction

@@ -348,6 +348,8 @@ class OpenAPI(SystemTest):
             for query in ("", "?lines=0"):
                 self.walk("GET", path, 200, query=query, sale_id=sale_id)
         self.walk("GET", "/api/me/invoices", 200, headers=dict(consignor.headers))
+        self.walk("PUT", "/api/invoice_numbers", 200, {"last": 500})
+        self.walk("GET", "/api/invoice_numbers", 200)
 
     def walk_invoice_messages(self) -> None:
         wait_for(lambda: len(self.treasurer.messages) == 3, 10, "two documents and a payment")

@@ -120,6 +120,7 @@ class Authorization {
     void operator()(const SetPartyTerms& terms) const {
         check(terms.commission ? Right::operate : Right::desk, Relation::nobody);
     }
+    void operator()(const SkipInvoiceNumbers&) const { check(Right::operate, Relation::nobody); }
     void operator()(const CancelAuction&) const { check(Right::operate, Relation::nobody); }
     void operator()(const ExtendAuctions&) const { check(Right::operate, Relation::nobody); }
     void operator()(const RemoveImage&) const { check(Right::operate, Relation::nobody); }

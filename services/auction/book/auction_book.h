@@ -139,6 +139,7 @@ class AuctionBook {
                                                const Command& command) const;
 
     const SaleTable& sales() const { return sales_; }
+    const Billing& billing() const { return billing_; }
     const SettingsTable& settings() const { return settings_; }
     // Images that an operator has removed, with the entry of the log that did so.
     const std::map<Digest, std::uint64_t>& removed_images() const { return removed_images_; }
@@ -243,6 +244,7 @@ class AuctionBook {
         return billing_.apply(sales_.find_mutable(action.sale_id), action,
                               billing_context(command));
     }
+    Outcome decide(const SkipInvoiceNumbers& skip, const Command&) { return billing_.apply(skip); }
     Billing::Context billing_context(const Command& command);
     template <class OnAccounts>
     requires requires(AccountTable& accounts, OnAccounts action) {

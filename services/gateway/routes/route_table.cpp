@@ -158,6 +158,8 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/statements/<account>/payouts", by_log(operators),
          audited("amount method"), &InvoicesAPI::write},
         {"GET", "/api/sales/<sale_id>/report", by_log(staff), unaudited, &RelayAPI::read_secret},
+        {"GET", "/api/invoice_numbers", by_log(staff), unaudited, &RelayAPI::read_secret},
+        {"PUT", "/api/invoice_numbers", operators, audited("last"), &RelayAPI::write},
         {"GET", "/api/me/invoices", by_log(any_account), unaudited, &RelayAPI::read_secret},
 
         // After the end of an auction

@@ -230,6 +230,7 @@ class Rehearsal {
             fill("<delivery_id>", [] { return "999999"; });
             return with(nothing, 404);
         }
+        if (key == "PUT /api/invoice_numbers") return with({{"last", 500}});
         if (key == "PUT /api/house") return with({{"name", "Riverside"}});
         if (key == "GET /api/codes") return {path + "?paths=/lots/1"};
         if (key == "POST /api/sign_in") {

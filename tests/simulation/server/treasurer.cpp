@@ -34,7 +34,8 @@ void Treasurer::act() {
     const std::string invoice = invoices + "p" + std::to_string(queue.random(2));
     const std::string statement = "/sales/" + id + "/statements/" + Organiser::consignor;
     read_report(id);
-    const std::int64_t choice = queue.random(16);
+    const std::int64_t choice = queue.random(17);
+    if (choice == 16) return skip_numbers();
     if (choice < 5) return pay(invoice + "/payments", choice == 0);
     if (choice < 7) return pay(statement + "/payouts", false);
     if (choice < 11) {
@@ -50,6 +51,14 @@ void Treasurer::act() {
     if (choice == 13) return writer_.write("DELETE", invoice + "/lines/1", json::object());
     if (choice == 14) return writer_.write("PATCH", invoice, {{"tax_exempt", queue.happens(0.5)}});
     writer_.write("PATCH", statement, {{"commission", {{{"percent", queue.random(30)}}}}});
+}
+
+void Treasurer::skip_numbers() {
+    const auto last = static_cast<std::uint64_t>(world_.queue().random(40));
+    writer_.write("PUT", "/invoice_numbers", {{"last", last}}, [=, this](const json& numbers) {
+        const std::uint64_t issued = numbers["last_issued"];
+        next_numbers_[issued] = std::max(issued, last) + 1;
+    });
 }
 
 // No two payments have the same amount.
@@ -110,7 +119,7 @@ void Treasurer::check() const {
                 ++world_.statistics().workload["documents"];
             }
         }
-        check_numbers(rehearsal_numbers);
+        check_numbers(rehearsal_numbers, {});
         for (const json& statement : (*statements)["statements"]) {
             check_payments(path + "/statements/" + Organiser::consignor + "/payouts",
                            statement["payouts"]);
@@ -127,7 +136,7 @@ void Treasurer::check() const {
                           std::to_string(cash) + " cents are not in " + json_text(*report));
         }
     }
-    check_numbers(house_numbers);
+    check_numbers(house_numbers, next_numbers_);
 }
 
 void Treasurer::check_payments(const std::string& target, const json& payments) const {
@@ -144,10 +153,11 @@ void Treasurer::check_payments(const std::string& target, const json& payments) 
                                                 json_text(payments));
 }
 
-void Treasurer::check_numbers(std::vector<std::uint64_t> numbers) const {
+void Treasurer::check_numbers(std::vector<std::uint64_t> numbers, const Jumps& jumps) const {
     std::sort(numbers.begin(), numbers.end());
     for (std::size_t i = 0; i < numbers.size(); ++i) {
-        if (numbers[i] == i + 1) continue;
+        const std::uint64_t before = i == 0 ? 0 : numbers[i - 1];
+        if (numbers[i] == (jumps.contains(before) ? jumps.at(before) : before + 1)) continue;
         return world_.report(Check::numbers_have_no_gaps,
                              "the documents have the numbers " + json_text(json(numbers)));
     }

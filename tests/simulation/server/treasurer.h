@@ -24,17 +24,21 @@ class Treasurer {
     void check() const;
 
   private:
+    using Jumps = std::map<std::uint64_t, std::uint64_t>;  // from a number to the next one
+
+    void skip_numbers();
     void act();
     void pay(const std::string& target, bool is_refund);
     void read_report(const std::string& sale_id);
     void check_report(const nlohmann::json& report) const;
     void check_payments(const std::string& target, const nlohmann::json& payments) const;
-    void check_numbers(std::vector<std::uint64_t> numbers) const;
+    void check_numbers(std::vector<std::uint64_t> numbers, const Jumps& jumps) const;
 
     World& world_;
     const Organiser& organiser_;
     HouseWriter writer_;
     std::map<std::string, std::vector<std::int64_t>> paid_cents_;  // by the target of the write
+    Jumps next_numbers_;
 };
 
 }  // namespace gavel::server_simulation

@@ -62,6 +62,10 @@ class InvoicesHandler : public JSONRequestHandler {
         route("GET", "/sales/<sale_id>/report", internal(AnsweredBy::any_node),
               &InvoicesHandler::read_report);
         route("GET", "/me/invoices", internal(AnsweredBy::any_node), &InvoicesHandler::list_own);
+        route("GET", "/invoice_numbers", internal(AnsweredBy::any_node),
+              &InvoicesHandler::read_numbers);
+        route("PUT", "/invoice_numbers", internal(AnsweredBy::leader),
+              &InvoicesHandler::skip_numbers);
         router().decorate_all(std::bind_front(&InvoicesHandler::admit, this));
     }
 
@@ -208,6 +212,17 @@ class InvoicesHandler : public JSONRequestHandler {
         return JSONResponse::rendered(200, body + '}');
     }
 
+    Response numbers() const {
+        const Billing& billing = book().billing();
+        return JSONResponse(
+            200, {{"last_issued", billing.last_issued_number()}, {"next", billing.next_number()}});
+    }
+
+    Response read_numbers(const JSONRequest& request) {
+        require_staff_or_own(request);
+        return numbers();
+    }
+
     // ---- Writing --------------------------------------------------------------------------------
 
     // A repeated request gets the paper as it is now.
@@ -260,6 +275,24 @@ class InvoicesHandler : public JSONRequestHandler {
         Fields(request.object()).allow_only({});
         submitter_.submit(request, IssueInvoices{sale_in(request).id, ""}, render_count("issued"),
                           respond);
+    }
+
+    void skip_numbers(const JSONRequest& request, const Responder& respond) {
+        const Fields fields(request.object());
+        fields.allow_only({"last"});
+        const auto last = static_cast<std::uint64_t>(fields.at("last").whole_number());
+        if (last > limits::max_skipped_invoice_number) {
+            throw bad_request("last must be a whole number from 0 to " +
+                              std::to_string(limits::max_skipped_invoice_number));
+        }
+        const auto render = [this](const Outcome& outcome) {
+            if (outcome.code != OutcomeCode::accepted)
+                return answer_for(outcome, nullptr, 200, true);
+            Response response = numbers();
+            response.headers.set("Gavel-Index", std::to_string(outcome.index));
+            return response;
+        };
+        submitter_.submit(request, SkipInvoiceNumbers{last}, render, respond);
     }
 
     template <bool IsPayout>

@@ -96,7 +96,8 @@ const std::vector<Kind>& kinds() {
         kind(18, QueueMessages{}), kind(18, BeginGeneration{}), kind(19, CorrectAuction{}),
         kind(19, CreateSale{}), kind(19, EditSale{}), kind(19, SteerSale{}), kind(19, SteerLot{}),
         kind(19, AcceptTerms{}), kind(19, AddInvoiceLine{}), kind(19, RemoveInvoiceLine{}),
-        kind(19, IssueInvoices{}), kind(19, RecordPayment{}), kind(19, SetPartyTerms{}));
+        kind(19, IssueInvoices{}), kind(19, RecordPayment{}), kind(19, SetPartyTerms{}),
+        kind(20, SkipInvoiceNumbers{}));
     return all;
 }
 
@@ -308,6 +309,11 @@ void fields(Is<RecordPayment> auto& payment, auto& codec) {
     require_units(payment.units, -limits::max_money_units, codec);
     codec.require(payment.units != 0 && payment.method <= PaymentMethod::other,
                   "a payment has no amount, or an unknown method");
+}
+
+void fields(Is<SkipInvoiceNumbers> auto& skip, auto& codec) {
+    codec(skip.last);
+    codec.require(skip.last <= limits::max_skipped_invoice_number, "an invoice number is too high");
 }
 
 void fields(Is<SetPartyTerms> auto& terms, auto& codec) {

@@ -76,6 +76,11 @@ Outcome Billing::decide(Sale& sale, const SetPartyTerms& terms, const Context& c
     return {.code = OutcomeCode::accepted};
 }
 
+Outcome Billing::apply(const SkipInvoiceNumbers& skip) {
+    skipped_through_ = skip.last;
+    return {.code = OutcomeCode::accepted};
+}
+
 // A number is taken in the step that stores its document, so there are no gaps.
 Outcome Billing::decide(Sale& sale, const IssueInvoices& issue, const Context& context) {
     Ledger& ledger = sale.ledger;
@@ -100,7 +105,8 @@ Outcome Billing::decide(Sale& sale, const IssueInvoices& issue, const Context& c
         if (ledger.profiles.empty() || ledger.profiles.back() != profile) {
             ledger.profiles.push_back(profile);
         }
-        messages.push_back(message_about(buyer, ++last_number, charges.total()));
+        last_number = sale.details.is_rehearsal ? last_number + 1 : next_number();
+        messages.push_back(message_about(buyer, last_number, charges.total()));
         auto labels = labels_of(charges, ledger);
         buyer.documents.push_back({last_number, context.unix_us, std::move(charges),
                                    std::move(labels),

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -35,14 +36,22 @@ class Billing {
         outcome.sale_id = action.sale_id;
         return outcome;
     }
+    Outcome apply(const SkipInvoiceNumbers& skip);
     // Returns the number of changed lots. REQUIRES: all are sold lots of the sale
     static std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids,
                                    const MarkSettlement& mark, const Context& context);
+
+    // Of the house's documents; a rehearsal counts by itself.
+    std::uint64_t last_issued_number() const { return last_invoice_number_; }
+    std::uint64_t next_number() const {
+        return std::max(last_invoice_number_, skipped_through_) + 1;
+    }
 
     bool operator==(const Billing&) const = default;
     // Snapshots have each Ledger within its sale.
     friend void fields(Is<Billing> auto& billing, auto& codec) {
         codec(billing.last_invoice_number_);
+        codec.numbered(field<1, 20>(billing.skipped_through_));
     }
 
   private:
@@ -53,6 +62,7 @@ class Billing {
     Outcome decide(Sale& sale, const IssueInvoices& issue, const Context& context);
 
     std::uint64_t last_invoice_number_ = 0;
+    std::uint64_t skipped_through_ = 0;
 };
 
 }  // namespace gavel::auction

@@ -51,6 +51,14 @@ struct SetPartyTerms {
     bool operator==(const SetPartyTerms&) const = default;
 };
 
+// Later documents of all sales get numbers above `last`. After a restore, buyers may have documents
+// that the log has lost. It replaces an earlier one, so a slip can be corrected until the next
+// document is issued.
+struct SkipInvoiceNumbers {
+    std::uint64_t last = 0;
+    bool operator==(const SkipInvoiceNumbers&) const = default;
+};
+
 template <class T>
 concept OnLedger = requires(T action) {
     action.party;
