@@ -55,8 +55,12 @@ inline constexpr std::size_t max_edits = 100;  // of one auction; a further one:
 inline constexpr std::int64_t bid_pause_after_edit_us = 5'000'000;
 
 // ---- Sales and corrections ------------------------------------------------------------------
-inline constexpr std::size_t max_sales = 10'000;             // a further one: 409
-inline constexpr std::size_t max_sale_lots = 20'000;         // of one sale; a further one: 409
+inline constexpr std::size_t max_sales = 10'000;      // a further one: 409
+inline constexpr std::size_t max_sale_lots = 20'000;  // of one sale; a further one: 409
+// Changes of a preview's order that follow each other within this time are a burst. Once it has
+// displaced so many lots, the others get their new ends after it. Both are part of the format.
+inline constexpr std::int64_t burst_pause_us = 200'000;
+inline constexpr std::uint64_t displaced_in_burst = 1'000;
 inline constexpr std::size_t max_sale_name_bytes = 200;      // a longer name: 400
 inline constexpr std::size_t max_terms_bytes = 20'000;       // longer terms: 400
 inline constexpr std::size_t max_sale_bidders = 100'000;     // who accept its terms; then 409

@@ -247,4 +247,45 @@ TEST_CASE("a repeated command has its sale and its count again, also after a sna
     CHECK(issued.bid_count == 0);
 }
 
+TEST_CASE("sales: a burst of new lots moves the others once, and a single lot moves them at once") {
+    constexpr std::size_t count = 200;
+    SaleBook b;
+    const SaleId sale = b.sale();
+    std::size_t events = 0;
+    for (std::size_t number = count; number > 0; --number) {
+        events += b.apply(lot_of(sale, std::to_string(number))).events.size();
+    }
+    CHECK(events < limits::displaced_in_burst + 2 * count);
+    const auto lots = b.sale_at(sale).lots;
+    b.done({.action = EditAuction{.auction_id = lots[0].id, .lot_number = "2A"}});
+    CHECK(b.end_s(lots[0].id) == 3'660);
+    b.book = AuctionBook::deserialize(b.book.serialize());
+    SUBCASE("after a pause") {
+        b.pass(1);
+        CHECK(b.sale_at(sale).state == SaleState::preview);
+        CHECK(b.apply(lot_of(sale, "0")).events.size() == count + 1);
+        CHECK_FALSE(b.book.next_due_us());
+    }
+    SUBCASE("when the sale opens") {
+        b.done(steer(sale, SaleStep::open));
+    }
+    std::int64_t end_s = 3'600;
+    for (const Sale::Lot& lot : b.sale_at(sale).lots)
+        CHECK(b.end_s(lot.id) == std::exchange(end_s, end_s + 60));
+    b.done(steer(sale, SaleStep::close));
+    b.check_proofs();
+}
+
+TEST_CASE("sales: before format 20 each new lot moves the others") {
+    SaleBook b;
+    const auto apply_older = [&b](Command command) {
+        command.rules_version = Command::rules_with_sales;
+        return b.apply(command);
+    };
+    const SaleId sale = apply_older({.action = CreateSale{evening()}}).outcome.sale_id;
+    for (std::size_t added = 1; added <= 60; ++added) {
+        CHECK(apply_older(lot_of(sale, std::to_string(100 - added))).events.size() == added);
+    }
+}
+
 }  // namespace gavel::auction

@@ -281,8 +281,11 @@ class AuctionBook {
     Outcome expire(Sale& sale);
     void steer(Sale& sale, SaleStep step, const Command& command);
     void steer(Auction& auction, const SteerLot& act);
-    // Gives the lots from this position on the ends that the sale has for them.
-    void schedule(const Sale& sale, std::size_t first, const Command& command);
+    // Gives the lots from the position `first` to the one before `end` their ends in the sale.
+    void schedule(const Sale& sale, std::size_t first, std::size_t end, const Command& command);
+    // The lots of a preview from this position on may have other places among the ends.
+    void displace(Sale& sale, std::size_t first);
+    void end_burst(Sale& sale);
     // The lot has left its place in the catalogue: it has a new number or end, or is over.
     void reorder(Auction& auction, const std::string& lot_number);
 

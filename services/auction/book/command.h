@@ -442,6 +442,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_people = 18;
     static constexpr std::uint8_t rules_with_sales = 19;
     static constexpr std::uint8_t rules_with_packing = 19;  // of keys, bids and acts
+    static constexpr std::uint8_t rules_with_large_sales = 20;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

@@ -51,6 +51,14 @@ struct Sale {
         bool operator==(const Lot&) const = default;
     };
 
+    // Changes of the order in quick succession, in a preview: see AuctionBook::displace().
+    struct Burst {
+        std::int64_t ends_at_us = 0;  // Unix time
+        std::uint64_t displaced = 0;
+        bool has_old_ends = false;
+        bool operator==(const Burst&) const = default;
+    };
+
     SaleId id = 0;
     SaleDetails details;
     SaleState state = SaleState::preview;
@@ -62,6 +70,7 @@ struct Sale {
     std::uint64_t archived_units = 0;
     std::uint32_t archived_with_bids = 0;
     Ledger ledger = {};
+    Burst burst = {};
 
     // The position in `lots` that a lot with this number has, or would have.
     std::size_t position_of(std::string_view lot_number) const;

@@ -117,7 +117,7 @@ Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
     if (details.fees != now.fees) sale->ledger.fees_index = last_index_;
     sale->details = std::move(details);
     if (moves_ends && sale->state == SaleState::paused) sale->paused_us = time_us_;
-    if (moves_ends) schedule(*sale, 0, command);
+    if (moves_ends) schedule(*sale, 0, sale->lots.size(), command);
     sales_.watch(sale->id);
     return sale_outcome(sale->id, OutcomeCode::accepted);
 }
@@ -137,7 +137,11 @@ Outcome AuctionBook::decide(const SteerSale& change, const Command& command) {
 Outcome AuctionBook::expire(Sale& sale) {
     const std::int64_t due_us = clock_.to_log_us(sales_.due_us(sale.id));
     if (due_us == 0 || due_us > time_us_) return sale_outcome(sale.id, OutcomeCode::ignored);
-    steer(sale, sale.state == SaleState::preview ? SaleStep::open : SaleStep::close, {});
+    if (sale.burst.has_old_ends) {
+        end_burst(sale);
+    } else {
+        steer(sale, sale.state == SaleState::preview ? SaleStep::open : SaleStep::close, {});
+    }
     return sale_outcome(sale.id, OutcomeCode::accepted);
 }
 
@@ -145,6 +149,7 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     if (step == SaleStep::resume && sale.details.closes_at_us != 0) {
         sale.details.closes_at_us += time_us_ - sale.paused_us;
     }
+    end_burst(sale);
     sale.state = state_after(step);
     sale.paused_us = step == SaleStep::pause ? time_us_ : 0;
     if (sale.state == SaleState::closed) sale.accepted.clear();
@@ -209,16 +214,17 @@ Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
     Outcome outcome = make_auction(next_id(), create, sale, has_own_end);
     sale->lots.insert(sale->lots.begin() + static_cast<std::ptrdiff_t>(position),
                       {create.lot_number, outcome.auction_id});
-    if (sale->state == SaleState::preview) schedule(*sale, position + 1, command);
+    if (sale->state == SaleState::preview) displace(*sale, position + 1);
     return outcome;
 }
 
 // The end of a lot that has not opened moves without a line in its journal, since each new lot can
 // move all others. The line of its opening has the end.
-void AuctionBook::schedule(const Sale& sale, std::size_t first, const Command& command) {
-    if (first == sale.lots.size()) return;
+void AuctionBook::schedule(const Sale& sale, std::size_t first, std::size_t end,
+                           const Command& command) {
+    if (first == end) return;
     std::size_t ends_before = sale.ends_before(first);
-    for (std::size_t position = first; position < sale.lots.size(); ++position) {
+    for (std::size_t position = first; position < end; ++position) {
         const Sale::Lot& lot = sale.lots[position];
         if (lot.is_withdrawn) continue;
         const SteerLot act{lot.id, SaleStep::move_end, end_in_sale(*this, sale, ends_before++)};
@@ -232,6 +238,28 @@ void AuctionBook::schedule(const Sale& sale, std::size_t first, const Command& c
             add_event(Event::Type::edited, *auction);
         }
     }
+}
+
+// An import in random order would move half of the catalogue for each lot. So a long burst of
+// changes moves the other lots once, at its end. A single change moves them at once.
+void AuctionBook::displace(Sale& sale, std::size_t first) {
+    if (first == sale.lots.size()) return;
+    if (rules_version_ >= Command::rules_with_large_sales) {
+        Sale::Burst& burst = sale.burst;
+        const std::int64_t now_us = clock_.at(time_us_);
+        if (now_us >= burst.ends_at_us) end_burst(sale);
+        burst.ends_at_us = now_us + limits::burst_pause_us;
+        burst.has_old_ends = burst.displaced >= limits::displaced_in_burst;
+        if (burst.has_old_ends) return sales_.watch(sale.id);
+        burst.displaced += sale.lots.size() - first;
+    }
+    schedule(sale, first, sale.lots.size(), {});
+}
+
+void AuctionBook::end_burst(Sale& sale) {
+    if (!std::exchange(sale.burst, {}).has_old_ends) return;
+    schedule(sale, 0, sale.lots.size(), {});
+    sales_.watch(sale.id);
 }
 
 void AuctionBook::reorder(Auction& auction, const std::string& lot_number) {
@@ -249,7 +277,8 @@ void AuctionBook::reorder(Auction& auction, const std::string& lot_number) {
     }
     if (!is_preview) return;
     sale->lots[after].is_withdrawn = is_over(auction.status);
-    schedule(*sale, std::min(before, after), {});
+    displace(*sale, std::min(before, after));
+    if (sale->burst.has_old_ends) schedule(*sale, after, after + 1, {});
 }
 
 Outcome AuctionBook::decide(Auction& auction, const SteerLot& act, const Command&) {

@@ -235,7 +235,11 @@ void fields(Is<Sale> auto& sale, auto& codec) {
                    field<2, 19>(sale.accepted),            //
                    field<3, 19>(sale.archived_units),      //
                    field<4, 19>(sale.archived_with_bids),  //
-                   field<5, 19>(sale.ledger));
+                   field<5, 19>(sale.ledger),              //
+                   field<6, 20>(sale.burst.ends_at_us),    //
+                   field<7, 20>(sale.burst.displaced),     //
+                   field<8, 20>(sale.burst.has_old_ends));
+    require_time(sale.burst.ends_at_us, codec);
     codec.require(sale.state <= SaleState::closed, "a sale has an unknown state");
     require_time(sale.paused_us, codec);
 }

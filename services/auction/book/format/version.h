@@ -16,7 +16,7 @@ namespace gavel::auction {
 // 19: sales, corrections, limits for each sale and currency, offers with a price, edits of rules,
 //     soft closes that each new leader extends, fees, invoices and payments; batches of keys,
 //     packed bids, short acts for maximums
-// 20: skipped invoice numbers
+// 20: skipped invoice numbers; a preview's ends wait for the end of a burst of changes
 inline constexpr std::uint8_t format_version = 20;
 
 // Before this version, records and snapshots were numbered separately: records by the version of

@@ -101,6 +101,9 @@ void SaleTable::watch(SaleId id) {
     std::int64_t wanted_us = 0;
     if (const Sale* const sale = find(id)) {
         if (sale->state == SaleState::preview) wanted_us = sale->details.opens_at_us;
+        const Sale::Burst& burst = sale->burst;
+        if (burst.has_old_ends && (wanted_us == 0 || burst.ends_at_us < wanted_us))
+            wanted_us = burst.ends_at_us;
         if (sale->state == SaleState::open && sums.open_lots == 0) {
             wanted_us = sale->details.closes_at_us;
         }

@@ -30,7 +30,7 @@ class SaleTable {
     // The prices of its sold lots, also of those that have left the book.
     std::int64_t total_units(const Sale& sale) const;
 
-    // The Unix times at which sales open, or close because all lots are over.
+    // The Unix times at which sales open, end a burst, or close because all lots are over.
     const std::set<std::pair<std::int64_t, SaleId>>& due() const { return due_; }
     // 0: the sale waits for no time.
     std::int64_t due_us(SaleId id) const;
