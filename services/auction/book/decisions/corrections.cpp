@@ -156,10 +156,11 @@ Outcome AuctionBook::award(Auction& auction, Correction& made, bool force) {
     }
     if (account != nullptr) {
         const Cost shown = is_over(auction.status) ? cost_to_leader(auction) : public_cost(auction);
-        std::int64_t left_units =
-            publicly_affordable_units(*this, auction, number, shown, rules_version_);
         // Force lifts the account's limit, but not that of all accounts.
-        if (force) left_units += any_amount - account->rights.limit_units;
+        const std::int64_t lift = force ? any_amount - account->rights.limit_units : 0;
+        const std::int64_t left_units =
+            lift + publicly_affordable_units(*this, auction, number, shown, price.units - lift,
+                                             rules_version_);
         if (price.units > left_units) {
             Outcome refused = outcome_for(auction, OutcomeCode::over_limit);
             refused.left_units = std::max<std::int64_t>(left_units, 0);

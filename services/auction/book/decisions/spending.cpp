@@ -38,16 +38,23 @@ std::optional<std::int64_t> affordable_units(const AuctionBook& book, const Auct
     const bool counts_result =
         command.rules_version >= Command::rules_with_sales && is_over(auction.status);
     return publicly_affordable_units(book, auction, number,
-                                     counts_result ? cost_to_leader(auction) : shown,
+                                     counts_result ? cost_to_leader(auction) : shown, wanted_units,
                                      command.rules_version);
 }
 
+// Public prices are never above the secret ones. So the account's own sum, which is at hand, mostly
+// shows that the amount fits, and the lots need not be read.
 std::int64_t publicly_affordable_units(const AuctionBook& book, const Auction& auction,
                                        AccountNumber number, const Cost& shown,
-                                       std::uint8_t rules_version) {
-    return book.accounts().find(number)->rights.limit_units -
-           counted_units(book.public_commitments({number}).front(), auction, rules_version) +
-           (shown.account == number ? shown.units : 0);
+                                       std::int64_t wanted_units, std::uint8_t rules_version) {
+    const auto left_beside = [&](const Commitments& sums) {
+        return book.accounts().find(number)->rights.limit_units -
+               counted_units(sums, auction, rules_version) +
+               (shown.account == number ? shown.units : 0);
+    };
+    const bool surely_fits = rules_version >= Command::rules_with_large_sales &&
+                             left_beside(book.accounts().commitments(number)) >= wanted_units;
+    return surely_fits ? wanted_units : left_beside(book.public_commitments({number}).front());
 }
 
 std::optional<std::int64_t> AuctionBook::exceeded_limit(const Auction& auction, const Offer& offer,

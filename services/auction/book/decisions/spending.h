@@ -16,9 +16,10 @@ std::optional<std::int64_t> affordable_units(const AuctionBook& book, const Auct
                                              const Command& command);
 
 // The same if maximums and sealed bids are left out. `shown` is the auction's public cost.
+// A result above `wanted_units` may be cut to that amount.
 // REQUIRES: the account exists
 std::int64_t publicly_affordable_units(const AuctionBook& book, const Auction& auction,
                                        AccountNumber number, const Cost& shown,
-                                       std::uint8_t rules_version);
+                                       std::int64_t wanted_units, std::uint8_t rules_version);
 
 }  // namespace gavel::auction
