@@ -17,6 +17,16 @@ namespace {
 
 using ArchivedAuctions = std::map<std::uint64_t, Auction>;  // by their numbers
 
+// `make_text` is called only for a search.
+bool fits(const AuctionListQuery& query, const Auction& auction, const auto& make_text) {
+    if (query.status && public_status(auction.status) != *query.status) return false;
+    if (!query.words && !query.category) return true;
+    if (auction.is_discarded()) return false;
+    const SearchText& text = make_text();
+    return (!query.category || text.has_category(*query.category)) &&
+           (!query.words || text.has_words(*query.words));
+}
+
 // A list of auctions in order of creation. It chooses them at once, and renders them piece by
 // piece, so that a long list holds up no bid. Borrows the book.
 class AuctionPage {
@@ -40,7 +50,7 @@ class AuctionPage {
                                          [after](const auto& one) { return one->number <= after; });
         for (; next != auctions.end(); ++next) {
             const Auction& auction = **next;
-            if (!is_wanted(auction, false)) continue;
+            if (!is_wanted(auction)) continue;
             if (!add_left(auction.number) || !add(auction)) return;
         }
         add_left(std::numeric_limits<std::uint64_t>::max());
@@ -55,7 +65,7 @@ class AuctionPage {
             const bool has_left = auction == nullptr;
             if (has_left && !left.contains(id)) continue;
             if (has_left) auction = left.at(id);
-            if (is_wanted(*auction, has_left) && !add(*auction)) return;
+            if ((has_left || is_wanted(*auction)) && !add(*auction)) return;
         }
     }
     const std::string& next() const { return next_; }
@@ -80,15 +90,10 @@ class AuctionPage {
         AuctionDocument::Version version = {};
     };
 
-    bool is_wanted(const Auction& auction, bool has_left) const {
-        if (query_.status && public_status(auction.status) != *query_.status) return false;
-        if (!query_.words && !query_.category) return true;
-        const auto fits = [this](const SearchText& text) {
-            return (!query_.category || text.has_category(*query_.category)) &&
-                   (!query_.words || text.has_words(*query_.words));
-        };
-        if (auction.is_discarded()) return false;
-        return has_left ? fits(SearchText(auction)) : fits(live_.search_text(auction));
+    // Of an auction in the book. add_archived() has chosen among the others.
+    bool is_wanted(const Auction& auction) const {
+        return fits(query_, auction,
+                    [&]() -> const SearchText& { return live_.search_text(auction); });
     }
 
     // False when the page is full.
@@ -137,15 +142,16 @@ class AuctionPage {
     std::string next_;
 };
 
-// Adds the auctions that may be on the list after this number.
+// Adds the auctions that are on the list after this number.
 void add_archived(ArchivedAuctions& archived, const std::vector<LeftAuction>& found,
-                  std::optional<AuctionStatus> status, std::uint64_t after) {
+                  const AuctionListQuery& query, std::uint64_t after) {
     for (const LeftAuction& left : found) {
         if (!left.is_auction()) continue;
         Auction auction = read_auction(left.state);
-        const bool fits = !status || public_status(auction.status) == *status;
         const std::uint64_t number = auction.number;
-        if (fits && number > after) archived.emplace(number, std::move(auction));
+        if (number > after && fits(query, auction, [&] { return SearchText(auction); })) {
+            archived.emplace(number, std::move(auction));
+        }
     }
 }
 
@@ -222,29 +228,29 @@ void answer_after(const Auction* last, AuctionHouse& house, const AuctionListQue
         respond(std::move(response));
     };
     if (!book.some_have_left() || query.status == AuctionStatus::open) return answer({});
-    std::function<std::vector<LeftAuction>(Archive&)> read = [after, status = query.status,
-                                                              limit](Archive& archive) {
-        return archive.created_after(after, status, limit + 1);
-    };
+    std::vector<AuctionId> lots;
     if (query.is_search()) {
         const bool skips_lots = query.status || query.words || query.category;
-        std::vector<AuctionId> ids;
         if (sale != nullptr)
-            ids = archived_lots(book, *sale, first, skips_lots ? SIZE_MAX : limit + 1);
-        if (ids.empty()) return answer({});
-        read = reader_of(std::move(ids));
+            lots = archived_lots(book, *sale, first, skips_lots ? SIZE_MAX : limit + 1);
+        if (lots.empty()) return answer({});
         after = 0;
     }
-    // The archive's thread decodes those that it reads.
+    // The archive's thread decodes and searches them, so the loop gets no more than one page.
     const auto archived = std::make_shared<ArchivedAuctions>();
     house.read_archive(
-        [archived, after, status = query.status, read](Archive& archive) {
-            add_archived(*archived, read(archive), status, after);
+        [archived, after, query, limit, lots](Archive& archive) {
+            if (lots.empty())
+                add_archived(*archived, archive.created_after(after, query.status, limit + 1),
+                             query, after);
+            for (std::size_t i = 0; i < lots.size() && archived->size() <= limit; ++i) {
+                add_archived(*archived, archive.read(lots[i]), query, after);
+            }
             return std::vector<LeftAuction>();
         },
-        [&house, archived, status = query.status, after, answer, respond](const auto& unstored) {
+        [&house, archived, query, after, answer, respond](const auto& unstored) {
             if (!unstored) return respond(archive_unavailable());
-            add_archived(*archived, *unstored, status, after);
+            add_archived(*archived, *unstored, query, after);
             std::erase_if(*archived, [&house](const auto& one) {
                 return house.live().book().find(one.second.id) != nullptr;  // recalled meanwhile
             });

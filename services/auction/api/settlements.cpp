@@ -285,9 +285,13 @@ void answer_with_settlement(AuctionHouse& house, const SettlementQuery& query,
         if (query.sale_id && sale == nullptr)
             return respond(JSONResponse::error(404, no_sale_message));
         if (!book.some_have_left()) return answer(std::optional(std::vector<LeftAuction>()));
-        if (sale != nullptr)
-            return house.read_archive(reader_of(archived_lots(book, *sale)), answer);
-        house.read_archive(next_lots, answer);
+        if (sale == nullptr) return house.read_archive(next_lots, answer);
+        const auto lots = archived_lots(book, *sale);
+        if (lots.size() <= query.limit) return house.read_archive(reader_of(lots), answer);
+        const auto next_of_sale = [start, most = query.limit + 1, lots](Archive& archive) {
+            return archive.won_after(start, most, lots);
+        };
+        house.read_archive(next_of_sale, answer);
     };
     when_found(house, query.after, respond, read);
 }

@@ -1,5 +1,7 @@
 #include "services/auction/house/archive.h"
 
+#include <algorithm>
+
 #include "common/base/bytes.h"
 #include "common/base/crypto.h"
 #include "common/base/json.h"
@@ -140,6 +142,24 @@ std::vector<LeftAuction> Archive::won_after(const SettlementIndex::Place& place,
     find.bind(1, std::uint64_t{place.account}).bind_text(2, place.name);
     find.bind(3, place.auction_id).bind(4, std::uint64_t{most});
     return auctions_in(find);
+}
+
+std::vector<LeftAuction> Archive::won_after(const SettlementIndex::Place& place, std::size_t most,
+                                            std::vector<AuctionId> among) {
+    if (among.empty()) return {};
+    std::sort(among.begin(), among.end());
+    Statement find(database_,
+                   "SELECT id FROM archive INDEXED BY archive_by_winner WHERE account IS NOT NULL"
+                   " AND (account, name, id) > (?1, ?2, ?3) AND id BETWEEN ?4 AND ?5"
+                   " ORDER BY account, name, id");
+    find.bind(1, std::uint64_t{place.account}).bind_text(2, place.name);
+    find.bind(3, place.auction_id).bind(4, among.front()).bind(5, among.back());
+    std::vector<LeftAuction> found;
+    while (found.size() < most && find.step()) {
+        const auto id = static_cast<AuctionId>(find.column_int(0));
+        if (std::binary_search(among.begin(), among.end(), id)) found.push_back(read(id).at(0));
+    }
+    return found;
 }
 
 std::vector<LeftAuction> Archive::left_between(std::uint64_t after, std::uint64_t through,

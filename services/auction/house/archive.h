@@ -46,6 +46,10 @@ class Archive {
     // The auctions after a place of the SettlementIndex, in its order, at most `most`.
     std::vector<LeftAuction> won_after(const SettlementIndex::Place& place, std::size_t most);
 
+    // Likewise, but only these auctions. It reads the states of no others.
+    std::vector<LeftAuction> won_after(const SettlementIndex::Place& place, std::size_t most,
+                                       std::vector<AuctionId> among);
+
     // The auctions that left the book after entry `after` and up to `through`, by entry. Stops
     // after the entry at which they reach `max_bytes`.
     std::vector<LeftAuction> left_between(std::uint64_t after, std::uint64_t through,
