@@ -17,6 +17,7 @@ endif()
 
 if(GAVEL_SANITIZE)  # the class Archive needs libfaketime, which does not work with sanitizers
   set(cases_of_invoice_records Restarts Treasury)
+  set(cases_of_large_sales Previews)
 endif()
 
 if(is_release)
@@ -27,7 +28,7 @@ endif()
 foreach(name ${concurrent_tests} access access_control accounts backup bad_clients benchmark command_line
         compatibility demo ${release_tests}
         contract conventions crowd documents drill expiry full_disk growth harness images internet
-        lots monitoring
+        large_sales lots monitoring
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
         postgres_settings receipts restore people mails sales replacement_drill
         import invoices invoice_records invoice_sums payments old_keys
@@ -44,7 +45,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
 endforeach()
 
 # The same answers with the log in PostgreSQL.
-foreach(name contract rules sales)
+foreach(name contract large_sales rules sales)
   add_test(NAME system_${name}_with_postgres
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(system_${name}_with_postgres PROPERTIES LABELS system TIMEOUT ${timeout_seconds}

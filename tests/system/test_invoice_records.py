@@ -63,6 +63,18 @@ class Restarts(RecordsTest, RestoreTest):
         self.assertEqual(self.papers(self.gala), before)
         self.assert_has(self.charge(), number=3, total=1)
 
+    def test_a_restored_house_continues_above_the_number_of_a_lost_document(self) -> None:
+        self.back_up(self.gavel)
+        self.assert_has(self.charge(), number=3)
+        self.gavel = self.restored(environment=ACCOUNTS)
+        self.assertEqual(self.ask("GET", "/invoice_numbers"), {"last_issued": 2, "next": 3})
+        for slip in ({}, {"last": -1}, {"last": "3"}, {"last": 3.5}, {"last": 10**12}, {"next": 4}):
+            self.ask("PUT", "/invoice_numbers", slip, 400)
+        for last in (3_000, 3, 3):
+            self.assert_has(self.ask("PUT", "/invoice_numbers", {"last": last}), next=last + 1)
+        self.gavel.restart()
+        self.assert_has(self.charge(), number=4)
+
     def test_a_document_keeps_both_parties_after_a_change_and_after_a_deletion(self) -> None:
         first, second = ("Ann First", "2 Old Road\nLeeds"), ("Ann Second", "3 New Road")
         self.ask("PATCH", self.account, {"name": second[0]})
