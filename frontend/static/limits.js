@@ -1,4 +1,4 @@
-// All limits and times of the dashboard.
+// All limits and times of the dashboard. Those of a lot's texts are in state/lot_fields.js.
 
 // ---- Requests --------------------------------------------------------------------
 export const REQUEST_TIMEOUT_MS = 10_000;
@@ -13,7 +13,7 @@ export const REFRESH_RETRY_MS = 3_000;
 export const SALES_DELAY_MS = 250;
 export const SEARCH_DELAY_MS = 200;
 export const SEARCH_RESULTS = 200;
-export const SEARCH_CHARACTERS = 60;
+export const SEARCH_BYTES = 200;
 
 // ---- Accounts --------------------------------------------------------------------
 export const ACCOUNT_DELAY_MS = 250;
@@ -111,16 +111,12 @@ export const CHART_DRAW_MS = 250;
 export const CHART_EXTEND_MS = 2_000;
 
 // ---- Selling: the server's limits ------------------------------------------------
-export const NAME_BYTES = 1_000;
-export const DESCRIPTION_BYTES = 10_000;
 export const BIDDER_BYTES = 255;
 export const AMOUNT_MAX = 100_000_000_000;
 export const AMOUNT_DECIMALS = 4;
 export const DURATION_MAX_SECONDS = 3_155_760_000;
 export const SOFT_CLOSE_MAX_MINUTES = 1_440;
 export const SOFT_CLOSE_MAX_TIMES = 10_000;
-export const CATEGORY_BYTES = 60;
-export const DONOR_BYTES = 200;
 export const IMAGES_A_LOT = 8;
 export const IMAGE_BYTES = 1024 * 1024;
 export const BULK_BIDS_A_REQUEST = 1_000;
@@ -196,9 +192,9 @@ export const BID_SHEET_LINES = 20;
 
 // ---- Sales, for the staff --------------------------------------------------------
 export const SALE_NAME_BYTES = 200;
+export const SALE_TERMS_BYTES = 20_000;
 export const SALE_NAME_SHOWN = 80;
 export const SALE_INTERVAL_MAX_SECONDS = 3_600;
-export const LOT_NUMBER = /^[A-Za-z0-9.-]{1,16}$/;
 // How long the server knows an idempotency key, and how long a card works.
 export const KEYS_VALID_SECONDS = 86_400;
 export const CARD_DAYS = 30;

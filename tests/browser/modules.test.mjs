@@ -6,6 +6,8 @@ import { dirname, join, normalize } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
+import { fieldsWhere, NOTES } from '../../frontend/static/state/lot_fields.js';
+
 const STATIC = fileURLToPath(new URL('../../frontend/static/', import.meta.url));
 const IMPORTED = /^import\b[^;]*?'(\.[^']+)'/gm;
 // Each folder imports only itself and those before it.
@@ -58,7 +60,11 @@ test('all languages have the same texts, and each text is used', async () => {
 
   const files = (await readdir(STATIC, { recursive: true })).filter((file) => (
     /\.(js|html)$/.test(file) && !/^texts\/(staff\/)?(texts|en|de)\.js$/.test(file)));
-  const used = new Set();
+  // The page finds these by the names of a lot's fields.
+  const used = new Set([
+    ...fieldsWhere(({ kind }) => kind !== 'rule').map((name) => `headings.${name}`),
+    ...NOTES.flatMap((name) => [`lot.${name}`, `selling.${name}`, `selling.${name}Hint`]),
+  ]);
   for (const file of files) {
     const text = await readFile(join(STATIC, file), 'utf8');
     for (const [, js, html] of text.matchAll(

@@ -7,7 +7,7 @@ import { strToU8, Zip, zipSync } from 'fflate';
 import { localTimeOf } from '../../frontend/static/format/dates.js';
 import { gridOf, letterOf, nameTest } from '../../frontend/static/format/sheets/columns.js';
 import { readCsv } from '../../frontend/static/format/sheets/csv_lines.js';
-import { LOT_FIELDS, refineLotColumns } from '../../frontend/static/views/import/lot_columns.js';
+import { LOT_COLUMNS, refineLotColumns } from '../../frontend/static/views/import/lot_columns.js';
 import { readLots } from '../../frontend/static/views/import/lot_rows.js';
 import { People } from '../../frontend/static/views/import/people.js';
 import { PictureFiles } from '../../frontend/static/views/import/picture_files.js';
@@ -19,7 +19,7 @@ const MAIN = `xmlns="${SCHEMAS}/spreadsheetml/2006/main"`;
 const RELATIONS = `${SCHEMAS}/officeDocument/2006/relationships`;
 const MEGABYTE = 1024 * 1024;
 
-const isName = nameTest(LOT_FIELDS);
+const isName = nameTest(LOT_COLUMNS);
 const escaped = (text) => text.replace(/[<&"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 const FORMATS = ['#,##0.00\\ [$€-407]', '"£"#,##0', '[$CHF-807]\\ 0.00', '[$-409]0\\ _€'];
@@ -98,7 +98,7 @@ export function hugeWorkbook(size = 1024 * MEGABYTE) {
 export function catalogueIn(sheet, { currency = null, pictures = [], answers = {} } = {}) {
   const refine = (columns, isGuessed) => refineLotColumns(columns, isGuessed, () => false);
   const read = typeof sheet === 'string' ? readCsv(sheet, Infinity, isName) : sheet;
-  const { grid, doubts } = gridOf(read, { fields: LOT_FIELDS, refine });
+  const { grid, doubts } = gridOf(read, { fields: LOT_COLUMNS, refine });
   const files = new PictureFiles();
   for (const path of pictures) {
     const name = path.split('/').at(-1);

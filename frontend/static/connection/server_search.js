@@ -1,6 +1,6 @@
 // Lets the server search for the list while the store lacks some of the lots.
 
-import { SEARCH_CHARACTERS, SEARCH_DELAY_MS } from '../limits.js';
+import { SEARCH_BYTES, SEARCH_DELAY_MS } from '../limits.js';
 
 export class ServerSearch {
   #model;
@@ -31,7 +31,9 @@ export class ServerSearch {
     const { backlog, sales } = this.#model;
     if (backlog === undefined) return;
     const saleId = sales.current?.id ?? null;
-    const q = [...words.trim().replace(/^#/, '')].slice(0, SEARCH_CHARACTERS).join('') || null;
+    const text = words.trim().replace(/^#/, '');
+    const { read } = new TextEncoder().encodeInto(text, new Uint8Array(SEARCH_BYTES));
+    const q = text.slice(0, read) || null;
     const key = JSON.stringify([saleId, q, category]);
     if (key === this.#key) return;
     this.#key = key;

@@ -3,6 +3,7 @@
 import { formatMoneyBriefly } from '../format/locale.js';
 import { shortened } from '../format/text.js';
 import { displayName } from '../state/account_names.js';
+import { isOpen, isSold, winnerOf } from '../state/auction.js';
 import { texts } from '../texts/texts.js';
 import { element, setData, setText } from './element.js';
 import { costWords } from './fee_words.js';
@@ -31,10 +32,10 @@ export class StandingStrip {
 }
 
 function sentenceFor(standing, auction, most, fees) {
-  const { rules, cancelled, current_bid: price, highest_bidder: leader, currency } = auction;
-  if (cancelled || auction.isVoided || rules?.outcome === 'UNSOLD') return texts.lot.unsoldWords;
+  const { rules, current_bid: price, highest_bidder: leader, currency } = auction;
+  if (!isOpen(auction) && !isSold(auction)) return texts.lot.unsoldWords;
   const money = (amount) => formatMoneyBriefly(amount, currency);
-  const other = shortened(displayName(rules?.winner || leader), NAME_SHOWN);
+  const other = shortened(displayName(winnerOf(auction) || leader), NAME_SHOWN);
   const paid = money(rules?.price ?? price);
   switch (standing) {
     case 'leading': return rules?.proxy && most !== null && most > price

@@ -2,6 +2,7 @@
 // page can rely on them.
 
 import { IMAGES_A_LOT } from '../limits.js';
+import { TEXT_FIELDS } from './lot_fields.js';
 import { isScheduled, readRules } from './rules.js';
 
 // The server sent data that the page cannot use.
@@ -25,8 +26,6 @@ export function readAuction(raw, before) {
     throw new InvalidData('an auction without an id, a price or a status');
   }
   const count = Array.isArray(raw.bids) ? raw.bids.length : raw.bid_count;
-  const name = text(raw.name);
-  const category = text(raw.category);
   // After the end another bidder can have accepted the lot, for a lower price.
   const { winner, price } = raw.settlement ?? {};
   const isSoldLater = typeof winner === 'string' && Number.isFinite(price);
@@ -36,19 +35,17 @@ export function readAuction(raw, before) {
   const isVoided = raw.outcome === 'UNSOLD' && !isSoldLater
     && corrections.some(({ kind }) => kind === 'void_result');
   const leader = isVoided ? '' : raw.highest_bidder;
-  return {
+  const number = text(raw.lot_number);
+  const auction = {
     id,
     sale_id: typeof raw.sale_id === 'string' ? raw.sale_id : null,
-    lot_number: text(raw.lot_number), // '' without a sale
+    lot_number: number, // '' without a sale
+    order: before?.lot_number === number ? before.order : numberKey(number),
     // The number in the catalogue, or 0. Answers to writes do not have it.
     lot: Number.isSafeInteger(raw.lot) ? raw.lot : before?.lot ?? 0,
-    name,
-    description: text(raw.description),
-    category,
     images: readImages(raw.images),
     estimate_low: Number.isFinite(raw.estimate_low) ? raw.estimate_low : null,
     estimate_high: Number.isFinite(raw.estimate_high) ? raw.estimate_high : null,
-    donor: text(raw.donor),
     // null: that of the sale
     hammer_tax_percent: Number.isFinite(raw.hammer_tax_percent) ? raw.hammer_tax_percent : null,
     starting_bid: Number.isFinite(raw.starting_bid) ? raw.starting_bid : raw.current_bid,
@@ -67,10 +64,9 @@ export function readAuction(raw, before) {
       : rules.outcome === 'CANCELLED',
     currency: rules?.currency ?? null, // null: the default currency
     isSettled: raw.settlement !== undefined, // or being settled
-    // Text for searches, reused between updates.
-    searched: before?.name === name && before.category === category
-      ? before.searched : searchable(`${name} ${category}`),
   };
+  for (const name of TEXT_FIELDS) auction[name] = text(raw[name]);
+  return auction;
 }
 
 // Returns those with valid hashes, since the hashes become addresses.
@@ -107,9 +103,16 @@ export function lotNumberOf({ lot_number: inSale, lot }) {
   return inSale || (lot ? String(lot) : '');
 }
 
-// Lower case without accents, so that "Tomas" finds "Tomás".
+// Keys sort in catalogue order, and are equal for the same number: "012a" is "12A".
+export function numberKey(number) {
+  return number.replace(/0*(\d+)|[a-z]+/g, (letters, digits) => (digits === undefined
+    ? letters.toUpperCase() : `\0${String.fromCharCode(digits.length)}${digits}`));
+}
+
+// Without case, accents and invisible characters, so that "Tomas" finds "Tomás".
 export function searchable(words) {
-  return words.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
+  return words.normalize('NFKD').replace(/[\p{M}\p{DI}]/gu, '').toLowerCase()
+    .replaceAll('ß', 'ss').replaceAll('ς', 'σ').normalize();
 }
 
 export function readBid(raw) {
@@ -151,6 +154,16 @@ export function isOpen(auction) {
 
 export function hasBids(auction) {
   return auction.highest_bidder !== '';
+}
+
+// '' for a lot that is open or not sold.
+export function winnerOf(auction) {
+  if (isOpen(auction) || auction.cancelled || auction.rules?.outcome === 'UNSOLD') return '';
+  return auction.rules?.winner || auction.highest_bidder;
+}
+
+export function isSold(auction) {
+  return winnerOf(auction) !== '';
 }
 
 // The time at which the house last voided a bid of the user, or 0.

@@ -1,16 +1,18 @@
 // Searches and sorts lots.
 
-import { byNewest, isOpen, lotNumberOf, searchable } from './auction.js';
+import { byNewest, isOpen, lotNumberOf, numberKey, searchable } from './auction.js';
+import { fieldsWhere } from './lot_fields.js';
 
-let collator; // made when it is needed, since that takes milliseconds
+const SEARCHED = fieldsWhere(({ searched }) => searched);
+const searchedByLot = new WeakMap(); // filled by the first search
 
 // 2 before 10, and 12 before 12A. Lots of different sales, and those without one, are in the order
 // of their sales and their creation.
 export function byCatalogue(a, b) {
   if (a.sale_id !== b.sale_id) return byNewest({ id: b.sale_id ?? '' }, { id: a.sale_id ?? '' });
   if (a.sale_id === null) return byNewest(b, a);
-  collator ??= new Intl.Collator('en', { numeric: true });
-  return collator.compare(a.lot_number, b.lot_number) || byNewest(b, a);
+  if (a.order === b.order) return byNewest(b, a);
+  return a.order < b.order ? -1 : 1;
 }
 
 // Open lots come first, in each order but that of the catalogue.
@@ -35,16 +37,29 @@ export function inOrder(lots, sort) {
   return [...lots].sort((a, b) => isOpen(b) - isOpen(a) || compare(a, b) || byNewest(a, b));
 }
 
-// search: words of the name or category, or a lot's number, with or without `#`. A lot without a
-// sale is also found by its id.
+// As in the server, each word is the lot's number or a part of its texts. The page also finds a
+// number after `#`, and a lot without a sale by its id.
 export function matcher(search) {
-  const words = searchable(search.trim()).split(/\s+/);
+  const words = searchable(search).trim().split(/\s+/);
   if (words[0] === '') return () => true;
-  const number = words.join(' ').replace(/^#/, '');
-  const hasWords = ({ searched }) => words.every((word) => searched.includes(word));
-  const hasNumber = (lot) => lotNumberOf(lot).toLowerCase() === number
-    || (lot.sale_id === null && lot.id === number);
-  return (lot) => (number !== '' && hasNumber(lot)) || hasWords(lot);
+  const plain = words.join(' ').replace(/^#(?=.)/, '');
+  const wholeKeys = [words.join(' '), plain].map(numberKey);
+  const keys = words.map(numberKey);
+  return (lot) => {
+    const { text, key } = searchedOf(lot);
+    return wholeKeys.includes(key) || (lot.sale_id === null && lot.id === plain)
+      || words.every((word, i) => keys[i] === key || text.includes(word));
+  };
+}
+
+function searchedOf(lot) {
+  if (!searchedByLot.has(lot)) {
+    searchedByLot.set(lot, {
+      text: searchable(SEARCHED.map((name) => lot[name]).join(' ')),
+      key: numberKey(searchable(lotNumberOf(lot))),
+    });
+  }
+  return searchedByLot.get(lot);
 }
 
 // The number of lots in each category, by its name, the largest first.

@@ -3,7 +3,7 @@
 // changed since.
 
 import { MINE_KEPT } from '../limits.js';
-import { bidInPayload, isOpen } from './auction.js';
+import { bidInPayload, isOpen, winnerOf } from './auction.js';
 import { loadJson, saveText } from './storage.js';
 import { isSealed } from './rules.js';
 
@@ -94,9 +94,7 @@ export class Standings {
       if (isSealed(auction)) return 'waiting';
       return first ? 'leading' : 'outbid';
     }
-    if (auction.cancelled) return 'lost';
-    const won = auction.rules === null ? first : this.#identity.is(auction.rules.winner);
-    return won ? 'won' : 'lost';
+    return this.#identity.is(winnerOf(auction)) ? 'won' : 'lost';
   }
 
   #readAll() {

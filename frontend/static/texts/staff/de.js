@@ -121,7 +121,6 @@ export default {
     tooManyValues: 'Mehr als zwei Werte; ein Betrag mit Komma steht in Anführungszeichen.',
     lotNumber: 'Losnummer',
     lotNumberHint: 'Etwa 12 oder 12A. Leer: die nächste Nummer.',
-    lotNumberWanted: 'Eine Losnummer hat bis zu 16 Buchstaben, Ziffern, Punkte oder Bindestriche.',
     endsWithSale: 'Leer: Es endet mit der Auktion, wenn es an der Reihe ist.',
     consignorHint: 'Leer: das Haus.',
     isInSale: (lot, number) => `„${lot}“ ist Los ${number} der Auktion.`,
@@ -646,6 +645,25 @@ export default {
     awardUndone: 'Nicht mehr verkauft. Geben Sie das richtige Ergebnis als Gebotsliste ein.',
     entries: 'Ihre letzten Eingaben',
   },
+  // The columns of an exported catalogue.
+  headings: {
+    lot_number: 'Losnummer',
+    name: 'Titel',
+    description: 'Beschreibung',
+    category: 'Kategorie',
+    starting_bid: 'Startgebot',
+    reserve: 'Mindestpreis',
+    increments: 'Gebotsschritt',
+    buy_now_price: 'Sofortkaufpreis',
+    estimate_low: 'Untere Schätzung',
+    estimate_high: 'Obere Schätzung',
+    donor: 'Spender',
+    seller: 'Einlieferer',
+    hammer_tax_percent: 'Steuersatz',
+    closes_at: 'Endet',
+    images: 'Bilder',
+  },
+
   importing: {
     lotWords: 'Wählen Sie eine Tabelle, als .xlsx oder CSV, zusammen mit ihren Bildern.',
     guestWords: 'Wählen Sie eine Liste mit Namen und vielleicht E-Mail-Adressen und Limits.',
@@ -661,9 +679,6 @@ export default {
     export: 'Lose exportieren',
     exported: 'Die Datei enthält die geheimen Mindestpreise. Entfernen Sie diese, bevor Sie sie '
       + 'weitergeben.',
-    exportColumns: 'Losnummer|Titel|Beschreibung|Kategorie|Startgebot|Mindestpreis|'
-      + 'Gebotsschritt|Sofortkaufpreis|Untere '
-      + 'Schätzung|Obere Schätzung|Spender|Einlieferer|Steuersatz|Endet|Bilder',
     end: 'Ende der Lose, für die in der Datei keines steht',
     endHint: 'Es ergänzt auch einen Tag ohne Uhrzeit und eine Uhrzeit ohne Tag.',
     limitHint: 'Für neue Gäste, für die in der Datei keines steht. Leer: jeder Betrag.',

@@ -121,7 +121,6 @@ export default {
     tooManyValues: 'More than two values; an amount with a comma stands in quotes.',
     lotNumber: 'Lot number',
     lotNumberHint: 'Like 12 or 12A. Empty: the next number.',
-    lotNumberWanted: 'A lot number has up to 16 letters, digits, points or hyphens.',
     endsWithSale: 'Empty: it ends with the sale, in its turn.',
     consignorHint: 'Empty: the house.',
     isInSale: (lot, number) => `“${lot}” is lot ${number} of the sale.`,
@@ -634,6 +633,25 @@ export default {
     awardUndone: 'Not sold any more. Enter the right result as a bid sheet.',
     entries: 'Your last entries',
   },
+  // The columns of an exported catalogue.
+  headings: {
+    lot_number: 'Lot number',
+    name: 'Title',
+    description: 'Description',
+    category: 'Category',
+    starting_bid: 'Starting bid',
+    reserve: 'Reserve',
+    increments: 'Increment',
+    buy_now_price: 'Buy now price',
+    estimate_low: 'Low estimate',
+    estimate_high: 'High estimate',
+    donor: 'Donor',
+    seller: 'Consignor',
+    hammer_tax_percent: 'Tax rate',
+    closes_at: 'Ends',
+    images: 'Pictures',
+  },
+
   importing: {
     lotWords: 'Choose a spreadsheet, as .xlsx or CSV, together with its pictures.',
     guestWords: 'Choose a list with names, and perhaps e-mail addresses and limits.',
@@ -648,8 +666,6 @@ export default {
     templateLot: 'Brass ship’s clock|Brass, 18 cm, about 1920. Runs.|Clocks',
     export: 'Export the lots',
     exported: 'The file has the secret reserves. Remove them before you pass it on.',
-    exportColumns: 'Lot number|Title|Description|Category|Starting bid|Reserve|Increment|Buy now '
-      + 'price|Low estimate|High estimate|Donor|Consignor|Tax rate|Ends|Pictures',
     end: 'End of lots that have none in the file',
     endHint: 'It also completes a day without a time, and a time without a day.',
     limitHint: 'For new guests who have none in the file. Empty: any amount.',

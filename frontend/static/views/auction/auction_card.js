@@ -8,7 +8,7 @@ import { LotImage } from '../../parts/lot_image.js';
 import { hashOf } from '../../parts/router.js';
 import { STANDING_WORDS } from '../../parts/standing.js';
 import { WatchButton } from '../../parts/watch_button.js';
-import { hasBids, isOpen, lotNumberOf } from '../../state/auction.js';
+import { isOpen, isSold, lotNumberOf } from '../../state/auction.js';
 import { fallenPrice, isPaused, isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 
@@ -117,10 +117,7 @@ export function timeOf(auction, remaining, now) {
 // The result, or how bids are made.
 export function stateOf(auction) {
   if (auction.cancelled) return texts.lot.cancelled;
-  if (!isOpen(auction)) {
-    const isSold = hasBids(auction) && auction.rules?.outcome !== 'UNSOLD';
-    return isSold ? texts.lot.sold : texts.lot.unsold;
-  }
+  if (!isOpen(auction)) return isSold(auction) ? texts.lot.sold : texts.lot.unsold;
   if (isSealed(auction)) return texts.list.sealed;
   if (auction.rules?.dutch) return texts.list.falling;
   return texts.list.bidCount(auction.bid_count);

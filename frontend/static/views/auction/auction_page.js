@@ -12,6 +12,7 @@ import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
 import { isOpen, voidedAt } from '../../state/auction.js';
 import { feesOf } from '../../state/fees.js';
+import { NOTES } from '../../state/lot_fields.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
 import { NO_SALE } from '../../state/sales.js';
@@ -109,7 +110,7 @@ class Parts {
   #gallery = new Gallery();
   #number = element('p', { className: 'lot-number data' });
   #estimate = element('p', { className: 'lot-note' });
-  #donor = element('p', { className: 'lot-note data' });
+  #notes = NOTES.map(() => element('p', { className: 'lot-note data' }));
   #watch;
   #standing;
   #price;
@@ -167,7 +168,7 @@ class Parts {
       element('div', { className: 'lot-side' },
         element('div', { className: 'lot-line' }, this.#number, this.#watch.root,
           new ShareLink(id).root),
-        heading, this.#donor, this.#estimate, this.#sale),
+        heading, ...this.#notes, this.#estimate, this.#sale),
       this.#details,
     ];
   }
@@ -190,7 +191,9 @@ class Parts {
     setText(this.#number,
       [numberOf(auction), auction.category].filter((text) => text !== '').join(' · '));
     setText(this.#estimate, estimateOf(auction));
-    setText(this.#donor, auction.donor === '' ? '' : texts.lot.donor(auction.donor));
+    for (const [i, name] of NOTES.entries()) {
+      setText(this.#notes[i], auction[name] === '' ? '' : texts.lot[name](auction[name]));
+    }
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);

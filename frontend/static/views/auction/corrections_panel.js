@@ -4,9 +4,8 @@ import { element, timeElement } from '../../parts/element.js';
 import { correctionInWords, FIELD_WORDS } from '../../parts/correction_words.js';
 import { pathOf } from '../../parts/lot_image.js';
 import { displayName } from '../../state/account_names.js';
+import { fieldsOfKind } from '../../state/lot_fields.js';
 import { texts } from '../../texts/texts.js';
-
-const TEXT_FIELDS = ['name', 'description', 'category'];
 
 export class CorrectionsPanel {
   #list = element('ol');
@@ -36,7 +35,7 @@ function earlierOf({ changed, earlier }) {
     'p', { className: 'correction-earlier data' },
     element('span', { className: 'label' }, texts.corrections.earlier(FIELD_WORDS[field])), ' ',
     ...content);
-  const lines = TEXT_FIELDS.filter((field) => changed.includes(field))
+  const lines = fieldsOfKind('text').filter((field) => changed.includes(field))
     .map((field) => line(field, earlier[field] || '–'));
   /** @type {{large: string}[]} */
   const images = earlier.images;

@@ -7,7 +7,7 @@ import { updateIdentitySoon } from '../../connection/session.js';
 import { placeBid } from '../../connection/writes.js';
 import { formatMoney, formatMoneyBriefly } from '../../format/locale.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen, voidedAt } from '../../state/auction.js';
+import { isOpen, voidedAt, winnerOf } from '../../state/auction.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
@@ -84,8 +84,8 @@ function guestResult(auction, { bidder, amount, max_amount: most }) {
   return { words: texts.bid.beatenFor(name, offer), outcome: 'refused' };
 }
 
-function isWinner({ rules, highest_bidder: leader }, bidder) {
-  return isSame(bidder, rules === null ? leader : rules.winner);
+function isWinner(auction, bidder) {
+  return isSame(bidder, winnerOf(auction));
 }
 
 // A lot keeps the spelling of a person's first bid.

@@ -4,13 +4,12 @@ import { RequestError } from '../../connection/requests.js';
 import { correct, readReserve } from '../../connection/staff_requests.js';
 import { formatForField } from '../../format/amounts.js';
 import { localTimeOf } from '../../format/dates.js';
-import { bytesOf } from '../../format/text.js';
-import { CATEGORY_BYTES, DESCRIPTION_BYTES, NAME_BYTES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { textInput, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { textProblem } from '../../parts/lot_entries.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { ImageField } from '../selling/image_field.js';
@@ -21,14 +20,13 @@ import { reasonField } from './reason_field.js';
 export async function askToAmend({ lot }, { clock }) {
   const { currency } = lot;
   const [secret] = await Promise.all([readReserve(lot.id), loadStyle('forms.css')]);
-  /** @type {[Field, number][]} each with its most bytes */
+  /** @type {[Field<HTMLInputElement | HTMLTextAreaElement>, LotFieldName<'text'>][]} */
   const words = [
-    [new Field(texts.selling.name, textInput('name', { value: lot.name })), NAME_BYTES],
-    [new Field(texts.selling.category, textInput('category', { value: lot.category })),
-      CATEGORY_BYTES],
+    [new Field(texts.selling.name, textInput('name', { value: lot.name })), 'name'],
+    [new Field(texts.selling.category, textInput('category', { value: lot.category })), 'category'],
     [new Field(texts.selling.description, element('textarea', {
       name: 'description', rows: 3, value: lot.description,
-    })), DESCRIPTION_BYTES],
+    })), 'description'],
   ];
   const end = new TimeField(texts.selling.end, 'closes_at');
   end.control.value = lot.closing_time > 0 ? localTimeOf(lot.closing_time) : '';
@@ -50,12 +48,9 @@ export async function askToAmend({ lot }, { clock }) {
     read: () => {
       /** @type {Record<string, any>} undefined for a wrong entry */
       const fields = {};
-      for (const [field, most] of words.filter(([changed]) => hasChanged(changed))) {
-        const { name } = field.control;
+      for (const [field, name] of words.filter(([changed]) => hasChanged(changed))) {
         const text = field.value.trim();
-        const tooLong = bytesOf(text).length > most ? texts.selling.tooLong : null;
-        const problem = name === 'name' && text === '' ? texts.selling.nameWanted : tooLong;
-        fields[name] = field.showProblem(problem) ? text : undefined;
+        fields[name] = field.showProblem(textProblem(name, text)) ? text : undefined;
       }
       if (hasChanged(end)) fields.closes_at = end.read(clock.now(), { required: true });
       if (hasChanged(reserve)) {

@@ -15,7 +15,7 @@ import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { displayName } from '../../state/account_names.js';
-import { hasBids, isOpen, readAuction } from '../../state/auction.js';
+import { hasBids, isOpen, isSold, readAuction } from '../../state/auction.js';
 import { isScheduled, isSealed } from '../../state/rules.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -96,11 +96,6 @@ export class LotCorrections {
       this.#isAsking = false;
     }
   }
-}
-
-/** @param {Lot} lot */
-export function isSold(lot) {
-  return !isOpen(lot) && hasBids(lot) && !lot.cancelled && lot.rules?.outcome !== 'UNSOLD';
 }
 
 /** @param {Lot} lot a sold one */

@@ -8,13 +8,14 @@ import { button, select, textInput } from '../../parts/controls.js';
 import { element, timeElement } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { finderByNumber } from '../../parts/lot_entries.js';
 import { dataText } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
-import { hasBids, isOpen, lotNumberOf } from '../../state/auction.js';
+import { hasBids, isOpen, isSold, lotNumberOf } from '../../state/auction.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { stateOf } from '../auction/auction_card.js';
-import { isSold, resultWords } from '../corrections/lot_corrections.js';
+import { resultWords } from '../corrections/lot_corrections.js';
 import { OperatorsHead } from '../operators/operators_head.js';
 import { lotsOf, RUNNING, SaleField } from '../sales/sale_field.js';
 import { enter } from './entries.js';
@@ -35,7 +36,7 @@ export class DeskPage {
   #kind = new Field(texts.desk.kind, select('kind', {
     bid: texts.desk.bid, paper: texts.desk.paper, hammer: texts.desk.hammer,
   }));
-  #lot = new Field(texts.operators.lot, textInput('lot', { maxLength: 20 }));
+  #lot = new Field(texts.operators.lot, textInput('lot'));
   #guest = new GuestField();
   #amount = new AmountField(texts.operators.amount, { name: 'amount' });
   #undo = button(texts.desk.undo, () => this.#takeBack());
@@ -108,9 +109,7 @@ export class DeskPage {
   }
 
   get #found() {
-    const number = this.#lot.value.trim().replace(/^#/, '').toLowerCase();
-    return lotsOf(this.#model, this.#sale.id)
-      .find((lot) => number !== '' && lotNumberOf(lot).toLowerCase() === number);
+    return finderByNumber(lotsOf(this.#model, this.#sale.id))(this.#lot.value);
   }
 
   /**

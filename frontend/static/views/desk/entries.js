@@ -7,11 +7,11 @@ import { FAR_ABOVE } from '../../limits.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen, lotNumberOf, readAuction } from '../../state/auction.js';
+import { isOpen, isSold, lotNumberOf, readAuction } from '../../state/auction.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { award } from '../corrections/award.js';
-import { isSold, resultWords } from '../corrections/lot_corrections.js';
+import { resultWords } from '../corrections/lot_corrections.js';
 
 /** @typedef {import('../sales/sale_field.js').Lot} Lot */
 

@@ -3,25 +3,20 @@
 import { CSV_BEGIN, csvLine } from '../../format/csv.js';
 import { localTimeOf } from '../../format/dates.js';
 import { saveFile } from '../../parts/save_file.js';
+import { fieldsOfKind } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { addressOf } from './picture_files.js';
 import { addReserves, readLotsOf } from './server_lots.js';
 
-// In the order of texts.importing.exportColumns.
-const FIELDS = [
-  'lot_number', 'name', 'description', 'category', 'starting_bid', 'reserve', 'increments',
-  'buy_now_price', 'estimate_low', 'estimate_high', 'donor', 'seller', 'hammer_tax_percent',
-  'closes_at', 'images',
-];
+const FIELDS = fieldsOfKind('text', 'note', 'amount', 'cell');
 
 /**
  * @param {Record<string, any>[]} lots with the values of their cells
  * @param {string} name
- * @param {string[]} fields
+ * @param {typeof FIELDS} fields
  */
 function save(lots, name, fields = FIELDS) {
-  const names = texts.importing.exportColumns.split('|');
-  const lines = [fields.map((field) => names[FIELDS.indexOf(field)]),
+  const lines = [fields.map((field) => texts.headings[field]),
     ...lots.map((lot) => fields.map((field) => cellOf(lot[field])))];
   saveFile(new Blob([CSV_BEGIN, ...lines.map(csvLine)], { type: 'text/csv' }), name);
 }

@@ -5,6 +5,7 @@ import { dateOrderIn, readWrittenTime } from '../../format/dates.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { letterOf } from '../../format/sheets/columns.js';
 import { bytesOf, shortened } from '../../format/text.js';
+import { TEXT_FIELDS } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
@@ -208,7 +209,7 @@ export class CellReader {
       cells.length < width + 1 &&
       /^\D*\d{1,3}$/.test(cells[price.index]) &&
       /^\d{3}(?:\.\d\d)?$/.test(cells[next.index]) &&
-      (next.name === '' || ['name', 'description', 'category', 'donor'].includes(next.field ?? ''));
+      (next.name === '' || TEXT_FIELDS.some((name) => name === next.field));
     if (isWide) this.problems.push(texts.importing.moreCells(cells.length, width));
     else if (isSplit) this.refuse(amounts[0], texts.importing.splitAmount(cells[next.index]));
     const isLine = (/** @type {string[]} */ parts) => parts.length === width && price !== undefined

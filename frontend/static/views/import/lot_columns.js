@@ -1,5 +1,6 @@
 // The columns of a catalogue, under the names that people and other products give them.
 
+import { LOT_FIELDS, NOTES } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { isAmount, isNothing } from './cell_reader.js';
 
@@ -31,7 +32,7 @@ export const NUMBER_NAMES = [
 ];
 
 /** @type {import('../../format/sheets/columns.js').Fields} */
-export const LOT_FIELDS = {
+export const LOT_COLUMNS = {
   lot_number: { label: texts.selling.lotNumber, names: NUMBER_NAMES, fits: areNumbers },
   lot_suffix: { label: texts.importing.suffix, names: ['lot ext, lot extension, lot suffix'] },
   name: {
@@ -116,13 +117,8 @@ export const LOT_FIELDS = {
       'department, section, abteilung, warengruppe',
     ],
   },
-  donor: {
-    label: texts.selling.donor,
-    names: [
-      'donor, donors, donor name, donated by, spender, spenderin, gespendet von, gestiftet von',
-      'sponsor, stifter',
-    ],
-  },
+  ...Object.fromEntries(NOTES.map((name) => (
+    [name, { label: texts.selling[name], names: [...LOT_FIELDS[name].columns] }]))),
   seller: {
     label: texts.importing.consignor,
     names: [

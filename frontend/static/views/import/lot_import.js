@@ -20,7 +20,7 @@ import { RuleOptions } from '../selling/rule_options.js';
 import { shrinkImage } from '../selling/shrink_image.js';
 import { saveTemplate } from './catalogue_export.js';
 import { fileButton, ImportForm } from './import_form.js';
-import { LOT_FIELDS, refineLotColumns } from './lot_columns.js';
+import { LOT_COLUMNS, refineLotColumns } from './lot_columns.js';
 import { planLots } from './lot_plan.js';
 import { readLots } from './lot_rows.js';
 import { People } from './people.js';
@@ -104,7 +104,7 @@ export class LotImport {
   draw() { this.#options.draw(); }
 
   get fields() {
-    const fields = { ...LOT_FIELDS };
+    const fields = { ...LOT_COLUMNS };
     if (!this.#model.identity.isOperator) delete fields.seller;
     if (!this.#model.identity.isOperator || this.#sale === null) delete fields.hammer_tax_percent;
     return fields;
@@ -154,6 +154,7 @@ export class LotImport {
     const [now, people] = [clock.now(), this.#people];
     const { lots, question, usedPictures } = readLots(grid, answers, {
       currency: this.#options.currency, now, day, timeOfDay, people, pictures: this.#pictures,
+      numbers: new Set(this.#lots.map((lot) => lot.lot_number)),
     });
     const owned = this.#lots.filter((lot) => lot.seller && lot.status === 'OPEN').length;
     const rows = planLots(lots, {

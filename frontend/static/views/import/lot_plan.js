@@ -3,13 +3,15 @@
 
 import { formatFullTime, formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import { DURATION_MAX_SECONDS, LOT_NUMBER } from '../../limits.js';
-import { isOpen, readAuction } from '../../state/auction.js';
+import { DURATION_MAX_SECONDS } from '../../limits.js';
+import { textProblem } from '../../parts/lot_entries.js';
+import { isOpen, numberKey, readAuction } from '../../state/auction.js';
+import { fieldsWhere } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { isEditable } from '../selling/lot_actions.js';
-import { LOT_FIELDS } from './lot_columns.js';
+import { LOT_COLUMNS } from './lot_columns.js';
 import { plainPerson } from './people.js';
-import { addTo, plainNumber } from './picture_files.js';
+import { addTo } from './picture_files.js';
 
 /** @typedef {import('./lot_rows.js').ReadLot} ReadLot */
 /** @typedef {Record<string, any>} Lot of the server; a secret `reserve` is undefined */
@@ -33,8 +35,6 @@ import { addTo, plainNumber } from './picture_files.js';
  *   fields: of the create, or those that change
  */
 
-// A correction can change these after the first bid, and the first four after the end.
-const AMENDABLE = ['name', 'description', 'category', 'images', 'closes_at', 'reserve'];
 const OLD_AND_NEW_SHOWN = 60;
 
 /**
@@ -50,7 +50,7 @@ export function planLots(lines, target) {
   const rows = lines.map((line) => {
     const lot = matches.get(line);
     if (line.isTotal) return rowOf(line, 'skipped', {}, [texts.importing.total], target);
-    if (sale !== null) numbers.check(line, lot);
+    if (sale !== null) numbers.check(line);
     if (lot !== undefined) return changedRow(line, lot, target);
     const fields = newFields(line, target);
     line.cells.problems.push(...line.images.problems);
@@ -107,7 +107,7 @@ function matchLots(lines, { lots, sale }) {
       free.delete(lot);
     }
   };
-  if (sale !== null) match(lines, ({ lot_number: number }) => plainNumber(number ?? ''));
+  if (sale !== null) match(lines, ({ lot_number: number }) => numberKey(number ?? ''));
   /** @type {Map<string, ReadLot[]>} by the names of their fields */
   const alike = new Map();
   for (const line of lines.filter(({ cells }) => cells.problems.length === 0)) {
@@ -128,7 +128,7 @@ function matchLots(lines, { lots, sale }) {
  */
 function comparable(name, one) {
   if (name === 'closes_at') return Math.ceil((one.closing_time ?? one.closes_at) / 60);
-  if (name === 'lot_number') return plainNumber(one.lot_number);
+  if (name === 'lot_number') return numberKey(one.lot_number);
   const value = one[name] ?? null;
   return typeof value === 'string' ? value.replace(/\r\n?/g, '\n').trim() || null : value;
 }
@@ -146,26 +146,22 @@ class Numbers {
    */
   constructor(lines, lots) {
     this.#withdrawn = new Set(
-      lots.filter(isWithdrawn).map((lot) => plainNumber(lot.lot_number ?? '')),
+      lots.filter(isWithdrawn).map((lot) => numberKey(lot.lot_number ?? '')),
     );
     for (const { lot_number: number } of [...lots, ...lines.map(({ fields }) => fields)]) {
       this.#last = Math.max(this.#last, Number(/^\d{1,9}(?!\d)/.exec(number ?? '')?.[0] ?? 0));
     }
   }
 
-  /**
-   * @param {ReadLot} line
-   * @param {Lot | undefined} lot
-   */
-  check({ cells, fields: { lot_number: number } }, lot) {
+  /** @param {ReadLot} line */
+  check({ cells, fields: { lot_number: number } }) {
     if (number === undefined) return;
-    const key = plainNumber(number);
+    const key = numberKey(number);
+    const problem = textProblem('lot_number', number);
     const first = this.#lines.get(key);
     if (first !== undefined) cells.refuse('lot_number', texts.importing.sameAs(first));
     else if (this.#withdrawn.has(key)) cells.refuse('lot_number', texts.importing.withdrawn);
-    else if (number !== lot?.lot_number && !LOT_NUMBER.test(number)) {
-      cells.refuse('lot_number', texts.selling.lotNumberWanted);
-    }
+    else if (problem !== null) cells.refuse('lot_number', problem);
     this.#lines.set(key, first ?? cells.line);
   }
 
@@ -215,7 +211,7 @@ function changedRow(line, lot, target) {
   const names = Object.keys(changes);
   const auction = readAuction(lot, undefined);
   const needsConsent = names.length > 0 && !isEditable(auction);
-  const amendable = isOpen(auction) ? AMENDABLE : AMENDABLE.slice(0, 4);
+  const amendable = fieldsWhere(({ amend }) => amend === 'always' || (amend && isOpen(auction)));
   for (const name of needsConsent ? names : []) {
     if (!amendable.includes(name) || !target.mayCorrect) {
       cells.refuse(name, texts.importing.isFinal);
@@ -228,7 +224,7 @@ function changedRow(line, lot, target) {
     changes.buy_now_policy = target.sale.defaults.buy_now_policy;
   }
   const words = () => names.map((name) => texts.importing.change(
-    LOT_FIELDS[name]?.label ?? texts.staff.currency, valueWords(name, lot, target),
+    LOT_COLUMNS[name]?.label ?? texts.staff.currency, valueWords(name, lot, target),
     valueWords(name, { ...lot, ...changes }, target)));
   const row = rowOf(
     line,
@@ -310,7 +306,7 @@ function rowOf({ cells, fields: written, images }, state, fields, words, { sale,
     ...cells.notes,
     ...images.notes,
     ...(state === 'new' && written.seller
-      ? [`${LOT_FIELDS.seller.label}: ${people.nameOf(written.seller)}`]
+      ? [`${LOT_COLUMNS.seller.label}: ${people.nameOf(written.seller)}`]
       : []),
   ];
   return {

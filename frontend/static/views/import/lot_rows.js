@@ -2,7 +2,7 @@
 
 import { readAmount } from '../../format/amounts.js';
 import { decimalsOf } from '../../format/locale.js';
-import { CATEGORY_BYTES, DESCRIPTION_BYTES, DONOR_BYTES, NAME_BYTES } from '../../limits.js';
+import { fieldsOfKind, LOT_FIELDS, TEXT_FIELDS } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { CellReader, isNothing, SheetReader } from './cell_reader.js';
 import { RANGE } from './lot_columns.js';
@@ -15,6 +15,7 @@ import { RANGE } from './lot_columns.js';
  * @property {string} timeOfDay for a day without one
  * @property {import('./picture_files.js').PictureFiles} pictures
  * @property {import('./people.js').People} people
+ * @property {Set<string | undefined>} [numbers] of the sale's lots, which are read as written
  */
 
 /**
@@ -26,10 +27,8 @@ import { RANGE } from './lot_columns.js';
  * @property {boolean} isTotal
  */
 
-const AMOUNTS = [
-  'starting_bid', 'reserve', 'increments', 'buy_now_price', 'estimate_low', 'estimate_high',
-];
-const TEXTS = { description: DESCRIPTION_BYTES, category: CATEGORY_BYTES, donor: DONOR_BYTES };
+const AMOUNTS = fieldsOfKind('amount');
+const OPTIONAL_TEXTS = TEXT_FIELDS.filter((field) => field !== 'name');
 const TOTAL =
   '(?:(?:sub|grand)[- ]?)?totals?|sum|(?:zwischen|gesamt|end)?summe|(?:ins)?gesamt|übertrag';
 const ONLY_TOTAL = new RegExp(`^(?:${TOTAL}):?$`, 'i');
@@ -119,15 +118,15 @@ function readCurrency(cells, named, given) {
  * @param {CellReader} cells
  * @param {Reading} reading
  */
-function readTexts(sheet, cells, { people }) {
+function readTexts(sheet, cells, { people, numbers }) {
   /** @type {Record<string, any>} */
-  const fields = { name: cells.text('name', NAME_BYTES) };
+  const fields = { name: cells.text('name', LOT_FIELDS.name.bytes) };
   if (fields.name === '') cells.refuse('name', texts.selling.nameWanted);
-  for (const [field, most] of Object.entries(TEXTS)) {
-    if (sheet.has(field)) fields[field] = cells.text(field, most) || null;
+  for (const field of OPTIONAL_TEXTS) {
+    if (sheet.has(field)) fields[field] = cells.text(field, LOT_FIELDS[field].bytes) || null;
   }
-  const number =
-    cells.text('lot_number').replace(/^(?:#|lo[st]\s+)\s*/i, '') + cells.text('lot_suffix');
+  const written = cells.text('lot_number') + cells.text('lot_suffix');
+  const number = numbers?.has(written) ? written : written.replace(/^(?:#|lo[st]\s+)\s*/i, '');
   if (number !== '') fields.lot_number = number;
   if (sheet.has('seller')) {
     fields.seller = isNothing(cells.cell('seller')) ? null : people.read(cells, 'seller');

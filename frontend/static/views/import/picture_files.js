@@ -28,7 +28,7 @@ function partsOf(path) {
 const withoutEnding = (/** @type {string} */ name) => name.replace(/\.[a-z]\w{1,4}$/, '');
 
 /** @param {string} number */
-export function plainNumber(number) {
+function plainNumber(number) {
   return number.toLowerCase().replace(/(^|\D)0+(?=\d)/g, '$1');
 }
 

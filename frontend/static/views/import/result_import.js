@@ -4,15 +4,14 @@ import { readAccounts } from '../../connection/reads.js';
 import { correct } from '../../connection/staff_requests.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { FAR_ABOVE } from '../../limits.js';
-import { isOpen, readAuction } from '../../state/auction.js';
+import { finderByNumber } from '../../parts/lot_entries.js';
+import { isOpen, isSold, numberKey, readAuction } from '../../state/auction.js';
 import { isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
-import { isSold } from '../corrections/lot_corrections.js';
 import { CellReader, isNothing, SheetReader } from './cell_reader.js';
 import { BIDDER_NUMBER_NAMES } from './guest_import.js';
 import { areAmounts, areNumbers, NUMBER_NAMES } from './lot_columns.js';
 import { People } from './people.js';
-import { plainNumber } from './picture_files.js';
 import { patiently, readLotsOf } from './server_lots.js';
 
 /** @typedef {import('./import_form.js').Row} Row */
@@ -41,8 +40,7 @@ export class ResultImport {
   };
   #model;
   #saleOf;
-  /** @type {Map<string, any>} by their numbers */
-  #lots = new Map();
+  #findLot = finderByNumber([]);
   #people = new People([]);
 
   /**
@@ -57,9 +55,7 @@ export class ResultImport {
   async load() {
     const id = this.#saleOf();
     const lots = id === null ? [] : await readLotsOf(id);
-    this.#lots = new Map(
-      lots.map((lot) => [plainNumber(lot.lot_number), readAuction(lot, undefined)]),
-    );
+    this.#findLot = finderByNumber(lots.map((lot) => readAuction(lot, undefined)));
     this.#people = new People(await readAccounts(), this.#model.identity.isOpenMode);
   }
 
@@ -70,10 +66,11 @@ export class ResultImport {
     const seen = new Map();
     const rows = grid.lines.map((line) => {
       const cells = new CellReader(sheet, line);
-      const number = plainNumber(cells.text('lot_number').replace(/^#/, ''));
+      const lot = this.#findLot(cells.text('lot_number'));
+      const number = lot?.order ?? numberKey(cells.text('lot_number'));
       if (seen.has(number)) cells.refuse('lot_number', texts.importing.sameAs(seen.get(number)));
       seen.set(number, seen.get(number) ?? cells.line);
-      return this.#rowOf(cells, this.#lots.get(number));
+      return this.#rowOf(cells, lot);
     });
     return {
       rows,

@@ -6,7 +6,7 @@ import { formatMoney, formatTime } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { NOTICES_REMEMBERED } from '../../limits.js';
 import { displayName } from '../../state/account_names.js';
-import { hasBids } from '../../state/auction.js';
+import { hasBids, isSold, winnerOf } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
 
 const NAME_SHOWN = 80;
@@ -87,14 +87,14 @@ export class OwnNotices {
   }
 
   #showEnd(auction, after) {
-    const { rules, cancelled } = auction;
+    const { rules } = auction;
     if (after === 'won') {
       this.#notices.show('won', auction, texts.notices.wonWords(priceOf(auction)));
-    } else if (cancelled || auction.isVoided || rules?.outcome === 'UNSOLD') {
+    } else if (!isSold(auction)) {
       this.#notices.show('unsold', auction, rules?.reserve_met === false
         ? texts.notices.reserveWords : texts.notices.unsoldWords);
     } else {
-      const winner = rules?.winner || auction.highest_bidder;
+      const winner = winnerOf(auction);
       this.#notices.show('lost', auction,
         texts.notices.lostWords(priceOf(auction), nameOf(winner)));
     }

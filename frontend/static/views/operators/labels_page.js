@@ -3,11 +3,10 @@
 import { readCodes } from '../../connection/reads.js';
 import { formatFullTime, formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import {
-  BID_SHEET_LINES, CODES_A_REQUEST, LABELS_AT_ONCE, LOT_NUMBER, TEXT_SHOWN,
-} from '../../limits.js';
+import { BID_SHEET_LINES, CODES_A_REQUEST, LABELS_AT_ONCE, TEXT_SHOWN } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { finderByNumber } from '../../parts/lot_entries.js';
 import { pathOf } from '../../parts/lot_image.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { isOpen, lotNumberOf } from '../../state/auction.js';
@@ -55,12 +54,13 @@ export class LabelsPage {
   }
 
   #prepare() {
-    const wanted = numbersIn(this.#lots.value);
+    const all = lotsOf(this.#model, this.#sale.id);
+    const wanted = numbersIn(this.#lots.value, finderByNumber(all));
     if (!this.#lots.showProblem(wanted === null ? texts.room.lotsWanted : null)) return;
     const { backlog } = this.#model;
     const isLoading = !backlog?.has(this.#sale.id) && !backlog?.lacks(this.#sale.id);
     if (!this.#lots.showProblem(isLoading ? texts.room.lotsLoading : null)) return;
-    const lots = lotsOf(this.#model, this.#sale.id)
+    const lots = all
       .filter((lot) => (wanted.length === 0 ? isOpen(lot) : isAmong(lotNumberOf(lot), wanted)))
       .sort(byCatalogue).slice(0, LABELS_AT_ONCE);
     if (!this.#lots.showProblem(lots.length === 0 ? texts.room.noSuchLots : null)) return;
@@ -83,14 +83,15 @@ async function codesOf(lots) {
 }
 
 // Reads numbers and ranges, as in "1-40, 45A". Returns [{ from, to } or { number }, …], or null for
-// other text.
-function numbersIn(text) {
-  const parts = text.split(/[,;]/).map((part) => part.trim()).filter((part) => part !== '');
+// other text. The number of a lot that find() knows is never a list or a range.
+function numbersIn(text, find) {
+  const parts = (find(text) === undefined ? text.split(/[,;]/) : [text])
+    .map((part) => part.trim()).filter((part) => part !== '');
   const wanted = parts.map((part) => {
+    if (find(part) !== undefined) return { number: lotNumberOf(find(part)) };
     const [, from, to] = /^#?(\d+)\s*[-–]\s*#?(\d+)$/.exec(part) ?? [];
     if (from !== undefined) return { from: Number(from), to: Number(to) };
-    const number = part.replace(/^#/, '').toLowerCase();
-    return LOT_NUMBER.test(number) && /\d/.test(number) ? { number } : null;
+    return /^\S*\d\S*$/.test(part) ? { number: part } : null;
   });
   return wanted.includes(null) ? null : wanted;
 }
@@ -99,7 +100,7 @@ function numbersIn(text) {
 function isAmong(text, wanted) {
   const whole = parseInt(text, 10);
   return wanted.some(({ from, to, number }) => (
-    number === text.toLowerCase() || (from <= whole && whole <= to)));
+    number === text || (from <= whole && whole <= to)));
 }
 
 function label(lot, qr, model) {

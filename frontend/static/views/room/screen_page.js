@@ -17,7 +17,7 @@ import { LotImage } from '../../parts/lot_image.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { displayName } from '../../state/account_names.js';
-import { hasBids, isOpen } from '../../state/auction.js';
+import { isOpen, isSold, winnerOf } from '../../state/auction.js';
 import { byCatalogue, inOrder } from '../../state/list_order.js';
 import { raisedBy } from '../../state/raised.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
@@ -168,7 +168,7 @@ function isRunning(lot) {
 }
 
 function leaderOf(lot) {
-  const leader = lot.rules?.winner || lot.highest_bidder;
+  const leader = winnerOf(lot) || lot.highest_bidder;
   return leader === '' ? '' : displayName(leader);
 }
 
@@ -228,8 +228,7 @@ class LastMinute {
     setText(this.#name, lot.name);
     setText(this.#price, formatMoneyBriefly(priceOf(lot, now), lot.currency));
     const leader = leaderOf(lot);
-    const isSold = !open && hasBids(lot) && lot.rules?.outcome !== 'UNSOLD';
-    setText(this.#leader, isSold ? texts.room.soldTo(leader) : leader || stateOf(lot));
+    setText(this.#leader, isSold(lot) ? texts.room.soldTo(leader) : leader || stateOf(lot));
     setText(this.#time, open ? formatRemaining(lot.closing_time - now, texts.lot.endingNow)
       : stateOf(lot));
     setData(this.root, 'phase', open ? 'soon' : 'over');

@@ -10,7 +10,8 @@ import { AUCTIONS_PER_PAGE, KEYS_VALID_SECONDS, SALE_NAME_BYTES } from '../../li
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { hasBids, isOpen, readAuction } from '../../state/auction.js';
+import { isOpen, isSold, readAuction } from '../../state/auction.js';
+import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
 import { RULES_OFF } from '../selling/rule_options.js';
@@ -23,11 +24,7 @@ const UNFINISHED = 'gavel.copy';
 const OF_SALE = [
   'currency', 'time_zone', 'interval_seconds', 'listed', 'defaults', 'terms', 'fees',
 ];
-const OF_LOT = [
-  'name', 'description', 'category', 'images', 'starting_bid', 'estimate_low', 'estimate_high',
-  'donor', 'seller', 'format', 'increments', 'proxy', 'retractions', 'soft_close', 'dutch',
-  'buy_now_price', 'buy_now_policy', 'hammer_tax_percent',
-];
+const OF_LOT = fieldsWhere(({ ofSale }) => !ofSale);
 const KEY_WITH_OTHER_CONTENT = 422; // the lot was copied, and its original has changed since
 const TOO_OFTEN = 429;
 
@@ -116,7 +113,7 @@ async function lotsToCopy(saleId, which) {
   } while (after !== null);
   return lots.filter((raw) => {
     const lot = readAuction(raw, undefined);
-    const isUnsold = !isOpen(lot) && (!hasBids(lot) || lot.rules?.outcome === 'UNSOLD');
+    const isUnsold = !isOpen(lot) && !isSold(lot);
     return !lot.cancelled && (which === 'all' || isUnsold);
   });
 }
@@ -130,7 +127,7 @@ async function lotsToCopy(saleId, which) {
 async function fieldsOf(lot, sale, which) {
   const fields = {
     ...Object.fromEntries(Object.entries(RULES_OFF).filter(([rule]) => rule in sale.defaults)),
-    ...membersOf({ ...lot, reserve: await readReserve(lot.id) }, [...OF_LOT, 'reserve']),
+    ...membersOf({ ...lot, reserve: await readReserve(lot.id) }, OF_LOT),
   };
   if (fields.soft_close) fields.soft_close = { ...fields.soft_close, hard_end: null };
   if (fields.buy_now_price === undefined) delete fields.buy_now_policy;

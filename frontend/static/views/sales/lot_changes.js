@@ -4,12 +4,13 @@ import { RequestError } from '../../connection/requests.js';
 import { correct, editLot } from '../../connection/staff_requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
-import { bytesOf } from '../../format/text.js';
-import { CATEGORY_BYTES, REFUSALS_SHOWN } from '../../limits.js';
+import { REFUSALS_SHOWN } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { select, textInput, TimeField } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { textProblem } from '../../parts/lot_entries.js';
+import { fieldsWhere } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { reasonField } from '../corrections/reason_field.js';
 import { isEditable } from '../selling/lot_actions.js';
@@ -18,8 +19,8 @@ import { isEditable } from '../selling/lot_actions.js';
 /** @typedef {import('./sale_field.js').Model} Model */
 /** @typedef {{words: string, refused: string[]}} Result with the ids of the unchanged lots */
 
-// A correction can change these after the first bid.
-const AMENDABLE = ['category', 'reserve', 'closes_at'];
+/** @type {string[]} A correction can change these after the first bid. */
+const AMENDABLE = fieldsWhere(({ amend }) => amend);
 
 /**
  * @param {Model} model
@@ -32,13 +33,12 @@ export function askToChange({ clock, identity }, lots) {
   const start = new AmountField(texts.selling.start, { name: 'starting_bid' });
   const reserve = new AmountField(texts.selling.reserve, { name: 'reserve' });
   const end = new TimeField(texts.selling.end, 'closes_at');
-  const seller = new Field(texts.selling.seller, textInput('seller', { maxLength: 20 }));
+  const seller = new Field(texts.selling.seller, textInput('seller'));
   /** @type {Record<string, [Field, () => any]>} read() returns undefined for a wrong entry */
   const members = {
     category: [category, () => {
       const text = category.value.trim();
-      const fits = bytesOf(text).length <= CATEGORY_BYTES;
-      return category.showProblem(fits ? null : texts.selling.tooLong) ? text : undefined;
+      return category.showProblem(textProblem('category', text)) ? text : undefined;
     }],
     starting_bid: [start, () => start.read({ currency })],
     reserve: [reserve, () => (reserve.value.trim() === '' ? null : reserve.read({ currency }))],

@@ -6,7 +6,7 @@ import { createSale, editSale } from '../../connection/staff_requests.js';
 import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
-import { HOUSE_TEXT_BYTES, SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES } from '../../limits.js';
+import { SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES, SALE_TERMS_BYTES } from '../../limits.js';
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -173,7 +173,7 @@ export class SaleForm {
       !isReversed || this.#closes.showProblem(texts.staff.endBeforeOpening),
       this.#interval.showProblem(isInterval ? null
         : texts.staff.intervalWanted(formatWhole(SALE_INTERVAL_MAX_SECONDS))),
-      this.#terms.showProblem(tooLong(terms, HOUSE_TEXT_BYTES)),
+      this.#terms.showProblem(tooLong(terms, SALE_TERMS_BYTES)),
       fields.defaults !== null, !Object.values(fields).includes(undefined),
     ].every(Boolean);
     return isRight ? fields : null;

@@ -1,30 +1,31 @@
-// The optional fields of the lot form that only inform bidders: the estimate and the donor.
+// The optional fields of the lot form that only inform bidders: the estimate and the notes.
 
 import { formatForField } from '../../format/amounts.js';
-import { bytesOf } from '../../format/text.js';
-import { DONOR_BYTES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { textProblem } from '../../parts/lot_entries.js';
+import { NOTES } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /**
  * The members of a create or an edit. null: the lot has none.
- * @typedef {object} Catalogue
- * @property {number | null} estimate_low
- * @property {number | null} estimate_high
- * @property {string | null} donor
+ * @typedef {Pick<Api.AuctionChange, 'estimate_low' | 'estimate_high' | LotFieldName<'note'>>}
+ *   Catalogue
  */
 
 export class CatalogueFields {
   #low = new AmountField(texts.selling.estimateLow, { name: 'estimate_low' },
     texts.selling.estimateHint);
   #high = new AmountField(texts.selling.estimateHigh, { name: 'estimate_high' });
-  #donor = new Field(texts.selling.donor, element('input', { name: 'donor', autocomplete: 'off' }),
-    texts.selling.donorHint);
+  #notes = NOTES.map((name) => ({
+    name, field: new Field(texts.selling[name], textInput(name), texts.selling[`${name}Hint`]),
+  }));
 
   nodes = [
-    element('div', { className: 'field-row' }, this.#low.root, this.#high.root), this.#donor.root,
+    element('div', { className: 'field-row' }, this.#low.root, this.#high.root),
+    ...this.#notes.map(({ field }) => field.root),
   ];
 
   /**
@@ -35,13 +36,18 @@ export class CatalogueFields {
   read(currency) {
     const low = readOptional(this.#low, currency);
     const high = readOptional(this.#high, currency);
-    const donor = this.#donor.value.trim();
-    const fits = this.#donor.showProblem(
-      bytesOf(donor).length <= DONOR_BYTES ? null : texts.selling.tooLong);
+    /** @type {Catalogue} */
+    const notes = {};
+    let fits = true;
+    for (const { name, field } of this.#notes) {
+      const text = field.value.trim();
+      notes[name] = text || null;
+      if (!field.showProblem(textProblem(name, text))) fits = false;
+    }
     if (low === undefined || high === undefined) return null;
     const isReversed = low !== null && high !== null && low > high;
     if (!this.#high.showProblem(isReversed ? texts.selling.estimateReversed : null)) return null;
-    return fits ? { estimate_low: low, estimate_high: high, donor: donor || null } : null;
+    return fits ? { estimate_low: low, estimate_high: high, ...notes } : null;
   }
 }
 
@@ -59,16 +65,15 @@ function readOptional(field, currency) {
 
 /**
  * The texts of the fields for an auction of the server.
- * @param {{ estimate_low?: number, estimate_high?: number, donor?: string, currency?: string }} raw
+ * @param {Api.Auction} raw
  * @returns {Record<string, string>}
  */
 export function catalogueValues(raw) {
-  const format = /** @type {(amount: number, currency?: string) => string} */ (formatForField);
   /** @param {number | undefined} amount */
-  const text = (amount) => (amount === undefined ? '' : format(amount, raw.currency));
+  const text = (amount) => (amount === undefined ? '' : formatForField(amount, raw.currency));
   return {
     estimate_low: text(raw.estimate_low),
     estimate_high: text(raw.estimate_high),
-    donor: raw.donor ?? '',
+    ...Object.fromEntries(NOTES.map((name) => [name, raw[name] ?? ''])),
   };
 }

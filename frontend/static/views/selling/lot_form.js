@@ -7,17 +7,17 @@ import { createLot, editLot, readReserve } from '../../connection/staff_requests
 import { formatForField } from '../../format/amounts.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatFullTime, formatMoney, formatRelative } from '../../format/locale.js';
-import { bytesOf, shortened } from '../../format/text.js';
-import {
-  CATEGORY_BYTES, DESCRIPTION_BYTES, DURATION_MAX_SECONDS, LOT_NUMBER, NAME_BYTES,
-} from '../../limits.js';
+import { shortened } from '../../format/text.js';
+import { DURATION_MAX_SECONDS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { textProblem } from '../../parts/lot_entries.js';
 import { PercentField } from '../../parts/percent_field.js';
 import { hashOf } from '../../parts/router.js';
 import { countCategories } from '../../state/list_order.js';
+import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
@@ -29,10 +29,7 @@ const DRAFT = 'gavel.draft';
 const DAYS = 7; // until the end, unless the seller chooses another one
 const NAME_SHOWN = 80;
 // These differ from lot to lot. The others stay for the next one.
-const OF_ONE_LOT = [
-  'name', 'description', 'starting_bid', 'reserve', 'buy_now_price', 'estimate_low',
-  'estimate_high', 'donor', 'lot_number', 'hammer_tax_percent',
-];
+const OF_ONE_LOT = fieldsWhere(({ kind, stays }) => kind !== 'rule' && !stays);
 
 export class LotForm {
   #model;
@@ -43,7 +40,7 @@ export class LotForm {
   #chosenSale = null; // for a new lot
   #editedSale = null; // of the lot that is edited
   #number = new Field(texts.selling.lotNumber, element('input', {
-    name: 'lot_number', autocomplete: 'off', maxLength: 16,
+    name: 'lot_number', autocomplete: 'off',
   }));
   #tax = new PercentField(texts.fees.hammerTax, 'hammer_tax_percent', texts.fees.lotTaxHint);
   #images = new ImageField();
@@ -309,11 +306,10 @@ export class LotForm {
     const tax = this.#tax.root.hidden ? null : this.#tax.read();
     const right = [
       this.#images.check(),
-      this.#number.showProblem(number === '' || LOT_NUMBER.test(number)
-        ? null : texts.selling.lotNumberWanted),
-      this.#name.showProblem(name === '' ? texts.selling.nameWanted : tooLong(name, NAME_BYTES)),
-      this.#category.showProblem(tooLong(category, CATEGORY_BYTES)),
-      this.#description.showProblem(tooLong(description, DESCRIPTION_BYTES)),
+      this.#number.showProblem(textProblem('lot_number', number)),
+      this.#name.showProblem(textProblem('name', name)),
+      this.#category.showProblem(textProblem('category', category)),
+      this.#description.showProblem(textProblem('description', description)),
       start !== undefined, tax !== undefined,
       this.#end.showProblem(problem),
     ].every(Boolean);
@@ -343,10 +339,6 @@ export class LotForm {
     if (at <= (this.#options.opensAt ?? 0)) return { problem: texts.selling.endBeforeOpening };
     return { at, problem: at - now > DURATION_MAX_SECONDS ? texts.selling.endTooLate : null };
   }
-}
-
-function tooLong(text, most) {
-  return bytesOf(text).length <= most ? null : texts.selling.tooLong;
 }
 
 // raw: an auction of the server.

@@ -378,7 +378,7 @@ export function ruleValues(raw) {
     ...stepValues(raw.increments ?? null, currency, amount),
     buy_now_price: amount(raw.buy_now_price),
     buy_now_policy: raw.buy_now_policy ?? 'until_first_bid',
-    soft_minutes: soft ? String(soft.extension_seconds / 60) : '',
+    soft_minutes: soft ? String(Number((soft.extension_seconds / 60).toFixed(2))) : '',
     soft_times: soft?.max_times > 0 && soft.max_times < SOFT_CLOSE_MAX_TIMES
       ? String(soft.max_times) : '',
     floor: amount(dutch?.floor),

@@ -1,0 +1,31 @@
+// Checks the texts and finds the lot numbers that the staff enters.
+
+import { bytesOf } from '../format/text.js';
+import { lotNumberOf, numberKey } from '../state/auction.js';
+import { LOT_FIELDS } from '../state/lot_fields.js';
+import { texts } from '../texts/staff_texts.js';
+
+/**
+ * A sentence if the server would refuse this value of a lot's field, or else null.
+ * @param {LotFieldName<'text' | 'note'> | 'lot_number'} name
+ * @param {string} text
+ */
+export function textProblem(name, text) {
+  if (name === 'name' && text === '') return texts.selling.nameWanted;
+  return bytesOf(text).length > LOT_FIELDS[name].bytes ? texts.selling.tooLong : null;
+}
+
+/**
+ * Returns a function that finds a lot by its number. A "#" before the number counts only if a lot
+ * has it.
+ * @param {Lot[]} lots of one sale
+ * @returns {(text: string) => Lot | undefined}
+ */
+export function finderByNumber(lots) {
+  const byKey = new Map(lots.map((lot) => [lot.order || numberKey(lotNumberOf(lot)), lot]));
+  byKey.delete('');
+  return (text) => {
+    const key = numberKey(text.trim());
+    return byKey.get(key) ?? byKey.get(key.replace(/^#/, ''));
+  };
+}

@@ -1,0 +1,55 @@
+// The fields of a lot, in the order of an exported catalogue. frontend/types/lot_fields.d.ts
+// explains the properties.
+
+/** @satisfies {Record<keyof Api.NewAuction, LotField>} */
+export const LOT_FIELDS = /** @type {const} */ ({
+  lot_number: { kind: 'cell', bytes: 32, ofSale: true },
+  name: { kind: 'text', bytes: 1_000, searched: true, amend: 'always' },
+  description: { kind: 'text', bytes: 10_000, searched: true, amend: 'always' },
+  category: { kind: 'text', bytes: 60, searched: true, amend: 'always', stays: true },
+  starting_bid: { kind: 'amount' },
+  reserve: { kind: 'amount', amend: 'open' },
+  increments: { kind: 'amount', stays: true },
+  buy_now_price: { kind: 'amount' },
+  estimate_low: { kind: 'amount' },
+  estimate_high: { kind: 'amount' },
+  donor: {
+    kind: 'note', bytes: 200, searched: true,
+    columns: [
+      'donor, donors, donor name, donated by, spender, spenderin, gespendet von, gestiftet von',
+      'sponsor, stifter',
+    ],
+  },
+  seller: { kind: 'cell', stays: true },
+  hammer_tax_percent: { kind: 'cell' },
+  closes_at: { kind: 'cell', amend: 'open', ofSale: true, stays: true },
+  images: { kind: 'cell', amend: 'always' },
+  format: { kind: 'rule' },
+  proxy: { kind: 'rule' },
+  retractions: { kind: 'rule' },
+  soft_close: { kind: 'rule' },
+  dutch: { kind: 'rule' },
+  buy_now_policy: { kind: 'rule' },
+  sale_id: { kind: 'rule', ofSale: true },
+  currency: { kind: 'rule', ofSale: true },
+  opens_at: { kind: 'rule', ofSale: true },
+  duration_seconds: { kind: 'rule', ofSale: true },
+});
+
+/** @param {(field: LotField) => unknown} test */
+export function fieldsWhere(test) {
+  const names = /** @type {LotFieldName[]} */ (Object.keys(LOT_FIELDS));
+  return names.filter((name) => test(LOT_FIELDS[name]));
+}
+
+/**
+ * @template {LotField['kind']} Kind
+ * @param {Kind[]} kinds
+ */
+export function fieldsOfKind(...kinds) {
+  return /** @type {LotFieldName<Kind>[]} */ (
+    fieldsWhere(({ kind }) => kinds.some((wanted) => wanted === kind)));
+}
+
+export const NOTES = fieldsOfKind('note');
+export const TEXT_FIELDS = fieldsOfKind('text', 'note');
