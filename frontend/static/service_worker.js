@@ -1,10 +1,8 @@
 // Shows push messages while the page is closed, and opens the page for a tap on one. It handles no
 // requests, so the page always comes from the server.
 
-// TypeScript cannot load the types of workers together with those of pages.
-const worker = /** @type {any} */ (globalThis);
+const worker = /** @type {ServiceWorkerScope} */ (/** @type {unknown} */ (globalThis));
 
-/** @typedef {{waitUntil: (work: Promise<unknown>) => void}} LastingEvent */
 /** @typedef {{title: string, body: string, path: string}} Message */
 
 /** @param {LastingEvent & {data: {json: () => Message}}} event */

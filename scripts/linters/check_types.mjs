@@ -1,22 +1,37 @@
-// node check_types.mjs FILE...: `tsc --checkJs --strict` for these files. tsc itself would also
-// report the errors of the exempt files that they import.
+// node check_types.mjs FILE...: `tsc --checkJs --strict` for these files, with the declarations of
+// the dashboard. tsc itself would also report the errors of the exempt files that they import.
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
-const files = process.argv.slice(2);
+import { hostPreferring, prepareDeclarations, staleDeclarations } from './declarations.mjs';
+import { usesOfAny } from './no_any.mjs';
+
 const options = {
   allowJs: true,
   checkJs: true,
   strict: true,
   noEmit: true,
-  skipLibCheck: true,
   target: ts.ScriptTarget.ES2023,
   module: ts.ModuleKind.ESNext,
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   typeRoots: [fileURLToPath(new URL('node_modules/@types', import.meta.url))],
 };
-const program = ts.createProgram(files, options);
-const errors = files.flatMap((file) =>
-  ts.getPreEmitDiagnostics(program, program.getSourceFile(file)));
-process.stdout.write(ts.formatDiagnostics(errors, ts.createCompilerHost(options)));
-process.exitCode = errors.length > 0 ? 1 : 0;
+const declarations = await prepareDeclarations();
+const files = [...process.argv.slice(2), ...declarations];
+const host = hostPreferring(declarations, options);
+const program = ts.createProgram(files, options, host);
+const sources = files.flatMap((file) => program.getSourceFile(file) ?? []);
+const errors = ts.sortAndDeduplicateDiagnostics([
+  ...program.getOptionsDiagnostics(),
+  ...sources.flatMap((source) => ts.getPreEmitDiagnostics(program, source)),
+]);
+process.stdout.write(ts.formatDiagnostics(errors, host));
+
+const findings = [
+  ...staleDeclarations(declarations, options),
+  // An expression with an error has the type `any`, too.
+  ...sources.filter((source) => !errors.some(({ file }) => file === source))
+    .flatMap((source) => usesOfAny(source, program.getTypeChecker())),
+];
+for (const finding of findings) console.log(finding);
+process.exitCode = errors.length + findings.length > 0 ? 1 : 0;

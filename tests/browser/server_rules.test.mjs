@@ -67,7 +67,8 @@ async function rename(dashboard, from, to) {
 
 test('a search in the page finds the lots that the server finds', async () => {
   const names = [
-    'Straße', 'Tomás', 'ΟΔΟΣΤΡΩΜΑ', 'ﬁne ＷＩＮＥ', 'Tee\u00adkanne', 'İzmir', '한국', 'two\nlines', '5 m²',
+    'Straße', 'Tomás', 'ΟΔΟΣΤΡΩΜΑ', 'ﬁne ＷＩＮＥ', 'Tee\u00adkanne', 'İzmir', '한국',
+    'two\nlines', '5 m²',
   ];
   const sale = await saleWith([
     ...numbered(), ...[
@@ -178,7 +179,8 @@ scenario('the form adds a lot to a sale that extends by a part of a minute', asy
     defaults: { soft_close: { window_seconds: 100, extension_seconds: 100 } },
   });
   await openAsOperator(dashboard, `#/sell?sale=${sale.id}`);
-  await eventually(async () => assert.equal(await control(dashboard, 'sale').inputValue(), sale.id));
+  const choice = control(dashboard, 'sale');
+  await eventually(async () => assert.equal(await choice.inputValue(), sale.id));
   await control(dashboard, 'starting_bid').fill('10');
   await rename(dashboard, '', 'Jug');
   await eventually(async () => (

@@ -4,22 +4,9 @@ import { MAILS_POLL_MS } from '../limits.js';
 import { Poll } from './poll.js';
 
 /**
- * @typedef {object} Mail
- * @property {number} account
- * @property {string} kind
- * @property {string | null} auction_id
- * @property {number} time
- * @property {string} status pending or failed
- * @property {string | null} reason the mail server's answer
- *
- * @typedef {object} Outbox
- * @property {string} status on or off
- * @property {number} waiting
- * @property {number} failed
- * @property {Mail[]} mails
- * @property {string | null} trouble
- *
- * @typedef {{ trouble: string | null, sign_in_mails: number }} MailServer
+ * @typedef {Api.Outbox} Outbox
+ * @typedef {Outbox['mails'][number]} Mail
+ * @typedef {Api.MailServer} MailServer
  */
 
 export class MailWatch {

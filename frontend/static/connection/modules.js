@@ -16,8 +16,9 @@ let hasReconnected = false;
 onReconnect(() => { hasReconnected = true; });
 
 /**
+ * @template [Module=unknown]
  * @param {string} path from the folder of app.js
- * @returns {Promise<any>} the module, or null if it cannot be loaded now
+ * @returns {Promise<Module | null>} the module, or null if it cannot be loaded now
  */
 export async function importModule(path) {
   const { href } = new URL(`../${path}`, import.meta.url);

@@ -16,7 +16,7 @@ let registered = null;
 // Only for a browser that has allowed notifications.
 function registration() {
   if (registered === null) {
-    const policy = /** @type {any} */ (globalThis).trustedTypes
+    const policy = globalThis.trustedTypes
       ?.createPolicy('service-worker', { createScriptURL: () => WORKER });
     const { serviceWorker } = navigator;
     serviceWorker.addEventListener('message', ({ data }) => { location.hash = `#/${data}`; });
@@ -63,7 +63,8 @@ export class PushMessages {
     if (account === this.#account || globalThis.Notification?.permission !== 'granted') return;
     if (account === null && !loadText(SUBSCRIBED)) return;
     const { pushManager } = await registration();
-    const key = account === null ? '' : (await read('api/push')).public_key;
+    /** @type {Api.PushKey} */
+    const { public_key: key } = account === null ? { public_key: '' } : await read('api/push');
     const wanted = account === null ? '' : `${account} ${key}`;
     // The next user of this browser must not get the messages of the last one.
     if (loadText(SUBSCRIBED) !== wanted) await (await pushManager.getSubscription())?.unsubscribe();

@@ -10,12 +10,12 @@ export class Scope {
   #model;
   #isWide = false;
 
-  /** @param {any} model store, sales, stream, identity, and later backlog */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     model.store.listen({
       // The user takes part in another sale, and must learn of a higher bid there.
-      auction: (/** @type {unknown} */ _, /** @type {any} */ lot) => {
+      auction: (_, lot) => {
         const { saleId } = model.stream;
         if (saleId !== null && lot.sale_id !== saleId && isOpen(lot)) this.#widen();
       },

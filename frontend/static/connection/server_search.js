@@ -12,7 +12,7 @@ export class ServerSearch {
   found = new Set();
 
   /**
-   * @param {any} model sales, store, and later backlog
+   * @param {Model} model
    * @param {() => void} onFound
    */
   constructor(model, onFound) {

@@ -7,10 +7,10 @@ import { texts } from '../texts/staff_texts.js';
 import { read, reasonIn, RequestError } from './requests.js';
 import { auctionPath, salePath, write } from './writes.js';
 
-/** @typedef {Record<string, any>} Fields */
-/** @typedef {{auction: any, tag: string | null}} Tagged an auction and the ETag of that state */
+/** @typedef {import('./writes.js').Method} Method */
+/** @typedef {{auction: Api.Auction, tag: string | null}} Tagged with the ETag of that state */
 
-/** @type {Record<string, string>} */
+/** @type {Partial<Record<RequestError['code'], string>>} */
 const REFUSALS = {
   sale_state: texts.staff.wrongState,
   sale_has_bids: texts.staff.hasBids,
@@ -32,58 +32,67 @@ const REFUSALS = {
 };
 
 /**
- * @param {string} method
+ * @template [Answer=unknown]
+ * @param {Method} method
  * @param {string} path
- * @param {Fields | null} fields
+ * @param {object | null} fields
  * @param {() => void} onRetry
- * @param {any} [key] an idempotency key, if the caller may repeat the request later
- * @returns {Promise<any>} the answer
+ * @param {string | null} [key] an idempotency key, if the caller may repeat the request later
+ * @returns {Promise<Answer>} the answer
  */
 async function send(method, path, fields, onRetry, key = null) {
-  return (await explained(write(method, path, fields, onRetry, key))).answer;
+  /** @type {{answer: Answer}} */
+  const { answer } = await explained(write(method, path, fields, onRetry, key));
+  return answer;
 }
 
 /**
  * @param {string} path
- * @param {Fields} fields
+ * @param {Api.NewBid | Api.NewCorrection} fields
  * @param {() => void} onRetry
  * @param {string | null} ifMatch
  * @returns {Promise<Tagged>}
  */
 async function sendToLot(path, fields, onRetry, ifMatch = null) {
   const headers = ifMatch === null ? {} : { 'If-Match': ifMatch };
+  /** @type {{answer: Api.OneAuction, tag: string | null}} */
   const { answer, tag } = await explained(write('POST', path, fields, onRetry, null, headers));
   return { auction: answer.auction, tag };
 }
 
-/** @param {ReturnType<typeof write>} writing */
+/**
+ * @template Result
+ * @param {Promise<Result>} writing
+ */
 async function explained(writing) {
   try {
     return await writing;
   } catch (error) {
-    if (error instanceof RequestError && Object.hasOwn(REFUSALS, error.code)) {
-      error.message = REFUSALS[error.code];
-    }
+    if (error instanceof RequestError) error.message = REFUSALS[error.code] ?? error.message;
     throw error;
   }
 }
 
 /**
- * @param {Fields} fields
+ * @param {Api.NewSale} fields
  * @param {() => void} onRetry
  * @param {string} [key]
  */
 export async function createSale(fields, onRetry, key) {
-  return (await send('POST', 'api/sales', fields, onRetry, key)).sale;
+  /** @type {Api.OneSale} */
+  const { sale } = await send('POST', 'api/sales', fields, onRetry, key);
+  return sale;
 }
 
 /**
  * @param {string} id
- * @param {Fields} fields those that change
+ * @param {Api.SaleChange} fields those that change
  * @param {() => void} onRetry
  */
 export async function editSale(id, fields, onRetry) {
-  return (await send('PATCH', salePath(id), fields, onRetry)).sale;
+  /** @type {Api.OneSale} */
+  const { sale } = await send('PATCH', salePath(id), fields, onRetry);
+  return sale;
 }
 
 /**
@@ -104,7 +113,7 @@ export function discardSale(id, onRetry) {
 }
 
 /**
- * @param {Fields} fields
+ * @param {Api.NewAuction} fields
  * @param {() => void} onRetry
  * @param {string} [key]
  */
@@ -114,21 +123,26 @@ export function createLot(fields, onRetry, key) {
 
 /**
  * Resolves with an auction or a RequestError for each lot.
- * @param {Fields[]} auctions
+ * @param {Api.NewAuction[]} auctions
  * @param {() => void} onRetry
- * @returns {Promise<any[]>}
+ * @returns {Promise<(Api.Auction | RequestError)[]>}
  */
 export async function createLots(auctions, onRetry) {
+  /** @type {Api.CreatedAuctions} */
   const { results } = await send('POST', 'api/auctions/bulk', { auctions }, onRetry);
-  return results.map((/** @type {any} */ { status, code = '', response }) => (
-    response.auction ?? new RequestError(
-      REFUSALS[code] ?? refusalText({ code, status, message: reasonIn(response) }), status, code)));
+  return results.map((result) => {
+    const { status, response } = result;
+    if ('auction' in response) return response.auction;
+    const code = result.code ?? '';
+    return new RequestError(
+      REFUSALS[code] ?? refusalText({ code, status, message: reasonIn(response) }), status, code);
+  });
 }
 
 /**
  * Possible until the first bid.
  * @param {string} id
- * @param {Fields} fields those that change
+ * @param {Api.AuctionChange} fields those that change
  * @param {() => void} onRetry
  */
 export function editLot(id, fields, onRetry) {
@@ -147,7 +161,7 @@ export function enterBid(id, bid, onRetry) {
 
 /**
  * @param {string} id
- * @param {Fields} correction its kind, reason and fields
+ * @param {Api.NewCorrection} correction its kind, reason and fields
  * @param {() => void} onRetry
  * @param {string | null} [tag] of the state that the user saw; see isOutdated()
  */
@@ -169,21 +183,25 @@ export async function markLots(ids, marks, onRetry) {
 
 /**
  * Changes an invoice or a statement.
- * @param {string} method
+ * @template [Answer=unknown]
+ * @param {Method} method
  * @param {string} path
- * @param {Fields | null} fields
+ * @param {object | null} fields
  * @param {() => void} onRetry
  * @param {string | null} [tag] of the state that the user saw; see isOutdated()
- * @returns {Promise<any>} the answer
+ * @returns {Promise<Answer>} the answer
  */
 export async function changePaper(method, path, fields, onRetry, tag = null) {
   const headers = tag === null ? {} : { 'If-Match': tag };
-  return (await explained(write(method, path, fields, onRetry, null, headers))).answer;
+  /** @type {{answer: Answer}} */
+  const { answer } = await explained(write(method, path, fields, onRetry, null, headers));
+  return answer;
 }
 
 /**
  * True if a request was refused because its lot, invoice or statement has changed since its tag.
  * @param {unknown} error
+ * @returns {error is RequestError}
  */
 export function isOutdated(error) {
   return error instanceof RequestError && error.status === 412;
@@ -196,7 +214,9 @@ export function isOutdated(error) {
  */
 export async function readReserve(id) {
   try {
-    return (await read(`${auctionPath(id)}/reserve`)).reserve ?? null;
+    /** @type {Api.Reserve} */
+    const { reserve = null } = await read(`${auctionPath(id)}/reserve`);
+    return reserve;
   } catch (error) {
     if (error instanceof RequestError && [401, 403, 404].includes(error.status)) return null;
     throw error;

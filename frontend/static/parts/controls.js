@@ -9,19 +9,21 @@ export { button } from './button.js';
 
 /**
  * @param {string} name
- * @param {object} properties
+ * @param {Partial<HTMLInputElement>} properties
  */
 export function textInput(name, properties = {}) {
   return element('input', { name, autocomplete: 'off', ...properties });
 }
 
 /**
+ * @template {string} Value
  * @param {string} name
- * @param {Record<string, string>} choices their words, by value
+ * @param {Record<Value, string>} choices their words, by value
  */
 export function select(name, choices) {
-  return element('select', { name }, ...Object.entries(choices).map(([value, textContent]) => (
-    element('option', { value, textContent }))));
+  const node = element('select', { name }, ...Object.entries(choices).map(
+    ([value, textContent]) => element('option', { value, textContent })));
+  return /** @type {HTMLSelectElement & {value: Value}} */ (node);
 }
 
 /**
@@ -35,7 +37,10 @@ export function check(name, words, defaultChecked = false) {
   return { control, root: element('label', { className: 'check' }, control, words) };
 }
 
-/** A day and a time in the future, in the time zone of the device. */
+/**
+ * A day and a time in the future, in the time zone of the device.
+ * @extends {Field<HTMLInputElement>}
+ */
 export class TimeField extends Field {
   /**
    * @param {string} label
@@ -58,7 +63,7 @@ export class TimeField extends Field {
       this.clear();
       return null;
     }
-    const { at, problem = null } = /** @type {any} */ (readLocalTime(this.value));
+    const { at, problem } = readLocalTime(this.value);
     const isRight = this.showProblem(problem ?? (at <= now ? texts.selling.endPassed : null));
     return isRight ? at : undefined;
   }

@@ -6,7 +6,7 @@ import { TEXT_SHOWN } from '../limits.js';
 import { displayName } from '../state/account_names.js';
 import { texts } from '../texts/texts.js';
 
-/** @type {Record<string, string>} By the server's code. */
+/** @type {Record<Api.CorrectionReason, string>} By the server's code. */
 export const REASON_WORDS = {
   typing_error: texts.corrections.typing_error,
   bidder_request: texts.corrections.bidder_request,
@@ -29,8 +29,7 @@ export const FIELD_WORDS = {
 
 /**
  * The effect and its reason, as in "Result voided (not paid)".
- * @param {{kind: string, reason: string, bidder?: string, price?: number | null, all?: boolean,
- *   changed?: string[]}} correction
+ * @param {Pick<LotCorrection, 'kind' | 'reason'> & Partial<LotCorrection>} correction
  * @param {string | null} currency
  */
 export function correctionInWords(correction, currency) {
@@ -41,7 +40,7 @@ export function correctionInWords(correction, currency) {
 
 /**
  * @param {Parameters<typeof correctionInWords>[0]} correction
- * @param {any} currency
+ * @param {string | null} currency
  */
 function effectOf({ kind, bidder = '', price = null, all = false, changed = [] }, currency) {
   const name = shortened(displayName(bidder), TEXT_SHOWN);
@@ -49,7 +48,7 @@ function effectOf({ kind, bidder = '', price = null, all = false, changed = [] }
   if (kind === 'void_bid') {
     return all ? texts.corrections.voidAll(name) : texts.corrections.voidBid(name);
   }
-  if (kind === 'award') return texts.corrections.award(name, formatMoney(price, currency));
+  if (kind === 'award') return texts.corrections.award(name, formatMoney(price ?? 0, currency));
   if (kind === 'void_result') return texts.corrections.voidResult;
   return fields.length === 0 ? texts.corrections.corrected
     : texts.corrections.amend(fields.map((field) => FIELD_WORDS[field]).join(', '));

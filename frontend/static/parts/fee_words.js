@@ -6,9 +6,6 @@ import { texts } from '../texts/texts.js';
 
 /** @typedef {import('../state/fees.js').Fees} Fees */
 
-const money = /** @type {(amount: number, currency: string | null) => string} */ (
-  formatMoneyBriefly);
-
 /**
  * "£100, £124 with premium and tax"; null if nothing is added to the price.
  * @param {number} price
@@ -22,7 +19,7 @@ export function costWords(price, fees, currency) {
   if (premium === 0 && tax === 0) return null;
   const withPremium = tax === 0 ? texts.invoice.withPremium : texts.invoice.withBoth;
   return (premium === 0 ? texts.invoice.withTax : withPremium)(
-    money(price, currency), money(total, currency));
+    formatMoneyBriefly(price, currency), formatMoneyBriefly(total, currency));
 }
 
 /**
@@ -34,7 +31,7 @@ export function tierWords(tiers, currency) {
   return tiers.map(({ below, percent }, i) => {
     const rate = formatPercent(percent);
     if (below === undefined) return i === 0 ? rate : texts.invoice.tierAbove(rate);
-    return texts.invoice.tierUpTo(rate, money(below, currency));
+    return texts.invoice.tierUpTo(rate, formatMoneyBriefly(below, currency));
   }).join(', ');
 }
 
@@ -50,5 +47,5 @@ export function feeSentences(fees, currency) {
     hasPremium && texts.invoice.premiumRule(tierWords(premium, currency)),
     hasPremium && onPremium && texts.invoice.premiumTaxRule(formatPercent(onPremium)),
     onHammer && texts.invoice.hammerTaxRule(formatPercent(onHammer)),
-  ].filter(Boolean);
+  ].filter((sentence) => typeof sentence === 'string');
 }

@@ -5,22 +5,24 @@ import { element } from './element.js';
 import { FormStatus, statusLine } from './form_status.js';
 
 /**
+ * @template Entries, Result
  * @typedef {object} Question
  * @property {string} title
  * @property {string} action the words of the button
  * @property {boolean} [danger]
  * @property {(Node | string)[]} content a string becomes a paragraph
- * @property {() => any} [read] returns the entries, or null after showing their problems
- * @property {(entries: any, onRetry: () => void, status: FormStatus) => Promise<any>} send
- *   resolves with null to keep the dialog open
+ * @property {() => Entries | null} [read] returns the entries, or null after showing their problems
+ * @property {(entries: Entries, onRetry: OnRetry, status: FormStatus) => Promise<Result | null>}
+ *   send resolves with null to keep the dialog open
  */
 
 /**
  * Resolves with the result of send(), or with null if the user cancels.
- * @param {Question} question
- * @returns {Promise<any>}
+ * @template [Entries=unknown], [Result=unknown]
+ * @param {Question<Entries, Result>} question
+ * @returns {Promise<Result | null>}
  */
-export async function askAndSend({ title, action, danger, content, read = () => ({}), send }) {
+export async function askAndSend({ title, action, danger, content, read, send }) {
   const body = document.createDocumentFragment();
   body.append(...content.map((part) => (
     typeof part === 'string' ? element('p', { className: 'data', textContent: part }) : part)),
@@ -30,19 +32,20 @@ export async function askAndSend({ title, action, danger, content, read = () => 
   const dialog = element('dialog', { className: 'dialog' }, form);
   dialog.setAttribute('aria-labelledby', heading.id);
   const status = new FormStatus(form);
+  /** @type {Result | null} */
   let result = null;
   let sending = Promise.resolve();
   cancel.addEventListener('click', () => dialog.close());
   form.addEventListener('submit', (/** @type {Event} */ event) => {
     event.preventDefault();
     if (status.busy) return;
-    const entries = read();
+    const entries = read === undefined ? /** @type {Entries} */ ({}) : read();
     if (entries === null) {
-      form.querySelector('[aria-invalid]')?.focus();
+      /** @type {HTMLElement | null} */ (form.querySelector('[aria-invalid]'))?.focus();
       return;
     }
     sending = status.follow((/** @type {() => void} */ onRetry) => send(entries, onRetry, status),
-      (/** @type {any} */ answer) => {
+      (answer) => {
         result = answer;
         if (answer !== null) dialog.close();
         return '';

@@ -11,6 +11,7 @@ import { Field } from './field.js';
 
 /** @typedef {import('../state/fees.js').Tier} Tier */
 
+/** @extends {Field<HTMLInputElement>} */
 export class PercentField extends Field {
   /**
    * @param {string} label
@@ -73,7 +74,7 @@ export class TiersField {
     this.#first.show(tiers[0]?.percent);
     for (const [i, { percent }] of tiers.slice(1).entries()) {
       const { above, rate } = this.#addTier();
-      above.control.value = formatForField(tiers[i].below, /** @type {any} */ (currency));
+      above.control.value = formatForField(tiers[i].below ?? 0, currency);
       rate.show(percent);
     }
   }

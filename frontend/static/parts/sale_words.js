@@ -11,7 +11,7 @@ export function listHashOf(chosen) {
   return hashOf(chosen === null ? ['auctions'] : ['sales', chosen]);
 }
 
-/** @param {Sale} sale */
+/** @param {{name: string, rehearsal?: boolean}} sale */
 export function saleNameOf({ name, rehearsal }) {
   return rehearsal ? texts.sales.rehearsal(name) : name;
 }

@@ -6,14 +6,6 @@ import { DEVICE_STATE_BYTES } from '../limits.js';
 import { isOpen } from './auction.js';
 import { addOffers, offersOf } from './receipts.js';
 
-/**
- * @typedef {object} Model
- * @property {import('./identity.js').Identity} identity
- * @property {import('./standings.js').Standings} standings
- * @property {import('./store.js').Store} store
- * @property {import('./watch_list.js').WatchList} watchList
- */
-
 const LOT = /^[1-9]\d{0,19}(b(_\d{1,16}(\.\d{1,16})?-[0-9a-z]{1,9})*)?$/;
 
 /**
@@ -45,7 +37,7 @@ export function deviceState({ identity, standings, store, watchList }) {
   return { state: fitting.join('~'), isComplete: fitting.length === lots.length };
 }
 
-/** @param {any} lot undefined if it is not in the store; then it may be open */
+/** @param {Lot | undefined} lot undefined if it is not in the store; then it may be open */
 function stageOf(lot) {
   if (lot === undefined) return 1;
   return isOpen(lot) ? 0 : 2;

@@ -4,16 +4,8 @@
 import { decimalsOf } from '../format/locale.js';
 import { AMOUNT_DECIMALS } from '../limits.js';
 
-/** @typedef {{below?: number, percent: number}} Tier */
-/**
- * @typedef {object} Fees of a sale; only the staff gets the last three
- * @property {Tier[]} [premium]
- * @property {number} [premium_tax_percent]
- * @property {number} [hammer_tax_percent]
- * @property {Tier[]} [commission]
- * @property {number} [lot_fee]
- * @property {number} [commission_tax_percent]
- */
+/** @typedef {Api.Tiers[number]} Tier */
+/** @typedef {Api.Fees} Fees */
 
 const UNITS_IN_ONE = 10 ** AMOUNT_DECIMALS;
 const HUNDRED_PERCENT = 100_000n;

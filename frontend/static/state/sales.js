@@ -3,24 +3,7 @@
 
 import { REFRESH_RETRY_MS, SALES_DELAY_MS } from '../limits.js';
 
-/**
- * @typedef {object} Sale as in GET /api/sales
- * @property {string} id
- * @property {string} name
- * @property {string} currency
- * @property {string} state PREVIEW, OPEN, PAUSED or CLOSED
- * @property {boolean} listed
- * @property {boolean} rehearsal
- * @property {string | null} time_zone
- * @property {number | null} opens_at
- * @property {number | null} closes_at
- * @property {number} interval_seconds
- * @property {Record<string, any>} defaults
- * @property {import('./fees.js').Fees} [fees]
- * @property {number} lot_count
- * @property {number} open_lots
- * @property {number} total
- */
+/** @typedef {Api.Sale} Sale */
 
 /** In place of a sale's id: the lots that belong to no sale. */
 export const NO_SALE = 'none';
@@ -45,12 +28,12 @@ export class Sales {
 
   /**
    * @param {import('./store.js').Store} store
-   * @param {() => Promise<any[] | null>} read resolves with null if the server cannot be reached
+   * @param {() => Promise<Sale[] | null>} read resolves with null if the server cannot be reached
    */
   constructor(store, read) {
     this.#read = read;
     store.listen({
-      auction: (/** @type {any} */ before, /** @type {any} */ after) => {
+      auction: (before, after) => {
         if (this.#isOutdatedBy(before, after)) this.#refreshIn(SALES_DELAY_MS);
       },
       discarded: () => this.#refreshIn(SALES_DELAY_MS),
@@ -112,8 +95,8 @@ export class Sales {
   }
 
   /**
-   * @param {any} before undefined for a lot that is new to the store
-   * @param {any} after
+   * @param {Lot | undefined} before undefined for a lot that is new to the store
+   * @param {Lot} after
    */
   #isOutdatedBy(before, after) {
     if (after.sale_id === null) return false;
@@ -136,9 +119,9 @@ export class Sales {
   }
 }
 
-/** @param {any} raw */
+/** @param {Sale} raw */
 function isSale(raw) {
-  return ['id', 'name', 'state'].every((key) => typeof raw?.[key] === 'string')
+  return [raw?.id, raw?.name, raw?.state].every((value) => typeof value === 'string')
     && /^[A-Z]{3}$/.test(raw.currency);
 }
 

@@ -146,6 +146,7 @@ function assignColumns(columns, fields, chosen) {
     )
     .map((one) => ({ ...one, rank: one.rank + (one.column.values.length === 0 ? 9 : 0) }))
     .sort((a, b) => a.rank - b.rank || order.indexOf(a.field) - order.indexOf(b.field));
+  /** @type {Map<string, typeof candidates[number]>} */
   const taken = new Map();
   for (const candidate of candidates) {
     const { column, field } = candidate;

@@ -1,7 +1,7 @@
 // Reads the cells of a CSV file, or of cells that were copied from a spreadsheet.
 
 import { QUOTE_REPAIRS } from '../../limits.js';
-import papaparse from '../../vendor/papaparse.js';
+import Papa from '../../vendor/papaparse.js';
 import { FORMULA } from '../csv.js';
 
 /**
@@ -19,7 +19,6 @@ import { FORMULA } from '../csv.js';
  * @property {string} [separator] of a CSV file
  */
 
-const Papa = /** @type {any} */ (papaparse);
 const NO_QUOTE = '\0';
 const LINES_COMPARED = 100;
 const LAST_COLUMN = 16_384; // of a spreadsheet
@@ -54,7 +53,7 @@ export function readCsv(file, most = Infinity, isName = () => false) {
     text = '';
     Papa.parse(rest, {
       ...dialect(separator), quoteChar: isLiteral ? NO_QUOTE : '"',
-      step: (/** @type {any} */ { data, errors, meta }, /** @type {any} */ parser) => {
+      step: ({ data, errors, meta }, parser) => {
         const isWrong = errors.length > 0;
         const written = isWrong ? firstLineOf(rest.slice(from)) : rest.slice(from, meta.cursor);
         from += written.length;

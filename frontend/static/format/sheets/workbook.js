@@ -5,7 +5,7 @@ import fflate from '../../vendor/fflate.js';
 import readExcelFile from '../../vendor/read-excel-file.js';
 import { currenciesOf, withShownCells } from './shown_cells.js';
 
-const { strFromU8, strToU8, Unzip, UnzipInflate, unzipSync, zipSync } = /** @type {any} */ (fflate);
+const { strFromU8, strToU8, Unzip, UnzipInflate, unzipSync, zipSync } = fflate;
 // A piece unpacks to at most a thousand times its size.
 const PIECE_BYTES = 8 * 1024;
 const LAST_ROW = 1_048_576;
@@ -29,7 +29,7 @@ export async function readWorkbook(bytes) {
       if (shown !== xml) parts[name] = strToU8(shown);
     }
     // The library unpacks without a limit, and in a worker that the page's policy forbids.
-    sheets = await /** @type {any} */ (readExcelFile)(zipSync(parts, { level: 0 }));
+    sheets = await readExcelFile(zipSync(parts, { level: 0 }));
   } catch {
     return 'unreadable';
   }
@@ -49,7 +49,7 @@ function unpacked(bytes) {
   /** @type {Map<string, number>} */
   const stated = new Map();
   unzipSync(bytes, {
-    filter: (/** @type {any} */ { name, originalSize }) => {
+    filter: ({ name, originalSize }) => {
       if (isNeeded(name)) stated.set(name, originalSize);
       return false;
     },
@@ -60,7 +60,7 @@ function unpacked(bytes) {
   /** @type {Record<string, Uint8Array>} */
   const parts = {};
   let isTooLarge = false;
-  const archive = new Unzip((/** @type {any} */ file) => {
+  const archive = new Unzip((file) => {
     if (!stated.has(file.name) || file.name in parts) return;
     const part = new Uint8Array(stated.get(file.name) ?? 0);
     let size = 0;

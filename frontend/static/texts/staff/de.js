@@ -111,7 +111,7 @@ export default {
     csvFile: 'CSV-Datei',
     lines: 'Zeilen',
     placeBids: (count, number) => (
-      ['Gebote abgeben', '1 Gebot abgeben'][count] ?? `${number} Gebote abgeben`),
+      ['Gebote abgeben', '1 Gebot abgeben'][Number(count)] ?? `${number} Gebote abgeben`),
     linesLeft: (count, number) => (count === 1 ? '1 Zeile ist kein Gebot und wird nicht gesendet.'
       : `${number} Zeilen sind keine Gebote und werden nicht gesendet.`),
     bidsAccepted: (accepted, all) => `${accepted} von ${all} Geboten angenommen.`,
@@ -195,7 +195,7 @@ export default {
     next: 'Nächstes Gebot',
     reminded: (count, written) => ([
       'Niemand bekommt eine Erinnerung.', 'Eine Person bekommt eine Erinnerung.',
-    ][count] ?? `${written} Personen bekommen eine Erinnerung.`),
+    ][Number(count)] ?? `${written} Personen bekommen eine Erinnerung.`),
     unreachable: (names) => `Per E-Mail nicht erreichbar: ${names}.`,
     offer: 'Anbieten',
     offerTo: (name, price) => `${name} für ${price} anbieten`,

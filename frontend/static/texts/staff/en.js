@@ -1,5 +1,5 @@
-/** @type {import('../staff_texts.js').Sections} */
-export default {
+/** @satisfies {import('../staff_texts.js').Sections} */
+const sections = {
   selling: {
     editTitle: 'Edit the lot',
     oneLot: 'One lot',
@@ -111,7 +111,7 @@ export default {
     csvFile: 'CSV file',
     lines: 'Lines',
     placeBids: (count, number) => (
-      ['Place the bids', 'Place 1 bid'][count] ?? `Place ${number} bids`),
+      ['Place the bids', 'Place 1 bid'][Number(count)] ?? `Place ${number} bids`),
     linesLeft: (count, number) => (count === 1 ? '1 line cannot be a bid and will not be sent.'
       : `${number} lines cannot be bids and will not be sent.`),
     bidsAccepted: (accepted, all) => `${accepted} of ${all} bids accepted.`,
@@ -193,7 +193,7 @@ export default {
     next: 'Next bidder',
     reminded: (count, written) => ([
       'Nobody gets a reminder.', 'One winner gets a reminder.',
-    ][count] ?? `${written} winners get a reminder.`),
+    ][Number(count)] ?? `${written} winners get a reminder.`),
     unreachable: (names) => `Cannot be reached by e-mail: ${names}.`,
     offer: 'Offer it',
     offerTo: (name, price) => `Offer to ${name} for ${price}`,
@@ -861,3 +861,5 @@ export default {
     reportFile: 'report.csv',
   },
 };
+
+export default sections;

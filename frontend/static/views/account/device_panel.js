@@ -11,7 +11,7 @@ export class DevicePanel {
   #code = element('div', { className: 'device-code', hidden: true });
   #status;
 
-  /** @param {import('../../state/device_state.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     const form = element('form', { className: 'stacked-form' },
       element('button', { className: 'button', textContent: texts.account.showCode }),
@@ -21,9 +21,10 @@ export class DevicePanel {
       event.preventDefault();
       const { state, isComplete } = deviceState(model);
       this.#status.follow(
-        (/** @type {() => void} */ onRetry) => (
+        /** @returns {Promise<{answer: Api.Link}>} */
+        (onRetry) => (
           write('POST', 'api/me/device_link', { state }, onRetry)),
-        (/** @type {any} */ { answer }) => {
+        ({ answer }) => {
           this.#show(answer);
           const ready = texts.account.codeReady;
           return isComplete ? ready : `${ready} ${texts.account.notAllFit}`;
@@ -40,11 +41,11 @@ export class DevicePanel {
     this.#status.show('');
   }
 
-  /** @param {{link: string, qr: string[]}} made */
+  /** @param {Api.Link} made */
   #show({ link, qr }) {
     this.#code.replaceChildren(qrCode(qr, texts.account.deviceCode),
       element('code', { className: 'data', textContent: link }));
     this.#code.hidden = false;
-    this.#code.firstElementChild.scrollIntoView({ block: 'center' });
+    this.#code.firstElementChild?.scrollIntoView({ block: 'center' });
   }
 }

@@ -10,7 +10,7 @@ import { CredentialList } from './credential_list.js';
 
 /**
  * @typedef {import('../../state/identity.js').Identity} Identity
- * @typedef {{ id: string, created_at: number, is_current: boolean }} Session
+ * @typedef {Api.Sessions['sessions'][number]} Session
  */
 
 /**
@@ -27,6 +27,7 @@ export function sessionsPanel(identity) {
   return { root, update: () => list.update() };
 }
 
+/** @extends {CredentialList<Session>} */
 class SessionList extends CredentialList {
   #identity;
   #status;

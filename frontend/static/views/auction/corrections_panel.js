@@ -14,7 +14,7 @@ export class CorrectionsPanel {
     element('h3', { textContent: texts.corrections.title }), this.#list);
 
   /**
-   * @param {{corrections: any[], currency: string | null}} auction
+   * @param {Lot} auction
    * @param {boolean} hasNewNames
    */
   draw({ corrections, currency }, hasNewNames) {
@@ -29,15 +29,15 @@ export class CorrectionsPanel {
   }
 }
 
-/** @param {{changed: string[], earlier: Record<string, any>}} correction */
+/** @param {LotCorrection} correction */
 function earlierOf({ changed, earlier }) {
-  const line = (/** @type {string} */ field, /** @type {any[]} */ ...content) => element(
+  /** @type {(field: string, ...content: (Node | string)[]) => HTMLElement} */
+  const line = (field, ...content) => element(
     'p', { className: 'correction-earlier data' },
     element('span', { className: 'label' }, texts.corrections.earlier(FIELD_WORDS[field])), ' ',
     ...content);
   const lines = fieldsOfKind('text').filter((field) => changed.includes(field))
     .map((field) => line(field, earlier[field] || '–'));
-  /** @type {{large: string}[]} */
   const images = earlier.images;
   if (images.length === 0) return lines;
   return [...lines, line('images', ...images.flatMap(({ large }, i) => [

@@ -16,13 +16,11 @@ import { invoicePage, invoicePages, printPapers } from '../settlement/papers.js'
 import { codeFigure, readPaymentCodes } from '../settlement/payment_codes.js';
 import { PartyPage } from './party_page.js';
 
-/** @typedef {import('../settlement/bill_tables.js').Paper} Paper */
-/** @typedef {import('../settlement/bill_tables.js').Row} Row */
-
+/** @extends {PartyPage<Invoice>} */
 export class BuyersPage extends PartyPage {
   #model;
 
-  /** @param {import('../sales/sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     const collects = check('collects', texts.checkout.handOver, true);
     const prints = check('prints', texts.checkout.printInvoice, true);
@@ -45,7 +43,7 @@ export class BuyersPage extends PartyPage {
   }
 
   /**
-   * @param {Paper} invoice
+   * @param {Invoice} invoice
    * @param {string} path
    */
   #details(invoice, path) {
@@ -63,16 +61,17 @@ export class BuyersPage extends PartyPage {
   }
 
   /**
-   * @param {Row} line
-   * @param {Paper} invoice
+   * @param {Api.InvoiceLine} line
+   * @param {Invoice} invoice
    * @param {string} path
    */
   #controlsOf(line, { bidder }, path) {
     if (line.kind === 'premium') return [];
-    if (line.kind === 'hammer') {
-      const { root, control } = this.#check(`collected-${line.auction_id}`,
+    const { auction_id: id } = line;
+    if (line.kind === 'hammer' && id !== undefined) {
+      const { root, control } = this.#check(`collected-${id}`,
         texts.settlement.collected, line.collected_at !== undefined,
-        (collected, onRetry) => markLots([line.auction_id], { bidder, collected }, onRetry));
+        (collected, onRetry) => markLots([id], { bidder, collected }, onRetry));
       control.ariaLabel = `${texts.settlement.collected}: ${line.name}`;
       return [root];
     }
@@ -96,7 +95,7 @@ export class BuyersPage extends PartyPage {
   }
 
   /**
-   * @param {Paper} invoice
+   * @param {Invoice} invoice
    * @param {string} path
    */
   #actions(invoice, path) {
@@ -117,14 +116,15 @@ export class BuyersPage extends PartyPage {
     ];
   }
 
-  /** @param {Paper} invoice */
+  /** @param {Invoice} invoice */
   #hasTax({ sale_id: saleId, tax, tax_exempt: isExempt }) {
     const fees = this.#model.sales.find(saleId)?.fees ?? {};
-    return isExempt || tax !== 0 || fees.premium_tax_percent > 0 || fees.hammer_tax_percent > 0;
+    return isExempt || tax !== 0 || Boolean(fees.premium_tax_percent || fees.hammer_tax_percent);
   }
 
   async #issueAll() {
     const { path } = this;
+    /** @type {Api.Issued | null} */
     const answer = await askAndSend({
       title: `${texts.checkout.issueAll}?`, action: texts.checkout.issue,
       content: [texts.checkout.issueAllHint],
@@ -139,23 +139,26 @@ export class BuyersPage extends PartyPage {
 /**
  * @param {string} path
  * @param {() => void} onRetry
- * @returns {Promise<Paper>}
+ * @returns {Promise<Invoice>}
  */
 async function issue(path, onRetry) {
-  return (await changePaper('POST', `${path}/issue`, {}, onRetry)).invoice;
+  /** @type {{invoice: Invoice}} */
+  const { invoice } = await changePaper('POST', `${path}/issue`, {}, onRetry);
+  return invoice;
 }
 
 /**
- * @param {Paper} invoice
+ * @param {Invoice} invoice
  * @param {() => void} onRetry
  */
 function collect({ lines, bidder }, onRetry) {
   const waiting = lines.filter((line) => line.kind === 'hammer' && line.collected_at === undefined);
-  return markLots(waiting.map((line) => line.auction_id), { bidder, collected: true }, onRetry);
+  const ids = waiting.flatMap((line) => line.auction_id ?? []);
+  return markLots(ids, { bidder, collected: true }, onRetry);
 }
 
 /**
- * @param {Paper} invoice
+ * @param {Invoice} invoice
  * @param {string} path
  * @param {boolean} hasTax
  */
@@ -177,7 +180,7 @@ function askForLine(invoice, path, hasTax) {
 
 /**
  * For the buyer to scan. Resolves when they are shown, with words if there are none.
- * @param {Paper} invoice
+ * @param {Invoice} invoice
  */
 async function showCodes(invoice) {
   const codes = await readPaymentCodes(invoice);

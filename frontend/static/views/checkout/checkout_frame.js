@@ -18,6 +18,7 @@ const PAGES = {
   report: texts.checkout.report,
 };
 
+/** @template Answer */
 export class CheckoutFrame {
   #model;
   #head;
@@ -27,7 +28,7 @@ export class CheckoutFrame {
   #nav = element('nav', { className: 'tabs' });
   #note = element('p', { className: 'empty' });
   #isOpen = false;
-  /** @type {Poll | null} */
+  /** @type {Poll<Record<string, Answer>> | null} */
   #poll = null;
   #answer = '';
 
@@ -35,9 +36,9 @@ export class CheckoutFrame {
   body = element('div');
 
   /**
-   * @param {import('../sales/sale_field.js').Model} model
+   * @param {Model} model
    * @param {string} page a key of PAGES
-   * @param {{member: string, query?: string, show: (answer: any) => void}} source
+   * @param {{member: string, query?: string, show: (answer: Answer | null) => void}} source
    *   member: the last part of the path, and the member of its answer. show() is called when
    *   the answer changes, and with null when the sale does.
    */
@@ -99,9 +100,9 @@ export class CheckoutFrame {
     if (!this.#isOpen || id === null) return;
     const { member, query = '', show } = this.#source;
     this.#poll = new Poll(`${salePath(id)}/${member}${query}`, {
-      isAnswer: (/** @type {any} */ answer) => typeof answer[member] === 'object',
+      isAnswer: (answer) => typeof answer[member] === 'object',
       pauseMs: INVOICES_POLL_MS,
-      show: (/** @type {any} */ answer) => {
+      show: (answer) => {
         const trouble = answer === null ? texts.errors.unreachable : texts.errors.forbidden;
         setText(this.#note, answer ? '' : trouble);
         const text = JSON.stringify(answer);

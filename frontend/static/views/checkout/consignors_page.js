@@ -9,13 +9,12 @@ import { partyWords, proceedsTable } from '../settlement/bill_tables.js';
 import { printPapers, statementPage } from '../settlement/papers.js';
 import { PartyPage } from './party_page.js';
 
-/** @typedef {import('../settlement/bill_tables.js').Paper} Paper */
-
+/** @extends {PartyPage<Statement>} */
 export class ConsignorsPage extends PartyPage {
-  /** @param {import('../sales/sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     const prints = check('prints', texts.checkout.printStatement, true);
-    const pages = (/** @type {Paper} */ statement) => [statementPage(statement, model)];
+    const pages = (/** @type {Statement} */ statement) => [statementPage(statement, model)];
     super(model, {
       page: 'consignors', list: 'statements', title: texts.checkout.consignors,
       party: texts.checkout.consignor, none: texts.checkout.noConsignors,
@@ -36,7 +35,7 @@ export class ConsignorsPage extends PartyPage {
 }
 
 /**
- * @param {Paper} statement
+ * @param {Statement} statement
  * @param {string} path
  */
 function askForCommission(statement, path) {

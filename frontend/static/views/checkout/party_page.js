@@ -15,26 +15,26 @@ import { printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
 import { PartyPanel } from './party_panel.js';
 
-/** @typedef {import('../settlement/bill_tables.js').Paper} Paper */
-
 const NUMBER = /^#?0*(\d{1,15})$/;
 
+/** @template {Paper} Whole an invoice or a statement */
 export class PartyPage {
   #kind;
+  /** @type {CheckoutFrame<Party[]>} */
   #frame;
   #search;
   #list = element('div');
   #actions = element('div', { className: 'bill-actions' },
     button(texts.settlement.printAll, () => this.#printAll()), statusLine());
-  /** @type {Paper[] | null} without their lines; null until they are read */
+  /** @type {Party[] | null} without their lines; null until they are read */
   #parties = null;
   #opened = 0;
 
   status = new FormStatus(this.#actions);
 
   /**
-   * @param {import('../sales/sale_field.js').Model} model
-   * @param {import('./party_panel.js').Kind} kind
+   * @param {Model} model
+   * @param {import('./party_panel.js').Kind<Whole>} kind
    */
   constructor(model, kind) {
     this.#kind = kind;
@@ -62,7 +62,7 @@ export class PartyPage {
   }
 
   /** The path of the list. */
-  get path() { return `${salePath(this.#frame.sale?.id)}/${this.#kind.list}`; }
+  get path() { return `${salePath(this.#frame.sale?.id ?? '')}/${this.#kind.list}`; }
 
   /** @param {{query: URLSearchParams}} address */
   open({ query }) {
@@ -86,7 +86,7 @@ export class PartyPage {
     this.#actions.prepend(action);
   }
 
-  /** @param {Paper[] | null} parties null for another sale */
+  /** @param {Party[] | null} parties null for another sale */
   #take(parties) {
     // After a reload the search is hidden until the sale is known.
     const isIdle = document.activeElement?.matches('body, h2');
@@ -140,6 +140,7 @@ export class PartyPage {
     if (text === '') throw new RequestError(texts.checkout.findHint);
     // Somebody with the same name may have won since the last poll.
     const opened = this.#opened;
+    /** @type {Api.Invoices & Api.Statements} */
     const answer = await read(`${this.path}?lines=0`);
     if (opened === this.#opened) this.#take(answer[this.#kind.list]);
     const found = this.#found;
@@ -171,6 +172,7 @@ export class PartyPage {
 
   #printAll() {
     this.status.follow(async () => {
+      /** @type {Record<'invoices' | 'statements', Whole[]>} */
       const answer = await read(this.path, { timeoutMs: REQUEST_TIMEOUT_MS });
       await printPapers(answer[this.#kind.list].flatMap(this.#kind.pages));
     }, () => '');

@@ -18,10 +18,12 @@ import { askForAddress } from '../settlement/address_dialog.js';
 import { METHODS, moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
 import { textBlock } from '../settlement/papers.js';
 
-/** @typedef {import('../settlement/bill_tables.js').Paper} Paper */
-/** @typedef {() => void} OnRetry */
-/** @typedef {{path: string, paper: Paper, tag: string | null}} State */
 /**
+ * @template Whole
+ * @typedef {{path: string, paper: Whole, tag: string | null}} State
+ */
+/**
+ * @template Whole
  * @typedef {object} Kind the differences between buyers and consignors
  * @property {string} page
  * @property {'invoices' | 'statements'} list
@@ -31,12 +33,13 @@ import { textBlock } from '../settlement/papers.js';
  * @property {string} reverse the words for a payment in the other direction
  * @property {() => boolean} mayPay
  * @property {{root: HTMLElement}[]} options of finish()
- * @property {(paper: Paper, path: string, onRetry: OnRetry) => Promise<void>} finish after paying
- * @property {(paper: Paper) => HTMLElement[]} pages for printing
- * @property {(paper: Paper, path: string) => (Node | string)[]} details
- * @property {(paper: Paper, path: string) => (Node | string)[]} actions
+ * @property {(paper: Whole, path: string, onRetry: OnRetry) => Promise<void>} finish after paying
+ * @property {(paper: Whole) => HTMLElement[]} pages for printing
+ * @property {(paper: Whole, path: string) => (Node | string)[]} details
+ * @property {(paper: Whole, path: string) => (Node | string)[]} actions
  */
 
+/** @template {Paper} Whole an invoice or a statement */
 export class PartyPanel {
   #model;
   #kind;
@@ -44,9 +47,9 @@ export class PartyPanel {
   #isBuyer;
   /** @type {string | null} of the party that is open, or being opened */
   #path = null;
-  /** @type {State | null} */
+  /** @type {State<Whole> | null} */
   #shown = null;
-  /** @type {State | null} */
+  /** @type {State<Whole> | null} */
   #inForm = null;
   #reads = 0;
   #actions = 0; // that are under way
@@ -61,8 +64,8 @@ export class PartyPanel {
   #status;
 
   /**
-   * @param {import('../sales/sale_field.js').Model} model
-   * @param {Kind} kind
+   * @param {Model} model
+   * @param {Kind<Whole>} kind
    * @param {{changed: () => void, finished: () => void}} listener
    */
   constructor(model, kind, listener) {
@@ -102,7 +105,7 @@ export class PartyPanel {
     const first = this.#fields.hidden ? this.#submit : this.#amount.control;
     if (this.#form.hidden) this.#listener.finished();
     else first.focus();
-    first.select?.();
+    if (first instanceof HTMLInputElement) first.select();
   }
 
   close() {
@@ -113,7 +116,7 @@ export class PartyPanel {
     this.root.hidden = true;
   }
 
-  /** @param {Paper[]} parties the newest sums */
+  /** @param {Party[]} parties the newest sums */
   async compareWith(parties) {
     const before = this.#shown;
     const listed = parties.find(({ bidder }) => bidder === before?.paper.bidder);
@@ -181,6 +184,7 @@ export class PartyPanel {
     if (path === null) return false;
     this.#reads += 1;
     const read = this.#reads;
+    /** @type {{answer: Record<'invoice' | 'statement', Whole>, tag: string | null}} */
     const { answer, tag } = await readTagged(path);
     if (read !== this.#reads) return false;
     this.#shown = { path, paper: answer.invoice ?? answer.statement, tag };
@@ -204,7 +208,7 @@ export class PartyPanel {
     }
   }
 
-  /** @param {State} state */
+  /** @param {State<Whole>} state */
   #fillForm(state) {
     const { balance, currency } = state.paper;
     this.#inForm = state;
@@ -279,13 +283,14 @@ export class PartyPanel {
   }
 
   /**
-   * @param {State} state that the user has seen
+   * @param {State<Whole>} state that the user has seen
    * @param {number} amount
-   * @param {string} method
+   * @param {Api.PaymentMethod} method
    * @param {OnRetry} onRetry
    */
   async #pay({ path, paper, tag }, amount, method, onRetry) {
     try {
+      /** @type {Record<'invoice' | 'statement', Whole>} */
       const { invoice, statement } = await changePaper('POST',
         `${path}/${this.#isBuyer ? 'payments' : 'payouts'}`, { amount, method }, onRetry, tag);
       const words = this.#isIncome(amount) ? texts.checkout.taken : texts.checkout.paidOut;
@@ -305,7 +310,7 @@ export class PartyPanel {
     const amount = new AmountField(texts.invoice.amount, { name: 'amount' });
     const method = new Field(texts.checkout.method, select('method', METHODS));
     const { reverse } = this.#kind;
-    const state = () => /** @type {State} */ (this.#shown);
+    const state = () => /** @type {State<Whole>} */ (this.#shown);
     const result = await askAndSend({
       title: reverse, action: texts.checkout.record,
       content: [partyWords(state().paper), amount.root, method.root],

@@ -12,13 +12,14 @@ import { billTable, FREE_LINES, METHODS, moneyOf, partyWords } from '../settleme
 import { letter, printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
 
-/** @typedef {import('../settlement/bill_tables.js').Row} Row */
-/** @typedef {Row & Record<'taxes' | 'methods' | 'open_balances', Row[]>} Report */
-/** @typedef {{heads: string[], rows: any[][], sums?: any[][]}} Section a row: words, amounts */
+/** @typedef {Api.Report} Report */
+/** @typedef {[words: string, ...amounts: number[]]} Row */
+/** @typedef {{heads: string[], rows: Row[], sums?: Row[]}} Section */
 
 export class ReportPage {
   title = texts.checkout.report;
   #model;
+  /** @type {CheckoutFrame<Report>} */
   #frame;
   /** @type {Report | null} */
   #report = null;
@@ -28,7 +29,7 @@ export class ReportPage {
     button(texts.settlement.csv, () => this.#save()),
     button(texts.operators.print, () => this.#print()));
 
-  /** @param {import('../sales/sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     this.#frame = new CheckoutFrame(model, 'report', {
@@ -92,7 +93,7 @@ function summaryOf({ open_balances: { length }, unissued }) {
 
 /** @param {Report} report */
 function tablesOf(report) {
-  const cellsOf = (/** @type {any[]} */ [words, ...amounts]) => (
+  const cellsOf = (/** @type {Row} */ [words, ...amounts]) => (
     [dataText(words), ...amounts.map((amount) => moneyOf(amount, report.currency))]);
   return sectionsOf(report).map(({ heads, rows, sums = [] }) => {
     // A table with many columns scrolls on phones, also by keyboard.
@@ -111,15 +112,22 @@ function tablesOf(report) {
 function sectionsOf(report) {
   const { consignors, taxes, methods } = report;
   const { amount, hammer, total, balance } = texts.invoice;
-  const unlessZero = (/** @type {any[][]} */ ...rows) => (
+  const unlessZero = (/** @type {Row[]} */ ...rows) => (
     rows.filter(([, ...amounts]) => amounts.some((one) => one !== 0)));
-  const openOf = (/** @type {string} */ role) => report.open_balances
+  /** @type {(role: 'buyer' | 'consignor') => Row[]} */
+  const openOf = (role) => report.open_balances
     .filter(({ as }) => as === role).map((open) => [partyWords(open), open.balance]);
-  return [{
+  const kinds = /** @type {(keyof FREE_LINES)[]} */ (Object.keys(FREE_LINES));
+  /** @type {Row[]} */
+  const freeLines = kinds.map((kind) => [FREE_LINES[kind], report[kind]]);
+  /** @type {Row[]} */
+  const byMethod = methods.map((one) => (
+    [METHODS[one.method], one.received, one.refunded, one.paid_out, one.net]));
+  /** @type {Section[]} */
+  const sections = [{
     heads: [texts.checkout.buyers, amount],
     rows: [[hammer, report.hammer], ...unlessZero([texts.checkout.premium, report.premium],
-      ...Object.entries(FREE_LINES).map(([kind, words]) => [words, report[kind]]),
-      [texts.checkout.tax, report.tax])],
+      ...freeLines, [texts.checkout.tax, report.tax])],
     sums: [[total, report.total], [texts.settlement.paid, report.paid], [balance, report.balance]],
   }, {
     heads: [texts.checkout.consignors, amount],
@@ -141,10 +149,10 @@ function sectionsOf(report) {
       texts.checkout.byMethod, texts.checkout.received, texts.checkout.refunded,
       texts.checkout.paidOutSum, texts.checkout.remains,
     ],
-    rows: unlessZero(...methods.map((one) => (
-      [METHODS[one.method], one.received, one.refunded, one.paid_out, one.net]))),
+    rows: unlessZero(...byMethod),
   },
   { heads: [texts.checkout.openOfBuyers, amount], rows: openOf('buyer') },
   { heads: [texts.checkout.openOfConsignors, amount], rows: openOf('consignor') },
-  ].filter(({ rows }) => rows.length > 0);
+  ];
+  return sections.filter(({ rows }) => rows.length > 0);
 }

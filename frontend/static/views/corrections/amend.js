@@ -40,23 +40,26 @@ export async function askToAmend({ lot }, { clock }) {
   const reason = reasonField('typing_error');
   const all = [...words.map(([field]) => field), end, reserve];
   const before = new Map(all.map((field) => [field, field.value]));
-  const hasChanged = (/** @type {Field} */ field) => field.value !== before.get(field);
+  const hasChanged = (/** @type {typeof all[number]} */ field) => field.value !== before.get(field);
 
   return askAndSend({
     title: texts.correcting.amend, action: texts.selling.save,
     content: [texts.correcting.amendHint, ...all.map(({ root }) => root), images.root, reason.root],
     read: () => {
-      /** @type {Record<string, any>} undefined for a wrong entry */
+      /** @type {Omit<Api.NewCorrection, 'kind' | 'reason'>} undefined for a wrong entry */
       const fields = {};
       for (const [field, name] of words.filter(([changed]) => hasChanged(changed))) {
         const text = field.value.trim();
         fields[name] = field.showProblem(textProblem(name, text)) ? text : undefined;
       }
-      if (hasChanged(end)) fields.closes_at = end.read(clock.now(), { required: true });
+      if (hasChanged(end)) {
+        fields.closes_at = end.read(clock.now(), { required: true }) ?? undefined;
+      }
       if (hasChanged(reserve)) {
         fields.reserve = reserve.value.trim() === '' ? null : reserve.read({ currency });
       }
-      return images.check() && !Object.values(fields).includes(undefined) ? fields : null;
+      const isWrong = Object.values(fields).some((value) => value === undefined);
+      return images.check() && !isWrong ? fields : null;
     },
     send: async (fields, onRetry) => {
       await images.ready();

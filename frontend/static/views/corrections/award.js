@@ -11,7 +11,7 @@ const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];
 /**
  * Returns null if the user does not insist.
  * @param {string} id
- * @param {{bidder: string, price: number, reason: string}} fields
+ * @param {{bidder: string, price: number, reason: Api.CorrectionReason}} fields
  * @param {() => void} onRetry
  * @param {string | null} [tag] as for correct()
  */
@@ -30,7 +30,7 @@ export async function award(id, fields, onRetry, tag = null) {
 
 /**
  * The highest bid of anybody but `winner`, from the public list, or null.
- * @param {any} auction of the server, with its bids
+ * @param {AuctionWithBids} auction
  * @param {string} winner
  * @returns {{bidder: string, amount: number} | null}
  */
@@ -40,8 +40,7 @@ export function nextBid({ bids, corrections = [] }, winner) {
   for (const bid of bids) {
     const loser = bid.retracted_by;
     if (loser) {
-      /** @type {{all?: boolean}[]} */
-      const voided = corrections.filter((/** @type {any} */ { kind, bidder }) => (
+      const voided = corrections.filter(({ kind, bidder }) => (
         kind === 'void_bid' && bidder === loser));
       // The list does not show how much a retraction took back, so it counts as everything.
       const isAll = voided.length === 0 || voided.some(({ all }) => all);

@@ -24,20 +24,20 @@ import { askToAmend } from './amend.js';
 import { award, nextBid } from './award.js';
 import { reasonField } from './reason_field.js';
 
-/** @typedef {import('../sales/sale_field.js').Lot} Lot */
-/** @typedef {import('../sales/sale_field.js').Model} Model */
+/** @typedef {Omit<Api.NewCorrection, 'kind'>} Entries */
+/** @typedef {{auction?: Api.Auction, outdated?: Entries}} Result */
 
 /**
  * @typedef {object} Shown
  * @property {Lot} lot
- * @property {any} raw the lot as the server sent it
+ * @property {AuctionWithBids} raw the lot as the server sent it
  * @property {string | null} tag its ETag
- * @property {any} earlier the entries that were refused because the lot had changed, or null
+ * @property {Entries | null} earlier the entries that were refused because the lot had changed
  */
 
 /**
  * Resolves with null if the user cancels, and with { outdated: entries } if the lot has changed.
- * @typedef {(shown: Shown, model: Model) => Promise<any>} Ask
+ * @typedef {(shown: Shown, model: Model) => Promise<Result | null>} Ask
  */
 
 /** @type {[string, Ask, (lot: Lot) => boolean][]} */
@@ -81,6 +81,7 @@ export class LotCorrections {
     showStatus(this.#status, '', 'none');
     try {
       const id = this.#id;
+      /** @type {Result | null} */
       let result = null;
       do {
         const { auction: raw, tag } = await readTaggedAuction(id);
@@ -106,7 +107,7 @@ export function resultWords(lot) {
 
 /**
  * @param {Lot} lot
- * @param {any} raw
+ * @param {AuctionWithBids} raw
  * @returns {string[]} what a new result replaces
  */
 function replaced(lot, raw) {
@@ -116,8 +117,9 @@ function replaced(lot, raw) {
 }
 
 /**
- * @param {any} earlier see Shown
- * @param {import('../../parts/form_dialog.js').Question} question
+ * @template {Entries} Given
+ * @param {Entries | null} earlier see Shown
+ * @param {import('../../parts/form_dialog.js').Question<Given, Result>} question
  */
 function askAboutState(earlier, question) {
   const warning = element('p', {
@@ -145,9 +147,9 @@ function askToVoidBid({ lot, raw, tag, earlier }) {
     ...[...latest].map(([name, amount]) => new Option(
       `${shortened(displayName(name), TEXT_SHOWN)}: ${formatMoney(amount, lot.currency)}`, name))));
   const all = check('all', texts.correcting.allBids);
-  if (latest.has(earlier?.bidder)) {
+  if (earlier?.bidder !== undefined && latest.has(earlier.bidder)) {
     bidder.control.value = earlier.bidder;
-    all.control.checked = earlier.all;
+    all.control.checked = earlier.all === true;
   }
   const reason = reasonField(earlier?.reason ?? 'typing_error');
   return askAboutState(earlier, {
@@ -162,7 +164,7 @@ function askToVoidBid({ lot, raw, tag, earlier }) {
 function askToAward({ lot, raw, tag, earlier }, { identity }) {
   const { currency } = lot;
   // After a voided result the last bid is that of the earlier winner.
-  const passedOver = lot.isVoided ? raw.bids.at(-1)?.bidder : lot.highest_bidder;
+  const passedOver = lot.isVoided ? raw.bids.at(-1)?.bidder ?? '' : lot.highest_bidder;
   const proposed = earlier !== null ? { bidder: earlier.bidder, amount: earlier.price }
     : nextBid(raw, isSold(lot) || lot.isVoided ? passedOver : '');
   const bidder = new Field(texts.staff.bidder, textInput('bidder', {
@@ -175,7 +177,7 @@ function askToAward({ lot, raw, tag, earlier }, { identity }) {
   bidder.control.addEventListener('input', showName);
   showName();
   const price = new AmountField(texts.settlement.price, {
-    name: 'price', value: proposed === null ? '' : formatForField(proposed.amount, currency),
+    name: 'price', value: proposed?.amount ? formatForField(proposed.amount, currency) : '',
   });
   const reason = reasonField(earlier?.reason ?? (isOpen(lot) ? 'other' : 'typing_error'));
   const hint = isOpen(lot) ? texts.correcting.awardEnds : texts.correcting.awardProposed;
@@ -190,8 +192,8 @@ function askToAward({ lot, raw, tag, earlier }, { identity }) {
     read: () => {
       const name = identity.readBidder(bidder.value);
       const amount = price.read({ currency });
-      const isName = bidder.showProblem(name === null ? texts.actions.bidderWanted : null);
-      return isName && amount !== undefined
+      bidder.showProblem(name === null ? texts.actions.bidderWanted : null);
+      return name !== null && amount !== undefined
         ? { bidder: name, price: amount, reason: reason.value } : null;
     },
     send: (fields, onRetry) => award(lot.id, fields, onRetry, tag),

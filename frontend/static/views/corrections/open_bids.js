@@ -27,6 +27,7 @@ export async function offerToVoidBids(bidder, name) {
     title: texts.correcting.openBidsTitle(name), action: texts.correcting.voidIt, danger: true,
     content: [texts.correcting.openBids(ids.length, formatWhole(ids.length)), reason.root],
     send: async (_, onRetry) => {
+      /** @type {Api.NewCorrection} */
       const correction = { kind: 'void_bid', reason: reason.value, bidder, all: true };
       for (const id of ids) {
         try {
@@ -50,12 +51,13 @@ async function openLotsOf(bidder) {
   const ids = [];
   const query = new URLSearchParams({ status: 'OPEN', limit: String(LOTS_WITH_BIDS_A_REQUEST) });
   for (;;) {
-    const { auctions = [], next = null } = await read(`api/auctions?${query}`,
-      /** @type {any} */ ({ timeoutMs: REQUEST_TIMEOUT_MS }));
+    /** @type {Api.Auctions} */
+    const { auctions = [], next } = await read(`api/auctions?${query}`,
+      { timeoutMs: REQUEST_TIMEOUT_MS });
     for (const { id, bids = [] } of auctions) {
-      if (bids.some((/** @type {any} */ bid) => bid.bidder === bidder)) ids.push(id);
+      if (bids.some((bid) => bid.bidder === bidder)) ids.push(id);
     }
-    if (next === null) return ids;
+    if (next === undefined) return ids;
     query.set('after', next);
   }
 }

@@ -5,7 +5,7 @@ import { REASON_WORDS } from '../../parts/correction_words.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 
-/** @param {string} first the likeliest reason */
+/** @param {Api.CorrectionReason} first the likeliest reason */
 export function reasonField(first, hint = texts.correcting.isPublic) {
   const field = new Field(texts.operators.reason, select('reason', REASON_WORDS), hint);
   field.control.value = first;

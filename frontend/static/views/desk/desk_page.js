@@ -21,8 +21,6 @@ import { lotsOf, RUNNING, SaleField } from '../sales/sale_field.js';
 import { enter } from './entries.js';
 import { GuestField, guestWords } from './guest_field.js';
 
-/** @typedef {import('../sales/sale_field.js').Lot} Lot */
-
 /** @type {Record<string, string>} */
 const HINTS = {
   bid: texts.desk.bidHint, paper: texts.desk.paperHint, hammer: texts.desk.hammerHint,
@@ -46,7 +44,7 @@ export class DeskPage {
   #form;
   #status;
 
-  /** @param {import('../sales/sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     this.#head = new OperatorsHead('desk', texts.desk.title, model.identity);
@@ -146,7 +144,7 @@ export class DeskPage {
 
   #takeBack() {
     const { undo } = this.#last;
-    this.#status.follow(undo, (/** @type {string} */ words) => this.#note({ words, undo: null }));
+    if (undo !== null) this.#status.follow(undo, (words) => this.#note({ words, undo: null }));
   }
 
   /** @param {import('./entries.js').Entered} entered */
@@ -164,7 +162,7 @@ export class DeskPage {
 
 /**
  * The next key replaces the field's text. Returns the empty status.
- * @param {Field} field
+ * @param {Field<HTMLInputElement>} field
  */
 function goTo({ control }) {
   control.focus();

@@ -13,8 +13,6 @@ import { texts } from '../../texts/staff_texts.js';
 import { award } from '../corrections/award.js';
 import { resultWords } from '../corrections/lot_corrections.js';
 
-/** @typedef {import('../sales/sale_field.js').Lot} Lot */
-
 /**
  * @typedef {object} Entry
  * @property {string} kind bid, paper or hammer
@@ -81,7 +79,7 @@ async function bid({ lot, bidder, amount }, onRetry) {
   try {
     return await enterBid(lot.id, { bidder, amount }, onRetry);
   } catch (error) {
-    const least = lot.rules?.min_next_bid;
+    const least = lot.rules?.min_next_bid ?? 0;
     if (error instanceof RequestError && error.code === 'too_low' && least > amount) {
       error.message = texts.bid.tooLow(texts.bid.atLeast(formatMoney(least, lot.currency)));
     }

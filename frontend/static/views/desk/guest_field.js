@@ -17,6 +17,7 @@ import { texts } from '../../texts/staff_texts.js';
 
 /** @typedef {{number: number, name: string | null, state: string}} Guest */
 
+/** @extends {Field<HTMLInputElement>} */
 export class GuestField extends Field {
   /** @type {Guest[]} */
   #guests = [];

@@ -11,7 +11,7 @@ import { addReserves, readLotsOf } from './server_lots.js';
 const FIELDS = fieldsOfKind('text', 'note', 'amount', 'cell');
 
 /**
- * @param {Record<string, any>[]} lots with the values of their cells
+ * @param {Partial<Record<LotFieldName, unknown>>[]} lots with the values of their cells
  * @param {string} name
  * @param {typeof FIELDS} fields
  */
@@ -23,7 +23,7 @@ function save(lots, name, fields = FIELDS) {
 
 /**
  * "1.250" has two meanings, "1.2500" only one.
- * @param {any} value
+ * @param {unknown} value
  */
 function cellOf(value) {
   if (typeof value !== 'number' || !/\.\d{3}$/.test(String(value))) return value;
@@ -45,7 +45,7 @@ export function saveTemplate(end) {
  * With the secret reserves, and without withdrawn lots. Ends and increments that follow from the
  * sale stay empty.
  * @param {import('../sales/sale_field.js').Sale} sale
- * @param {any} identity
+ * @param {Model['identity']} identity
  */
 export async function saveCatalogue(sale, identity) {
   const lots = (await readLotsOf(sale.id)).filter(({ outcome }) => outcome !== 'CANCELLED');

@@ -30,7 +30,6 @@ const CELL_SHOWN = 40;
 const NOTHING = /^(?:[-–—]+|n\/?a|none|no|keine?r?|nein|ohne)$/i;
 const ZERO = /^\D*0+(?:[.,](?:0*|[-–—]+))?\D*$/;
 const WITH_POINT = /^(\d+)\.0$/;
-const read = /** @type {(text: string, options: object) => any} */ (readAmount);
 
 /** @param {Column} column */
 export function nameOf({ name, index }) {
@@ -44,7 +43,7 @@ export function isNothing(cell) {
 
 /** @param {Cell} cell */
 export function isAmount(cell) {
-  const { amount, choices } = read(String(cell), { zero: true });
+  const { amount, choices } = readAmount(String(cell), { zero: true });
   return amount !== undefined || choices !== undefined;
 }
 
@@ -148,10 +147,10 @@ export class CellReader {
   amount(field, currency, { cell = this.cell(field), zero = false } = {}) {
     const text = String(cell);
     const decimal = typeof cell === 'number' ? '.' : this.#sheet.decimal;
-    const { amount, problem, choices } = read(text, { currency, decimal, zero });
+    const { amount, problem, choices } = readAmount(text, { currency, decimal, zero });
     if (problem !== undefined) this.refuse(field, problem);
     this.#ask(text, problem, choices?.map((/** @type {number} */ choice) => ({
-      words: formatMoney(choice, /** @type {any} */ (currency)),
+      words: formatMoney(choice, currency),
       answer: { decimal: decimalSignOf(text, currency, choice) },
     })));
     return amount;
@@ -175,11 +174,11 @@ export class CellReader {
    * @returns {number | undefined}
    */
   time(field, text, options) {
-    const { at, note, problem, choices } = /** @type {any} */ (readWrittenTime)(
+    const { at, note, problem, choices } = readWrittenTime(
       text, { ...options, order: this.#sheet.order });
     if (problem !== undefined) this.refuse(field, choices ? problem : texts.importing.timeWanted);
     if (note !== undefined) this.notes.push(note);
-    this.#ask(text, problem, choices?.map((/** @type {any} */ choice) => ({
+    this.#ask(text, problem, choices?.map((choice) => ({
       words: formatFullTime(choice.at), answer: { order: choice.order },
     })));
     return at;
@@ -187,7 +186,7 @@ export class CellReader {
 
   /**
    * @param {string} text
-   * @param {string} problem
+   * @param {string | undefined} problem
    * @param {Question['choices'] | undefined} choices
    */
   #ask(text, problem, choices) {

@@ -36,13 +36,15 @@ export class ColumnPanel {
    * @param {string} note
    */
   show(columns, fields, note) {
-    const focused = /** @type {any} */ (document.activeElement)?.name;
+    const focused = document.activeElement?.getAttribute('name');
     const labels = Object.fromEntries(
       Object.entries(fields).map(([key, { label }]) => [key, label]),
     );
+    /** @type {Record<string, string>} */
+    const choices = { '': texts.importing.notUsed, ...labels };
     this.root.hidden = columns.length === 0;
     this.#list.replaceChildren(...columns.map((column) => {
-      const control = select(`column_${column.index}`, { '': texts.importing.notUsed, ...labels });
+      const control = select(`column_${column.index}`, choices);
       control.value = column.field ?? '';
       control.addEventListener('input', (/** @type {Event} */ event) => {
         event.stopPropagation();
@@ -54,6 +56,6 @@ export class ColumnPanel {
     }));
     const unused = columns.filter(({ field }) => field === null).map(nameOf).join(', ');
     this.#unused.textContent = `${unused && texts.importing.unused(unused)} ${note}`.trim();
-    if (focused?.startsWith('column_')) this.#list.querySelector(`[name="${focused}"]`)?.focus();
+    [...this.#list.querySelectorAll('select')].find(({ name }) => name === focused)?.focus();
   }
 }

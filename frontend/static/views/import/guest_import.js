@@ -12,7 +12,7 @@ import { areAmounts, areNumbers } from './lot_columns.js';
 import { People, plainPerson } from './people.js';
 import { patiently } from './server_lots.js';
 
-/** @typedef {import('./people.js').Account} Account */
+/** @typedef {import('../operators/cards_page.js').GuestCard} GuestCard */
 /** @typedef {{name?: string, email?: string, limit?: number | null}} Guest */
 /** @typedef {import('./import_form.js').Row & {account?: Account, fields: Guest}} GuestRow */
 
@@ -61,9 +61,9 @@ export class GuestImport {
   #people = new People([]);
 
   /**
-   * @param {import('../sales/sale_field.js').Model} model
+   * @param {Model} model
    * @param {import('../operators/account_fields.js').LimitField} limit for guests without one
-   * @param {(cards: any[]) => void} onCards
+   * @param {(cards: GuestCard[]) => void} onCards
    */
   constructor(model, limit, onCards) {
     this.#model = model;
@@ -74,7 +74,7 @@ export class GuestImport {
 
   /**
    * A full name has the first name already. The card numbers of another product mean nobody here.
-   * @type {import('./import_form.js').Kind['refine']}
+   * @type {import('./import_form.js').Kind<GuestRow>['refine']}
    */
   refine = (columns, isGuessed) => {
     const [name, first, column] = ['name', 'first_name', 'number'].map((wanted) => (
@@ -92,7 +92,7 @@ export class GuestImport {
     this.#people = new People(await readAccounts());
   }
 
-  /** @type {import('./import_form.js').Kind['plan']} */
+  /** @type {import('./import_form.js').Kind<GuestRow>['plan']} */
   plan = (grid, answers) => {
     const sheet = new SheetReader(grid, answers, ['limit']);
     const usualLimit = this.#limit.read();
@@ -118,9 +118,10 @@ export class GuestImport {
         number: account,
       })) {
         if (key === undefined) continue;
-        if (seen.has(key) && cells.problems.length === 0)
-          cells.refuse(field, texts.importing.sameAs(seen.get(key)));
-        seen.set(key, seen.get(key) ?? cells.line);
+        const first = seen.get(key);
+        if (first !== undefined && cells.problems.length === 0)
+          cells.refuse(field, texts.importing.sameAs(first));
+        seen.set(key, first ?? cells.line);
       }
       return this.#rowOf(cells, account ? guest : { limit: usualLimit, ...guest }, account);
     });
@@ -177,7 +178,7 @@ export class GuestImport {
     /** @type {string[]} */
     const words = [];
     /** @type {(field: keyof Guest, before: string, after: string | undefined) => void} */
-    const change = (field, before, after) => {
+    const change = (field, before, after = '') => {
       Object.assign(fields, { [field]: guest[field] });
       words.push(texts.importing.change(this.fields[field].label, before, after));
     };
@@ -229,19 +230,23 @@ export class GuestImport {
    * @param {import('./import_form.js').Progress} progress
    */
   async apply(rows, { attempt, onRetry }) {
-    /** @type {(method: string, path: string, fields: object) => Promise<any>} */
+    /**
+     * @type {<Answer>(method: 'POST' | 'PATCH' | 'PUT', path: string, fields: object) =>
+     *   Promise<{answer: Answer}>}
+     */
     const send = (method, path, fields) =>
       patiently(() => write(method, `api/accounts${path}`, fields, onRetry));
-    /** @type {any[]} */
+    /** @type {() => Promise<{answer: Api.Cards}>} */
+    const makeCard = () => send('POST', '', { count: 1, limit: 0 });
+    /** @type {GuestCard[]} */
     const cards = [];
     try {
       for (const row of rows) {
         await attempt(row, async () => {
           const { email, ...fields } = row.fields;
-          const card =
-            row.account ?? (await send('POST', '', { count: 1, limit: 0 })).answer.accounts[0];
+          const card = row.account ?? (await makeCard()).answer.accounts[0];
           if (Object.keys(fields).length > 0) await send('PATCH', `/${card.number}`, fields);
-          if (row.account === undefined) cards.push({ ...card, ...fields });
+          if ('link' in card) cards.push({ ...card, ...fields });
           if (email !== undefined) await send('PUT', `/${card.number}/email`, { email });
           return { words: texts.account.saved };
         });

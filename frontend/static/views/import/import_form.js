@@ -43,6 +43,7 @@ import { excessOf, sheetsOfFile, sheetsOfText } from './sheet_files.js';
  */
 
 /**
+ * @template {Row} [Planned=Row]
  * @typedef {object} Kind
  * @property {string} words what to choose
  * @property {import('../../format/sheets/columns.js').Fields} fields
@@ -54,19 +55,19 @@ import { excessOf, sheetsOfFile, sheetsOfText } from './sheet_files.js';
  * @property {(file: File) => string | null} [takeFile]
  * @property {import('../../format/sheets/columns.js').Refine} [refine]
  * @property {() => Promise<void>} load reads what the server has
- * @property {(grid: Grid, answers: import('./cell_reader.js').Answers) => {rows: Row[],
+ * @property {(grid: Grid, answers: import('./cell_reader.js').Answers) => {rows: Planned[],
  *   question: import('./cell_reader.js').Question | null, note?: string, isBlocked?: boolean}} plan
  * @property {(created: number, changed: number) => string} actionWords
  * @property {(count: number) => string} [consentWords]
- * @property {(rows: any[], progress: Progress) => Promise<void>} apply
- * @property {(rows: any[]) => string} resultWords
+ * @property {(rows: Planned[], progress: Progress) => Promise<void>} apply
+ * @property {(rows: Planned[]) => string} resultWords
  */
 
 const SHEET_FILE = /\.(?:csv|tsv|xlsx)$/i;
 
 /**
  * @param {string} words
- * @param {object} properties of the input
+ * @param {Partial<HTMLInputElement>} properties of the input
  * @param {(files: File[]) => void} onFiles
  */
 export function fileButton(words, properties, onFiles) {
@@ -78,12 +79,13 @@ export function fileButton(words, properties, onFiles) {
   });
   input.addEventListener('input', (/** @type {Event} */ event) => event.stopPropagation());
   input.addEventListener('change', () => {
-    onFiles([...input.files]);
+    onFiles([...input.files ?? []]);
     input.value = '';
   });
   return element('label', { className: 'button' }, words, input);
 }
 
+/** @template {Row} Planned */
 export class ImportForm {
   #kind;
   /** @type {Sheet[]} */
@@ -92,7 +94,7 @@ export class ImportForm {
   #chosen = new Map();
   /** @type {import('./cell_reader.js').Answers} */
   #answers = {};
-  /** @type {Row[]} */
+  /** @type {Planned[]} */
   #rows = [];
   /** @type {Map<number | null, Result>} */
   #results = new Map();
@@ -109,7 +111,7 @@ export class ImportForm {
   #button = element('button', { className: 'button button-primary', hidden: true });
   #status;
 
-  /** @param {Kind} kind */
+  /** @param {Kind<Planned>} kind */
   constructor(kind, id = 'import-form') {
     this.#kind = kind;
     this.#table = new RowTable(kind.columns);

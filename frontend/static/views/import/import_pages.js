@@ -11,8 +11,6 @@ import { GuestImport } from './guest_import.js';
 import { ImportForm } from './import_form.js';
 import { ResultImport } from './result_import.js';
 
-/** @typedef {import('../sales/sale_field.js').Model} Model */
-
 export class GuestImportPage {
   title = texts.importing.guests;
   #head;
@@ -22,7 +20,8 @@ export class GuestImportPage {
   constructor(model) {
     this.#head = new OperatorsHead('people', this.title, model.identity);
     const panel = new PrintPanel();
-    /** @type {any[]} of all imports, since their codes are not shown again */
+    // Of all imports, since their codes are not shown again.
+    /** @type {import('../operators/cards_page.js').GuestCard[]} */
     const cards = [];
     const limit = new LimitField('100');
     limit.setHint(texts.importing.limitHint);
@@ -49,7 +48,7 @@ export class ResultImportPage {
   title = texts.importing.results;
   #head;
   #sale;
-  /** @type {ImportForm} */
+  /** @type {ImportForm<import('./result_import.js').ResultRow>} */
   #form;
 
   /** @param {Model} model */

@@ -5,6 +5,8 @@ import { texts } from '../../texts/staff_texts.js';
 import { isAmount, isNothing } from './cell_reader.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Cell} Cell */
+/** @typedef {import('../../format/sheets/columns.js').Column} Column */
+/** @typedef {import('../../format/sheets/columns.js').Doubt} Doubt */
 
 /** An estimate in one cell: "40–60", "40 to 60". */
 export const RANGE = /^(.*\d\D{0,3}?) ?(?:[-–—]|to|bis) ?(\D{0,4}\d.*)$/;
@@ -157,10 +159,10 @@ export const LOT_COLUMNS = {
 /**
  * What only a catalogue needs beyond assignColumns(): each lot has a title and a starting bid, so
  * they take the nearest column; and two columns have a second meaning.
- * @param {import('../../format/sheets/columns.js').Column[]} columns
- * @param {(column: any) => boolean} isGuessed
+ * @param {Column[]} columns
+ * @param {(column: Column) => boolean} isGuessed
  * @param {(cell: Cell) => boolean} isAccount
- * @returns {import('../../format/sheets/columns.js').Doubt[]}
+ * @returns {Doubt[]}
  */
 export function refineLotColumns(columns, isGuessed, isAccount) {
   const guessed = (/** @type {string} */ wanted) => (
@@ -169,7 +171,8 @@ export function refineLotColumns(columns, isGuessed, isAccount) {
     const column = guessed(nearest);
     if (column && !columns.some(({ field }) => field === needed)) column.field = needed;
   }
-  const either = (/** @type {any} */ column, /** @type {string} */ field) => (
+  /** @type {(column: Column | false | undefined, field: string) => Doubt[]} */
+  const either = (column, field) => (
     column ? [{ field, choices: [{ column, field }, { column, field: null }] }] : []);
   const minimum = columns.find((column) => column.field === null && isGuessed(column)
     && /^(?:min(?:imum)?\.?\W*bid|mindestgebot)/i.test(column.name) && column.values.length > 0);

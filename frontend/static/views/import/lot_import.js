@@ -28,6 +28,7 @@ import { PictureFiles } from './picture_files.js';
 import { addReserves, patiently, readLotsOf, stopsImport } from './server_lots.js';
 
 /** @typedef {import('./lot_plan.js').LotRow} LotRow */
+/** @typedef {import('./server_lots.js').ServerLot} ServerLot */
 /** @typedef {import('./import_form.js').Progress} Progress */
 
 const DAYS = 7;
@@ -42,7 +43,7 @@ export class LotImport {
   #model;
   /** @type {import('../sales/sale_field.js').Sale | null} */
   #sale = null;
-  /** @type {Record<string, any>[]} */
+  /** @type {ServerLot[]} */
   #lots = [];
   #people = new People([]);
   #pictures = new PictureFiles();
@@ -61,12 +62,13 @@ export class LotImport {
   );
   #replace = check('replace_pictures', texts.importing.replacePictures);
   #options;
+  /** @type {ImportForm<LotRow>} */
   #form;
 
-  /** @param {import('../sales/sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#options = new RuleOptions(/** @type {any} */ (model));
+    this.#options = new RuleOptions(model);
     this.buttons = [
       fileButton(texts.importing.chooseFolder, { webkitdirectory: true }, (files) => (
         this.#form.take(files, { isFolder: true }))),
@@ -89,7 +91,7 @@ export class LotImport {
   /** @param {import('../sales/sale_field.js').Sale | null} sale it stays during an import */
   set sale(sale) {
     if (this.#form.busy) return;
-    const summaryOf = (/** @type {any} */ one) =>
+    const summaryOf = (/** @type {Api.Sale | null} */ one) =>
       JSON.stringify([one?.id, one?.currency, one?.defaults]);
     const isOther = summaryOf(sale) !== summaryOf(this.#sale);
     this.#sale = sale;
@@ -110,7 +112,7 @@ export class LotImport {
     return fields;
   }
 
-  /** @type {import('./import_form.js').Kind['refine']} */
+  /** @type {import('./import_form.js').Kind<LotRow>['refine']} */
   refine = (columns, isGuessed) => (
     refineLotColumns(columns, isGuessed, (cell) => this.#people.find(cell).length === 1));
 
@@ -142,7 +144,7 @@ export class LotImport {
       || (identity.isOpenMode && !lot.seller));
   }
 
-  /** @type {import('./import_form.js').Kind['plan']} */
+  /** @type {import('./import_form.js').Kind<LotRow>['plan']} */
   plan = (grid, answers) => {
     const { identity, clock } = this.#model;
     const sale = this.#sale;
@@ -217,13 +219,15 @@ export class LotImport {
    * @param {LotRow} row
    * @param {() => void} onRetry
    */
-  async #change({ lot = {}, fields, needsConsent }, onRetry) {
+  async #change({ lot, fields, needsConsent }, onRetry) {
+    const { id } = /** @type {ServerLot} */ (lot);
     const changes = await this.#withHashes(fields);
-    await patiently(() => (needsConsent
-      ? correct(lot.id, { kind: 'amend', reason: 'typing_error', ...changes }, onRetry)
-      : editLot(lot.id, changes, onRetry)));
-    if (changes.reserve) this.#reserves.set(lot.id, changes.reserve);
-    return linkTo(lot.id);
+    const amendment = /** @type {Api.NewCorrection} */ (
+      { kind: 'amend', reason: 'typing_error', ...changes });
+    await patiently(() => (
+      needsConsent ? correct(id, amendment, onRetry) : editLot(id, changes, onRetry)));
+    if (changes.reserve) this.#reserves.set(id, changes.reserve);
+    return linkTo(id);
   }
 
   /**
@@ -232,13 +236,13 @@ export class LotImport {
    * @param {Progress} progress
    */
   async #create(rows, progress) {
-    /** @type {[LotRow, Record<string, any>][]} */
+    /** @type {[LotRow, Api.NewAuction][]} */
     let batch = [];
     let bytes = 0;
     const ids = [];
     for (const [i, row] of rows.entries()) {
       try {
-        const fields = await this.#withHashes(row.fields);
+        const fields = /** @type {Api.NewAuction} */ (await this.#withHashes(row.fields));
         batch.push([row, fields]);
         bytes += 3 * JSON.stringify(fields).length;
       } catch (error) {
@@ -260,7 +264,7 @@ export class LotImport {
 
   /**
    * Returns the ids of the new lots.
-   * @param {[LotRow, Record<string, any>][]} batch
+   * @param {[LotRow, Api.NewAuction][]} batch
    * @param {Progress} progress
    */
   async #send(batch, progress) {
@@ -285,24 +289,27 @@ export class LotImport {
     return ids;
   }
 
-  /** @param {Record<string, any>} fields */
-  async #withHashes(fields) {
-    if (fields.images === undefined) return fields;
+  /** @param {LotRow['fields']} fields */
+  async #withHashes({ images: pictures, ...fields }) {
+    if (pictures === undefined) return fields;
     const images = [];
-    for (const picture of fields.images) {
-      if (picture instanceof Blob && !this.#uploaded.has(picture)) {
-        const { large, small } = await shrinkImage(picture);
-        const hashes = await Promise.all(
-          [large, small].map((blob) => patiently(() => uploadImage(blob, () => {}))),
-        );
-        this.#uploaded.set(picture, { large: hashes[0], small: hashes[1] });
-      }
-      images.push(this.#uploaded.get(picture) ?? picture);
+    for (const picture of pictures) {
+      images.push(picture instanceof Blob
+        ? this.#uploaded.get(picture) ?? await this.#upload(picture) : picture);
     }
     return { ...fields, images };
   }
 
-  /** @param {Record<string, any>} lot */
+  /** @param {Blob} picture */
+  async #upload(picture) {
+    const shrunk = await shrinkImage(picture);
+    const [large, small] = await Promise.all(
+      [shrunk.large, shrunk.small].map((blob) => patiently(() => uploadImage(blob, () => {}))));
+    this.#uploaded.set(picture, { large, small });
+    return { large, small };
+  }
+
+  /** @param {ServerLot} lot */
   #isOwn(lot) { return this.#model.identity.sells(readAuction(lot, undefined)); }
 
   #showEnd() {

@@ -14,24 +14,26 @@ import { plainPerson } from './people.js';
 import { addTo } from './picture_files.js';
 
 /** @typedef {import('./lot_rows.js').ReadLot} ReadLot */
-/** @typedef {Record<string, any>} Lot of the server; a secret `reserve` is undefined */
+/** @typedef {import('./lot_rows.js').Draft} Draft */
+/** @typedef {import('./server_lots.js').ServerLot} ServerLot */
+/** @typedef {Draft & Partial<Omit<ServerLot, keyof Draft>>} Merged a lot, a line, or both */
 
 /**
  * @typedef {object} Target
- * @property {Lot[]} lots that a line can mean, also withdrawn ones
+ * @property {ServerLot[]} lots that a line can mean, also withdrawn ones
  * @property {import('../sales/sale_field.js').Sale | null} sale
- * @property {Record<string, any>} rules of the form, for new lots
+ * @property {Draft} rules of the form, for new lots
  * @property {number | null} end of the form
  * @property {number} now
  * @property {number} room for new lots
  * @property {boolean} replacesPictures
  * @property {boolean} mayCorrect
- * @property {(lot: Lot) => boolean} isOwn
+ * @property {(lot: ServerLot) => boolean} isOwn
  * @property {import('./people.js').People} people
  */
 
 /**
- * @typedef {import('./import_form.js').Row & {lot?: Lot, fields: Record<string, any>}} LotRow
+ * @typedef {import('./import_form.js').Row & {lot?: ServerLot, fields: Draft}} LotRow
  *   fields: of the create, or those that change
  */
 
@@ -79,7 +81,12 @@ export function planLots(lines, target) {
   ];
 }
 
-/** @param {Lot} lot */
+/** @param {Draft} fields */
+function namesOf(fields) {
+  return /** @type {(keyof Draft)[]} */ (Object.keys(fields));
+}
+
+/** @param {ServerLot} lot */
 function isWithdrawn(lot) {
   return lot.outcome === 'CANCELLED' || lot.status_reason === 'Cancelled';
 }
@@ -91,12 +98,12 @@ function isWithdrawn(lot) {
  * @param {Target} target
  */
 function matchLots(lines, { lots, sale }) {
-  /** @type {Map<ReadLot, Lot>} */
+  /** @type {Map<ReadLot, ServerLot>} */
   const matches = new Map();
   const free = new Set(lots.filter((lot) => !isWithdrawn(lot)));
-  /** @type {(some: ReadLot[], keyOf: (one: Record<string, any>) => string) => void} */
+  /** @type {(some: ReadLot[], keyOf: (one: Merged) => string) => void} */
   const match = (some, keyOf) => {
-    /** @type {Map<string, Lot[]>} */
+    /** @type {Map<string, ServerLot[]>} */
     const byKey = new Map();
     for (const lot of [...free].reverse()) addTo(byKey, keyOf(lot), lot);
     byKey.delete('');
@@ -108,27 +115,30 @@ function matchLots(lines, { lots, sale }) {
     }
   };
   if (sale !== null) match(lines, ({ lot_number: number }) => numberKey(number ?? ''));
+  const comparedOf = (/** @type {ReadLot} */ { fields }) => (
+    namesOf(fields).filter((name) => name !== 'lot_number'));
   /** @type {Map<string, ReadLot[]>} by the names of their fields */
   const alike = new Map();
   for (const line of lines.filter(({ cells }) => cells.problems.length === 0)) {
-    addTo(alike, Object.keys(line.fields).filter((name) => name !== 'lot_number').join(), line);
+    addTo(alike, comparedOf(line).join(), line);
   }
-  for (const [names, some] of [...alike].sort(([a], [b]) => b.length - a.length)) {
-    match(some, (one) => JSON.stringify(names.split(',').map((name) => comparable(name, one))));
+  for (const [, some] of [...alike].sort(([a], [b]) => b.length - a.length)) {
+    const names = comparedOf(some[0]);
+    match(some, (one) => JSON.stringify(names.map((name) => comparable(name, one))));
   }
-  match(lines, ({ name, starting_bid: start }) => `${start} ${plainPerson(name)}`);
-  match(lines, ({ name }) => plainPerson(name));
+  match(lines, ({ name = '', starting_bid: start }) => `${start} ${plainPerson(name)}`);
+  match(lines, ({ name = '' }) => plainPerson(name));
   return matches;
 }
 
 /**
  * The value of a field as exactly as a file can have it.
- * @param {string} name
- * @param {Lot} one or the fields of a line
+ * @param {keyof Draft} name
+ * @param {Merged} one
  */
 function comparable(name, one) {
-  if (name === 'closes_at') return Math.ceil((one.closing_time ?? one.closes_at) / 60);
-  if (name === 'lot_number') return numberKey(one.lot_number);
+  if (name === 'closes_at') return Math.ceil((one.closing_time ?? one.closes_at ?? 0) / 60);
+  if (name === 'lot_number') return numberKey(one.lot_number ?? '');
   const value = one[name] ?? null;
   return typeof value === 'string' ? value.replace(/\r\n?/g, '\n').trim() || null : value;
 }
@@ -142,7 +152,7 @@ class Numbers {
 
   /**
    * @param {ReadLot[]} lines
-   * @param {Lot[]} lots
+   * @param {ServerLot[]} lots
    */
   constructor(lines, lots) {
     this.#withdrawn = new Set(
@@ -176,10 +186,10 @@ class Numbers {
  * @param {Target} target
  */
 function newFields({ fields, images }, { rules, end, sale }) {
-  /** @type {Record<string, any>} */
+  /** @type {Draft} */
   const all = { description: '', ...rules };
   if (end !== null) all.closes_at = end;
-  for (const [name, value] of Object.entries(fields)) all[name] = value ?? all[name];
+  for (const name of namesOf(fields)) Object.assign(all, { [name]: fields[name] ?? all[name] });
   if (sale === null) delete all.lot_number;
   if (images.pictures.length > 0) all.images = images.pictures;
   return all;
@@ -187,35 +197,39 @@ function newFields({ fields, images }, { rules, end, sale }) {
 
 /**
  * @param {ReadLot} line
- * @param {Lot} lot
+ * @param {ServerLot} lot
  * @param {Target} target
  * @returns {LotRow}
  */
 function changedRow(line, lot, target) {
   const { cells, images } = line;
-  /** @type {Record<string, any>} */
+  /** @type {Draft} */
   const changes = {};
-  for (const [name, value] of Object.entries(line.fields)) {
+  for (const name of namesOf(line.fields)) {
+    const value = line.fields[name];
     const counts = name !== 'lot_number' || target.sale !== null;
     if (!counts || value === undefined) continue;
     const isSecret = name === 'reserve' && lot.reserve === undefined;
-    if (isSecret || comparable(name, line.fields) !== comparable(name, lot)) changes[name] = value;
+    if (isSecret || comparable(name, line.fields) !== comparable(name, lot)) {
+      Object.assign(changes, { [name]: value });
+    }
   }
   const present = lot.images ?? [];
-  const isOther = (/** @type {any} */ picture, /** @type {number} */ i) => (
+  /** @type {(picture: import('./picture_files.js').Picture, i: number) => boolean} */
+  const isOther = (picture, i) => (
     picture instanceof Blob ? target.replacesPictures : picture.large !== present[i].large);
   if (images.count > 0 && (images.count !== present.length || images.pictures.some(isOther))) {
     changes.images = images.pictures;
     cells.problems.push(...images.problems);
   }
-  const names = Object.keys(changes);
+  const names = namesOf(changes);
   const auction = readAuction(lot, undefined);
   const needsConsent = names.length > 0 && !isEditable(auction);
   const amendable = fieldsWhere(({ amend }) => amend === 'always' || (amend && isOpen(auction)));
   for (const name of needsConsent ? names : []) {
     if (!amendable.includes(name) || !target.mayCorrect) {
       cells.refuse(name, texts.importing.isFinal);
-    } else if (name === 'reserve' && changes.reserve > (lot.reserve ?? 0)) {
+    } else if (name === 'reserve' && (changes.reserve ?? 0) > (lot.reserve ?? 0)) {
       cells.refuse(name, texts.correcting.reserveRises);
     }
   }
@@ -238,42 +252,45 @@ function changedRow(line, lot, target) {
 }
 
 /**
- * @param {string} name
- * @param {Lot} lot
+ * @param {keyof Draft} name
+ * @param {Merged} lot
  * @param {Target} target
  */
 function valueWords(name, lot, { people }) {
   const value = name === 'closes_at' ? lot.closes_at ?? (lot.closing_time || null) : lot[name];
   if (name === 'reserve' && value === undefined) return texts.importing.secret;
-  if (name === 'images') return formatWhole(value?.length ?? 0);
+  if (name === 'images') return formatWhole(lot.images?.length ?? 0);
   if ((value ?? '') === '') return '–';
-  if (name === 'closes_at') return formatFullTime(value);
-  if (name === 'seller') return people.nameOf(value);
-  if (name === 'hammer_tax_percent') return `${formatWhole(value)} %`;
+  if (name === 'closes_at') return formatFullTime(Number(value));
+  if (name === 'seller') return people.nameOf(String(value));
+  if (name === 'hammer_tax_percent') return `${formatWhole(Number(value))} %`;
   if (typeof value === 'number') return formatMoney(value, lot.currency ?? null);
   if (name === 'increments') return texts.selling.stepsUsual;
-  return texts.importing.quoted(shortened(value, OLD_AND_NEW_SHOWN));
+  return texts.importing.quoted(shortened(String(value), OLD_AND_NEW_SHOWN));
 }
 
 /**
  * The server's rules for a lot (auction_rules.cpp).
  * @param {ReadLot} line
- * @param {Lot} lot as it would be
- * @param {Record<string, any>} given the fields of the request
+ * @param {Merged} lot as it would be
+ * @param {Draft} given the fields of the request
  * @param {Target} target
  */
 function checkRules({ cells }, lot, given, { now, sale }) {
-  const { starting_bid: start, reserve, buy_now_price: buyNow, format = 'english' } = lot;
+  // No comparison holds for a starting bid that could not be read.
+  const { starting_bid: start = NaN, reserve, buy_now_price: buyNow, format = 'english' } = lot;
+  /** @type {(keyof Draft)[]} */
   const excluded = format === 'english' ? [] : ['increments', 'buy_now_price'];
-  for (const name of format === 'dutch' ? [...excluded, 'reserve'] : excluded) {
+  if (format === 'dutch') excluded.push('reserve');
+  for (const name of excluded) {
     if (given[name] && given[name] !== 'none') cells.refuse(name, texts.importing.notInFormat);
   }
   if (reserve && reserve <= start) cells.refuse('starting_bid', texts.importing.aboveReserve);
-  if (buyNow && (buyNow <= start || buyNow < reserve)) {
+  if (buyNow && (buyNow <= start || buyNow < (reserve ?? 0))) {
     cells.refuse('buy_now_price', texts.importing.buyNowTooLow);
   }
-  if (lot.dutch?.floor >= start) cells.refuse('starting_bid', texts.importing.belowFloor);
-  if (lot.estimate_high && lot.estimate_low > lot.estimate_high) {
+  if ((lot.dutch?.floor ?? 0) >= start) cells.refuse('starting_bid', texts.importing.belowFloor);
+  if (lot.estimate_high && (lot.estimate_low ?? 0) > lot.estimate_high) {
     cells.refuse('estimate_high', texts.selling.estimateReversed);
   }
   const end = given.closes_at ?? (lot.id === undefined ? sale?.closes_at : null);
@@ -293,10 +310,10 @@ function checkRules({ cells }, lot, given, { now, sale }) {
 /**
  * @param {ReadLot} line
  * @param {LotRow['state']} state unless the line has a problem
- * @param {Record<string, any>} fields
+ * @param {Draft} fields
  * @param {string[] | (() => string[])} words
  * @param {Target} target
- * @param {Lot} [lot]
+ * @param {ServerLot} [lot]
  * @returns {LotRow}
  */
 function rowOf({ cells, fields: written, images }, state, fields, words, { sale, people }, lot) {
@@ -321,7 +338,7 @@ function rowOf({ cells, fields: written, images }, state, fields, words, { sale,
 }
 
 /**
- * @param {Lot} lot
+ * @param {Merged} lot
  * @param {number} pictures
  */
 function cellsOf(lot, pictures) {

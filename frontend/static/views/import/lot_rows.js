@@ -19,9 +19,15 @@ import { RANGE } from './lot_columns.js';
  */
 
 /**
+ * The fields of a create or an edit, with pictures that may still be files.
+ * @typedef {Omit<Partial<Api.NewAuction>, keyof Api.AuctionChange>
+ *   & Omit<Api.AuctionChange, 'images'> & {images?: import('./picture_files.js').Picture[]}} Draft
+ */
+
+/**
  * @typedef {object} ReadLot
  * @property {CellReader} cells with the problems
- * @property {Record<string, any>} fields those that the file has. null: the lot has none;
+ * @property {With<Draft, 'name'>} fields those that the file has. null: the lot has none;
  *   undefined: the cell has a problem
  * @property {ReturnType<import('./picture_files.js').PictureFinder['find']>} images
  * @property {boolean} isTotal
@@ -103,7 +109,7 @@ function currencyOf(sheet, cells) {
  */
 function readCurrency(cells, named, given) {
   if (named === null || named === given) return given;
-  const sign = /** @type {any} */ (readAmount)(`${named} 1`, { currency: given ?? 'USD' });
+  const sign = readAmount(`${named} 1`, { currency: given ?? 'USD' });
   if (sign.problem === undefined) return given;
   // The usual increments have cents.
   if (given === null && named.length === 3 && decimalsOf(named) >= 2) return named;
@@ -119,7 +125,7 @@ function readCurrency(cells, named, given) {
  * @param {Reading} reading
  */
 function readTexts(sheet, cells, { people, numbers }) {
-  /** @type {Record<string, any>} */
+  /** @type {ReadLot['fields']} */
   const fields = { name: cells.text('name', LOT_FIELDS.name.bytes) };
   if (fields.name === '') cells.refuse('name', texts.selling.nameWanted);
   for (const field of OPTIONAL_TEXTS) {
@@ -149,11 +155,11 @@ function readTexts(sheet, cells, { people, numbers }) {
  * @param {string | null} currency
  */
 function readAmounts(sheet, cells, currency) {
-  /** @type {Record<string, number | null | undefined>} */
+  /** @type {Pick<Draft, LotFieldName<'amount'>>} */
   const fields = { starting_bid: cells.amount('starting_bid', currency) };
   const [, low, high] = RANGE.exec(cells.text('estimate_low')) ?? [];
-  for (const field of AMOUNTS.slice(1)) {
-    if (!sheet.has(field)) continue;
+  for (const field of AMOUNTS) {
+    if (field === 'starting_bid' || !sheet.has(field)) continue;
     fields[field] = cells.optionalAmount(
       field,
       currency,

@@ -4,11 +4,6 @@ import { searchable } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { addTo } from './picture_files.js';
 
-/**
- * @typedef {{number: number, name: string | null, email: string | null, limit: number | null,
- *   role: string, state: string}} Account
- */
-
 /** @param {string | number} name */
 export function plainPerson(name) {
   return searchable(String(name)).replace(/\s+/g, ' ').trim();

@@ -44,7 +44,7 @@ export class ResultImport {
   #people = new People([]);
 
   /**
-   * @param {import('../sales/sale_field.js').Model} model
+   * @param {Model} model
    * @param {() => string | null} saleOf returns the id of the chosen sale
    */
   constructor(model, saleOf) {
@@ -59,7 +59,7 @@ export class ResultImport {
     this.#people = new People(await readAccounts(), this.#model.identity.isOpenMode);
   }
 
-  /** @type {import('./import_form.js').Kind['plan']} */
+  /** @type {import('./import_form.js').Kind<ResultRow>['plan']} */
   plan = (grid, answers) => {
     const sheet = new SheetReader(grid, answers, ['price']);
     /** @type {Map<string, number>} */
@@ -68,8 +68,9 @@ export class ResultImport {
       const cells = new CellReader(sheet, line);
       const lot = this.#findLot(cells.text('lot_number'));
       const number = lot?.order ?? numberKey(cells.text('lot_number'));
-      if (seen.has(number)) cells.refuse('lot_number', texts.importing.sameAs(seen.get(number)));
-      seen.set(number, seen.get(number) ?? cells.line);
+      const first = seen.get(number);
+      if (first !== undefined) cells.refuse('lot_number', texts.importing.sameAs(first));
+      seen.set(number, first ?? cells.line);
       return this.#rowOf(cells, lot);
     });
     return {
@@ -81,12 +82,12 @@ export class ResultImport {
 
   /**
    * @param {CellReader} cells
-   * @param {any} lot undefined if the sale has none with this number
+   * @param {Lot | undefined} lot undefined if the sale has none with this number
    * @returns {ResultRow}
    */
   #rowOf(cells, lot) {
     const title = lot === undefined ? cells.text('lot_number') : `${lot.lot_number}. ${lot.name}`;
-    const row = { line: cells.line, id: lot?.id, cells: () => [title, '', ''] };
+    const row = { line: cells.line, id: lot?.id ?? '', cells: () => [title, '', ''] };
     if (isNothing(cells.cell('bidder')) && isNothing(cells.cell('price'))) {
       return { ...row, state: 'skipped', words: () => [] };
     }
@@ -99,13 +100,13 @@ export class ResultImport {
     else if (lot.cancelled) cells.refuse('lot_number', texts.importing.withdrawn);
     else if (isScheduled(lot)) cells.refuse('lot_number', texts.desk.notOpen);
     else if (isOpen(lot) && isSealed(lot)) cells.refuse('lot_number', texts.correcting.sealed);
-    else if (bidder === lot.rules.seller) cells.refuse('bidder', texts.correcting.sellerBids);
+    else if (bidder === lot.rules?.seller) cells.refuse('bidder', texts.correcting.sellerBids);
     const [account] = bidder?.startsWith('#') ? this.#people.find(bidder) : [];
     if (account?.state === 'suspended') cells.refuse('bidder', texts.desk.suspended);
-    if (cells.problems.length > 0 || price === undefined) {
+    if (cells.problems.length > 0 || lot === undefined || price === undefined) {
       return { ...row, state: 'wrong', words: () => cells.problems };
     }
-    const present = lot.rules.price ?? lot.current_bid;
+    const present = lot.rules?.price ?? lot.current_bid;
     if (
       isSold(lot) &&
       lot.highest_bidder.toLowerCase() === bidder?.toLowerCase() &&
@@ -117,10 +118,10 @@ export class ResultImport {
       isSold(lot)
         && texts.importing.replaces(this.#people.nameOf(lot.highest_bidder), money(present)),
       price < lot.current_bid && texts.correcting.belowPrice,
-      lot.rules.reserve_met === false && texts.correcting.reserveNotMet,
+      lot.rules?.reserve_met === false && texts.correcting.reserveNotMet,
       price > (account?.limit ?? Infinity) && texts.correcting.overLimit,
       price >= FAR_ABOVE * lot.current_bid && texts.desk.farAbove(money(lot.current_bid)),
-    ].filter(Boolean);
+    ].filter((doubt) => doubt !== false);
     return {
       ...row, bidder, price, state: isSold(lot) ? 'changed' : 'new', words: () => doubts,
       needsConsent: doubts.length > 0,

@@ -77,7 +77,7 @@ export class RowTable {
       const count = button(`${STATES[state]}: ${formatWhole(length)}`, () => {
         this.#filter = state === this.#filter ? '' : state;
         this.#draw();
-        this.#counts.querySelector(`[name="${state}"]`).focus();
+        [...this.#counts.querySelectorAll('button')].find(({ name }) => name === state)?.focus();
       });
       count.name = state;
       count.ariaPressed = String(state === chosen?.state);
@@ -87,7 +87,7 @@ export class RowTable {
       { name: texts.importing.line },
       ...this.#columns,
       { name: texts.importing.result },
-    ].map((/** @type {any} */ { name, isNumber }) =>
+    ].map(({ name, isNumber }) =>
       element('th', { scope: 'col', textContent: name, className: isNumber ? 'number' : '' }),
     );
     this.#table.replaceChildren(element('table', { className: 'table' },

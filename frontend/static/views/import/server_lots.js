@@ -10,17 +10,20 @@ import {
   SLOW_DOWN_TIMES,
 } from '../../limits.js';
 
+/** @typedef {Api.Auction & {reserve?: number | null}} ServerLot see addReserves() */
+
 const TOO_OFTEN = 429;
 
 /**
  * The lots of a sale in catalogue order, or the open ones without a sale.
- * @param {any} saleId
- * @returns {Promise<Record<string, any>[]>}
+ * @param {string | null} saleId
+ * @returns {Promise<ServerLot[]>}
  */
 export async function readLotsOf(saleId) {
   const lots = [];
-  const filter = /** @type {any} */ (saleId === null ? { status: 'OPEN' } : { saleId });
-  /** @type {any} */
+  /** @type {import('../../connection/reads.js').LotFilter} */
+  const filter = saleId === null ? { status: 'OPEN' } : { saleId };
+  /** @type {string | null} */
   let after = null;
   do {
     const page = await patiently(() =>
@@ -34,7 +37,7 @@ export async function readLotsOf(saleId) {
 
 /**
  * Gives each lot its `reserve`: null if it has none, undefined if the user may not read it.
- * @param {Record<string, any>[]} lots
+ * @param {ServerLot[]} lots
  * @param {string | null} saleId
  * @param {{account: unknown, isOperator: boolean}} identity
  */
@@ -42,9 +45,12 @@ export async function addReserves(lots, saleId, { account, isOperator }) {
   const secret = lots.filter((lot) => lot.reserve_met !== undefined);
   for (const lot of lots) lot.reserve = lot.reserve_met === undefined ? null : undefined;
   if (secret.length === 0 || account === null) return;
-  const { reserves } = await read(`api/reserves${saleId === null ? '' : `?sale_id=${saleId}`}`,
-    /** @type {any} */ ({ timeoutMs: REQUEST_TIMEOUT_MS })).catch((error) => {
-    if (error.status === 403) return { reserves: {} };
+  /** @type {Promise<Api.Reserves>} */
+  const reading = read(`api/reserves${saleId === null ? '' : `?sale_id=${saleId}`}`,
+    { timeoutMs: REQUEST_TIMEOUT_MS });
+  /** @type {Api.Reserves} */
+  const { reserves } = await reading.catch((error) => {
+    if (error instanceof RequestError && error.status === 403) return { reserves: {} };
     throw error;
   });
   for (const lot of secret) {

@@ -28,6 +28,7 @@ export async function sheetsOfFile(file, fields) {
   const beginning = String.fromCharCode(...bytes.subarray(0, 4));
   if (['\xd0\xcf\x11\xe0', '%PDF'].includes(beginning)) return texts.importing.otherFormat;
   if (beginning !== 'PK\x03\x04') return sheetsOfText(textOfFile(bytes), fields);
+  /** @type {typeof import('../../format/sheets/workbook.js') | null} */
   const module = await importModule('format/sheets/workbook.js');
   if (module === null) return texts.errors.unreachable;
   const sheets = await module.readWorkbook(bytes);

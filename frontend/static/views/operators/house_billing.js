@@ -25,10 +25,10 @@ export class HouseBilling {
     this.#fields.payment_link.root,
   ];
 
-  /** @param {Record<string, any>} profile */
+  /** @param {Record<string, string | null>} profile */
   show(profile) {
     for (const [name, field] of Object.entries(this.#fields)) {
-      field.control.value = profile[name];
+      field.control.value = profile[name] ?? '';
       field.clear();
     }
   }

@@ -49,7 +49,7 @@ export class HouseChoices {
  * @param {string} label
  * @param {string} hint
  * @param {Record<string, string>} options their words, by value
- * @returns {Field}
+ * @returns {Field<HTMLSelectElement>}
  */
 function choice(name, label, hint, options) {
   return new Field(label, element('select', { name },

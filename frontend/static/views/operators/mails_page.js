@@ -178,6 +178,7 @@ export class MailsPage {
  * @param {() => void} onRetry
  */
 async function sendTest(email, onRetry) {
+  /** @type {{answer: Api.MailTest}} */
   const { answer } = await write('POST', 'api/mails/test', { email, language }, onRetry);
   if (answer.delivered) return;
   throw new RequestError(texts.mails.testFailed(shortened(answer.result, TEXT_SHOWN)), 200);

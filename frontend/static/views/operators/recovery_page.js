@@ -18,7 +18,7 @@ export class RecoveryPage {
   #form = new PrintForm([], texts.operators.makeRecovery, () => this.#make());
   #result = new PrintPanel();
 
-  /** @param {import('../sales/sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     this.#head = new OperatorsHead('recovery', this.title, model.identity);
@@ -46,15 +46,16 @@ export class RecoveryPage {
 
   #make() {
     this.#form.status.follow(
-      (/** @type {() => void} */ onRetry) => write('POST', 'api/me/recovery_link', {}, onRetry),
-      (/** @type {any} */ { answer }) => {
+      /** @returns {Promise<{answer: Api.Link}>} */
+      (onRetry) => write('POST', 'api/me/recovery_link', {}, onRetry),
+      ({ answer }) => {
         this.#used.hidden = true;
         this.#result.show(this.#sheet(answer), answer.link);
         return texts.operators.recoveryReady;
       });
   }
 
-  /** @param {{link: string, qr: string[], expires_at: number}} made */
+  /** @param {Api.Link} made */
   #sheet({ link, qr, expires_at: expires }) {
     // The last day on which the code works until midnight.
     const lastDay = new Date(daysAfter(expires, -1) * 1_000)

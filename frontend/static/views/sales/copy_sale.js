@@ -18,12 +18,13 @@ import { RULES_OFF } from '../selling/rule_options.js';
 import { noteRehearsal } from './next_steps.js';
 
 /** @typedef {import('./sale_field.js').Sale} Sale */
-/** @typedef {{name: string, which: string, end: string, rehearsal: boolean}} Entries */
+/** @typedef {{name: string, which: 'all' | 'unsold', end: string, rehearsal: boolean}} Entries */
+/** @typedef {{source: string, entries: Entries, key: string, since: number}} Unfinished */
 
 const UNFINISHED = 'gavel.copy';
-const OF_SALE = [
+const OF_SALE = /** @type {const} */ ([
   'currency', 'time_zone', 'interval_seconds', 'listed', 'defaults', 'terms', 'fees',
-];
+]);
 const OF_LOT = fieldsWhere(({ ofSale }) => !ofSale);
 const KEY_WITH_OTHER_CONTENT = 422; // the lot was copied, and its original has changed since
 const TOO_OFTEN = 429;
@@ -31,12 +32,12 @@ const TOO_OFTEN = 429;
 /**
  * Resolves with { sale, refused }, or with null if the user cancels. refused: a sentence for each
  * lot that is not in the copy.
- * @param {import('./sale_field.js').Model} model
+ * @param {Model} model
  * @param {Sale} source
  * @param {boolean} isRehearsal
  */
 export function askToCopy({ clock }, source, isRehearsal) {
-  const stored = loadJson(UNFINISHED);
+  const stored = /** @type {Unfinished | null} */ (loadJson(UNFINISHED));
   let unfinished = stored?.source === source.id && clock.now() - stored.since < KEYS_VALID_SECONDS
     ? stored : null;
   /** @type {Entries} */
@@ -65,7 +66,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
       } };
     },
     send: async ({ entries, closes }, onRetry, status) => {
-      if (JSON.stringify(entries) !== JSON.stringify(unfinished?.entries)) {
+      if (unfinished === null || JSON.stringify(entries) !== JSON.stringify(unfinished.entries)) {
         const key = `copy-${toHex(crypto.getRandomValues(new Uint8Array(16)))}`;
         unfinished = { source: source.id, entries, key, since: clock.now() };
         saveText(UNFINISHED, JSON.stringify(unfinished));
@@ -87,7 +88,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
             && error.status !== TOO_OFTEN;
           if (!isOfLot) throw error;
           if (error.status !== KEY_WITH_OTHER_CONTENT) {
-            refused.push(`${texts.lot.number(lot.lot_number)}: ${error.message}`);
+            refused.push(`${texts.lot.number(lot.lot_number ?? '')}: ${error.message}`);
           }
         }
       }
@@ -100,7 +101,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
 
 /**
  * The server's auctions in the order of the catalogue, without withdrawn ones.
- * @param {any} saleId
+ * @param {string} saleId
  * @param {string} which
  */
 async function lotsToCopy(saleId, which) {
@@ -120,16 +121,18 @@ async function lotsToCopy(saleId, which) {
 
 /**
  * A copy of all lots keeps their numbers, since they may be printed. Unsold lots begin with 1.
- * @param {Record<string, any>} lot
+ * @param {Api.Auction} lot
  * @param {Sale} sale
  * @param {string} which
  */
 async function fieldsOf(lot, sale, which) {
+  /** @type {Api.NewAuction} */
+  const original = { ...lot, reserve: await readReserve(lot.id) ?? undefined };
   const fields = {
     ...Object.fromEntries(Object.entries(RULES_OFF).filter(([rule]) => rule in sale.defaults)),
-    ...membersOf({ ...lot, reserve: await readReserve(lot.id) }, OF_LOT),
+    ...membersOf(original, OF_LOT),
   };
-  if (fields.soft_close) fields.soft_close = { ...fields.soft_close, hard_end: null };
+  if (fields.soft_close) fields.soft_close = { ...fields.soft_close, hard_end: undefined };
   if (fields.buy_now_price === undefined) delete fields.buy_now_policy;
   if (which === 'all') fields.lot_number = lot.lot_number;
   return { ...fields, sale_id: sale.id };
@@ -137,10 +140,14 @@ async function fieldsOf(lot, sale, which) {
 
 /**
  * Those that have a value.
- * @param {Record<string, any>} object
- * @param {string[]} names
+ * @template Source
+ * @template {keyof Source} Name
+ * @param {Source} object
+ * @param {readonly Name[]} names
  */
 function membersOf(object, names) {
-  return Object.fromEntries(names.filter((name) => (object[name] ?? '') !== '')
-    .map((name) => [name, object[name]]));
+  const members = names.filter((name) => (object[name] ?? '') !== '')
+    .map((name) => [name, object[name]]);
+  return /** @type {{[Key in keyof Pick<Source, Name>]: Exclude<Source[Key], null>}} */ (
+    Object.fromEntries(members));
 }

@@ -28,7 +28,7 @@ export class FeeFields {
   /** @param {import('./sale_field.js').Sale | null} sale */
   show(sale) {
     const fees = sale?.fees ?? {};
-    const currency = /** @type {any} */ (sale?.currency ?? null);
+    const currency = sale?.currency ?? null;
     this.#premium.show(fees.premium ?? [], currency);
     this.#premiumTax.show(fees.premium_tax_percent);
     this.#hammerTax.show(fees.hammer_tax_percent);

@@ -15,8 +15,6 @@ import { texts } from '../../texts/staff_texts.js';
 import { reasonField } from '../corrections/reason_field.js';
 import { isEditable } from '../selling/lot_actions.js';
 
-/** @typedef {import('./sale_field.js').Lot} Lot */
-/** @typedef {import('./sale_field.js').Model} Model */
 /** @typedef {{words: string, refused: string[]}} Result with the ids of the unchanged lots */
 
 /** @type {string[]} A correction can change these after the first bid. */
@@ -34,7 +32,10 @@ export function askToChange({ clock, identity }, lots) {
   const reserve = new AmountField(texts.selling.reserve, { name: 'reserve' });
   const end = new TimeField(texts.selling.end, 'closes_at');
   const seller = new Field(texts.selling.seller, textInput('seller'));
-  /** @type {Record<string, [Field, () => any]>} read() returns undefined for a wrong entry */
+  /**
+   * The function returns undefined for a wrong entry.
+   * @type {Record<string, [Field<HTMLInputElement>, () => string | number | null | undefined]>}
+   */
   const members = {
     category: [category, () => {
       const text = category.value.trim();
@@ -70,6 +71,7 @@ export function askToChange({ clock, identity }, lots) {
     },
     send: (fields, onRetry, status) => {
       const amends = !reason.root.hidden;
+      /** @type {Api.NewCorrection} */
       const amendment = { kind: 'amend', reason: reason.value, ...fields };
       return forEach(lots, status, (lot) => (amends && !isEditable(lot)
         ? correct(lot.id, amendment, onRetry) : editLot(lot.id, fields, onRetry)));

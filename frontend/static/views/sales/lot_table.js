@@ -19,8 +19,6 @@ import { stateOf } from '../auction/auction_card.js';
 import { askToChange, askToWithdraw } from './lot_changes.js';
 import { lotsOf } from './sale_field.js';
 
-/** @typedef {import('./sale_field.js').Lot} Lot */
-
 const collator = new Intl.Collator(language, { numeric: true });
 
 /** @type {Record<string, [string, (a: Lot, b: Lot) => number]>} */
@@ -68,7 +66,7 @@ export class LotTable {
     this.draw();
   });
 
-  /** @param {import('./sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     for (const { control } of [this.#search, this.#sort]) {

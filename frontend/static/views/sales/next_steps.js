@@ -24,7 +24,7 @@ export class NextSteps {
   root = element('section', { className: 'panel', hidden: true }, this.#heading, this.#list);
 
   /**
-   * @param {import('./sale_field.js').Model} model
+   * @param {Model} model
    * @param {{hasGuests: boolean, hasRecovery: boolean}} known
    */
   draw({ sales, house }, { hasGuests, hasRecovery }) {

@@ -7,12 +7,11 @@ import { addressIn, hashOf, replaceHash } from '../../parts/router.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
 
-/** @typedef {Record<string, any>} Model the parts that app.js connects */
 /** @typedef {import('../../state/sales.js').Sale} Sale */
-/** @typedef {any} Lot the result of readAuction() */
 
 export const RUNNING = ['OPEN', 'PAUSED'];
 
+/** @extends {Field<HTMLSelectElement>} */
 export class SaleField extends Field {
   #sales;
   #none;

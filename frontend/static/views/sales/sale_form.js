@@ -18,7 +18,7 @@ import { OperatorsHead } from '../operators/operators_head.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { FeeFields } from './fee_fields.js';
 
-/** @typedef {import('./sale_field.js').Sale & {terms?: string}} Sale */
+/** @typedef {import('./sale_field.js').Sale} Sale */
 
 export class SaleForm {
   title = texts.staff.newSale;
@@ -49,15 +49,15 @@ export class SaleForm {
   #status;
   #loading = statusLine();
   #refresh = new Refresh(() => this.#read(),
-    (/** @type {Error} */ error) => showError(this.#loading, error));
+    (error) => showError(this.#loading, error));
 
-  /** @param {import('./sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     this.#head = new OperatorsHead('sales', texts.staff.title, model.identity);
-    this.#rules = new RuleOptions(/** @type {any} */ (model));
+    this.#rules = new RuleOptions(model);
     this.#rules.purpose = 'defaults';
-    const row = (/** @type {Field[]} */ ...fields) => (
+    const row = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
       element('div', { className: 'field-row' }, ...fields.map(({ root }) => root)));
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
       this.#heading, this.#name.root, row(this.#currency, this.#zone),
@@ -100,6 +100,7 @@ export class SaleForm {
 
   async #read() {
     const id = this.#id;
+    if (id === null) return;
     const sale = await readSale(id);
     if (id === this.#id) this.#fill(sale);
   }
@@ -149,7 +150,7 @@ export class SaleForm {
   #checked() {
     const entries = this.#entries;
     const { name, currency, terms } = entries;
-    /** @type {Record<string, any>} */
+    /** @type {Api.SaleChange} */
     const fields = Object.fromEntries(Object.entries(entries)
       .filter(([member, value]) => value !== this.#before[member]));
     const now = this.#model.clock.now();
@@ -159,13 +160,15 @@ export class SaleForm {
     if ('interval_seconds' in fields) fields.interval_seconds = seconds;
     const isInterval = Number.isSafeInteger(seconds) && seconds >= 0
       && seconds <= SALE_INTERVAL_MAX_SECONDS;
-    const isReversed = fields.closes_at > 0
+    const isReversed = typeof fields.closes_at === 'number'
       && fields.closes_at <= (readLocalTime(entries.opens_at).at ?? 0);
     const tooLong = (/** @type {string} */ text, /** @type {number} */ most) => (
       bytesOf(text).length > most ? texts.selling.tooLong : null);
     const isCode = /^[A-Z]{3}$/.test(currency);
     this.#rules.saleCurrency = isCode ? currency : null;
-    if (this.#id === null || this.#rules.differsFromSale) fields.defaults = this.#rules.read();
+    if (this.#id === null || this.#rules.differsFromSale) {
+      fields.defaults = this.#rules.read() ?? undefined;
+    }
     if (this.#fees.hasChanged) fields.fees = this.#fees.read(isCode ? currency : null);
     const isRight = [
       this.#name.showProblem(name === '' ? texts.staff.nameWanted : tooLong(name, SALE_NAME_BYTES)),
@@ -174,7 +177,7 @@ export class SaleForm {
       this.#interval.showProblem(isInterval ? null
         : texts.staff.intervalWanted(formatWhole(SALE_INTERVAL_MAX_SECONDS))),
       this.#terms.showProblem(tooLong(terms, SALE_TERMS_BYTES)),
-      fields.defaults !== null, !Object.values(fields).includes(undefined),
+      Object.values(fields).every((value) => value !== undefined),
     ].every(Boolean);
     return isRight ? fields : null;
   }
@@ -182,16 +185,17 @@ export class SaleForm {
   #submit() {
     const fields = this.#checked();
     if (fields === null) {
-      this.#form.querySelector('[aria-invalid]')?.focus();
+      /** @type {HTMLElement | null} */ (this.#form.querySelector('[aria-invalid]'))?.focus();
       return;
     }
     const id = this.#id;
     this.#status.follow(async (/** @type {() => void} */ onRetry) => {
-      let sale = { id };
+      let sale = { id: id ?? '' };
       if (id === null) {
         const given = Object.entries(fields).filter(([, value]) => value !== null);
+        const { name, currency } = this.#entries;
         sale = await createSale({
-          ...Object.fromEntries(given), rehearsal: this.#rehearsal.control.checked,
+          ...Object.fromEntries(given), name, currency, rehearsal: this.#rehearsal.control.checked,
         }, onRetry);
       } else if (Object.keys(fields).length > 0) await editSale(id, fields, onRetry);
       await this.#model.sales.refresh();

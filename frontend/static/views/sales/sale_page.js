@@ -50,7 +50,7 @@ export class SalePage {
       (sale) => sale.rehearsal || !this.#lots.hasBids],
   ];
 
-  /** @param {import('./sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     this.#head = new OperatorsHead('sales', texts.staff.title, model.identity);
@@ -106,7 +106,7 @@ export class SalePage {
     ].join(' · '));
     this.#unlisted.hidden = sale.listed;
     for (const link of this.#links.querySelectorAll('[href^="#/sell"]')) {
-      link.hidden = sale.state === 'CLOSED';
+      link.toggleAttribute('hidden', sale.state === 'CLOSED');
     }
     this.#lots.draw();
     const { activeElement } = document;
@@ -117,7 +117,7 @@ export class SalePage {
     }
   }
 
-  /** @returns {any} undefined if it is unknown */
+  /** Undefined if it is unknown. */
   get #sale() { return this.#model.sales.find(this.#id); }
 
   /** @param {string} action */
@@ -129,7 +129,7 @@ export class SalePage {
 
   /** @param {'open' | 'close'} action */
   async #ask(action) {
-    const { id } = this.#sale;
+    const id = this.#id;
     const closes = action === 'close';
     const words = closes ? texts.staff.close : texts.staff.open;
     await askAndSend({
@@ -141,7 +141,8 @@ export class SalePage {
   }
 
   async #moveEnd() {
-    const { id, closes_at: closes } = this.#sale;
+    const id = this.#id;
+    const closes = this.#sale?.closes_at;
     const end = new TimeField(texts.staff.firstEnd, 'closes_at');
     end.control.value = closes ? localTimeOf(closes) : '';
     await askAndSend({
@@ -155,6 +156,7 @@ export class SalePage {
 
   /** @param {boolean} isRehearsal */
   async #copy(isRehearsal) {
+    if (this.#sale === undefined) return;
     const copy = await askToCopy(this.#model, this.#sale, isRehearsal);
     await this.#model.sales.refresh();
     if (copy === null) return;
@@ -167,12 +169,14 @@ export class SalePage {
   }
 
   #export() {
-    this.#status.follow(() => saveCatalogue(this.#sale, this.#model.identity),
+    const sale = this.#sale;
+    if (sale === undefined) return;
+    this.#status.follow(() => saveCatalogue(sale, this.#model.identity),
       () => texts.importing.exported);
   }
 
   async #discard() {
-    const { id } = this.#sale;
+    const id = this.#id;
     const discarded = await askAndSend({
       title: texts.staff.discardTitle, action: texts.staff.discard, danger: true,
       content: [this.title, texts.staff.discardWarning],

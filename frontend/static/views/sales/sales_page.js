@@ -33,7 +33,7 @@ export class SalesPage {
   /** @type {Sale[] | null} */
   #drawn = null;
 
-  /** @param {import('./sale_field.js').Model} model */
+  /** @param {Model} model */
   constructor(model) {
     this.#model = model;
     this.#head = new OperatorsHead('sales', texts.operators.title, model.identity);
@@ -85,12 +85,13 @@ export class SalesPage {
 
   async #read() {
     this.#model.sales.refresh();
-    const [{ accounts = [] }, { links = [] }] = await Promise.all(
-      [read(`api/accounts?limit=${PEOPLE_SHOWN}`), read('api/links')]);
+    /** @type {[Promise<Api.Accounts>, Promise<Api.Links>]} */
+    const reads = [read(`api/accounts?limit=${PEOPLE_SHOWN}`), read('api/links')];
+    const [{ accounts = [] }, { links = [] }] = await Promise.all(reads);
     const own = this.#model.identity.account?.number;
     this.#known = {
-      hasGuests: accounts.some((/** @type {any} */ { role }) => role === 'bidder'),
-      hasRecovery: links.some((/** @type {any} */ link) => (
+      hasGuests: accounts.some(({ role }) => role === 'bidder'),
+      hasRecovery: links.some((link) => (
         link.account === own && link.expires_at - link.created_at > LINK_MAX_SECONDS)),
     };
     this.#steps.draw(this.#model, this.#known);

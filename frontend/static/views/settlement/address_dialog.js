@@ -9,7 +9,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/texts.js';
 
 /**
- * @param {import('./bill_tables.js').Row} party with an account
+ * @param {Party} party with an account
  * @param {boolean} isOwn
  */
 export function askForAddress({ account, address }, isOwn) {

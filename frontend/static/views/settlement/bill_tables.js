@@ -7,22 +7,15 @@ import { tierWords } from '../../parts/fee_words.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/texts.js';
 
-/** @typedef {Record<string, any>} Row */
-/**
- * An invoice, one of its documents, or a statement, as the server sends them.
- * @typedef {Row & Record<'lines' | 'taxes' | 'payments' | 'lots' | 'payouts', Row[]>
- *   & {documents: Paper[]}} Paper
- */
 /** @typedef {string | Node | (string | Node)[]} Cell */
-/** @typedef {Record<string, any>} Model the parts that app.js connects */
 
-/** @type {Record<string, string>} */
+/** @type {Record<Api.PaymentMethod, string>} */
 export const METHODS = {
   cash: texts.invoice.cash, card: texts.invoice.card, transfer: texts.invoice.transfer,
   cheque: texts.invoice.cheque, other: texts.invoice.other,
 };
 
-/** @type {Record<string, string>} */
+/** @type {Record<Api.NewInvoiceLine['kind'], string>} */
 export const FREE_LINES = {
   donation: texts.invoice.donation, shipping: texts.invoice.shipping, charge: texts.invoice.charge,
   discount: texts.invoice.discount,
@@ -51,13 +44,13 @@ export function billTable(label, heads, rows, sums = []) {
   return table;
 }
 
-/** @param {Row} line */
-export function lineWords({ kind, lot_number: number, name }) {
+/** @param {Partial<Api.InvoiceLine>} line or a consignor's lot */
+export function lineWords({ kind = 'hammer', lot_number: number = '', name }) {
   if (kind === 'premium') return texts.invoice.premiumOf(number);
-  return FREE_LINES[kind] ?? `${number}. ${name}`;
+  return kind === 'hammer' ? `${number}. ${name}` : FREE_LINES[kind];
 }
 
-/** @param {Paper} document */
+/** @param {Api.InvoiceDocument} document */
 export function documentWords({ kind, number }) {
   return (kind === 'credit_note' ? texts.invoice.creditNote : texts.invoice.invoice)(number);
 }
@@ -65,7 +58,7 @@ export function documentWords({ kind, number }) {
 /**
  * In the time zone of the sale, so that a document has the same date on every device.
  * @param {number} time
- * @param {Row} paper
+ * @param {{sale_id: string}} paper
  * @param {Model} model
  */
 export function dayOf(time, paper, { sales, house }) {
@@ -74,14 +67,15 @@ export function dayOf(time, paper, { sales, house }) {
 }
 
 /**
- * @param {Paper} charges an invoice, or one of its documents
+ * @param {Invoice | Api.InvoiceDocument} charges
  * @param {string} currency
- * @param {(line: Row) => (string | Node)[]} more shown with a line
+ * @param {(line: Api.InvoiceLine) => (string | Node)[]} more shown with a line
  */
 export function chargesTable({ lines, taxes, total }, currency, more = () => []) {
   const money = (/** @type {number} */ amount) => moneyOf(amount, currency);
   const hasTax = lines.some((line) => line.tax_percent > 0);
-  const ifTax = (/** @type {any[]} */ ...cells) => (hasTax ? cells : []);
+  /** @type {<T>(...cells: T[]) => T[]} */
+  const ifTax = (...cells) => (hasTax ? cells : []);
   return billTable(texts.settlement.lots,
     [texts.invoice.item, ...ifTax(texts.invoice.rate), texts.invoice.amount],
     lines.map((line) => [
@@ -96,12 +90,13 @@ export function chargesTable({ lines, taxes, total }, currency, more = () => [])
 
 /**
  * The lots of a consignor, and what remains of their prices.
- * @param {Paper} statement
+ * @param {Statement} statement
  */
 export function proceedsTable(statement) {
   const { currency, lots, hammer, commission, tax, total, lot_fee: lotFee } = statement;
   const money = (/** @type {number} */ amount) => moneyOf(amount, currency);
-  const ifCommission = (/** @type {any} */ cell) => (commission === 0 ? [] : [cell]);
+  /** @type {<T>(cell: T) => T[]} */
+  const ifCommission = (cell) => (commission === 0 ? [] : [cell]);
   const rates = [
     tierWords(statement.commission_tiers, currency), lotFee && texts.invoice.lotFee(money(lotFee)),
   ].filter(Boolean).join(' + ');
@@ -147,12 +142,12 @@ export function paymentsTable(paper, model) {
  * @returns {string}
  */
 export function moneyOf(amount, currency) {
-  return formatMoney(amount, /** @type {any} */ (currency));
+  return formatMoney(amount, currency);
 }
 
 /**
  * "Ann #42"
- * @param {Row} party
+ * @param {Pick<Party, 'name' | 'bidder'>} party
  * @returns {string}
  */
 export function partyWords({ name, bidder }) {

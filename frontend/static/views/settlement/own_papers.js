@@ -19,9 +19,8 @@ import {
 } from './papers.js';
 import { codeFigure, readPaymentCodes } from './payment_codes.js';
 
-/** @typedef {import('./bill_tables.js').Paper} Paper */
 /** @typedef {import('./payment_codes.js').Code} Code */
-/** @typedef {{invoices: Paper[], statements: Paper[]}} Answer */
+/** @typedef {{invoices: Invoice[], statements: Statement[]}} Answer */
 
 export class OwnPapers {
   #model;
@@ -30,11 +29,11 @@ export class OwnPapers {
   #list = element('div');
   /** @type {Answer} */
   #answer = { invoices: [], statements: [] };
-  /** @type {Map<Paper, Code[]>} of the invoices in #answer */
+  /** @type {Map<Invoice, Code[]>} of the invoices in #answer */
   #codes = new Map();
   #isOpen = false;
   #poll = new Poll('api/me/invoices', {
-    isAnswer: (/** @type {any} */ answer) => (
+    isAnswer: (/** @type {Answer} */ answer) => (
       Array.isArray(answer.invoices) && Array.isArray(answer.statements)),
     show: (/** @type {Answer | null | undefined} */ answer) => this.#take(answer),
     pauseMs: INVOICES_POLL_MS,
@@ -43,7 +42,7 @@ export class OwnPapers {
   root = element('div', {}, this.#status, this.#list);
 
   /**
-   * @param {import('./bill_tables.js').Model} model
+   * @param {Model} model
    * @param {() => void} onChange
    */
   constructor(model, onChange) {
@@ -107,7 +106,7 @@ export class OwnPapers {
       ...this.#answer.statements.map((one) => this.#statement(one)));
   }
 
-  /** @param {Paper} invoice */
+  /** @param {Invoice} invoice */
   #invoice(invoice) {
     const { currency, balance, documents } = invoice;
     const model = this.#model;
@@ -124,7 +123,7 @@ export class OwnPapers {
         [texts.invoice.donate, () => askForDonation(invoice)]));
   }
 
-  /** @param {Paper} invoice */
+  /** @param {Invoice} invoice */
   #waysToPay(invoice) {
     const codes = this.#codes.get(invoice) ?? [];
     const href = codes.find(({ kind, text }) => kind === 'link' && /^https:/.test(text))?.text;
@@ -142,7 +141,7 @@ export class OwnPapers {
     ];
   }
 
-  /** @param {Paper} statement */
+  /** @param {Statement} statement */
   #statement(statement) {
     return section(statement, [texts.invoice.statement],
       balanceWords(-statement.balance, statement.currency, texts.invoice.settled),
@@ -192,13 +191,13 @@ function balanceWords(debt, currency, none) {
   return debt === 0 ? none : words(moneyOf(Math.abs(debt), currency));
 }
 
-/** @param {Paper} invoice */
-function askForDonation({ sale_id: saleId, account, currency }) {
+/** @param {Invoice} invoice */
+function askForDonation({ sale_id: saleId, account, bidder, currency }) {
+  const path = `${paperPath(saleId, 'invoices', account ?? bidder)}/lines`;
   const field = new AmountField(texts.invoice.amount, { name: 'amount' }, texts.invoice.donateHint);
   return askAndSend({
     title: texts.invoice.donation, action: texts.invoice.donate, content: [field.root],
     read: () => field.read({ currency }) ?? null,
-    send: (amount, onRetry) => write('POST', `${paperPath(saleId, 'invoices', account)}/lines`,
-      { kind: 'donation', amount }, onRetry),
+    send: (amount, onRetry) => write('POST', path, { kind: 'donation', amount }, onRetry),
   });
 }

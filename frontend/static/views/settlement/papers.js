@@ -6,9 +6,7 @@ import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
 import { chargesTable, dayOf, documentWords, paymentsTable, proceedsTable } from './bill_tables.js';
 
-/** @typedef {import('./bill_tables.js').Paper} Paper */
-/** @typedef {import('./bill_tables.js').Row} Row */
-/** @typedef {import('./bill_tables.js').Model} Model */
+/** @typedef {Pick<Party, 'sale_id' | 'sale_name'> & Partial<Party>} Subject */
 
 /**
  * Prints these pages without the rest of the dashboard. They stay until clearPapers(), since phones
@@ -30,7 +28,7 @@ export function clearPapers() {
 
 /**
  * All issued documents, and the present position if it differs from them.
- * @param {Paper} invoice
+ * @param {Invoice} invoice
  * @param {Model} model
  */
 export function invoicePages(invoice, model) {
@@ -39,8 +37,8 @@ export function invoicePages(invoice, model) {
 }
 
 /**
- * @param {Paper} invoice
- * @param {Paper | null} issued one of its documents, or null for the present position
+ * @param {Invoice} invoice
+ * @param {Api.InvoiceDocument | null} issued one of its documents, or null for the present position
  * @param {Model} model
  */
 export function invoicePage(invoice, issued, model) {
@@ -60,7 +58,7 @@ export function invoicePage(invoice, issued, model) {
 }
 
 /**
- * @param {Paper} statement
+ * @param {Statement} statement
  * @param {Model} model
  */
 export function statementPage(statement, model) {
@@ -71,8 +69,9 @@ export function statementPage(statement, model) {
 /**
  * A page with the head of the house.
  * @param {Model} model
- * @param {{title: string, paper: Row, to?: Row, from?: Row, time?: number, facts?: string[][]}}
- *   head `from` and `time` are those of an issued document
+ * @param {{title: string, paper: Subject, to?: Pick<Party, 'name' | 'address'>,
+ *   from?: Api.InvoiceDocument['house'], time?: number, facts?: string[][]}} head
+ *   `from` and `time` are those of an issued document
  * @param {HTMLElement[]} content
  * @returns {HTMLElement}
  */
@@ -116,9 +115,9 @@ export function textBlock(textContent) {
   return textContent ? [element('p', { className: 'house-text data', textContent })] : [];
 }
 
-/** @param {Row} paper */
+/** @param {Subject} paper */
 export function saleWords({ sale_name: name, rehearsal }) {
-  return saleNameOf(/** @type {any} */ ({ name, rehearsal }));
+  return saleNameOf({ name, rehearsal });
 }
 
 /** @param {string} iban */

@@ -6,15 +6,17 @@ import { element } from '../../parts/element.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { texts } from '../../texts/texts.js';
 
-/** @typedef {{kind: 'link' | 'epc', text: string, qr: string[]}} Code */
+/** @typedef {Api.PaymentCodes['codes'][number]} Code */
 
 /**
  * Throws a RequestError.
- * @param {import('./bill_tables.js').Row} invoice
+ * @param {Api.Invoice} invoice
  * @returns {Promise<Code[]>}
  */
 export async function readPaymentCodes({ sale_id: saleId, account, bidder }) {
-  return (await read(`${paperPath(saleId, 'invoices', account ?? bidder)}/payment_codes`)).codes;
+  /** @type {Api.PaymentCodes} */
+  const { codes } = await read(`${paperPath(saleId, 'invoices', account ?? bidder)}/payment_codes`);
+  return codes;
 }
 
 /**

@@ -1,0 +1,55 @@
+// The state that the views share.
+
+/** The parts that app.js connects. */
+interface Model {
+  store: import('*/store.js').Store;
+  identity: import('*/identity.js').Identity;
+  house: import('*/house.js').House;
+  sales: import('../static/state/sales.js').Sales;
+  standings: import('*/standings.js').Standings;
+  watchList: import('*/watch_list.js').WatchList;
+  stream: import('*/stream.js').UpdateStream;
+  clock: import('*/server_clock.js').ServerClock;
+  /** deferred.js adds it after the first view. */
+  backlog?: import('*/backlog.js').Backlog;
+}
+
+/** The result of readAuction(). A missing text is ''. */
+interface Lot extends Record<LotFieldName<'text' | 'note'>, string>, Required<Pick<Api.Auction,
+  'id' | 'lot_number' | 'lot' | 'images' | 'starting_bid' | 'current_bid' | 'highest_bidder'
+  | 'duration_seconds' | 'status' | 'status_reason' | 'closing_time' | 'bid_count'>> {
+  sale_id: string | null;
+  /** numberKey() of `lot_number`. */
+  order: string;
+  estimate_low: number | null;
+  estimate_high: number | null;
+  hammer_tax_percent: number | null;
+  currency: string | null;
+  rules: LotRules | null;
+  corrections: LotCorrection[];
+  isVoided: boolean;
+  cancelled: boolean;
+  isSettled: boolean;
+}
+
+/** The result of readRules(). */
+interface LotRules extends Required<Pick<Api.Auction, 'state' | 'format' | 'seller' | 'proxy'
+  | 'retractions' | 'opens_at' | 'can_buy_now' | 'extensions' | 'winner'>> {
+  currency: string | null;
+  increments: Api.Increments | null;
+  buy_now_price: number | null;
+  buy_now_policy: Api.BuyNowPolicy | '';
+  soft_close: Api.SoftClose | null;
+  dutch: Api.Dutch | null;
+  min_next_bid: number | null;
+  reserve_met: boolean | null;
+  outcome: NonNullable<Api.Auction['outcome']> | '';
+  price: number | null;
+}
+
+interface LotCorrection extends Required<Pick<Api.Correction,
+  'kind' | 'reason' | 'by' | 'time' | 'bidder' | 'all' | 'changed'>> {
+  price: number | null;
+  bid_number: number | null;
+  earlier: Pick<Lot, 'name' | 'description' | 'category' | 'images'>;
+}

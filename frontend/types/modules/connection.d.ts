@@ -1,0 +1,99 @@
+// The modules of static/connection that have no JSDoc, as far as checked files use them.
+
+/** Called before a request is sent again. */
+type OnRetry = () => void;
+
+declare module '*/backlog.js' {
+  class Backlog {
+    need(saleId: string | null): void;
+    has(saleId: string | null): boolean;
+    search(filter: import('*/reads.js').LotFilter): Promise<string[]>;
+  }
+}
+
+declare module '*/images.js' {
+  function uploadImage(file: Blob, onProgress: (share: number) => void): Promise<Api.ImageHash>;
+}
+
+declare module '*/poll.js' {
+  class Poll<Answer = unknown> {
+    constructor(path: string, options: {
+      isAnswer: (answer: Answer) => boolean;
+      isAbsent?: (answer: Answer) => boolean;
+      show: (answer: Answer | null | undefined) => void;
+      pauseMs?: number;
+    });
+    start(): void;
+    stop(): void;
+  }
+}
+
+declare module '*/reads.js' {
+  interface LotFilter {
+    status?: Api.AuctionStatus | null;
+    saleId?: string | null;
+    q?: string | null;
+    category?: string | null;
+  }
+  function readAuctions(query: LotFilter & { after?: string | null; limit: number }):
+    Promise<{ auctions: Api.Auction[]; next: string | null }>;
+  function readTaggedAuction(id: string): Promise<{ auction: AuctionWithBids; tag: string | null }>;
+  function readSale(id: string): Promise<With<Api.Sale, 'terms'>>;
+  function readAccounts(): Promise<Account[]>;
+}
+
+declare module '*/refresh.js' {
+  class Refresh {
+    constructor(read: () => Promise<void>,
+      showError: (error: import('*/requests.js').RequestError) => void);
+    open(): void;
+    close(): void;
+  }
+}
+
+declare module '*/requests.js' {
+  class RequestError extends Error {
+    constructor(message: string, status?: number, code?: Api.ErrorCode | '', answer?: unknown);
+    status: number;
+    code: Api.ErrorCode | '';
+    answer: unknown;
+    readonly isTemporary: boolean;
+  }
+  type ReadOptions = { timeoutMs?: number; signal?: AbortSignal };
+  /** The answer is `unknown` until the variable that takes it names its schema. */
+  function read<Answer = unknown>(path: string, options?: ReadOptions): Promise<Answer>;
+  function readTagged<Answer = unknown>(path: string, options?: ReadOptions):
+    Promise<{ answer: Answer; tag: string | null }>;
+  function reasonIn(answer: unknown): string | null;
+}
+
+declare module '*/server_clock.js' {
+  class ServerClock {
+    now(): number;
+  }
+}
+
+declare module '*/session.js' {
+  function updateIdentity(identity: Model['identity']): Promise<void>;
+}
+
+declare module '*/stream.js' {
+  class UpdateStream {
+    readonly saleId: string | null;
+    follow(saleId: string | null): void;
+  }
+  function onReconnect(listener: (hasGap: boolean) => void): () => void;
+}
+
+declare module '*/writes.js' {
+  type Method = 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  function write<Answer = unknown>(method: Method, path: string, fields: object | null,
+    onRetry?: () => void, ownKey?: string | null, headers?: { 'If-Match'?: string },
+  ): Promise<{ answer: Answer; receipt: string | null; tag: string | null }>;
+  function changeAuction(auctionId: string, action: 'close' | 'cancel' | 'retract',
+    fields: Api.Bidder, onRetry: () => void): Promise<Api.OneAuction>;
+  function auctionPath(auctionId: string): string;
+  function salePath(saleId: string): string;
+  function paperPath(saleId: string, list: 'invoices' | 'statements', party: string | number):
+    string;
+}

@@ -1,0 +1,106 @@
+// The modules of static/state that have no JSDoc, as far as checked files use them.
+
+declare module '*/account_names.js' {
+  function displayName(bidder: string): string;
+  function setAccountName(number: number, name: string): void;
+}
+
+declare module '*/auction.js' {
+  function readAuction(raw: Api.Auction, before?: Lot): Lot;
+  function isOpen(auction: Lot): boolean;
+  function hasBids(auction: Lot): boolean;
+  function isSold(auction: Lot): boolean;
+  function winnerOf(auction: Lot): string;
+  function lotNumberOf(auction: Lot): string;
+  function numberKey(number: string): string;
+  function searchable(words: string): string;
+}
+
+declare module '*/house.js' {
+  type Choice = 'currency' | 'logo' | 'accent' | 'time_zone' | 'language' | 'bidder_names'
+    | 'staff_sign_in';
+  type Profile = Record<Exclude<keyof Api.House, Choice>, string> & Record<Choice, string | null>;
+  class House {
+    readonly profile: Profile;
+    readonly name: string;
+    readonly currency: string | null;
+    listen(listener: () => void): void;
+  }
+}
+
+declare module '*/identity.js' {
+  class Identity {
+    readonly account: Required<Pick<Api.Account,
+      'number' | 'name' | 'role' | 'limit' | 'commitments' | 'for_bidding'>> | null;
+    readonly name: string;
+    readonly isOpenMode: boolean;
+    readonly isOperator: boolean;
+    readonly isAtDesk: boolean;
+    readonly mayBid: boolean;
+    readonly maySell: boolean;
+    is(bidder: string): boolean;
+    sells(auction: Lot): boolean;
+    readBidder(text: string): string | null;
+    addCreated(auctionId: string): void;
+    listen(listener: (renamed: boolean) => void): void;
+  }
+  function nameProblem(name: string): string | null;
+}
+
+declare module '*/list_order.js' {
+  function byCatalogue(a: Lot, b: Lot): number;
+  function matcher(search: string): (lot: Lot) => boolean;
+}
+
+declare module '*/receipts.js' {
+  type Offer = { auction_id: string; bidder: string; amount: number; time: number };
+  function offersOf(bidder: string): Offer[];
+  function addOffers(offers: Offer[]): void;
+}
+
+declare module '*/rules.js' {
+  function isPaused(lot: Lot): boolean;
+  function isScheduled(lot: Lot): boolean;
+  function isSealed(lot: Lot): boolean;
+}
+
+declare module '*/settlement.js' {
+  function isPaid(lot: Api.Auction | Api.SettledLot): boolean;
+  function isCollected(lot: Api.Auction | Api.SettledLot): boolean;
+}
+
+declare module '*/standings.js' {
+  class Standings {
+    has(id: string): boolean;
+    join(id: string): void;
+  }
+}
+
+declare module '*/storage.js' {
+  function loadText(key: string): string | null;
+  function loadJson(key: string): unknown;
+  function saveText(key: string, text: string): void;
+}
+
+declare module '*/store.js' {
+  class Store {
+    readonly loaded: boolean;
+    readonly auctions: ReadonlyMap<string, Lot>;
+    auction(id: string | null): Lot | undefined;
+    clear(): void;
+    listen(listener: {
+      auction?: (before: Lot | undefined, after: Lot) => void;
+      event?: (event: Api.HistoryEvent, id: string) => void;
+      snapshot?: () => void;
+      discarded?: (auction: Lot) => void;
+    }): () => void;
+  }
+}
+
+declare module '*/watch_list.js' {
+  class WatchList {
+    readonly ids: string[];
+    has(id: string): boolean;
+    toggle(id: string): void;
+  }
+}

@@ -1,0 +1,106 @@
+// The modules of static/views that have no JSDoc, as far as checked files use them.
+
+declare module '*/credential_list.js' {
+  class CredentialList<Credential extends { id: string }> {
+    constructor(kind: string, words: (credential: Credential) => string,
+      status: import('*/form_status.js').FormStatus);
+    readonly root: HTMLElement;
+    update(): Promise<void>;
+    row(credential: Credential, words: string): HTMLElement;
+    revoke(credential: Credential, onRetry: () => void): Promise<unknown>;
+  }
+}
+
+declare module '*/sign_in_ways.js' {
+  function emailField(hint: string): import('*/field.js').Field<HTMLInputElement>;
+  function emailProblem(control: HTMLInputElement): string | null;
+}
+
+declare module '*/auction_card.js' {
+  function stateOf(auction: Lot): string;
+}
+
+declare module '*/account_fields.js' {
+  import { Field } from '*/field.js';
+
+  class LimitField extends Field<HTMLInputElement> {
+    constructor(text: string);
+    read(): Api.Limit | undefined;
+  }
+}
+
+declare module '*/cards_page.js' {
+  type GuestCard = Api.Card & Pick<Api.AccountChange, 'name' | 'limit'>;
+  function cardsOf(accounts: GuestCard[], model: Model): HTMLElement;
+}
+
+declare module '*/operators_head.js' {
+  class OperatorsHead {
+    constructor(page: string, title: string, identity: Model['identity']);
+    readonly root: HTMLElement;
+    draw(): void;
+  }
+}
+
+declare module '*/print_panel.js' {
+  class PrintPanel {
+    constructor(hint?: string);
+    readonly root: HTMLElement;
+    show(content: Node, link: string): void;
+    clear(): void;
+  }
+  class PrintForm {
+    constructor(fields: import('*/field.js').Field[], action: string, onSubmit: () => void);
+    readonly root: HTMLElement;
+    readonly status: import('*/form_status.js').FormStatus;
+  }
+  function houseLine(model: Pick<Model, 'house'>): HTMLElement;
+}
+
+declare module '*/table_panel.js' {
+  function panelWithTable(
+    panel: { id: string; title: string; summary: Node[]; table: import('*/table.js').Table },
+  ): HTMLElement;
+}
+
+declare module '*/image_field.js' {
+  class ImageField {
+    constructor(options?: { title?: string; most?: number });
+    readonly root: HTMLElement;
+    images: Api.LotImage[];
+    ready(): Promise<unknown>;
+    check(): boolean;
+  }
+  function problemOf(error: unknown): string;
+}
+
+declare module '*/lot_actions.js' {
+  function isEditable(auction: Lot): boolean;
+}
+
+declare module '*/rule_options.js' {
+  const RULES_OFF: { [Rule in keyof Api.SaleDefaults]: Api.SaleDefaults[Rule] | null };
+  class RuleOptions {
+    constructor(model: Model);
+    readonly root: HTMLElement;
+    readonly currency: string | null;
+    readonly differsFromSale: boolean;
+    set purpose(purpose: 'lot' | 'edit' | 'defaults');
+    set sale(sale: Api.Sale | null);
+    set saleCurrency(code: string | null);
+    set houseCurrency(code: string | null);
+    set hasEnd(hasEnd: boolean);
+    draw(): void;
+    read(): Partial<Api.NewAuction> | null;
+  }
+}
+
+declare module '*/shrink_image.js' {
+  function shrinkImage(file: Blob, onDecoded?: (canvas: HTMLCanvasElement) => void):
+    Promise<{ large: Blob; small: Blob }>;
+}
+
+declare module '*/views.js' {
+  function mayOpen(name: string, identity: Model['identity']): boolean;
+  function loadStyle(file: string): Promise<unknown>;
+}

@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""scripts/lint finds mistakes that are planted in a copy of the dashboard."""
+
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from test_lint import EXEMPT, NODE_MODULES, ROOT, has_linters
+
+API = "services/gateway/openapi.json"
+PANEL = "frontend/static/views/checkout/party_panel.js"
+FEES = "frontend/static/state/fees.js"
+BUTTON = "frontend/static/parts/button.js"
+
+# A file, a text in it, its replacement, and a pattern of the message.
+MISSPELLINGS = (
+    (PANEL, "paper.paid > 0", "paper.payed > 0", "party_panel.js.*'payed' does not exist"),
+    (PANEL, "listed.total", "listed.totl", "party_panel.js.*'totl' does not exist"),
+    (PANEL, "checkout.owes", "checkout.ows", "party_panel.js.*'ows' does not exist"),
+    (PANEL, "this.#model = model;", "this.#model = model; model.identty.listen(() => {});",
+     "party_panel.js.*'identty' does not exist"),
+    (PANEL, "submit.click()", "submit.klick()", "party_panel.js.*'klick' does not exist"),
+)
+RENAMED = (
+    (API, '"premium_tax_percent"', '"tax"', "fees.js.*'premium_tax_percent' does not exist"),
+    ("frontend/static/parts/element.js", "setText", "putText", "element.js has no setText"),
+    ("frontend/static/state/store.js", "clear()", "empty()", "store.js has no Store.clear"),
+)
+UNTYPED = (
+    (BUTTON, "{string}", "{any}", r"button.js\(\d\).*'any'"),
+    (BUTTON, "return node;", "return JSON.parse('{}').node;", r"button.js\(\d\d\).*'any'"),
+)
+
+
+def copy_page(tree):
+    for folder in ("scripts", "frontend"):
+        shutil.copytree(ROOT / folder, tree / folder,
+                        ignore=shutil.ignore_patterns("node_modules", "__pycache__"))
+    (tree / NODE_MODULES).symlink_to(ROOT / NODE_MODULES)
+    (tree / API).parent.mkdir(parents=True)
+    shutil.copy(ROOT / API, tree / API)
+    title, *exempt = (ROOT / EXEMPT).read_text().splitlines()
+    copied = [path for path in exempt if (tree / path).exists()]
+    (tree / EXEMPT).write_text("\n".join([title, *copied]) + "\n")
+    subprocess.run(["git", "init"], cwd=tree, capture_output=True, check=True)
+
+
+class PageTypes(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        with tempfile.TemporaryDirectory(prefix="gavel-test-page-types-") as folder:
+            tree = Path(folder)
+            copy_page(tree)
+            for path, right, wrong, _ in MISSPELLINGS + RENAMED + UNTYPED:
+                text = (tree / path).read_text()
+                assert right in text, f"{path} has no {right}"
+                (tree / path).write_text(text.replace(right, wrong))
+            cls.lint = subprocess.run(["scripts/lint", "--fast", PANEL, FEES, BUTTON], cwd=tree,
+                                      capture_output=True, text=True, check=False)
+
+    def assert_found(self, planted):
+        self.assertEqual(self.lint.returncode, 1)
+        self.assertIn("lint: failed: tsc", self.lint.stderr)
+        for _, _, wrong, message in planted:
+            with self.subTest(wrong):
+                self.assertRegex(self.lint.stdout, message)
+
+    def test_each_misspelling_fails(self):
+        self.assert_found(MISSPELLINGS)
+
+    def test_declarations_follow_the_api_and_the_modules(self):
+        self.assert_found(RENAMED)
+
+    def test_a_value_without_a_type_fails(self):
+        self.assert_found(UNTYPED)
+
+
+if __name__ == "__main__":
+    if not has_linters():
+        print("skipped: the linters are not installed; scripts/lint installs them")
+        sys.exit(77)
+    unittest.main()
