@@ -86,7 +86,7 @@ std::vector<AccountNumber> accounts_without(const auction::AuctionBook& book,
     return accounts;
 }
 
-std::string missing_attachments(const BackupFolder& folder, const Backup& backup) {
+CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup) {
     for (const auto& file : backup.log) folder.check(file);
     for (const auto& [role, file] : backup.copies) folder.check(file);
     const BackupImages images(folder.path());
@@ -99,7 +99,7 @@ std::string missing_attachments(const BackupFolder& folder, const Backup& backup
     std::string missing = pictures.empty() ? "" : pictures_in_words(pictures);
     if (!accounts.empty())
         missing += (missing.empty() ? "" : ", and ") + records_in_words(accounts);
-    return missing;
+    return {missing, book.billing().last_issued_number()};
 }
 
 std::string pictures_in_words(const std::set<Digest>& pictures) {
@@ -120,7 +120,7 @@ std::string verify_backup(const std::string& folder_path) {
         replay_backup(earlier, earlier.read_existing());
     }
     folder.check_earlier(backup);
-    const std::string missing = missing_attachments(folder, backup);
+    const std::string missing = check_backup(folder, backup).missing;
     if (!missing.empty()) {
         throw std::runtime_error(folder_path + " lacks " + missing +
                                  "; all else can be restored. Run gavel backup again");

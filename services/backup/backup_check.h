@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -23,9 +24,13 @@ PeopleRecords people_in(const BackupFolder& folder, const Backup& backup);
 std::vector<AccountNumber> accounts_without(const auction::AuctionBook& book,
                                             const PeopleRecords& records);
 
-// Checks and replays everything in a backup. Returns the pictures and records that its book names
-// and that it lacks, in words; "" if there are none.
-std::string missing_attachments(const BackupFolder& folder, const Backup& backup);
+struct CheckedBackup {
+    // The pictures and records that its book names and that it lacks, in words; "" if none.
+    std::string missing;
+    std::uint64_t last_invoice_number = 0;  // 0: none was issued
+};
+// Checks and replays everything in a backup.
+CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup);
 
 // For messages: "the pictures A, B and 7 more", "the records of the accounts #1, #2".
 std::string pictures_in_words(const std::set<Digest>& pictures);

@@ -80,6 +80,16 @@ void write_people(const PeopleRecords& records, const std::string& path) {
     copy_database(draft.path(), path);  // the copy is complete without a write-ahead log
 }
 
+// Also for a backup without invoices: the first ones may have been issued after it.
+std::string warning_about_invoices(std::uint64_t last_number) {
+    return "warning: " +
+           (last_number == 0
+                ? "this state has no invoice number"
+                : "the last invoice number of this state is " + std::to_string(last_number)) +
+           ". Later numbers may have been issued, and would be given out again; before the next "
+           "invoice, see docs/invoices.md, \"Numbers after a restore\"";
+}
+
 // The part of a restore that concerns PostgreSQL. Borrows the folder and the backup.
 class DatabaseRestore {
   public:
@@ -193,7 +203,7 @@ std::string restore_backup(const RestoreTarget& target, const std::string& folde
     // It may have events after the end of the backup.
     if (target.has_log) refuse_existing(log_path + ".events");
     for (const auto& [file, path] : copies) folder.check(file);
-    const std::string missing = target.has_log ? missing_attachments(folder, backup) : "";
+    const CheckedBackup checked = target.has_log ? check_backup(folder, backup) : CheckedBackup();
 
     RestoredFiles restored;
     for (const auto& path : paths) restored.add(path);
@@ -219,7 +229,8 @@ std::string restore_backup(const RestoreTarget& target, const std::string& folde
     return "restored the backup of " + backup.time + " with " + std::to_string(backup.end.index) +
            " log entries to " + (database ? "the database and " : "") + target.data_dir +
            (database ? "; start other machines with empty data folders" : "") +
-           (missing.empty() ? "" : "; the backup lacks " + missing);
+           (checked.missing.empty() ? "" : "; the backup lacks " + checked.missing) +
+           (target.has_log ? "\n" + warning_about_invoices(checked.last_invoice_number) : "");
 }
 
 }  // namespace gavel

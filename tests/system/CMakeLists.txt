@@ -30,7 +30,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         contract conventions crowd documents drill expiry full_disk growth harness images internet
         large_sales lots monitoring
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
-        postgres_settings receipts restore people mails sales replacement_drill
+        postgres_settings receipts recovery restore people mails sales replacement_drill
         import invoices invoice_records invoice_sums payments old_keys
         raft_disks raft_elections raft_members raft_partitions)
   set(labels system)
@@ -45,9 +45,11 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
 endforeach()
 
 # The same answers with the log in PostgreSQL.
-foreach(name contract large_sales rules sales)
+set(postgres_cases_of_recovery InvoiceNumbers)
+foreach(name contract large_sales recovery rules sales)
   add_test(NAME system_${name}_with_postgres
-    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
+    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
+            ${postgres_cases_of_${name}})
   set_tests_properties(system_${name}_with_postgres PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
     ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_TEST_LOG=postgresql")
 endforeach()
