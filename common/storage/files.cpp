@@ -21,15 +21,6 @@ namespace {
     throw std::runtime_error(message + ": " + std::strerror(errno));
 }
 
-// Makes the names of new files in the folder durable; the fsync of a file does not.
-void sync_folder(const std::string& path) {
-    const FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    // EINVAL: this file system cannot sync folders.
-    if (!folder.valid() || (::fsync(folder.get()) != 0 && errno != EINVAL)) {
-        throw_errno("cannot sync the folder " + path);
-    }
-}
-
 std::string read_secret(const std::string& path) {
     std::ifstream file(path);
     std::string secret;
@@ -41,6 +32,14 @@ std::string read_secret(const std::string& path) {
 }
 
 }  // namespace
+
+void sync_folder(const std::string& path) {
+    const FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    // EINVAL: this file system cannot sync folders.
+    if (!folder.valid() || (::fsync(folder.get()) != 0 && errno != EINVAL)) {
+        throw_errno("cannot sync the folder " + path);
+    }
+}
 
 void make_folder(const std::string& path) {
     auto folder = std::filesystem::absolute(path).lexically_normal();

@@ -14,6 +14,8 @@ namespace gavel {
 
 // Creates the folder and its missing parents, durably. Fails when this process may not write there.
 void make_folder(const std::string& path);
+// Makes the names of new files in the folder durable; the fsync of a file does not.
+void sync_folder(const std::string& path);
 
 // The content of the file, or nothing when it does not exist.
 std::optional<std::string> read_file(const std::string& path);

@@ -237,9 +237,10 @@ std::uint64_t index_of(const Response& response) {
 // One backup of a running installation.
 class BackupRun {
   public:
-    BackupRun(const BackupSource& source, const std::string& folder)
-        : folder_(folder),
-          images_(folder),
+    BackupRun(const BackupSource& source, const BackupOptions& options)
+        : version_(options.version),
+          folder_(options.folder),
+          images_(options.folder),
           auctions_("auction service", source.auction_urls, source.cluster_token),
           accounts_("accounts service", {source.accounts_url}, source.cluster_token),
           history_("history service", {source.history_url}, source.cluster_token) {}
@@ -251,6 +252,7 @@ class BackupRun {
         check_kept_files();
         backup_ = before_;
         ++backup_.number;
+        backup_.written_by = version_;
         backup_.time = utc_text(LinuxHost().wall_clock_us() / 1'000'000, "%Y-%m-%dT%H:%M:%SZ");
         find_log();
         copy(accounts_, "accounts", "/backup", ".db");
@@ -258,11 +260,12 @@ class BackupRun {
         copy_people_and_log();
         refuse_loss_of_older_names();
         std::string lost = keep_lost_records();
+        const std::string kept = keep_backup_of_other_release();
         const std::set<Digest> surplus = copy_images(lost);
         folder_.complete(backup_);
         for (const Digest& sha256 : surplus) images_.remove(sha256);
         if (!lost.empty()) {
-            throw std::runtime_error("the backup in " + folder_.path() + " was made" + lost);
+            throw std::runtime_error("the backup in " + folder_.path() + " was made" + lost + kept);
         }
         auctions_.report_backup();
         const bool has_gap = backup_.earlier.size() > before_.earlier.size();
@@ -273,7 +276,8 @@ class BackupRun {
                (has_gap ? "; no node had the next entries, so a snapshot replaces them, and the "
                           "older ones are in " +
                               folder_.path_of(backup_.earlier.back())
-                        : "");
+                        : "") +
+               kept;
     }
 
     // After run(): deletes the entries that the backup has from the log of each node.
@@ -297,6 +301,17 @@ class BackupRun {
             if (role != "accounts" && role != "people") folder_.check(file);
         }
         folder_.check_earlier(before_);
+    }
+
+    // An earlier release cannot read what this one adds, and its last backup is the way back from
+    // an upgrade. Returns the end of a sentence.
+    std::string keep_backup_of_other_release() const {
+        if (before_.number == 0 || before_.written_by == version_) return "";
+        const BackupFolder kept(
+            folder_.path_of("before-upgrade-" + std::to_string(before_.number)));
+        folder_.clone_to(kept);
+        return "; another release wrote the backup of " + before_.time +
+               ", which stays unchanged in " + kept.path() + " until you delete it";
     }
 
     // Finds all nodes that have the log, and checks that it is the one in the folder.
@@ -525,6 +540,7 @@ class BackupRun {
                                  "; keep it, and back up into another folder");
     }
 
+    const std::string version_;
     const BackupFolder folder_;
     const BackupImages images_;
     std::size_t new_images_ = 0;
@@ -549,12 +565,12 @@ FileLock lock_backup(const std::string& folder) {
 
 }  // namespace
 
-std::string back_up(const BackupSource& source, const std::string& folder, bool prunes) {
-    const FileLock lock = lock_backup(folder);
+std::string back_up(const BackupSource& source, const BackupOptions& options) {
+    const FileLock lock = lock_backup(options.folder);
     [[maybe_unused]] const int priority = ::nice(bids_first);
-    BackupRun backup(source, folder);
+    BackupRun backup(source, options);
     const std::string done = backup.run();
-    return prunes ? done + backup.prune() : done;
+    return options.prunes ? done + backup.prune() : done;
 }
 
 }  // namespace gavel

@@ -19,11 +19,18 @@ struct BackupSource {
     std::string cluster_token;
 };
 
+struct BackupOptions {
+    std::string folder;
+    std::string version;  // of this program. The last backup of another one stays in a subfolder
+    // Then deletes the log entries that the backup has from the installation, as far as it can run
+    // without them.
+    bool prunes = false;
+};
+
 // Copies the data of a running installation to a folder, or adds what is new to the backup there.
-// `prunes`: then deletes the log entries that the backup has from the installation, as far as it
-// can run without them. Also throws, after completing the backup, if no node has a picture or a
-// record that the log names.
-std::string back_up(const BackupSource& source, const std::string& folder, bool prunes);
+// Also throws, after completing the backup, if no node has a picture or a record that the log
+// names.
+std::string back_up(const BackupSource& source, const BackupOptions& options);
 
 // Checks that everything in a backup can be restored. Needs no server, and changes nothing.
 std::string verify_backup(const std::string& folder);

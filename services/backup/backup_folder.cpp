@@ -5,6 +5,7 @@
 #include <memory>
 #include <set>
 #include <stdexcept>
+#include <system_error>
 #include <utility>
 
 #include "common/base/json.h"
@@ -73,6 +74,15 @@ std::string padded_index(std::uint64_t index) {
     return number;
 }
 
+// Skips a missing file: a check of the backup names it.
+void link_or_copy(const std::string& from, const std::string& to) {
+    if (!std::filesystem::exists(from)) return;
+    remove_file(to);  // of an interrupted backup
+    std::error_code error;
+    std::filesystem::create_hard_link(from, to, error);
+    if (error) copy_durably(from, to);
+}
+
 }  // namespace
 
 void write_entry(ByteWriter& out, const BackupEntry& entry) {
@@ -111,6 +121,7 @@ std::optional<Backup> BackupFolder::read() const {
         Backup backup;
         object.at("number").get_to(backup.number);
         object.at("time").get_to(backup.time);
+        backup.written_by = object.value("written_by", "");
         object.at("log_id").get_to(backup.log_id);
         from_json(object.at("end"), backup.end);
         from_json(object.at("before_last_command"), backup.before_last_command);
@@ -145,6 +156,17 @@ void BackupFolder::set_log_aside(Backup& backup) const {
     backup.log.clear();
 }
 
+void BackupFolder::clone_to(const BackupFolder& other) const {
+    const Backup backup = read_existing();
+    make_folder(other.path());
+    for (const auto& name : backup.earlier) {
+        BackupFolder(path_of(name)).clone_to(BackupFolder(other.path_of(name)));
+    }
+    for (const auto& name : names_in(backup)) link_or_copy(path_of(name), other.path_of(name));
+    BackupImages(path_).clone_to(BackupImages(other.path()));
+    copy_durably(path_of(list_name), other.path_of(list_name));  // also syncs the links beside it
+}
+
 void BackupFolder::check_earlier(const Backup& backup) const {
     for (const auto& name : backup.earlier) {
         const BackupFolder aside(path_of(name));
@@ -160,6 +182,7 @@ void BackupFolder::complete(const Backup& backup) const {
     json object{{"layout", is_first ? first_layout : layout_with_people},
                 {"number", backup.number},
                 {"time", backup.time},
+                {"written_by", backup.written_by},
                 {"log_id", backup.log_id},
                 {"state_index", backup.state_index},
                 {"log", json::array()},
@@ -314,6 +337,14 @@ std::string BackupImages::read(const Digest& sha256) const {
             "to restore everything but this picture");
     }
     return *bytes;
+}
+
+void BackupImages::clone_to(const BackupImages& other) const {
+    const std::set<Digest> all = list();
+    if (all.empty()) return;
+    make_folder(other.folder_);
+    for (const Digest& sha256 : all) link_or_copy(path_of(sha256), other.path_of(sha256));
+    sync_folder(other.folder_);
 }
 
 void BackupImages::restore_to(const std::string& database) const {

@@ -43,6 +43,7 @@ struct BackupFile {
 struct Backup {
     std::uint64_t number = 0;  // of backups into this folder
     std::string time;          // RFC 3339
+    std::string written_by;    // the output of `gavel --version`; "" up to release 0.3
     std::string log_id;
     LogPoint end;                  // the last entry
     LogPoint before_last_command;  // the entry before the last one that has a record
@@ -76,6 +77,9 @@ class BackupFolder {
     // Moves the log of the backup to a subfolder, where it is a backup of its own, without people
     // and pictures. Its files stay here, too, until complete().
     void set_log_aside(Backup& backup) const;
+    // Gives another folder the last complete backup, byte for byte. Both share the files if the
+    // file system has hard links.
+    void clone_to(const BackupFolder& other) const;
 
     // Describes a file that was written.
     BackupFile describe(const std::string& name) const;
@@ -130,6 +134,7 @@ class BackupImages {
     bool is_intact(const Digest& sha256) const;
     // Throws if the file is damaged.
     std::string read(const Digest& sha256) const;
+    void clone_to(const BackupImages& other) const;
 
     // Creates the database of the auction service with all images; none if there are no images.
     void restore_to(const std::string& database) const;

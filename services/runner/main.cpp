@@ -180,10 +180,15 @@ void extend_auctions(std::int64_t seconds) {
     std::cout << answer.at("extended") << " auctions end " << seconds << " s later\n";
 }
 
+std::string version_text() {
+    const std::string format = std::to_string(auction::Command::current_rules_version);
+    return "gavel " GAVEL_VERSION " (format " + format + ")";
+}
+
 std::string backup(const std::string& folder, bool prunes) {
     Settings settings = Settings::read(Environment());
     settings.read_secrets();
-    return back_up(settings.backup_source(), folder, prunes);
+    return back_up(settings.backup_source(), {folder, version_text(), prunes});
 }
 
 std::string read_existing_file(const std::string& path) {
@@ -223,8 +228,7 @@ int run(std::vector<std::string> arguments) {
         "SERVICE names.",
         "gavel");
     app.set_help_flag("-h,--help", "print this text");
-    const std::string format = std::to_string(auction::Command::current_rules_version);
-    app.set_version_flag("--version", "gavel " GAVEL_VERSION " (format " + format + ")",
+    app.set_version_flag("--version", version_text(),
                          "print the version, and that of the stored format");
     app.require_subcommand(0, 1);
     app.get_formatter()->column_width(25);

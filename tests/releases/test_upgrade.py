@@ -3,11 +3,15 @@
 
 from __future__ import annotations
 
+import shutil
+import subprocess
+
 import recording  # noqa: F401 (it puts the harness on the path)
 from previous_release import previous_executable
 
 from harness.accounts import sign_in
-from harness.gavel_process import EXECUTABLE, OPERATOR
+from harness.gavel_process import EXECUTABLE, OPERATOR, clean_environment
+from harness.images import image_file
 from harness.ledger import Ledger
 from harness.machines import MachinesTest, leader_of, wait_voters
 from harness.program import main
@@ -107,6 +111,32 @@ class Upgrade(RaftTest):
             auctions = {auction["name"]: auction for auction in node.ask("/auctions")["auctions"]}
             self.assertNotIn("too early", auctions)
             self.assertEqual({name: auctions["donated"][name] for name in NEW_FIELDS}, NEW_FIELDS)
+
+    def test_the_previous_release_restores_its_backup_after_this_one_has_continued_it(self):
+        def run(platform, *arguments):
+            return subprocess.check_output([platform.one.executable, *arguments], text=True,
+                                           cwd=self.folder,
+                                           env=clean_environment() | platform.environment)
+
+        gavel, restored = self.unstarted_platform(), self.unstarted_platform()
+        gavel.one.executable = restored.one.executable = self.previous
+        picture = gavel.start().call("POST", "/api/images", image_file(1)).json["hash"]
+        gavel.create(images=[{"large": picture, "small": picture}])
+        before = gavel.auctions()
+        run(gavel, "backup", "saved")
+        upgrade(gavel.one)
+        gavel.wait_ready()
+        gavel.create(**NEW_FIELDS)
+        self.assert_answer(gavel.call("DELETE", f"/api/images/{picture}", None, OPERATOR), 204)
+        self.assertIn("saved/before-upgrade-1", run(gavel, "backup", "saved"))
+        self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
+
+        run(restored, "restore", "saved/before-upgrade-1")
+        self.assertEqual(restored.start().auctions(), before)
+        self.assertEqual(restored.call("GET", f"/api/images/{picture}").body, image_file(1))
+        shutil.rmtree(self.folder / "saved/before-upgrade-1")
+        run(gavel, "backup", "saved")
+        run(gavel, "backup", "saved", "--verify")
 
     def test_services_are_upgraded_one_after_the_other_in_either_order(self):
         for order in (list, reversed):
