@@ -29,7 +29,7 @@ gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/account
   LINKS gavel_contract gavel_documentation PkgConfig::qrencode)
 
 # Only these four libraries put folders together.
-gavel_library(gavel_backup LIGHT FOLDER backup backup/release_0_1
+gavel_library(gavel_backup LIGHT FOLDER backup backup/origin backup/release_0_1
   LINKS gavel_auction_attachments gavel_raft_driver gavel_table_log_driver gavel_host)
 gavel_library(gavel_node LIGHT FOLDER node
   LINKS gavel_auction gavel_backup gavel_gateway gavel_two_phase_driver)

@@ -5,6 +5,7 @@
 
 #include "common/http/url.h"
 #include "consensus/raft/driver/raft_node.h"
+#include "services/backup/origin/data_files.h"
 
 namespace gavel {
 
@@ -31,6 +32,8 @@ struct BackupOptions {
 // Also throws, after completing the backup, if no node has a picture or a record that the log
 // names.
 std::string back_up(const BackupSource& source, const BackupOptions& options);
+// The same from the files of a stopped machine, which stay as they are. It cannot prune.
+std::string back_up_offline(const DataFiles& files, const BackupOptions& options);
 
 // Checks that everything in a backup can be restored. Needs no server, and changes nothing.
 std::string verify_backup(const std::string& folder);

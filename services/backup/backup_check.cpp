@@ -28,19 +28,6 @@ std::string listed(const Items& items, Name name_of_item) {
     return text;
 }
 
-std::set<Digest> pictures_without(const auction::AuctionBook& book, const std::set<Digest>& files) {
-    std::set<Digest> missing;
-    auction::NamedImages page;
-    do {
-        page = auction::named_images(book, page.next, limits::auctions_compared_at_once);
-        for (const Digest& sha256 : page.hashes) {
-            if (files.contains(sha256) || book.removed_images().contains(sha256)) continue;
-            missing.insert(sha256);
-        }
-    } while (page.next != 0);
-    return missing;
-}
-
 }  // namespace
 
 auction::AuctionBook replay_backup(const BackupFolder& folder, const Backup& backup) {
@@ -84,6 +71,27 @@ std::vector<AccountNumber> accounts_without(const auction::AuctionBook& book,
         if (account.has_record() && !records.contains(account.record)) accounts.push_back(number);
     }
     return accounts;
+}
+
+PeopleRecords records_named_by(const auction::AuctionBook& book, PeopleRecords records) {
+    PeopleRecords named;
+    for (AccountNumber number = 1; number <= book.accounts().last(); ++number) {
+        named.insert(records.extract(book.accounts().find(number)->record));
+    }
+    return named;
+}
+
+std::set<Digest> pictures_without(const auction::AuctionBook& book, const std::set<Digest>& files) {
+    std::set<Digest> missing;
+    auction::NamedImages page;
+    do {
+        page = auction::named_images(book, page.next, limits::auctions_compared_at_once);
+        for (const Digest& sha256 : page.hashes) {
+            if (files.contains(sha256) || book.removed_images().contains(sha256)) continue;
+            missing.insert(sha256);
+        }
+    } while (page.next != 0);
+    return missing;
 }
 
 CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup) {

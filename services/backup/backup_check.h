@@ -23,6 +23,9 @@ PeopleRecords people_in(const BackupFolder& folder, const Backup& backup);
 // The accounts whose records are not among these.
 std::vector<AccountNumber> accounts_without(const auction::AuctionBook& book,
                                             const PeopleRecords& records);
+PeopleRecords records_named_by(const auction::AuctionBook& book, PeopleRecords records);
+// The pictures that the book names, unless they are removed or among these files.
+std::set<Digest> pictures_without(const auction::AuctionBook& book, const std::set<Digest>& files);
 
 struct CheckedBackup {
     // The pictures and records that its book names and that it lacks, in words; "" if none.

@@ -36,6 +36,17 @@ auction::EventBatch archive_in(std::string_view bytes) {
     return batch;
 }
 
+void store_part(auction::EventStore& store, std::string_view part) {
+    const bool has_events = part.starts_with(events_part);
+    if (!has_events && !part.starts_with(archive_part)) {
+        throw MalformedBytes("a part of the events has an unknown kind");
+    }
+    const std::string_view content = part.substr(1);
+    const auto batch = std::make_shared<const auction::EventBatch>(
+        has_events ? auction::unpack_events(content) : archive_in(content));
+    store.append({batch}, has_events ? batch->last_index() : 0);
+}
+
 }  // namespace
 
 bool has_early_events(const std::string& path, const std::string& log_id, std::uint64_t through) {
@@ -74,16 +85,15 @@ void read_early_events(const std::string& path, std::uint64_t through,
 void write_early_events(const std::string& path, const std::string& log_id, std::uint64_t through,
                         const std::function<std::optional<std::string>()>& next) {
     auction::EventStore store(path, log_id);
-    while (const auto part = next()) {
-        const bool has_events = part->starts_with(events_part);
-        if (!has_events && !part->starts_with(archive_part)) {
-            throw MalformedBytes("a part of the events has an unknown kind");
-        }
-        const std::string_view content = std::string_view(*part).substr(1);
-        const auto batch = std::make_shared<const auction::EventBatch>(
-            has_events ? auction::unpack_events(content) : archive_in(content));
-        store.append({batch}, has_events ? batch->last_index() : 0);
-    }
+    while (const auto part = next()) store_part(store, *part);
+    store.append({}, through);
+    store.sync();
+}
+
+void copy_early_events(const std::string& path, const std::string& copy, const std::string& log_id,
+                       std::uint64_t through) {
+    auction::EventStore store(copy, log_id);
+    read_early_events(path, through, [&store](std::string_view part) { store_part(store, part); });
     store.append({}, through);
     store.sync();
 }

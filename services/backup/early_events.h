@@ -23,4 +23,8 @@ void read_early_events(const std::string& path, std::uint64_t through,
 void write_early_events(const std::string& path, const std::string& log_id, std::uint64_t through,
                         const std::function<std::optional<std::string>()>& next);
 
+// Both in one step.
+void copy_early_events(const std::string& path, const std::string& copy, const std::string& log_id,
+                       std::uint64_t through);
+
 }  // namespace gavel

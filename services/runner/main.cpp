@@ -39,6 +39,7 @@
 #include "services/compatibility/bidder_tokens.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
+#include "services/history/history_store.h"
 #include "services/runner/demo.h"
 #include "services/runner/gateway_client.h"
 #include "services/runner/machine.h"
@@ -185,10 +186,34 @@ std::string version_text() {
     return "gavel " GAVEL_VERSION " (format " + format + ")";
 }
 
-std::string backup(const std::string& folder, bool prunes) {
+DataFiles data_files(const Settings& settings) {
+    DataFiles files;
+    const bool has_log = settings.runs(Service::auction) || settings.service == Service::raft_node;
+    if (has_log && !settings.raft.log_path.empty()) {
+        if (settings.auction_database.empty()) files.log = settings.raft.log_path;
+        files.events = settings.raft.log_path + ".events";
+        files.people = settings.data_dir + "/people.db";
+        files.images = settings.data_dir + "/images.db";
+    }
+    if (settings.runs(Service::accounts)) files.accounts = settings.data_dir + "/accounts.db";
+    if (settings.runs(Service::history)) files.history = settings.data_dir + "/history.db";
+    files.copy_posted_events = history::copy_posted_events;
+    return files;
+}
+
+std::string backup(const BackupOptions& options, bool is_offline) {
     Settings settings = Settings::read(Environment());
-    settings.read_secrets();
-    return back_up(settings.backup_source(), {folder, version_text(), prunes});
+    const DataFiles files = data_files(settings);
+    if (!is_offline) {
+        settings.read_secrets();
+        return back_up(settings.backup_source(), options);
+    }
+    if (files.log.empty()) {
+        throw ConfigError(
+            "--offline needs the SERVICE and AUCTION_LOG of a machine whose log is a file; with "
+            "PostgreSQL, start any machine and leave it out");
+    }
+    return back_up_offline(files, options);
 }
 
 std::string read_existing_file(const std::string& path) {
@@ -248,6 +273,7 @@ int run(std::vector<std::string> arguments) {
     bool is_quiet = false;
     bool prunes = false;
     bool verifies = false;
+    bool is_offline = false;
     demo::Options sample;
     bool wants_credits = false;
     std::string bidder;
@@ -292,7 +318,8 @@ int run(std::vector<std::string> arguments) {
             CLI::AsNumberWithUnit::UNIT_REQUIRED));
 
     command = add("backup", "write a backup of a running server, or add to it what is new", [&] {
-        const std::string done = verifies ? verify_backup(folder) : backup(folder, prunes);
+        const std::string done =
+            verifies ? verify_backup(folder) : backup({folder, version_text(), prunes}, is_offline);
         if (!is_quiet) std::cout << done << "\n";
     });
     command->add_option("DIR", folder, "the folder of the backup")->required();
@@ -301,6 +328,8 @@ int run(std::vector<std::string> arguments) {
                       "then delete old log entries from the server; only the backup has them");
     command->add_flag("--verify", verifies, "only check the folder; this needs no server")
         ->excludes("--prune");
+    command->add_flag("--offline", is_offline, "read the DATA_DIR of a stopped server")
+        ->excludes("--prune", "--verify");
 
     command = add("restore", "check a backup, and write it to an empty DATA_DIR", [&] {
         std::cout << restore_backup(Settings::read(Environment()).restore_target(), folder) << "\n";

@@ -3,9 +3,15 @@
 
 from __future__ import annotations
 
+import shlex
+
 from harness.accounts import ACCOUNTS, people
+from harness.command import run_gavel
+from harness.gavel_process import OPERATOR, ROOT
 from harness.invoices import InvoicesTest, invoice_path
+from harness.machines import files_with, wait_voters
 from harness.program import main
+from test_documents import BLOCK
 from test_restore import RestoreTest
 
 
@@ -19,6 +25,19 @@ class RecoveryTest(RestoreTest, InvoicesTest):
         self.pay(path, 124)
         return path
 
+    def follow_the_manual(self, stopped):
+        """Returns the restored server."""
+        section = (ROOT / "docs/backup.md").read_text().partition("### One machine survives")[2]
+        *commands, start = BLOCK.search(section)["text"].splitlines()
+        kept = {name: value for name, value in stopped.environment.items() if name != "JOIN"}
+        for command in commands:
+            settings, _, arguments = command.partition("gavel ")
+            ended = run_gavel(*shlex.split(arguments), cwd=self.folder, seconds=60,
+                              environment=kept | dict(one.split("=") for one in settings.split()))
+            self.assertEqual(ended.status, 0, ended)
+        self.assertEqual(start, "DATA_DIR=restored gavel")
+        return self.platform(data_dir=str(self.folder / "restored"))
+
 
 class InvoiceNumbers(RecoveryTest):
     needs_log_file = False
@@ -30,6 +49,68 @@ class InvoiceNumbers(RecoveryTest):
             self.paid_invoice()
             self.assertRegex(self.command("restore", self.saved, on=self.unstarted_platform()),
                              rf"\nwarning: .*{last}\. Later .*Numbers after a restore")
+
+
+class StoppedMachine(RecoveryTest):
+    def test_one_survivor_of_three_goes_on_with_all_that_its_disk_has(self):
+        first = self.gavel = self.platform()
+        self.back_up(first)
+        ann = self.person(first, "Ann")
+        second, survivor = self.joined(first), self.joined(first)
+        wait_voters([first, second, survivor])
+        second.kill()  # from now on each write needs the survivor's disk
+        picture, path = self.lot_with_picture(first), self.paid_invoice()
+        invoice, lots, history = self.invoice(path), first.auctions(), first.settled_history()
+        self.assert_name(survivor, ann, "Ann")
+        first.kill()
+        survivor.kill()
+
+        restored = self.gavel = self.follow_the_manual(survivor)
+        self.assertEqual(self.invoice(path), invoice)
+        self.assertEqual(restored.auctions(), lots)
+        self.assertEqual(restored.settled_history(), history)
+        self.assert_name(restored, ann, "Ann")
+        self.assert_picture(restored, picture)
+        wait_voters([restored, self.joined(restored), self.joined(restored)])
+        self.paid_invoice()
+        self.back_up(restored)
+        self.verify()
+
+    def test_an_offline_backup_changes_no_data_and_a_running_server_continues_it(self):
+        def databases():
+            return {file.name: file.read_bytes() for file in gavel.data_dir.iterdir()
+                    if file.stat().st_size > 0 and not file.name.endswith("-shm")}
+
+        gavel = self.platform()
+        erased = self.person(gavel, "Zebulon")
+        self.assert_answer(gavel.call("DELETE", f"/api/accounts/{erased.number}", None, OPERATOR),
+                           204)
+        posted = {"auction_id": "7", "event_type": "seen", "payload": "x"}
+        self.assert_answer(gavel.call("POST", "/events", posted, service="history_service"), 201)
+        for number, end in enumerate((gavel.kill, gavel.stop)):
+            self.lot_with_picture(gavel, number)
+            end()
+            before = databases()
+            self.command("backup", self.saved, "--offline", on=gavel)
+            self.assertIn("saved 0 new", self.command("backup", self.saved, "--offline", on=gavel))
+            self.assertTrue(databases() == before, "the files are the same")
+            self.assertEqual(files_with("Zebulon", self.saved), [])
+            self.assertCountEqual(self.restored().settled_history(),
+                                  gavel.start().settled_history())
+            self.back_up(gavel)
+
+    def test_an_offline_backup_needs_the_whole_log_file_of_a_stopped_server(self):
+        def refusal(**settings):
+            return self.command("backup", self.saved, "--offline", on=gavel, status=1, **settings)
+
+        gavel = self.platform()
+        gavel.create()
+        self.assertIn("another process is using this data; stop it", refusal())
+        self.assertIn("auction.db does not exist", refusal(DATA_DIR=str(self.folder)))
+        self.assertIn("whose log is a file", refusal(AUCTION_LOG="memory:"))
+        gavel.kill()
+        (gavel.data_dir / "auction.db-wal").unlink()
+        self.assertIn("auction.db-wal is not there", refusal())
 
 
 if __name__ == "__main__":

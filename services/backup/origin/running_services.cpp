@@ -1,0 +1,317 @@
+#include <chrono>
+#include <exception>
+#include <optional>
+#include <set>
+#include <stdexcept>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "common/base/json.h"
+#include "common/base/text.h"
+#include "common/host/linux_host.h"
+#include "common/http/json_request.h"
+#include "common/storage/files.h"
+#include "consensus/raft/driver/peer_links.h"
+#include "services/backup/origin/backup_origin.h"
+#include "services/contract/limits.h"
+
+namespace gavel {
+namespace {
+
+// For the response, and between two parts of a long one. Above the server's own limit.
+constexpr std::int64_t answer_timeout_ms = limits::response_timeout_ms + 5'000;
+constexpr int max_rounds = 20;  // of requests to all nodes: enough for an election
+constexpr std::chrono::milliseconds pause_between_rounds{500};
+
+// Writes the body of a response to a file. Calls `done` once: with false when the response was
+// broken off, or could not be written.
+class FileSink : public StreamSink {
+  public:
+    FileSink(Scheduler& loop, FileWriter& file, std::exception_ptr& error,
+             std::function<void(bool is_complete)> done)
+        : loop_(loop), file_(file), error_(error), done_(std::move(done)) {
+        watch();
+    }
+    ~FileSink() override { loop_.cancel(stall_); }
+    FileSink(const FileSink&) = delete;
+    FileSink& operator=(const FileSink&) = delete;
+
+    void write(std::shared_ptr<const std::string> bytes) override {
+        watch();
+        try {
+            file_.write(*bytes);
+        } catch (...) {
+            error_ = std::current_exception();
+            end(false);
+        }
+    }
+    std::size_t queued_bytes() const override { return 0; }
+    void close(bool discard) override { end(!discard); }
+    void on_drain(std::function<void()>) override {}
+    void on_close(std::function<void()>) override {}
+
+  private:
+    void watch() {
+        loop_.cancel(stall_);
+        stall_ = loop_.call_after_ms(answer_timeout_ms, [this] { end(false); });
+    }
+    void end(bool is_complete) {
+        if (const auto done = std::exchange(done_, nullptr)) done(is_complete);
+    }
+
+    Scheduler& loop_;
+    FileWriter& file_;
+    std::exception_ptr& error_;
+    std::function<void(bool is_complete)> done_;
+    TimerId stall_;
+};
+
+// Sends a request and waits for the response. With a `file`, the body goes there.
+ServiceResult ask(const ServiceURL& url, const std::string& secret, const std::string& target,
+                  FileWriter* file, const char* method = "GET") {
+    LinuxHost host;
+    AuthenticatedServiceClient client(host.connect(url), secret);
+    ServiceResult result;
+    std::exception_ptr error;
+    const auto take = [&](ServiceResult answered) {
+        result = std::move(answered);
+        const auto start = std::exchange(result.response.stream, nullptr);
+        if (!start) return host.event_loop().stop();
+        start(std::make_shared<FileSink>(host.loop(), *file, error, [&](bool is_complete) {
+            if (!is_complete) result.failure = ServiceFailure::lost;
+            host.event_loop().stop();
+        }));
+    };
+    host.loop().post([&] {
+        ServiceRequest request;
+        request.method = method;
+        request.target = target;
+        request.request_id = make_request_id();
+        request.timeout_ms = answer_timeout_ms;
+        request.takes_stream = file != nullptr;
+        client.send(std::move(request), take);
+    });
+    host.event_loop().run();
+    if (error) std::rethrow_exception(error);
+    if (file != nullptr && result.ok()) file->write(result.response.body);
+    return result;
+}
+
+// A service of the installation that is backed up, on one or several nodes.
+class BackedUpService {
+  public:
+    BackedUpService(const char* service, std::vector<ServiceURL> urls, std::string secret)
+        : service_(service), urls_(std::move(urls)), secret_(std::move(secret)) {}
+
+    void add(const ServiceURL& url) {
+        for (const auto& known : urls_) {
+            if (known.authority() == url.authority()) return;
+        }
+        urls_.push_back(url);
+    }
+
+    // Asks one node after the other until one answers with 200, and then that one first. Returns
+    // nothing if the nodes that answer no longer have this (410). With a `path`, the body becomes
+    // that file. `is_new_route`: also returns nothing if a node does not know it (404).
+    std::optional<Response> get(const std::string& target, const std::string& path = "",
+                                bool is_new_route = false) {
+        bool is_gone = false;
+        std::string why;
+        for (int round = 0; round < max_rounds; ++round) {
+            if (round > 0) std::this_thread::sleep_for(pause_between_rounds);
+            std::size_t gone = 0;
+            for (std::size_t tries = 0; tries < urls_.size(); ++tries) {
+                const ServiceURL& url = urls_[first_];
+                std::optional<FileWriter> file;
+                if (!path.empty()) file.emplace(path);
+                auto result = ask(url, secret_, target, file ? &*file : nullptr);
+                const int status = result.ok() ? result.response.status : 0;
+                if (status == 200) {
+                    if (file) file->commit();
+                    return std::move(result.response);
+                }
+                if (status == 404 && is_new_route) return std::nullopt;
+                refuse_final(url, status);
+                gone += status == 410 ? 1 : 0;
+                why = url.authority() + (result.ok()
+                                             ? " answers with status " + std::to_string(status) +
+                                                   ": " + raft::error_in(result.response)
+                                             : " cannot be reached; run this command "
+                                               "with the settings of the running server");
+                first_ = (first_ + 1) % urls_.size();
+            }
+            is_gone = gone > 0;
+            if (gone == urls_.size()) break;
+        }
+        if (is_gone) return std::nullopt;
+        throw std::runtime_error("the " + service_ + " at " + why +
+                                 ". If the server cannot run or has lost its majority, stop it and "
+                                 "add --offline (docs/backup.md, \"A stopped machine\")");
+    }
+
+    // Like get(), for data that a service always has.
+    Response require(const std::string& target, const std::string& path = "") {
+        auto response = get(target, path);
+        if (!response) throw std::runtime_error("the " + service_ + " no longer has " + target);
+        return std::move(*response);
+    }
+
+    // An image, which a majority of the nodes or their database stores; nothing if a majority says
+    // that it has no intact copy.
+    std::optional<std::string> find_image(const Digest& sha256) {
+        const std::string target = "/images/" + to_hex(bytes_of(sha256));
+        std::size_t without = 0;
+        for (const bool is_here_only : {true, false}) {
+            for (std::size_t tries = 0; tries < urls_.size(); ++tries) {
+                auto result =
+                    ask(urls_[first_], secret_, target + (is_here_only ? "?here=1" : ""), nullptr);
+                const int status = result.ok() ? result.response.status : 503;
+                if (status == 200 && sha256_of({result.response.body}) == sha256) {
+                    return std::move(result.response.body);
+                }
+                without += is_here_only && status != 503 ? 1 : 0;
+                first_ = (first_ + 1) % urls_.size();
+            }
+        }
+        if (without > urls_.size() / 2) return std::nullopt;
+        throw std::runtime_error("too few nodes of the " + service_ +
+                                 " answer to copy the pictures; try again later");
+    }
+
+    // For the metric of the last backup. A node that misses this has an older time than the others.
+    void report_backup() const {
+        for (const auto& url : urls_) ask(url, secret_, "/backup/done", nullptr, "PUT");
+    }
+
+    // Deletes the log entries up to `through` from each node, if a snapshot replaces them. Returns
+    // a sentence.
+    std::string drop_log(std::uint64_t through) {
+        std::string done;
+        const std::string target = "/backup/log?through=" + std::to_string(through);
+        for (const auto& url : urls_) {
+            std::uint64_t first = 0;
+            for (bool is_complete = false; !is_complete;) {
+                const auto result = ask(url, secret_, target, nullptr, "DELETE");
+                if (!result.ok() || result.response.status != 200) {
+                    throw std::runtime_error(
+                        "the backup is complete, but " + url.authority() + " deleted no entries: " +
+                        (result.ok() ? raft::error_in(result.response) : "it cannot be reached"));
+                }
+                const std::uint64_t left = parse_json(result.response.body).at("first");
+                is_complete = left == std::exchange(first, left);
+            }
+            done += "; the log of " + url.authority() + " begins at entry " + std::to_string(first);
+        }
+        return done;
+    }
+
+  private:
+    void refuse_final(const ServiceURL& url, int status) const {
+        const std::string name = "the " + service_ + " at " + url.authority();
+        if (status == 401 || status == 403) {
+            throw std::runtime_error(name +
+                                     " has another secret; set DATA_DIR to its data folder, or "
+                                     "CLUSTER_TOKEN");
+        }
+        if (status == 404 || status == 409) {
+            throw std::runtime_error(name + " has no data on disk, or is of an earlier version");
+        }
+    }
+
+    const std::string service_;
+    std::vector<ServiceURL> urls_;
+    const std::string secret_;
+    std::size_t first_ = 0;  // the node that get() asks first
+};
+
+std::uint64_t index_of(const Response& response) {
+    return parse_number<std::uint64_t>(response.headers.find("Gavel-Index").value_or(""))
+        .value_or(0);
+}
+
+class RunningServices : public BackupOrigin {
+  public:
+    explicit RunningServices(const BackupSource& source)
+        : auctions_("auction service", source.auction_urls, source.cluster_token),
+          accounts_("accounts service", {source.accounts_url}, source.cluster_token),
+          history_("history service", {source.history_url}, source.cluster_token) {}
+
+    // Also finds all nodes that have the log.
+    std::string open_log() override {
+        const auto members = parse_json(auctions_.require("/raft/members").body);
+        for (const auto& member : members.at("members")) {
+            const std::string url = member.at("url");
+            if (!url.empty()) auctions_.add(ServiceURL::parse(url));
+        }
+        const auto status = auctions_.require("/raft/status");
+        return parse_json(status.body).at("cluster_id");
+    }
+
+    bool copy_accounts(const std::string& path) override {
+        accounts_.require("/backup", path);
+        return true;
+    }
+
+    bool copy_history(const std::string& path) override {
+        history_.require("/backup", path);
+        return true;
+    }
+
+    std::optional<People> copy_people(const std::string& path) override {
+        const auto response = auctions_.get("/people/records", path, true);
+        if (!response) return std::nullopt;
+        return People{index_of(*response), !response->headers.find("Gavel-Lost")};
+    }
+
+    std::optional<Entries> entries_after(std::uint64_t index) override {
+        auto page = auctions_.get("/backup/log?after=" + std::to_string(index));
+        if (!page) return std::nullopt;
+        const std::uint64_t last_index = index_of(*page);
+        return Entries{std::move(page->body), last_index};
+    }
+
+    std::uint64_t copy_state(const std::string& path) override {
+        return index_of(auctions_.require("/backup/state", path));
+    }
+
+    void copy_events(const std::string& path, std::uint64_t /*through*/) override {
+        auctions_.require("/backup/events", path);
+    }
+
+    std::optional<std::set<Digest>> list_images() override {
+        std::set<Digest> named;
+        std::optional<std::uint64_t> next = 0;
+        while (next) {
+            const auto answer =
+                auctions_.require("/images?level=linearizable&after=" + std::to_string(*next));
+            const auto page = parse_json(answer.body);
+            for (const std::string hash : page.at("images")) {
+                named.insert(digest_from_hex(hash).value());
+            }
+            const auto& position = page.at("next");
+            next = position.is_null() ? std::nullopt : std::optional(position.get<std::uint64_t>());
+        }
+        return named;
+    }
+
+    std::optional<std::string> find_image(const Digest& sha256) override {
+        return auctions_.find_image(sha256);
+    }
+
+    void report_backup() override { auctions_.report_backup(); }
+    std::string drop_log(std::uint64_t through) override { return auctions_.drop_log(through); }
+
+  private:
+    BackedUpService auctions_;
+    BackedUpService accounts_;
+    BackedUpService history_;
+};
+
+}  // namespace
+
+std::unique_ptr<BackupOrigin> running_services(const BackupSource& source) {
+    return std::make_unique<RunningServices>(source);
+}
+
+}  // namespace gavel
