@@ -356,8 +356,9 @@ std::string run_backup(BackupOrigin& origin, const BackupOptions& options) {
 
 }  // namespace
 
-std::string back_up(const BackupSource& source, const BackupOptions& options) {
-    return run_backup(*running_services(source), options);
+std::string back_up(const BackupSource& source, const DataFiles& files,
+                    const BackupOptions& options) {
+    return run_backup(*running_services(source, files), options);
 }
 
 std::string back_up_offline(const DataFiles& files, const BackupOptions& options) {

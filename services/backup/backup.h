@@ -31,7 +31,8 @@ struct BackupOptions {
 // Copies the data of a running installation to a folder, or adds what is new to the backup there.
 // Also throws, after completing the backup, if no node has a picture or a record that the log
 // names.
-std::string back_up(const BackupSource& source, const BackupOptions& options);
+std::string back_up(const BackupSource& source, const DataFiles& files,
+                    const BackupOptions& options);
 // The same from the files of a stopped machine, which stay as they are. It cannot prune.
 std::string back_up_offline(const DataFiles& files, const BackupOptions& options);
 

@@ -206,7 +206,7 @@ std::string backup(const BackupOptions& options, bool is_offline) {
     const DataFiles files = data_files(settings);
     if (!is_offline) {
         settings.read_secrets();
-        return back_up(settings.backup_source(), options);
+        return back_up(settings.backup_source(), files, options);
     }
     if (files.log.empty()) {
         throw ConfigError(

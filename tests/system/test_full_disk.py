@@ -10,7 +10,7 @@ from __future__ import annotations
 import time
 import unittest
 
-from harness.command import replayed
+from harness.command import replayed, run_gavel
 from harness.figures import note_figure
 from harness.ledger import Ledger, events_by_auction, expected_events
 from harness.program import main
@@ -133,6 +133,21 @@ class FullDisk(SystemTest):
         self.assertEqual(gavel.auctions(), before)
         ledger.check(self, before)
         self.assertEqual(events_by_auction(gavel.settled_history()), expected_events(before))
+
+    def test_a_backup_to_another_disk_has_every_acknowledged_bid(self):
+        disk = small_disk(self, SIZE_BYTES)
+        gavel = self.platform(data_dir=str(disk))
+        auction = gavel.create(starting_bid=1)["id"]
+        for number in range(2):
+            fill(disk, 0)
+            self.bid_until_full(gavel, Ledger(), auction, "full", 10 + 100_000 * number)
+            restored = self.unstarted_platform()
+            for command, machine in (("backup", gavel), ("restore", restored)):
+                ended = run_gavel(command, str(self.folder), environment=machine.environment)
+                self.assertEqual(ended.status, 0, ended)
+            self.assertEqual(restored.start().auctions(), gavel.auctions())
+            gavel.kill()
+            gavel.start()
 
     def test_a_start_on_a_full_disk_serves_or_prints_the_reason(self):
         disk = small_disk(self, SIZE_BYTES)

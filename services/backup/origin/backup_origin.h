@@ -55,7 +55,8 @@ class BackupOrigin {
     virtual std::string drop_log(std::uint64_t through) = 0;
 };
 
-std::unique_ptr<BackupOrigin> running_services(const BackupSource& source);
+// Reads one of the `files` only if its service has no room to copy it.
+std::unique_ptr<BackupOrigin> running_services(const BackupSource& source, const DataFiles& files);
 // Keeps a server from starting with these files while it exists.
 std::unique_ptr<BackupOrigin> stopped_machine(const DataFiles& files);
 

@@ -98,6 +98,17 @@ ServiceResult ask(const ServiceURL& url, const std::string& secret, const std::s
     return result;
 }
 
+// No node has sent a copy of a database, and one had no room to make it.
+class NoRoomForCopy : public std::runtime_error {
+  public:
+    using std::runtime_error::runtime_error;
+};
+
+// The text is that of response_to() in services/contract/stored_view.h, in every release.
+bool reports_full_disk(const ServiceResult& result) {
+    return result.ok() && raft::error_in(result.response).starts_with("the disk is full");
+}
+
 // A service of the installation that is backed up, on one or several nodes.
 class BackedUpService {
   public:
@@ -121,6 +132,7 @@ class BackedUpService {
         for (int round = 0; round < max_rounds; ++round) {
             if (round > 0) std::this_thread::sleep_for(pause_between_rounds);
             std::size_t gone = 0;
+            bool is_full = false;
             for (std::size_t tries = 0; tries < urls_.size(); ++tries) {
                 const ServiceURL& url = urls_[first_];
                 std::optional<FileWriter> file;
@@ -133,6 +145,7 @@ class BackedUpService {
                 }
                 if (status == 404 && is_new_route) return std::nullopt;
                 refuse_final(url, status);
+                is_full = is_full || reports_full_disk(result);
                 gone += status == 410 ? 1 : 0;
                 why = url.authority() + (result.ok()
                                              ? " answers with status " + std::to_string(status) +
@@ -140,6 +153,11 @@ class BackedUpService {
                                              : " cannot be reached; run this command "
                                                "with the settings of the running server");
                 first_ = (first_ + 1) % urls_.size();
+            }
+            if (is_full) {
+                throw NoRoomForCopy("the disk of the " + service_ +
+                                    " is full; free some space, or run this command on its machine "
+                                    "and with its settings");
             }
             is_gone = gone > 0;
             if (gone == urls_.size()) break;
@@ -155,6 +173,17 @@ class BackedUpService {
         auto response = get(target, path);
         if (!response) throw std::runtime_error("the " + service_ + " no longer has " + target);
         return std::move(*response);
+    }
+
+    // A service copies a database on its own disk before it sends it. If that disk is full,
+    // `copy_here` reads the database itself, or returns false if it is on another machine.
+    void copy_file(const std::string& target, const std::string& path,
+                   const std::function<bool()>& copy_here) {
+        try {
+            require(target, path);
+        } catch (const NoRoomForCopy&) {
+            if (!copy_here()) throw;
+        }
     }
 
     // An image, which a majority of the nodes or their database stores; nothing if a majority says
@@ -232,8 +261,9 @@ std::uint64_t index_of(const Response& response) {
 
 class RunningServices : public BackupOrigin {
   public:
-    explicit RunningServices(const BackupSource& source)
-        : auctions_("auction service", source.auction_urls, source.cluster_token),
+    RunningServices(const BackupSource& source, DataFiles files)
+        : files_(std::move(files)),
+          auctions_("auction service", source.auction_urls, source.cluster_token),
           accounts_("accounts service", {source.accounts_url}, source.cluster_token),
           history_("history service", {source.history_url}, source.cluster_token) {}
 
@@ -245,16 +275,17 @@ class RunningServices : public BackupOrigin {
             if (!url.empty()) auctions_.add(ServiceURL::parse(url));
         }
         const auto status = auctions_.require("/raft/status");
-        return parse_json(status.body).at("cluster_id");
+        parse_json(status.body).at("cluster_id").get_to(log_id_);
+        return log_id_;
     }
 
     bool copy_accounts(const std::string& path) override {
-        accounts_.require("/backup", path);
+        accounts_.copy_file("/backup", path, [&] { return files_.copy_accounts(path); });
         return true;
     }
 
     bool copy_history(const std::string& path) override {
-        history_.require("/backup", path);
+        history_.copy_file("/backup", path, [&] { return files_.copy_history(path); });
         return true;
     }
 
@@ -275,8 +306,9 @@ class RunningServices : public BackupOrigin {
         return index_of(auctions_.require("/backup/state", path));
     }
 
-    void copy_events(const std::string& path, std::uint64_t /*through*/) override {
-        auctions_.require("/backup/events", path);
+    void copy_events(const std::string& path, std::uint64_t through) override {
+        auctions_.copy_file("/backup/events", path,
+                            [&] { return files_.copy_events(path, log_id_, through); });
     }
 
     std::optional<std::set<Digest>> list_images() override {
@@ -303,6 +335,8 @@ class RunningServices : public BackupOrigin {
     std::string drop_log(std::uint64_t through) override { return auctions_.drop_log(through); }
 
   private:
+    const DataFiles files_;
+    std::string log_id_;
     BackedUpService auctions_;
     BackedUpService accounts_;
     BackedUpService history_;
@@ -310,8 +344,8 @@ class RunningServices : public BackupOrigin {
 
 }  // namespace
 
-std::unique_ptr<BackupOrigin> running_services(const BackupSource& source) {
-    return std::make_unique<RunningServices>(source);
+std::unique_ptr<BackupOrigin> running_services(const BackupSource& source, const DataFiles& files) {
+    return std::make_unique<RunningServices>(source, files);
 }
 
 }  // namespace gavel
