@@ -233,6 +233,13 @@ void RaftDriver::confirm(std::function<void(bool confirmed)> done) {
         done(false);
         return;
     }
+    // A single node with a full disk cannot begin a term. No other node can have acknowledged an
+    // entry, so its state is current once it has applied its own.
+    if (disk_full_ && core_.membership().voters() == std::vector{core_.id()} &&
+        passed_ >= core_.commit_index() && core_.commit_index() == core_.log().durable_index()) {
+        done(true);
+        return;
+    }
     const auto context = ++last_context_;
     const auto deadline = scheduler_.call_after_ms(
         read_timeout_ms, lifetime_.guard([this, context] { finish_read(context, false); }));
