@@ -567,6 +567,37 @@ TEST_CASE("a flipped bit is reported with its place and instructions") {
     }
 }
 
+TEST_CASE("only a single voter with all entries starts without its damaged snapshot") {
+    const auto with_voter_alone = [](const Closed& closed, Index index) {
+        const Payload alone(Membership::of({{1, true, ""}}).encode());
+        SqliteRaftStorage(at(closed.path))
+            .save(batch_of({2, 3}, {{index, 2, EntryKind::membership, alone}}));
+    };
+    const auto load = [](const Closed& closed) {
+        return SqliteRaftStorage(at(closed.path)).load(1);
+    };
+    for (const char* damage :
+         {"UPDATE snapshots SET crc = crc + 1", "UPDATE snapshots SET last_index = 5",
+          "UPDATE snapshot_bytes SET crc = crc + 1", "DELETE FROM snapshot_bytes"}) {
+        CAPTURE(damage);
+        const Closed whole(false);
+        whole.alter(damage);
+        CHECK_THROWS_AS(load(whole), StorageDamaged);
+        with_voter_alone(whole, 11);
+        whole.flip("entries", "payload", "idx = 1", 0);
+        CHECK_THROWS_AS(load(whole), StorageDamaged);
+        whole.flip("entries", "payload", "idx = 1", 0);
+        CHECK(damage_found(whole.path) != "");
+        CHECK(load(whole).snapshot.last.index == 0);
+        CHECK(load(whole).last_on_disk().index == 11);
+
+        const Closed shortened(true);
+        with_voter_alone(shortened, 103);
+        shortened.alter(damage);
+        CHECK_THROWS_AS(load(shortened), StorageDamaged);
+    }
+}
+
 TEST_CASE("altered, missing and swapped records are reported") {
     struct Row {
         bool installed;

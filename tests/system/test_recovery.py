@@ -11,6 +11,8 @@ from harness.gavel_process import OPERATOR, ROOT
 from harness.invoices import InvoicesTest, invoice_path
 from harness.machines import files_with, wait_voters
 from harness.program import main
+from harness.waiting import wait_for
+from test_damage import flip, query
 from test_documents import BLOCK
 from test_restore import RestoreTest
 
@@ -111,6 +113,63 @@ class StoppedMachine(RecoveryTest):
         gavel.kill()
         (gavel.data_dir / "auction.db-wal").unlink()
         self.assertIn("auction.db-wal is not there", refusal())
+
+
+class SnapshotTest(RecoveryTest):
+    def setUp(self) -> None:
+        self.gavel = self.platform(environment={"RAFT_SNAPSHOT_ENTRIES": "100"})
+        self.lot = self.gavel.create()["id"]
+
+    def bid(self, amounts: range) -> None:
+        with self.gavel.client() as client:
+            for amount in amounts:
+                self.assert_answer(client.post(f"/api/auctions/{self.lot}/bid",
+                                               {"bidder": "bob", "amount": amount},
+                                               {"Prefer": "return=minimal"}), 200)
+
+    def stop_and_damage_the_snapshot(self) -> None:
+        self.gavel.stop()
+        log = self.gavel.log_url
+        for table in ("snapshot_bytes", "snapshot_rows"):
+            for row in range(len(query(log, f"SELECT 1 FROM {table}"))):
+                flip(log, table, "data", row)
+
+
+class DamagedSnapshot(SnapshotTest):
+    def test_a_machine_with_the_whole_log_builds_its_state_again(self):
+        def has_new_snapshot():
+            return " stored, " in gavel.one.log().rpartition(rebuilt)[2]
+
+        gavel, rebuilt = self.gavel, "the state is built again from the log"
+        ann, picture = self.person(gavel, "Ann"), self.lot_with_picture(gavel)
+        for count in (1, 2):
+            self.bid(range(100 * count, 100 * count + 100))
+            wait_for(has_new_snapshot, 20, "a snapshot is stored")
+            before = gavel.auctions(), gavel.settled_history()
+            self.stop_and_damage_the_snapshot()
+            gavel.start()
+            wait_for(lambda count=count: gavel.one.log().count(rebuilt) == count, 10, rebuilt)
+            self.assertEqual((gavel.auctions(), gavel.settled_history()), before)
+            self.assert_name(gavel, ann, "Ann")
+            self.assert_picture(gavel, picture)
+
+
+class PrunedLog(SnapshotTest):
+    def test_the_backup_and_the_newest_entries_replace_a_damaged_snapshot(self):
+        self.bid(range(100, 2_400))  # whole blocks of 2,000 entries are deleted
+        wait_for(lambda: not self.command("backup", self.saved, "--prune", on=self.gavel)
+                 .endswith("begins at entry 1\n"), 60, "the first entries are deleted")
+        self.bid(range(2_400, 2_410))
+        before, history = self.gavel.auctions(), self.gavel.settled_history()
+        self.gavel.stop()
+        with self.subTest("a new folder begins with the snapshot while that is intact"):
+            self.command("backup", self.folder / "new", "--offline", on=self.gavel)
+            restored = self.unstarted_platform()
+            self.command("restore", self.folder / "new", on=restored)
+            self.assertEqual(restored.start().settled_history(), history)
+        self.stop_and_damage_the_snapshot()
+        self.assertIn("gavel backup --offline", self.command(on=self.gavel, status=1))
+        self.assertEqual(self.follow_the_manual(self.gavel).auctions(), before)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "common/base/bytes.h"
+#include "common/logging/logging.h"
 #include "common/storage/compression.h"
 #include "common/storage/schema.h"
 #include "consensus/raft/driver/log_tables.h"
@@ -183,6 +184,40 @@ void add_snapshot(Database& database, const StoredSnapshot& snapshot) {
         .run();
 }
 
+// The newest snapshot, or only the initial members. `state`, unless it is null, gets its bytes.
+SnapshotMeta load_snapshot(Database& database, std::string* state) {
+    return reading(database, [&] {
+        SnapshotMeta meta;
+        if (const auto newest = find_snapshot(database)) {
+            std::string data = read_whole_snapshot(database, *newest);
+            if (state != nullptr) *state = std::move(data);
+            meta = newest->meta;
+        } else {
+            meta.membership = Membership::decode(read_record(database, membership_record));
+        }
+        return meta;
+    });
+}
+
+// True if the node needs no snapshot: it has all entries, and is the only voter. Any other node
+// would need them all in memory, and can copy the state from its cluster. Throws if an entry is
+// damaged.
+bool can_replay_alone(Database& database, NodeId self) {
+    if (log_start(database).index > 0) return false;
+    const auto initial = Membership::decode(read_record(database, membership_record));
+    if (find_membership(database, 0).value_or(initial).voters() != std::vector{self}) return false;
+    visit_entries(database, 1, log_end(database).last.index, [](const Entry&) {});
+    return true;
+}
+
+void delete_snapshots(Database& database) {
+    Transaction transaction(database);
+    database.execute(
+        "DELETE FROM snapshots; DELETE FROM snapshot_bytes;"
+        "DELETE FROM snapshot_lists; DELETE FROM snapshot_rows");
+    transaction.commit();
+}
+
 // ---- the database ------------------------------------------------------------------------------
 
 constexpr std::int64_t uncompressed_layout = 1;
@@ -264,8 +299,9 @@ void SqliteRaftStorage::open() {
     schema.upgrade(database_);
     write_ahead_->grow_log();
     state_.log = log_end(database_);
-    if (const auto newest = find_snapshot(database_)) {
-        state_.newest_snapshot = newest->meta.last.index;
+    // load() checks the snapshot.
+    if (Statement newest(database_, "SELECT max(last_index) FROM snapshots"); newest.step()) {
+        state_.newest_snapshot = static_cast<Index>(newest.column_int(0));
     }
     Statement staged(database_,
                      "SELECT number, first_byte, data, is_compressed FROM snapshot_bytes"
@@ -284,12 +320,17 @@ Restored SqliteRaftStorage::load(NodeId self, std::string* state) {
         const auto [term, vote] = read_two_numbers(read_record(database_, hard_state_record));
         restored.hard_state = {term, vote};
         auto& snapshot = restored.snapshot;
-        if (const auto newest = find_snapshot(database_)) {
-            std::string data = read_whole_snapshot(database_, *newest);
-            if (state != nullptr) *state = std::move(data);
-            snapshot = newest->meta;
-        } else {
-            snapshot.membership = Membership::decode(read_record(database_, membership_record));
+        try {
+            snapshot = load_snapshot(database_, state);
+        } catch (const StorageDamaged&) {
+            if (!can_replay_alone(database_, self)) throw;
+            delete_snapshots(database_);
+            service_logger("raft")->warn(
+                "{}: {} is damaged; the state is built again from the log, and nothing is lost. "
+                "Check the disk",
+                path(), name_of_snapshot(state_.newest_snapshot));
+            state_ = {.log = state_.log};
+            snapshot = load_snapshot(database_, state);
         }
         const auto after = snapshot.last.index;
         const auto start = log_start(database_).index;

@@ -43,7 +43,7 @@ class SqliteRaftStorage : public RaftStorage {
 
     // Leaves the entries on the disk if `self` is the only voter, see Restored::on_disk. Throws
     // StorageDamaged, also when the stored parts do not fit together. `state`, unless it is null,
-    // gets the bytes of the snapshot.
+    // gets the bytes of the snapshot. The only voter deletes a damaged one if it has all entries.
     Restored load(NodeId self = no_node, std::string* state = nullptr);
     Result save(const PersistBatch& batch) override;
     // Ignores a snapshot that is not newer than the stored one. REQUIRES: the entries up to its
