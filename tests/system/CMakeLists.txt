@@ -45,7 +45,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
 endforeach()
 
 # The same answers with the log in PostgreSQL.
-set(postgres_cases_of_recovery InvoiceNumbers)
+set(postgres_cases_of_recovery DamagedSnapshot InvoiceNumbers)
 foreach(name contract large_sales recovery rules sales)
   add_test(NAME system_${name}_with_postgres
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py

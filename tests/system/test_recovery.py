@@ -130,12 +130,18 @@ class SnapshotTest(RecoveryTest):
     def stop_and_damage_the_snapshot(self) -> None:
         self.gavel.stop()
         log = self.gavel.log_url
+        if self.postgres:
+            self.postgres.query("UPDATE gavel.snapshots SET state = set_bit(state, 999, "
+                                "1 - get_bit(state, 999)) WHERE piece = 0", log)
+            return
         for table in ("snapshot_bytes", "snapshot_rows"):
             for row in range(len(query(log, f"SELECT 1 FROM {table}"))):
                 flip(log, table, "data", row)
 
 
 class DamagedSnapshot(SnapshotTest):
+    needs_log_file = False
+
     def test_a_machine_with_the_whole_log_builds_its_state_again(self):
         def has_new_snapshot():
             return " stored, " in gavel.one.log().rpartition(rebuilt)[2]

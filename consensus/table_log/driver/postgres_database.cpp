@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/crypto.h"
 #include "common/logging/logging.h"
 #include "consensus/table_log/driver/postgres_schema.h"
 
@@ -72,6 +73,15 @@ constexpr const char* store_piece_sql = R"(
 INSERT INTO gavel.snapshots (index, piece, pieces, epoch, state)
 VALUES ($1::bigint, $2::bigint, $3::bigint, $4::bigint, $5::bytea))";
 constexpr const char* drop_snapshots_sql = "DELETE FROM gavel.snapshots WHERE index < $1::bigint";
+
+// A snapshot's SHA-256 is the piece after its last one, which earlier releases neither write nor
+// read.
+bool matches_its_hash(PostgresConnection& connection, const CommandLog::Snapshot& snapshot,
+                      std::uint64_t pieces) {
+    const auto hash = connection.run(
+        {{snapshot_piece_sql, {Value::number(snapshot.index), Value::number(pieces)}}});
+    return hash.front().size() == 0 || hash.front().text(0, 0) == sha256_text(snapshot.state);
+}
 
 // Events are derived data, so nothing waits until they are on disk.
 constexpr const char* derived_sql = "SELECT set_config('synchronous_commit', 'off', true)";
@@ -192,8 +202,9 @@ LogDatabase::Contents PostgresDatabase::open(const std::string& new_log_id) {
         const auto newest = std::move(log_->run({{newest_snapshot_sql}}).front());
         if (newest.size() == 0 || new_log_id.empty()) return contents;
         contents.snapshot = read_snapshot();
+        if (!contents.snapshot) return contents;  // it was damaged
         contents.start = {newest.number(0, 0), newest.number(0, 2)};
-        if (!contents.snapshot || contents.snapshot->index != contents.start.index) {
+        if (contents.snapshot->index != contents.start.index) {
             throw std::runtime_error("another service has just stored a snapshot");
         }
         return contents;
@@ -354,7 +365,14 @@ std::optional<CommandLog::Snapshot> PostgresDatabase::read_snapshot() {
                 if (rows.size() == 0) break;  // a newer one has replaced it
                 snapshot.state += rows.text(0, 0);
             }
-            if (piece == pieces) return snapshot;
+            if (piece < pieces) continue;
+            if (matches_its_hash(connection, snapshot, pieces)) return snapshot;
+            service_logger("log")->warn(
+                "the snapshot at entry {} is damaged; the state is built again from the log, and "
+                "nothing is lost. Check the database's disk",
+                snapshot.index);
+            connection.run({{drop_snapshots_sql, {Value::number(snapshot.index + 1)}}});
+            return std::nullopt;
         }
         throw std::runtime_error("the snapshot was replaced while it was read");
     });
@@ -365,9 +383,12 @@ void PostgresDatabase::store_snapshot(Position position, const std::string& stat
         const std::uint64_t pieces =
             std::max<std::uint64_t>(1, (state.size() - 1) / snapshot_piece_bytes + 1);
         connection.run_script("BEGIN");
-        for (std::uint64_t piece = 0; piece < pieces; ++piece) {
-            const auto part =
-                std::string_view(state).substr(piece * snapshot_piece_bytes, snapshot_piece_bytes);
+        const std::string hash = sha256_text(state);
+        for (std::uint64_t piece = 0; piece <= pieces; ++piece) {
+            const auto part = piece == pieces
+                                  ? std::string_view(hash)
+                                  : std::string_view(state).substr(piece * snapshot_piece_bytes,
+                                                                   snapshot_piece_bytes);
             connection.run(
                 {{store_piece_sql,
                   {Value::number(position.index), Value::number(piece), Value::number(pieces),
