@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <limits>
 
 #include "common/base/text.h"
 #include "common/limits.h"
@@ -354,7 +355,9 @@ void ResponseParser::choose_framing(bool http_1_0) {
     }
     state_ = State::body;
     if (headers_.has_token("Transfer-Encoding", "chunked")) {
-        chunked_.emplace(limits::max_response_bytes);
+        // A stream, such as a database for a backup, has any length. A caller that keeps the body
+        // limits body_bytes(), as for one that ends with its connection.
+        chunked_.emplace(std::numeric_limits<std::size_t>::max() - limits::max_head_bytes);
         return;
     }
     const auto length = headers_.find("Content-Length");

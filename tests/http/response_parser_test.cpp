@@ -115,5 +115,17 @@ TEST_CASE("a connection stays open unless the response says otherwise") {
     CHECK(keeps("HTTP/1.0", "Connection: keep-alive\r\n"));
 }
 
+TEST_CASE("a chunked body that is taken in parts may be longer than a kept one") {
+    const std::string chunk = "100000\r\n" + std::string(0x100000, 'x') + "\r\n";
+    ResponseParser parser(false);
+    parser.feed("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
+    for (std::size_t bytes = 0; bytes <= limits::max_response_bytes;) {
+        REQUIRE(parser.feed(chunk) == chunk.size());
+        bytes += parser.take_body().size();
+    }
+    parser.feed("0\r\n\r\n");
+    CHECK(parser.state() == State::complete);
+}
+
 }  // namespace
 }  // namespace gavel
