@@ -7,6 +7,7 @@
 #include "services/contract/account.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/notifier/write_until_stored.h"
 
 namespace gavel::notifier {
 namespace {
@@ -96,24 +97,20 @@ void MailCourier::record(const PendingMail& mail, const ServiceResult& result) {
     const MailAttempt attempt = attempt_of(result, answer);
     const bool has_failed = attempt.result == MailAttempt::Result::failed;
     trouble_ = has_failed ? attempt.reason : "";
-    const auto pause = [this](std::int64_t pause_us) {
-        paused_until_us_ = parts_.host.loop().now_us() + pause_us;
-    };
-    if (has_failed) pause(answer.value("pause_us", courier_pause_us));
-    // An attempt that is not recorded is repeated: each mail is sent at least once.
-    const auto finish = [this, recipient = mail.recipient, pause](bool is_recorded) {
-        if (!is_recorded) pause(limits::longest_mail_pause_ms * 1000 / 10);
-        busy_.erase(recipient);
-        parts_.on_progress();
-        wake();
-    };
-    const bool is_queued = parts_.disk.run(
+    if (has_failed) {
+        paused_until_us_ = parts_.host.loop().now_us() + answer.value("pause_us", courier_pause_us);
+    }
+    write_until_stored(
+        parts_.host.loop(), parts_.disk, lifetime_,
         [mail, attempt, now_us = parts_.host.wall_clock_us()](MailOutbox& outbox) {
             outbox.record(mail, attempt, now_us);
             return true;
         },
-        [finish](const auto&, bool is_recorded) { finish(is_recorded); });
-    if (!is_queued) finish(false);
+        [this, recipient = mail.recipient](bool) {
+            busy_.erase(recipient);
+            parts_.on_progress();
+            wake();
+        });
 }
 
 void MailCourier::append_to(MetricsPage& page) {

@@ -8,6 +8,7 @@
 #include "common/base/crypto.h"
 #include "common/logging/logging.h"
 #include "services/contract/limits.h"
+#include "services/notifier/write_until_stored.h"
 
 namespace gavel::notifier {
 namespace {
@@ -174,18 +175,17 @@ void WebhookDispatcher::on_answered(const Delivery& delivery, const WebResponse&
         bool given_up = false;
         std::uint64_t dropped = 0;
     };
-    const bool queued = parts_.disk.run(
+    write_until_stored(
+        parts_.host.loop(), parts_.disk, lifetime_,
         [delivery, result, text, now_us = parts_.host.wall_clock_us()](WebhookStore& store) {
             const bool given_up = store.record(delivery, result, now_us, text);
             return Recorded{given_up, store.dropped()};
         },
-        [this, delivery](const auto&, const Recorded& recorded) {
+        [this, delivery](const Recorded& recorded) {
             counters_.given_up += recorded.given_up ? 1 : 0;
             counters_.dropped = std::max(counters_.dropped, recorded.dropped);
             on_recorded(delivery);
         });
-    // An attempt that is not recorded is repeated: each notice is delivered at least once.
-    if (!queued) on_recorded(delivery);
 }
 
 void WebhookDispatcher::on_recorded(const Delivery& delivery) {

@@ -12,12 +12,15 @@ import unittest
 
 from harness.command import replayed, run_gavel
 from harness.figures import note_figure
+from harness.gavel_process import OPERATOR
 from harness.ledger import Ledger, events_by_auction, expected_events
+from harness.machines import MachinesTest
 from harness.program import main
 from harness.small_disk import fill, small_disk, why_no_mounts
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
 from harness.waiting import wait_for
+from harness.webhook_receiver import Receiver
 
 SIZE_BYTES = 4 * 1024 * 1024
 LEAN = {"Prefer": "return=minimal"}
@@ -169,6 +172,33 @@ class FullDisk(SystemTest):
         filler.unlink()
         gavel.start()
         self.assertEqual(gavel.auctions(), before)
+
+
+@unittest.skipIf(NO_MOUNTS, NO_MOUNTS)
+class Messages(MachinesTest):
+    def test_a_message_whose_result_cannot_be_stored_is_not_sent_again(self):
+        def shown(path):
+            return gavel.call("GET", path, headers=OPERATOR).json
+
+        disk = small_disk(self, 4 * SIZE_BYTES)
+        receiver = Receiver()
+        self.addCleanup(receiver.close)
+        receiver.hold.clear()
+        gavel = self.machine({"DATA_DIR": str(disk)})
+        hook = {"url": receiver.url, "kinds": ["won"]}
+        self.assert_answer(gavel.call("POST", "/api/webhooks", hook, OPERATOR), 201)
+        self.act(gavel, self.lot(gavel, "Vase", self.guest(gavel, "ann@example.org")), "close")
+        wait_for(lambda: receiver.messages, 10, "the webhook is being called")
+        filler = fill(disk, 0)
+        receiver.hold.set()
+        wait_for(lambda: "trying again to write the notices" in gavel.one.log(), 10,
+                 "the result cannot be stored")
+        self.server.mail_to("ann@example.org", 2)  # three seconds after the win
+        filler.unlink()
+        wait_for(lambda: shown("/api/outbox").get("waiting") == 0 and
+                 [one["pending"] for one in shown("/api/webhooks").get("webhooks", [])] == [0],
+                 20, "the results are stored")
+        self.assertEqual((len(receiver.messages), len(self.server.mails())), (1, 2))
 
 
 if __name__ == "__main__":
