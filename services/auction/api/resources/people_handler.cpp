@@ -79,6 +79,8 @@ class PeopleHandler : public JSONRequestHandler {
             200, {{"account", number},
                   {"person", people_.of(number)},
                   {"record", to_hex(bytes_of(account.record))},
+                  {"is_lost", account.state != AccountState::deleted && account.has_record() &&
+                                  attachments_.record_of(number).empty()},
                   {"revocations", account.revocations},
                   {"generation", generations.empty() ? "" : generations.rbegin()->second},
                   {"role", to_string(account.rights.role)}});
