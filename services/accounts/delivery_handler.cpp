@@ -179,6 +179,10 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
     });
     draft->respond = unless_unknown;
     parts_.directory.read(account, unless_unknown, [this, draft](const Holder& holder) {
+        if (holder.is_lost) {
+            return draft->respond(delivery_answer(
+                "postponed", "no node has the address of this account; put people.db back"));
+        }
         if (draft->is_push ? !PushHandler::has_browsers(holder)
                            : holder.address_for_messages().empty()) {
             return draft->respond(delivery_answer("skipped", "the account gets no mails"));

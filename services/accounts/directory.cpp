@@ -13,7 +13,8 @@ Directory::UseObject with_holder(Directory::UseHolder then) {
     return [then = std::move(then)](const nlohmann::json& answer) {
         if (answer.at("account").is_null()) return then({});
         then({answer.at("account"), answer.at("person"), text_member(answer, "record"),
-              answer.value("revocations", std::uint32_t{0}), text_member(answer, "generation")});
+              answer.value("revocations", std::uint32_t{0}), text_member(answer, "generation"),
+              answer.value("is_lost", false)});
     };
 }
 

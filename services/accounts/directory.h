@@ -19,6 +19,7 @@ struct Holder {
     std::string record = {};  // changes with the person
     std::uint32_t revocations = 0;
     std::string generation = {};
+    bool is_lost = false;  // no node has the record at present, so `person` is empty
 
     std::string text(const char* member) const;
     // The address for mails about lots; "" if the person has none, or wants none.

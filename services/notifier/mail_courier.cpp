@@ -26,11 +26,12 @@ MailAttempt attempt_of(const ServiceResult& result, const nlohmann::json& answer
         return {is_busy ? Result::failed : Result::deferred, text_member(answer, "error")};
     }
     const std::string name = text_member(answer, "result");
-    return {name == "sent"       ? Result::sent
-            : name == "skipped"  ? Result::skipped
-            : name == "refused"  ? Result::refused
-            : name == "deferred" ? Result::deferred
-                                 : Result::failed,
+    return {name == "sent"        ? Result::sent
+            : name == "skipped"   ? Result::skipped
+            : name == "refused"   ? Result::refused
+            : name == "deferred"  ? Result::deferred
+            : name == "postponed" ? Result::postponed
+                                  : Result::failed,
             text_member(answer, "reason")};
 }
 

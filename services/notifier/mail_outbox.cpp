@@ -11,6 +11,11 @@
 #include "services/notifier/notice_store.h"
 
 namespace gavel::notifier {
+namespace {
+
+constexpr std::int64_t postponement_us = 5'000'000;
+
+}  // namespace
 
 // Lots may end between the first start with a mail server and the entry that creates the transport.
 MailOutbox::MailOutbox(ViewFile& file, WebhookStore& webhooks, std::int64_t transport)
@@ -101,12 +106,14 @@ PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind)
     return mail;
 }
 
-// A failure of the server is no attempt of the mail: it stays due, and the courier pauses.
+// A failure of the server is no attempt of the mail: it stays due, and the courier pauses. Nor is a
+// postponement, whose delay does not grow, so that the mail follows soon after a repair.
 void MailOutbox::record(const PendingMail& mail, const MailAttempt& attempt, std::int64_t now_us) {
     using Result = MailAttempt::Result;
-    const int attempts = mail.attempts + (attempt.result == Result::failed ? 0 : 1);
-    const auto delay_us =
-        attempt.result == Result::deferred ? retry_delay_us(attempts) : std::nullopt;
+    const bool is_postponed = attempt.result == Result::postponed;
+    const int attempts = mail.attempts + (attempt.result == Result::failed || is_postponed ? 0 : 1);
+    auto delay_us = attempt.result == Result::deferred ? retry_delay_us(attempts) : std::nullopt;
+    if (is_postponed) delay_us = postponement_us;
     const bool waits = (delay_us || attempt.result == Result::failed) &&
                        now_us < mail.since_us + limits::message_keep_us &&
                        !mutated("mails_get_one_attempt");

@@ -32,7 +32,7 @@ struct PendingMail {
 
 // What became of an attempt; see DeliveryHandler of the accounts service.
 struct MailAttempt {
-    enum class Result : std::uint8_t { sent, skipped, refused, deferred, failed };
+    enum class Result : std::uint8_t { sent, skipped, refused, deferred, postponed, failed };
     Result result = Result::failed;
     std::string reason = {};
 };

@@ -174,5 +174,15 @@ TEST_CASE("a reminder becomes a mail with the page that has its entry") {
     }
 }
 
+TEST_CASE("a postponed mail delays no other, and uses up no attempts") {
+    Outbox outbox;
+    outbox.append({testing::closed(2, 7, "#1", 60)});
+    const PendingMail mail = outbox.due().at(0);
+    outbox.mails.record(mail, {Outbox::Result::postponed}, Outbox::later_us);
+    outbox.append({testing::closed(3, 8, "#2", 60)});
+    CHECK(outbox.deliver() == "#2 won 1, ");
+    CHECK(outbox.due(2 * Outbox::later_us).at(0).attempts == 0);
+}
+
 }  // namespace
 }  // namespace gavel::notifier

@@ -114,6 +114,27 @@ class Delivery(MailsTest):
         self.server.set_rules()
         self.assert_one_win_each(leader_of(machines), winners)
 
+    def test_mails_wait_while_the_file_of_people_is_away(self):
+        def move_people(source, target):
+            target.mkdir(exist_ok=True)
+            for file in source.glob("people.db*"):
+                file.rename(target / file.name)
+
+        gavel = self.machine()
+        lot = self.lot(gavel, "Vase", self.guest(gavel, ANN))
+        gavel.stop()
+        move_people(gavel.data_dir, self.folder / "original")
+        gavel.start()
+        self.act(gavel, lot, "close")
+        wait_for(lambda: [(mail["status"], mail["reason"]) for mail in self.outbox(gavel)["mails"]]
+                 == [("pending", "no node has the address of this account; put people.db back")],
+                 15, "the mail waits")
+        gavel.stop()
+        move_people(gavel.data_dir, self.folder / "meanwhile")
+        move_people(self.folder / "original", gavel.data_dir)
+        gavel.start()
+        self.assert_one_win_each(gavel, [ANN])
+
     def test_after_421_links_come_first_and_outdated_mails_are_dropped(self):
         gavel = self.machine()
         ann, [rival] = self.guest(gavel, ANN), people(gavel, 1)
