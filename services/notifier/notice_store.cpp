@@ -39,7 +39,8 @@ const std::string& schema() {
         CREATE UNIQUE INDEX notices_once ON notices(log_id, idx, n, kind, recipient)
             WHERE kind <> 1;
         CREATE INDEX notices_by_auction ON notices(auction_id, id) WHERE kind <> 1;
-    )") + AuctionStandings::schema + WebhookStore::schema;
+    )") + AuctionStandings::schema + WebhookStore::schema +
+                                    FailedDeliveries::schema;
     return text;
 }
 
@@ -71,8 +72,9 @@ constexpr const char* to_version_5 = R"(
 ViewFile::Format format() {
     ViewFile::Format made;
     made.schema.application_id = 0x47564c4e;  // "GVLN"
-    made.schema.migrations = {.oldest_version = 2,
-                              .steps = {to_version_3, to_version_4, to_version_5}};
+    made.schema.migrations = {
+        .oldest_version = 2,
+        .steps = {to_version_3, to_version_4, to_version_5, FailedDeliveries::schema}};
     made.tables = schema();
     made.check = "SELECT max(id) FROM notices";
     made.name = "notices";
@@ -312,6 +314,7 @@ void NoticeStore::append(const FeedPage& page) {
             webhooks_.enqueue(before + 1);
             mails_.enqueue(before + 1);
             if (pushes_.was_on()) pushes_.enqueue(before + 1);
+            webhooks_.mark_failed(before + 1);
             delete_old(newest);
         }
         file_.set_reached(page);

@@ -93,7 +93,8 @@ json setting_of(const Webhook& webhook) {
                 {"failing_since_us", webhook.failing_since_us},
                 {"done_index", all_done},
                 {"done_except_open", webhook.done_index},
-                {"open", webhook.open}};
+                {"open", webhook.open},
+                {"failed", webhook.failed ? json(*webhook.failed) : json()}};
 }
 
 std::vector<Webhook> webhooks_in(const json& settings) {
@@ -120,6 +121,7 @@ std::vector<Webhook> webhooks_in(const json& settings) {
         webhook.done_index =
             value.value("done_except_open", value.at("done_index").get<std::int64_t>());
         webhook.open = value.value("open", std::vector<std::int64_t>());
+        if (!value.at("failed").is_null()) webhook.failed = value.at("failed").get<Failures>();
         webhook.since_index = value.value("since", setting.at("since").get<std::int64_t>());
         webhooks.push_back(std::move(webhook));
     }

@@ -172,6 +172,7 @@ void WebhookStore::replace_copy(const std::vector<Webhook>& webhooks) {
             if (webhook.since_index < 0 || kept.count(webhook.id) > 0) continue;
             file_.run("DELETE FROM webhooks WHERE id = ?1", webhook.id);
             file_.run("DELETE FROM deliveries WHERE webhook_id = ?1", webhook.id);
+            failed_.forget(webhook.id);
         }
     });
 }
@@ -194,7 +195,10 @@ void WebhookStore::put(const Webhook& webhook) {
         webhook.kinds, webhook.created_us, webhook.off_reason, webhook.failing_since_us,
         webhook.since_index, webhook.done_index, json_text(nlohmann::json(webhook.open)));
     if (!before && webhook.id == mail_transport) on_mail_transport(webhook);
-    if (before && before->done_index == webhook.done_index && before->open == webhook.open) return;
+    const bool has_other_failures = webhook.failed && failed_.adopt(webhook.id, *webhook.failed);
+    const bool has_same_progress =
+        before && before->done_index == webhook.done_index && before->open == webhook.open;
+    if (has_same_progress && !has_other_failures) return;
     // Another node has delivered these.
     file_.run(
         "DELETE FROM deliveries WHERE webhook_id = ?1 AND notice_id IN"
@@ -255,7 +259,10 @@ std::vector<WebhookStore::Changed> WebhookStore::changed() {
     }
     if (changed.empty()) return changed;
     file_.write(ViewFile::Durability::not_synced, [&] {
-        for (const auto& item : changed) {
+        for (auto& item : changed) {
+            // Nobody lists or repeats failed push messages.
+            if (item.webhook.id != push_transport)
+                item.webhook.failed = failed_.share(item.webhook.id);
             file_.run("UPDATE webhooks SET done_idx = ?2, open_idx = ?3 WHERE id = ?1",
                       item.webhook.id, item.webhook.done_index,
                       json_text(nlohmann::json(item.webhook.open)));

@@ -15,6 +15,7 @@
 #include "common/web/web_client.h"
 #include "services/contract/notice.h"
 #include "services/contract/stored_view.h"
+#include "services/notifier/failed_deliveries.h"
 
 namespace gavel::notifier {
 
@@ -64,6 +65,8 @@ struct Webhook {
     std::int64_t done_index = 0;
     std::vector<std::int64_t> open;  // ascending; at most limits::max_open_entries
     std::uint64_t pending = 0;       // queued notices
+    // Only on its way to or from the log. Nothing: release 0.3 or an earlier one wrote the setting.
+    std::optional<Failures> failed;
 };
 
 // [["whsec_…", until_us], …], in the file and in the log.
@@ -151,6 +154,8 @@ class WebhookStore {
     // ---- Deliveries ----
     // Queues the notices with this id and later ones. REQUIRES: within ViewFile::write()
     void enqueue(std::int64_t first_new_notice);
+    // Call after all transports have queued them: marks those that the log lists as failed.
+    void mark_failed(std::int64_t first_new_notice) { failed_.mark_new(first_new_notice); }
     // Forgets the deliveries of these notices, except those of winners, and mails that are not
     // about bidding. REQUIRES: within ViewFile::write()
     void forget_through(std::int64_t notice);
@@ -206,6 +211,7 @@ class WebhookStore {
 
     ViewFile& file_;
     Statement enqueue_;
+    FailedDeliveries failed_{file_};
     std::optional<NoticeKinds> wanted_;              // nothing: to be read again
     std::map<std::int64_t, std::uint64_t> changed_;  // the versions that the log does not have
     std::uint64_t last_version_ = 0;

@@ -184,5 +184,46 @@ TEST_CASE("a postponed mail delays no other, and uses up no attempts") {
     CHECK(outbox.due(2 * Outbox::later_us).at(0).attempts == 0);
 }
 
+TEST_CASE("other machines know which mails of one entry were refused, until they are sent") {
+    std::vector wins{testing::closed(2, 7, "#1", 60), testing::closed(2, 8, "#2", 60)};
+    wins[1].n = 1;
+    const auto publish = [](Outbox& outbox) {
+        const auto changed = outbox.store.webhooks().changed().at(0);
+        outbox.store.webhooks().published(mail_transport, changed.version);
+        return changed.webhook;
+    };
+    Outbox leader;
+    Outbox follower;
+    leader.append(wins);
+    follower.append(wins);
+    leader.mails.record(leader.due().at(0), {Outbox::Result::refused, "550"}, 0);
+    CHECK(leader.deliver() == "#2 won 1, ");
+    const Webhook refused = publish(leader);
+    follower.store.webhooks().replace_copy({refused});
+    Outbox joined("", refused);
+    joined.append(wins);
+    for (Outbox* next : {&follower, &joined}) {
+        CHECK(next->due().empty());
+        CHECK(next->mails.send_again() == 1);
+        CHECK(next->deliver() == "#1 won 1, ");
+    }
+    leader.store.webhooks().replace_copy({publish(follower)});
+    CHECK(leader.mails.describe()["mails"].empty());
+}
+
+TEST_CASE("the log gets a limited number of failed mails, and wins before outbiddings") {
+    Outbox leader;
+    std::vector events{testing::closed(2, 6, "#1", 60)};
+    for (std::uint64_t i = 3; i < 2 * max_shared_failures; ++i) {
+        events.push_back(testing::bid(i, 7, '#' + std::to_string(i), 5));
+    }
+    leader.append(events);
+    for (const auto& mail : leader.due()) leader.mails.record(mail, {Outbox::Result::refused}, 0);
+    Outbox next("", leader.store.webhooks().changed().at(0).webhook);
+    next.append(events);
+    CHECK(next.mails.send_again() == max_shared_failures);
+    CHECK(next.due().at(0).kind == Notice::Kind::won);
+}
+
 }  // namespace
 }  // namespace gavel::notifier

@@ -183,6 +183,7 @@ TEST_CASE("webhooks that only an old file has stay, and are reported as changed"
     { NoticeStore store(path); }
     // As version 3 made it.
     Database(path).execute(
+        "DROP TABLE shared_failures; DROP INDEX failed_deliveries;"
         "DROP INDEX pending_deliveries; DROP INDEX due_deliveries;"
         "DROP INDEX deliveries_by_recipient; ALTER TABLE deliveries DROP COLUMN recipient;"
         "ALTER TABLE webhooks DROP COLUMN old_secrets;"
