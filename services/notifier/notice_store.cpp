@@ -40,7 +40,7 @@ const std::string& schema() {
             WHERE kind <> 1;
         CREATE INDEX notices_by_auction ON notices(auction_id, id) WHERE kind <> 1;
     )") + AuctionStandings::schema + WebhookStore::schema +
-                                    FailedDeliveries::schema;
+                                    FailedDeliveries::schema + NoticeNumbers::schema;
     return text;
 }
 
@@ -72,9 +72,9 @@ constexpr const char* to_version_5 = R"(
 ViewFile::Format format() {
     ViewFile::Format made;
     made.schema.application_id = 0x47564c4e;  // "GVLN"
-    made.schema.migrations = {
-        .oldest_version = 2,
-        .steps = {to_version_3, to_version_4, to_version_5, FailedDeliveries::schema}};
+    made.schema.migrations = {.oldest_version = 2,
+                              .steps = {to_version_3, to_version_4, to_version_5,
+                                        FailedDeliveries::schema, NoticeNumbers::schema}};
     made.tables = schema();
     made.check = "SELECT max(id) FROM notices";
     made.name = "notices";
@@ -87,7 +87,9 @@ ViewFile::Format format() {
 }  // namespace
 
 NoticeRow::NoticeRow(const Statement& row, int first)
-    : id(row.column_int(first)), log_id(row.column_bytes(first + 1)) {
+    : id(row.column_int(first)),
+      number(row.column_int(first + 11)),
+      log_id(row.column_bytes(first + 1)) {
     notice.index = static_cast<std::uint64_t>(row.column_int(first + 2));
     notice.n = static_cast<std::uint32_t>(row.column_int(first + 3));
     notice.kind = static_cast<Notice::Kind>(row.column_int(first + 4));
@@ -100,14 +102,14 @@ NoticeRow::NoticeRow(const Statement& row, int first)
 }
 
 std::string NoticeRow::json() const {
-    std::string out = R"({"id":)" + std::to_string(id) + ",";
+    std::string out = R"({"id":)" + std::to_string(number) + ",";
     append_members(out, notice);
     out += '}';
     return out;
 }
 
 std::string NoticeRow::winner_json() const {
-    std::string out = R"({"id":)" + std::to_string(id);
+    std::string out = R"({"id":)" + std::to_string(number);
     out += R"(,"auction_id":")" + std::to_string(notice.auction_id) + '"';
     out += R"(,"winner":)";
     append_json_string(out, notice.recipient);
@@ -290,9 +292,10 @@ NoticeStore::NoticeStore(const std::string& path)
     : file_(path, format()),
       insert_(file_.database(),
               "INSERT INTO notices(log_id, idx, n, kind, auction_id, recipient, amount_units,"
-              " time_us, reason, closing_time_us)"
-              " VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)"
+              " time_us, reason, closing_time_us, number)"
+              " VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
               " ON CONFLICT DO NOTHING"),
+      count_changes_(file_.database(), "SELECT changes()"),
       standings_(file_.database()),
       webhooks_(file_) {
     Statement newest(file_.database(),
@@ -340,21 +343,25 @@ void NoticeStore::forget_from(const std::string& log_id, std::uint64_t index) {
 void NoticeStore::add_notices(const FeedPage& page) {
     const auto mailed_since = mails_.since_index();
     const auto pushed_since = pushes_.since_index();
+    NoticeNumbers numbers(file_, page, webhooks_.timed_numbers_index);
     auto message = mails_.staged().begin();
     const auto add_messages_through = [&](std::uint64_t index) {
         for (; message != mails_.staged().end() && message->index <= index; ++message) {
-            insert(page, *message);
+            insert(page, *message, numbers);
         }
     };
-    const NoticeKinds for_mails = mailed_since || pushed_since ? bit_of(Notice::Kind::outbid) : 0;
-    standings_.apply(page, webhooks_.wanted() | for_mails, [&](const Notice& notice) {
+    const bool needs_all = mailed_since || pushed_since || numbers.has_timed();
+    standings_.apply(page, needs_all ? all_kinds() : webhooks_.wanted(), [&](const Notice& notice) {
         add_messages_through(notice.index);
+        numbers.pass(notice);
         const bool is_mailed = mailed_since && notice.index > *mailed_since;
         const bool is_pushed = pushed_since && notice.index > *pushed_since;
-        if (is_stored(page.log_id, notice, is_mailed || is_pushed)) insert(page, notice);
-        if (is_mailed && notice.kind == Notice::Kind::extended) add_prolonged(page, notice);
+        if (is_stored(page.log_id, notice, is_mailed || is_pushed)) insert(page, notice, numbers);
+        if (is_mailed && notice.kind == Notice::Kind::extended)
+            add_prolonged(page, notice, numbers);
     });
     add_messages_through(page.index);
+    numbers.save();
     mails_.stage({});
 }
 
@@ -364,11 +371,11 @@ bool NoticeStore::is_stored(const std::string& log_id, const Notice& notice, boo
     if (notice.kind != Notice::Kind::outbid) return true;
     if (log_id == outbid_log_id_ && notice.index <= outbid_index_) return false;
     return (is_mailed && notice.recipient.starts_with('#')) ||
-           (webhooks_.wanted() & bit_of(notice.kind)) != 0;
+           (webhooks_.wanted(notice.index) & bit_of(notice.kind)) != 0;
 }
 
 // In a soft close each bid extends the lot.
-void NoticeStore::add_prolonged(const FeedPage& page, Notice extension) {
+void NoticeStore::add_prolonged(const FeedPage& page, Notice extension, NoticeNumbers& numbers) {
     extension.kind = Notice::Kind::prolonged;
     const auto last_us = file_.number(
         "SELECT time_us FROM notices WHERE auction_id = ?1 AND kind <> 1 AND kind = ?2"
@@ -380,17 +387,19 @@ void NoticeStore::add_prolonged(const FeedPage& page, Notice extension) {
     }
     for (std::string& bidder : standings_.trailing(extension.auction_id)) {
         extension.recipient = std::move(bidder);
-        if (extension.recipient.starts_with('#')) insert(page, extension);
+        if (extension.recipient.starts_with('#')) insert(page, extension, numbers);
     }
 }
 
-void NoticeStore::insert(const FeedPage& page, const Notice& notice) {
+void NoticeStore::insert(const FeedPage& page, const Notice& notice, NoticeNumbers& numbers) {
     const std::string log = log_part(page.log_id, page.generations, notice.index);
     insert_.bind_text(1, log).bind(2, notice.index).bind(3, std::uint64_t{notice.n});
     insert_.bind(4, static_cast<std::int64_t>(notice.kind)).bind(5, notice.auction_id);
     insert_.bind_text(6, notice.recipient).bind(7, notice.amount.units);
     insert_.bind(8, notice.time_us).bind_text(9, notice.reason).bind(10, notice.closing_time_us);
-    insert_.run();
+    insert_.bind(11, numbers.of(notice)).run();
+    const Resetting resetting(count_changes_);
+    if (count_changes_.step() && count_changes_.column_int(0) > 0) numbers.stored(notice);
 }
 
 std::int64_t NoticeStore::newest_id() {
@@ -415,11 +424,12 @@ std::string NoticeStore::read(const NoticeQuery& query) {
     const NoticeKinds kinds = query.kinds.value_or(winners);
     const bool is_indexed = (kinds & bit_of(Notice::Kind::outbid)) == 0;
     Statement rows(file_.database(), std::string("SELECT ") + notice_columns +
-                                         " FROM notices WHERE id > ?1 AND (?4 >> kind) & 1" +
+                                         " FROM notices WHERE number > ?1 AND (?4 >> kind) & 1" +
                                          (is_indexed ? " AND kind <> 1" : "") +
                                          (query.auction_id ? " AND auction_id = ?3" : "") +
                                          (query.recipient ? " AND recipient = ?5" : "") +
-                                         " ORDER BY id" + (newest ? " DESC" : "") + " LIMIT ?2");
+                                         " ORDER BY number" + (newest ? " DESC" : "") +
+                                         " LIMIT ?2");
     // One more than the limit shows whether another page follows.
     rows.bind(1, query.after.value_or(0)).bind(2, std::uint64_t{query.limit} + 1);
     rows.bind(4, std::int64_t{kinds});
@@ -433,7 +443,7 @@ std::string NoticeStore::read(const NoticeQuery& query) {
         if (more) break;
         const NoticeRow row(rows, 0);
         notices.push_back(query.kinds ? row.json() : row.winner_json());
-        last_id = row.id;
+        last_id = row.number;
     }
     if (newest) std::reverse(notices.begin(), notices.end());
     std::string body = R"({"notifications":[)";

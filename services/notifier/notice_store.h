@@ -15,6 +15,7 @@
 #include "services/contract/notice.h"
 #include "services/contract/stored_view.h"
 #include "services/notifier/mail_outbox.h"
+#include "services/notifier/notice_numbers.h"
 #include "services/notifier/webhook_store.h"
 
 namespace gavel::notifier {
@@ -23,14 +24,15 @@ namespace gavel::notifier {
 inline constexpr const char* notice_columns =
     "notices.id, notices.log_id, notices.idx, notices.n, notices.kind, notices.auction_id,"
     " notices.recipient, notices.amount_units, notices.time_us, notices.reason,"
-    " notices.closing_time_us";
+    " notices.closing_time_us, notices.number";
 
 // A notice in the file.
 struct NoticeRow {
     // Reads the statement's current row; `first` is the position of the first of notice_columns.
     NoticeRow(const Statement& row, int first);
 
-    std::int64_t id = 0;
+    std::int64_t id = 0;      // in this file
+    std::int64_t number = 0;  // the id for clients (NoticeNumbers)
     std::string log_id;
     Notice notice;
 
@@ -132,13 +134,14 @@ class NoticeStore : public FeedStore {
     void forget_from(const std::string& log_id, std::uint64_t index);
     void add_notices(const FeedPage& page);
     bool is_stored(const std::string& log_id, const Notice& notice, bool is_mailed);
-    void add_prolonged(const FeedPage& page, Notice extension);
-    void insert(const FeedPage& page, const Notice& notice);
+    void add_prolonged(const FeedPage& page, Notice extension, NoticeNumbers& numbers);
+    void insert(const FeedPage& page, const Notice& notice, NoticeNumbers& numbers);
     std::int64_t newest_id();
     void delete_old(std::int64_t newest);
 
     ViewFile file_;
     Statement insert_;
+    Statement count_changes_;
     AuctionStandings standings_;
     WebhookStore webhooks_;
     MailOutbox mails_{file_, webhooks_};

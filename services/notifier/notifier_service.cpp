@@ -132,7 +132,10 @@ NotifierService::NotifierService(Host& host, ServiceClient& auctions,
     route("POST", "/outbox/retry", internal(AnsweredBy::leader),
           &NotifierService::send_mails_again);
     add_health_routes([this] { return connected_health(follower_.connected()); });
-    view_.on_stored([this](const FeedPage&) { wake_senders(); });
+    view_.on_stored([this](const FeedPage& page) {
+        wake_senders();
+        check_numbering(page);
+    });
 }
 
 void NotifierService::start() {
@@ -146,6 +149,15 @@ void NotifierService::wake_senders() {
     dispatcher_.wake();
     courier_.wake();
     if (store_.pushes().was_on()) push_courier_.wake();
+}
+
+// With receivers or private messages, machines store different notices, so counting them must end.
+// After a failure the next page causes another attempt.
+void NotifierService::check_numbering(const FeedPage& page) {
+    const bool may_differ = registry_.has_receivers() || page.messages_index > 0;
+    if (!may_differ || !page.generations.empty() || !options_.may_call_webhooks()) return;
+    if (std::exchange(is_changing_numbering_, true)) return;
+    registry_.begin_timed_numbers([this](const auto&) { is_changing_numbering_ = false; });
 }
 
 // True once this machine has read from the log which notices are delivered. Starts that read when
@@ -197,9 +209,13 @@ void NotifierService::add_webhook(const JSONRequest& request, const Responder& r
     webhook.created_us = host_.wall_clock_us();
     webhook.id = webhook.created_us / 1000;  // 409 if another webhook has it
     if (webhook.secret.empty()) webhook.secret = make_webhook_secret(host_);
-    registry_.add(webhook, [this, request, respond, id = webhook.id](auto refusal) {
+    const auto answer = [this, request, respond, id = webhook.id](auto refusal) {
         if (refusal) return respond(std::move(*refusal));
         answer_with(id, 201, true, request, respond);
+    };
+    registry_.begin_timed_numbers([this, webhook, answer](std::optional<Response> refusal) {
+        if (refusal) return answer(std::move(refusal));
+        registry_.add(webhook, answer);
     });
 }
 

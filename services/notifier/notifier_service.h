@@ -73,11 +73,13 @@ class NotifierService : public JSONRequestHandler {
     enum class TakeOver : std::uint8_t { none, under_way, done };
     bool may_call_webhooks();
     void wake_senders();
+    void check_numbering(const FeedPage& page);
     void count_pending();
 
     Host& host_;
     const NotifierOptions options_;
     TakeOver take_over_ = TakeOver::none;
+    bool is_changing_numbering_ = false;
     std::uint64_t pending_ = 0;  // notices for webhooks, at the last count
     std::stop_source stopping_;
     WriteErrorReporter trouble_;

@@ -11,6 +11,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/network_address.h"
 #include "services/contract/limits.h"
+#include "services/notifier/notice_numbers.h"
 #include "services/notifier/webhook_dispatcher.h"
 
 namespace gavel::notifier {
@@ -243,10 +244,15 @@ void WebhookRegistry::replace_copy(const std::string& settings, const Callback& 
                                    int more_tries) {
     std::uint64_t settings_index = 0;
     std::vector<Webhook> webhooks;
+    std::optional<std::uint64_t> timed_numbers_index;
     try {
         const auto answer = parse_json(settings);
         settings_index = answer.at("settings_index");
         webhooks = webhooks_in(answer.at("settings"));
+        for (const auto& setting : answer.at("settings")) {
+            if (setting.at("name") != timed_numbers_setting) continue;
+            timed_numbers_index = setting.at("since").get<std::uint64_t>();
+        }
     } catch (const std::exception&) {
         return callback(JSONResponse::error(502, "the auction service's settings cannot be read"));
     }
@@ -255,8 +261,11 @@ void WebhookRegistry::replace_copy(const std::string& settings, const Callback& 
         if (more_tries > 0) return refresh(callback, more_tries - 1);
         return callback(JSONResponse::unavailable(overloaded));
     }
+    has_receivers_ = !webhooks.empty();
+    has_timed_numbers_ = timed_numbers_index.has_value();
     const bool queued = parts_.disk.run(
-        [webhooks = std::move(webhooks)](WebhookStore& store) {
+        [webhooks = std::move(webhooks), timed_numbers_index](WebhookStore& store) {
+            store.timed_numbers_index = timed_numbers_index;
             store.replace_copy(webhooks);
             return store.list(WebhookStore::Pending::uncounted).size();
         },
@@ -285,6 +294,18 @@ void WebhookRegistry::set(std::int64_t id, const std::string& value, When when, 
             callback(std::nullopt);
         },
         callback);
+}
+
+void WebhookRegistry::begin_timed_numbers(const Callback& callback) {
+    if (has_timed_numbers_) return callback(std::nullopt);
+    send(
+        by_house("PUT", std::string("/settings/") + timed_numbers_setting,
+                 R"({"value":"1","when":"new"})"),
+        [callback](const std::string&) { callback(std::nullopt); },
+        [callback](const std::optional<Response>& refusal) {
+            const bool exists = refusal && refusal->status == 409;
+            callback(exists ? std::nullopt : refusal);
+        });
 }
 
 void WebhookRegistry::add(const Webhook& webhook, Callback callback) {
@@ -403,6 +424,8 @@ void WebhookRegistry::apply(FeedPage page, std::function<void(bool)> done) {
 void WebhookRegistry::restart(const std::string& log_id) {
     settings_index_ = 0;
     written_index_ = 0;
+    has_receivers_ = false;
+    has_timed_numbers_ = false;
     parts_.view.restart(log_id);
 }
 

@@ -69,6 +69,10 @@ class WebhookRegistry : public FeedView {
     void change(std::int64_t id, WebhookChange change, Callback callback);
     // Writes the store's changes to the log, once a second at most.
     void publish_changes_soon();
+    // Writes timed_numbers_setting to the log, unless it is there (NoticeNumbers).
+    void begin_timed_numbers(const Callback& callback);
+    // The log has a webhook, or the transport of mails or push messages.
+    bool has_receivers() const { return has_receivers_; }
 
     // ---- FeedView ----
     std::string log_id() const override { return parts_.view.log_id(); }
@@ -102,6 +106,8 @@ class WebhookRegistry : public FeedView {
     TimerId timer_;
     bool is_publishing_ = false;
     bool has_published_ = false;
+    bool has_receivers_ = false;
+    bool has_timed_numbers_ = false;
     std::vector<Callback> to_publish_;  // wait for the end of the next publication
     Lifetime lifetime_;
 };

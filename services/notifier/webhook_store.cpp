@@ -312,12 +312,19 @@ void WebhookStore::forget_progress_from(std::uint64_t index) {
     file_.run("UPDATE webhooks SET done_idx = ?1 - 1 WHERE done_idx >= ?1", index);
 }
 
-NoticeKinds WebhookStore::wanted() {
-    if (wanted_) return *wanted_;
+NoticeKinds WebhookStore::wanted(std::uint64_t index) {
+    if (!wanted_) {
+        std::map<std::int64_t, NoticeKinds> read;
+        Statement rows(file_.database(),
+                       "SELECT since_idx, kinds FROM webhooks WHERE off_reason = ''");
+        while (rows.step())
+            read[rows.column_int(0)] |= static_cast<NoticeKinds>(rows.column_int(1));
+        wanted_ = std::move(read);
+    }
     NoticeKinds kinds = 0;
-    Statement rows(file_.database(), "SELECT kinds FROM webhooks WHERE off_reason = ''");
-    while (rows.step()) kinds |= static_cast<NoticeKinds>(rows.column_int(0));
-    wanted_ = kinds;
+    for (const auto& [since, requested] : *wanted_) {
+        if (since < static_cast<std::int64_t>(index)) kinds |= requested;
+    }
     return kinds;
 }
 
@@ -534,7 +541,9 @@ std::string WebhookStore::deliveries(const Query& query) {
 std::uint64_t WebhookStore::send_again(std::int64_t webhook, std::int64_t notice) {
     return queue_again(webhook,
                        "UPDATE deliveries SET state = 0, attempts = 0, due_us = 0"
-                       " WHERE webhook_id = ?1 AND notice_id = ?2",
+                       " WHERE webhook_id = ?1 AND notice_id = coalesce("
+                       "(SELECT id FROM notices WHERE id = ?2),"
+                       " (SELECT min(id) FROM notices WHERE number = ?2))",
                        notice);
 }
 

@@ -124,6 +124,8 @@ class WebhookStore {
     void replace_copy(const std::vector<Webhook>& webhooks);
     // Called within that write when the mail transport is new.
     std::function<void(const Webhook&)> on_mail_transport = [](const Webhook&) {};
+    // The entry of timed_numbers_setting, which is read from the log together with the webhooks.
+    std::optional<std::uint64_t> timed_numbers_index;
     // Counting takes time in proportion to the number of pending notices.
     enum class Pending : std::uint8_t { uncounted, counted };
     // Without the mail transport.
@@ -148,8 +150,8 @@ class WebhookStore {
     // The same for the entries that a restore has lost.
     void forget_progress_from(std::uint64_t index);
 
-    // The kinds that the webhooks request, except those that are off.
-    NoticeKinds wanted();
+    // The kinds that the webhooks request of this entry of the log, except those that are off.
+    NoticeKinds wanted(std::uint64_t index = max_position);
 
     // ---- Deliveries ----
     // Queues the notices with this id and later ones. REQUIRES: within ViewFile::write()
@@ -185,7 +187,7 @@ class WebhookStore {
     // null at the end.
     std::string deliveries(const Query& query);
 
-    // Queues this notice again. Returns 0 if there is no such delivery.
+    // Queues the notice with this id or timed number again. Returns 0 if there is no such delivery.
     std::uint64_t send_again(std::int64_t webhook, std::int64_t notice);
     // Queues the notices of events since that Unix time whose delivery has failed, or with `all`
     // each notice of the webhook's kinds. Returns how many.
@@ -212,7 +214,8 @@ class WebhookStore {
     ViewFile& file_;
     Statement enqueue_;
     FailedDeliveries failed_{file_};
-    std::optional<NoticeKinds> wanted_;              // nothing: to be read again
+    // By Webhook::since_index. Nothing: to be read again.
+    std::optional<std::map<std::int64_t, NoticeKinds>> wanted_;
     std::map<std::int64_t, std::uint64_t> changed_;  // the versions that the log does not have
     std::uint64_t last_version_ = 0;
     std::uint64_t unchecked_ = 0;  // deliveries queued since their number was checked

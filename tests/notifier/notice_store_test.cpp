@@ -183,6 +183,7 @@ TEST_CASE("webhooks that only an old file has stay, and are reported as changed"
     { NoticeStore store(path); }
     // As version 3 made it.
     Database(path).execute(
+        "DROP TABLE numbering; DROP INDEX notices_by_number; ALTER TABLE notices DROP number;"
         "DROP TABLE shared_failures; DROP INDEX failed_deliveries;"
         "DROP INDEX pending_deliveries; DROP INDEX due_deliveries;"
         "DROP INDEX deliveries_by_recipient; ALTER TABLE deliveries DROP COLUMN recipient;"
@@ -218,6 +219,34 @@ TEST_CASE("a page that fails on a full disk changes nothing, and can be repeated
     store.append(large);
     CHECK(notices(store)["notifications"].size() == 100);
     CHECK(store.reached().index == 2'000);
+}
+
+TEST_CASE("timed numbers depend neither on the stored notices nor on the pages") {
+    std::vector events{closed(1, 5, "ann", 60), bid(3, 7, "ann", 60), bid(4, 7, "bob", 70),
+                       closed(5, 7, "bob", 70), closed(6, 8, "cem", 70)};
+    for (Event& event : events) event.time_us = 9'000'000;
+    events.back().time_us = 1;  // the clock was set back
+    NoticeStore plain("");
+    plain.webhooks().timed_numbers_index = 2;
+    plain.append(page("L", 6, events));
+
+    NoticeStore busy("");
+    busy.webhooks().timed_numbers_index = 2;
+    want_all(busy);
+    Notice reminder;
+    reminder.kind = Notice::Kind::unpaid;
+    reminder.index = 4;
+    for (const Event& event : events) {
+        busy.mails().stage({reminder});
+        busy.append(page("L", event.index, {event}));
+        busy.append(page("L", event.index, {event}));
+    }
+    const json wins = notices(plain);
+    CHECK(notices(busy) == wins);
+    CHECK(wins["notifications"][0]["id"] == 1);
+    CHECK(wins["notifications"][1]["id"] == 9'000'001);
+    CHECK(wins["notifications"][2]["id"] == 9'000'003);
+    CHECK(busy.webhooks().send_again(1, 9'000'001) == 1);
 }
 
 }  // namespace

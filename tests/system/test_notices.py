@@ -5,10 +5,13 @@ from __future__ import annotations
 
 import json
 
+from harness.command import run_gavel
 from harness.gavel_process import OPERATOR
 from harness.machines import ask_node, leader_of
 from harness.program import main
+from harness.system_test import SystemTest
 from harness.waiting import wait_for
+from harness.webhook_receiver import Receiver
 from test_mails import ANN, BOB, MailsTest
 
 
@@ -47,6 +50,67 @@ class RefusedMails(MailsTest):
                                {"queued": queued})
             self.wait_outbox(second, waiting=0, failed=0)
         self.assertEqual([self.subjects(one) for one in (ANN, BOB)], [["Won: Vase"]] * 2)
+
+
+class NoticesTest(SystemTest):
+    def setUp(self):
+        self.receiver = Receiver()
+        self.addCleanup(self.receiver.close)
+        self.gavel = self.platform(environment={"WEBHOOK_ALLOW_PRIVATE": "1"})
+
+    def add_webhook(self, kind):
+        hook = {"url": self.receiver.url, "kinds": [kind]}
+        answer = self.gavel.call("POST", "/api/webhooks", hook, OPERATOR)
+        self.assert_answer(answer, 201)
+        return f"/api/webhooks/{answer.json['webhook']['id']}"
+
+    def sell(self, winner):
+        """Returns the entity tag of the lot."""
+        lot = self.gavel.create()["id"]
+        for amount, bidder in enumerate(("one", "two", "three", winner), 60):
+            self.assert_answer(self.gavel.bid(lot, bidder, amount), 200)
+        self.assert_answer(self.gavel.call("POST", f"/api/auctions/{lot}/close", {}), 200)
+        return self.gavel.call("GET", f"/api/auctions/{lot}").headers["etag"]
+
+    def winners_after(self, notice):
+        return [one["winner"] for one in self.gavel.notices(after=notice["id"])]
+
+
+class Numbers(NoticesTest):
+    def command(self, name):
+        ended = run_gavel(name, str(self.folder / "saved"), environment=self.gavel.environment)
+        self.assertEqual(ended.status, 0, ended)
+
+    def restore(self):
+        self.gavel.stop()
+        self.gavel = self.unstarted_platform(environment={"WEBHOOK_ALLOW_PRIVATE": "1"})
+        self.command("restore")
+        self.gavel.start()
+
+    def test_notices_keep_their_numbers_whichever_webhooks_came_and_went(self):
+        self.sell("ann")
+        webhook = self.add_webhook("outbid")
+        self.sell("bob")
+        self.gavel.notices()
+        self.assert_answer(self.gavel.call("DELETE", webhook, None, OPERATOR), 200)
+        self.sell("cem")
+        seen = self.gavel.notices()
+        self.add_webhook("outbid")
+        self.command("backup")
+        self.restore()
+        self.assertEqual(self.gavel.notices(), seen)
+        self.sell("dan")
+        self.assertEqual(self.winners_after(seen[-1]), ["dan"])
+
+    def test_a_program_that_has_seen_lost_notices_misses_no_later_one(self):
+        self.sell("ann")
+        self.command("backup")
+        self.sell("lost")
+        for winner in ("bob", "cem"):
+            last = self.gavel.notices()[-1]
+            self.restore()
+            self.sell(winner)
+            self.assertEqual(self.winners_after(last), [winner])
 
 
 if __name__ == "__main__":
