@@ -12,6 +12,9 @@ namespace gavel {
 // The commands `gavel backup` and `gavel restore` (docs/backup.md). All return a sentence on what
 // they did, and throw std::runtime_error with one that says what to do.
 
+// The log entry that begins a generation with a new id (services/contract/generations.h).
+std::string record_of_new_generation();
+
 // The services of a running installation that store data.
 struct BackupSource {
     std::vector<ServiceURL> auction_urls;  // one, or nodes of a cluster

@@ -54,13 +54,6 @@ class RestoredFiles {
     std::vector<std::string> paths_;
 };
 
-// The entry has no time, so the server still sees how long the outage was.
-std::string record_of_new_generation() {
-    const auction::BeginGeneration begin{
-        to_hex(LinuxHost().random_bytes(limits::generation_digits / 2))};
-    return auction::encode(begin, auction::Command::current_rules_version);
-}
-
 // Creates the log in a new file.
 void write_log(const BackupFolder& folder, const Backup& backup, const std::string& path,
                const raft::NodeSettings& node) {
@@ -231,6 +224,13 @@ std::string restore_backup(const RestoreTarget& target, const std::string& folde
            (database ? "; start other machines with empty data folders" : "") +
            (checked.missing.empty() ? "" : "; the backup lacks " + checked.missing) +
            (target.has_log ? "\n" + warning_about_invoices(checked.last_invoice_number) : "");
+}
+
+// The entry has no time, so the server still sees how long the outage was.
+std::string record_of_new_generation() {
+    const auction::BeginGeneration begin{
+        to_hex(LinuxHost().random_bytes(limits::generation_digits / 2))};
+    return auction::encode(begin, auction::Command::current_rules_version);
 }
 
 }  // namespace gavel

@@ -20,6 +20,7 @@
 #include "common/storage/files.h"
 #include "common/web/web_client.h"
 #include "consensus/table_log/driver/postgres_database.h"
+#include "services/backup/backup.h"
 #include "services/backup/stored_log.h"
 #include "services/contract/limits.h"
 #include "services/runner/settings_file.h"
@@ -266,7 +267,7 @@ void read_log(const Environment& environment, Settings& settings) {
         if (!why.empty()) throw ConfigError("AUCTION_LOG: " + why);
         settings.auction_database = text;
         settings.connect_database = [](const std::string& url) {
-            return std::make_shared<table_log::PostgresDatabase>(url);
+            return std::make_shared<table_log::PostgresDatabase>(url, record_of_new_generation);
         };
         settings.raft.log_path = own;  // for the files beside the log
     } else if (text.starts_with(sqlite) && text.size() > sqlite.size()) {

@@ -115,6 +115,9 @@ ON CONFLICT (sale_id, bidder) DO UPDATE
 SET index = excluded.index, invoice = excluded.invoice, statement = excluded.statement
 WHERE stored.index < excluded.index)";
 
+constexpr const char* other_origin_sql =
+    "SELECT place FROM gavel.origin WHERE place <> gavel.place()";
+
 constexpr const char* database_name = "the PostgreSQL schema gavel";
 constexpr Epoch imported_epoch = 1;
 constexpr const char* import_epoch_sql =
@@ -153,6 +156,7 @@ void begin_tables(PostgresConnection& connection, const std::string& log_id) {
     connection.run_script(attachments_schema);
     connection.run_script(auctions_view);
     connection.run_script(treasury_schema);
+    connection.run_script(origin_schema);
     const auto version = static_cast<std::uint64_t>(migrations.current_version());
     connection.run({{create_log_sql, {Value::text(log_id), Value::number(version)}}});
 }
@@ -229,9 +233,33 @@ std::string PostgresDatabase::create_log(const std::string& log_id) {
     }
 }
 
+// Not part of open(): the caller first compares its files with the end of the log, and these
+// entries could hide that some are lost. They have an epoch of their own, which ends any ownership.
+void PostgresDatabase::mark_if_restored() {
+    const auto is_restored = [this] { return log_->run({{other_origin_sql}}).front().size() > 0; };
+    if (!is_restored()) return;
+    log_->run_script("BEGIN");
+    log_->run_script("LOCK gavel.entries IN EXCLUSIVE MODE");
+    if (!is_restored()) return log_->run_script("COMMIT");  // another service was faster
+    const auto last = std::move(log_->run({{last_sql}}).front());
+    const Position end =
+        last.size() == 0 ? Position() : Position{last.number(0, 0), last.number(0, 1)};
+    const Epoch epoch = end.epoch + 1;
+    insert(*log_, {end, epoch, {}, true}, {});
+    insert(*log_, {{end.index + 1, epoch}, epoch, {Payload(mark_of_restore_())}, false}, {});
+    log_->run_script(
+        "DELETE FROM gavel.origin; INSERT INTO gavel.origin VALUES (gavel.place()); COMMIT");
+    service_logger("log")->warn(
+        "the database was restored or moved, so a new generation begins after entry {}; if later "
+        "entries are lost, start all other machines with empty data folders",
+        end.index);
+}
+
 Result PostgresDatabase::run(const Transaction& transaction, const Process& self) {
     try {
         if (log_ == nullptr) log_ = std::make_unique<PostgresConnection>(url_, interrupted_);
+        if (mark_of_restore_) mark_if_restored();
+        mark_of_restore_ = nullptr;
         Result result = without_page(Result::Outcome::committed);
         if (const auto* const batch = std::get_if<Insert>(&transaction)) {
             result = insert(*log_, *batch, self);

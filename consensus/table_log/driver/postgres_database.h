@@ -18,8 +18,10 @@ namespace gavel::table_log {
 // transactions of the log, and one for everything else. Both are opened again after a failure.
 class PostgresDatabase : public LogDatabase {
   public:
-    // `url`: a connection string of libpq.
-    explicit PostgresDatabase(std::string url) : url_(std::move(url)) {}
+    // `url`: a connection string of libpq. If the tables were restored with the tools of
+    // PostgreSQL, the first run() appends the record that `mark_of_restore` returns.
+    explicit PostgresDatabase(std::string url, std::function<std::string()> mark_of_restore = {})
+        : url_(std::move(url)), mark_of_restore_(std::move(mark_of_restore)) {}
 
     Contents open(const std::string& new_log_id) override;
     Result run(const Transaction& transaction, const Process& self) override;
@@ -39,6 +41,7 @@ class PostgresDatabase : public LogDatabase {
   private:
     // Returns the id of the log, which may be that of another service.
     std::string create_log(const std::string& log_id);
+    void mark_if_restored();
     static Result insert(PostgresConnection& connection, const Insert& batch, const Process& self);
     static Result read_page(PostgresConnection& connection, const Read& read, const Process& self);
     // Runs `use` with the second connection.
@@ -46,6 +49,7 @@ class PostgresDatabase : public LogDatabase {
     auto with_archive(Use use);
 
     const std::string url_;
+    std::function<std::string()> mark_of_restore_;  // null after the check
     std::atomic<bool> interrupted_ = false;
     std::unique_ptr<PostgresConnection> log_;  // null after a failure
     std::string reported_;                     // the last error that was logged

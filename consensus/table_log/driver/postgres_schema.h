@@ -90,10 +90,23 @@ WHERE statement -> 'lots' <> '[]';
 COMMENT ON VIEW gavel.treasury_statements IS 'What each consignor gets from each sale';
 )";
 
+// A dump carries the row of gavel.origin to another server or to new tables, where it no longer
+// equals gavel.place. A standby has the same place as its primary. An operator may have created the
+// table before this step (docs/postgresql.md).
+inline constexpr const char* origin_schema = R"(
+CREATE OR REPLACE FUNCTION gavel.place() RETURNS text LANGUAGE sql AS $$
+    SELECT system_identifier || '/' || 'gavel.entries'::regclass::oid FROM pg_control_system() $$;
+CREATE TABLE IF NOT EXISTS gavel.origin (place text);
+COMMENT ON TABLE gavel.origin IS
+    'Where the log was written. A row that differs from place() means that it was restored';
+INSERT INTO gavel.origin VALUES (gavel.place());
+)";
+
 // The version is in gavel.log. Services of the release before may still use the tables while a step
 // runs, and after it.
-inline const Migrations migrations{.oldest_version = 1,
-                                   .steps = {attachments_schema, auctions_view, treasury_schema}};
+inline const Migrations migrations{
+    .oldest_version = 1,
+    .steps = {attachments_schema, auctions_view, treasury_schema, origin_schema}};
 
 // The other tables and views of a log. Their comments are shown by \d+ in psql.
 inline constexpr const char* schema = R"(
