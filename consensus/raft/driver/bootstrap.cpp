@@ -206,6 +206,7 @@ void Joining::ask() {
 
 void Joining::answered(const ServiceResult& result) {
     const std::string& url = request_.asked_url;
+    is_asking_ = false;
     if (!result.ok()) {
         ask_again("no node answers at " + url +
                   "; check JOIN, and that the node there runs with BIND_ADDRESS=0.0.0.0");
@@ -233,6 +234,7 @@ void Joining::ask_again(const std::string& why) {
         return;
     }
     service_logger("raft")->warn("{}; asking again", why);
+    is_asking_ = true;
     scheduler_.call_after_ms(join_again_ms, lifetime_.guard([this] { ask(); }));
 }
 

@@ -96,6 +96,9 @@ struct JoinRequest {
     static JoinRequest from_json(const nlohmann::json& json);
 };
 
+// The start of the refusal of a former member's JoinRequest. Nodes of other releases compare it.
+inline constexpr const char* removed_refusal = "it was removed from this cluster";
+
 // Asks a member to add this node to its cluster, and repeats that while the member does not answer
 // or knows no leader. The cluster identifies the node by its disk, so it is added once.
 //
@@ -109,6 +112,7 @@ class Joining {
     // Calls `placed` or `refused` once. A node that is a member already may get neither, if the
     // asked node does not answer.
     void start(Placed placed, Refused refused);
+    bool is_asking() const { return is_asking_; }
 
   private:
     void ask();
@@ -122,6 +126,7 @@ class Joining {
     Placed placed_;
     Refused refused_;
     std::int64_t deadline_us_ = 0;
+    bool is_asking_ = true;
     Lifetime lifetime_;
 };
 

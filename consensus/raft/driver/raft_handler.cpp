@@ -79,7 +79,7 @@ void RaftHandler::take_messages(const JSONRequest& request, const Responder& res
 void RaftHandler::hello(const JSONRequest& request, const Responder& respond) {
     require_from_service(request);
     try {
-        respond(node_.greet(NodeIdentity::from_json(request.object())));
+        respond(node_.greet(request.object(), request.peer()));
     } catch (const std::runtime_error& error) {
         throw HTTPError(400, error.what());
     }
@@ -201,10 +201,9 @@ void RaftHandler::add_member(const JSONRequest& request, const Responder& respon
                             "JOIN to serve them, or with another DATA_DIR to join this one");
         }
         if (!wanted.cluster_id.empty() && node_.member_with_disk(wanted.disk_id) == nullptr) {
-            throw HTTPError(409,
-                            "it was removed from this cluster; move its data folder away and keep "
-                            "it, and the node can "
-                            "join again");
+            throw HTTPError(
+                409, std::string(removed_refusal) +
+                         "; move its data folder away and keep it, and the node can join again");
         }
         call_back(wanted, respond);
     });

@@ -9,6 +9,7 @@
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
 #include "common/logging/logging.h"
+#include "consensus/raft/driver/member_search.h"
 
 namespace gavel::raft {
 namespace {
@@ -93,6 +94,8 @@ RaftNode::RaftNode(Host& host, const NodeSettings& settings, MakeReader make_rea
                              "join again (docs/cluster.md, \"A lost disk\")");
 }
 
+RaftNode::~RaftNode() = default;
+
 std::string RaftNode::waits_for() const {
     if (driver_ != nullptr) return {};
     if (joining_ != nullptr) {
@@ -130,7 +133,8 @@ ServiceClient* RaftNode::client(NodeId node) const {
 void RaftNode::start() {
     const bool is_known = !identity_.cluster_id.empty();
     if (is_known) open();
-    if (!settings_.join_url.empty()) return join();
+    must_announce_ = is_known && !is_alone();
+    if (!settings_.join_url.empty()) return join(settings_.join_url);
     if (is_known) return;
     if (settings_.peers.size() <= 1) return begin_alone();
     bootstrap_ = std::make_unique<Bootstrap>(scheduler_, links_, caller_headers(), identity_,
@@ -147,18 +151,38 @@ void RaftNode::begin_alone() {
 }
 
 // A member also asks: its URL may have changed, or its data may belong to another cluster.
-void RaftNode::join() {
+// If it has other members, only its removal ends it: the majority may need it, and the mistake may
+// be the asked node's.
+void RaftNode::join(const std::string& asked_url) {
     const bool is_member = driver_ != nullptr;
-    joining_ = std::make_unique<Joining>(
-        scheduler_, links_.make_client(settings_.join_url),
-        JoinRequest{identity_.disk_id, identity_.cluster_id, settings_.advertised_url,
-                    settings_.port, settings_.join_url},
-        caller_headers());
+    joining_ =
+        std::make_unique<Joining>(scheduler_, links_.make_client(asked_url),
+                                  JoinRequest{identity_.disk_id, identity_.cluster_id,
+                                              settings_.advertised_url, settings_.port, asked_url},
+                                  caller_headers());
     joining_->start(
         [this, is_member](const Place& place) {
+            must_announce_ = false;
             if (!is_member) begin_later(place);
         },
-        [this](const std::string& why) { fail(why); });
+        [this, is_member](const std::string& why) {
+            const bool is_removed = why.find(removed_refusal) != std::string::npos;
+            if (!is_member || is_alone() || is_removed || mutated("refuses_new_leaders"))
+                return fail(why);
+            service_logger("raft")->warn("this node stays a member of its cluster, although {}",
+                                         why);
+        });
+}
+
+// Gives the leader a new ADVERTISE_URL, if the request at the start has not: that may have found no
+// leader, and the first machine has no JOIN. Each node forwards the request, also this one.
+void RaftNode::announce_address() {
+    if (!must_announce_ || owner() == no_node || (joining_ && joining_->is_asking())) return;
+    must_announce_ = false;
+    const Member* const self = member_with_disk(identity_.disk_id);
+    const std::string& own_url = settings_.advertised_url;
+    if (self == nullptr || own_url.empty()) return;
+    if (own_url != MemberAddress::parse(self->address).url) join(own_url);
 }
 
 void RaftNode::begin_later(const Place& place) {
@@ -195,6 +219,13 @@ void RaftNode::open() {
     disk_ = host_.make_thread("raft-disk");
     background_ = host_.make_thread("raft-background", {.background = true});
     links_.set_caller(id(), caller_headers());
+    search_ = std::make_unique<MemberSearch>(
+        links_, identity_,
+        MemberSearch::Options{.join_url = settings_.join_url,
+                              .advertised_url = settings_.advertised_url,
+                              .port = settings_.peers.empty() ? settings_.port : std::uint16_t{0},
+                              .caller = caller_headers()});
+    greeted_us_ = scheduler_.now_us();
     links_.on_removed([this](const std::string& why) { end_removed(why); });
     links_.on_receive([this](const std::string& bundle, NodeId from) {
         try {
@@ -218,7 +249,7 @@ void RaftNode::open() {
     follow_membership();
     if (on_open_) on_open_();
     driver_->start();
-    greet_members();
+    greet_members(true);
 }
 
 void RaftNode::note_election() {
@@ -230,32 +261,48 @@ void RaftNode::note_election() {
     last_election_ms_ = host_.wall_clock_us() / 1000;
 }
 
-// A node that all others refuse has the wrong data, id or list of peers, and must end. If only some
-// refuse it, they may be the wrong ones.
-void RaftNode::greet_members() {
+// The leader sends nothing to a removed node, and a learner starts no election. So a learner
+// without a leader depends on the responses, like a node that starts.
+void RaftNode::greet_members(bool is_start) {
     greeted_us_ = scheduler_.now_us();
-    struct Round {
-        std::size_t asked = 0;
-        std::size_t welcomed = 0;
-        std::string refusal;
-    };
-    const auto round = std::make_shared<Round>();
-    for (const auto& member : linked_.members()) {
-        auto* const client = links_.client(member.id);
-        if (client == nullptr) continue;
-        ++round->asked;
-        client->send(hello_request(identity_, caller_headers()),
-                     lifetime_.guard([this, round](const ServiceResult& result) {
-                         --round->asked;
-                         if (result.ok() && result.response.status == 410) {
-                             return end_removed(error_in(result.response));
-                         }
-                         if (result.ok() && result.response.status == 200) ++round->welcomed;
-                         if (const auto why = refusal_in(result)) round->refusal = *why;
-                         if (round->asked > 0 || round->welcomed > 0) return;
-                         if (!round->refusal.empty()) fail(round->refusal);
-                     }));
+    search_->greet([this, is_start](const std::vector<ServiceResult>& results) {
+        for (const auto& result : results) {
+            if (result.ok() && result.response.status == 410) {
+                return end_removed(error_in(result.response));
+            }
+        }
+        if (is_start || (owner() == no_node && !linked_.is_voter(id()))) end_if_refused(results);
+    });
+}
+
+// A node that all others refuse has the wrong data, id or list of peers, and must end. If only some
+// refuse it, they may be the wrong ones. A machine with another secret or cluster may have lost its
+// disk, so such machines count only as a majority.
+void RaftNode::end_if_refused(const std::vector<ServiceResult>& results) {
+    std::string refusal;
+    std::size_t strangers = 0;
+    for (const auto& result : results) {
+        if (result.ok() && result.response.status == 200) return;
+        const auto why = refusal_in(result);
+        if (!why) continue;
+        const auto cluster = result.response.headers.find(cluster_header);
+        const bool is_stranger =
+            result.response.status == 401 || (cluster && *cluster != identity_.cluster_id);
+        if (!is_stranger || ++strangers > linked_.members().size() / 2) {
+            refusal = *why;
+        } else {
+            service_logger("raft")->warn("the machine at a member's address refuses this node: {}",
+                                         *why);
+        }
     }
+    if (!refusal.empty()) fail(refusal);
+}
+
+bool RaftNode::lacks_contact() const {
+    if (owner() == no_node || search_->needs_round()) return true;
+    const auto followers = driver_->core().peers();
+    return std::any_of(followers.begin(), followers.end(),
+                       [](const auto& follower) { return !follower.recently_heard; });
 }
 
 // Updates the links after a membership change, and promotes learners at the leader.
@@ -263,17 +310,11 @@ void RaftNode::follow_membership() {
     const auto& membership = driver_->core().membership();
     if (!(membership == linked_) && !membership.empty()) {
         linked_ = membership;
-        std::map<NodeId, std::string> urls;
-        for (const auto& member : membership.members()) {
-            urls[member.id] = MemberAddress::parse(member.address).url;
-        }
-        links_.set_peers(others(std::move(urls), id()));
+        search_->set_members(membership);
     }
     if (was_removed(id())) end_removed("this node was removed from its cluster");
-    // The leader sends nothing to a removed node, and a learner starts no election. So a learner
-    // without a leader asks the other members whether it was removed.
-    const bool may_be_removed = driver_->core().leader() == no_node && !membership.is_voter(id());
-    if (may_be_removed && scheduler_.now_us() > greeted_us_ + greet_again_us) greet_members();
+    if (scheduler_.now_us() > greeted_us_ + greet_again_us && lacks_contact()) greet_members(false);
+    announce_address();
     promote_learners();
     scheduler_.call_after_ms(follow_ms, lifetime_.guard([this] { follow_membership(); }));
 }
@@ -320,6 +361,12 @@ Headers RaftNode::caller_headers() const {
     return headers;
 }
 
+// The leader may be a new member that the log of this node does not have yet.
+bool RaftNode::may_be_new_leader(NodeId node) const {
+    const bool may_lead = owner() == no_node || owner() == node;
+    return may_lead && node > driver_->core().membership().highest_id();
+}
+
 NodeId RaftNode::admit(const Headers& headers) const {
     if (driver_ == nullptr) throw HTTPError(503, waits_for());
     const NodeId from =
@@ -343,10 +390,7 @@ NodeId RaftNode::admit(const Headers& headers) const {
         }
         return from;
     }
-    // The leader may be a new member that the log of this node does not have yet.
-    const bool may_lead = core.leader() == no_node || core.leader() == from;
-    const bool may_be_new = from > membership.highest_id() && may_lead;
-    if (membership.empty() || may_be_new) return from;
+    if (membership.empty() || may_be_new_leader(from)) return from;
     throw HTTPError(403, "node " + std::to_string(from) + " is not a member of this cluster");
 }
 
@@ -393,6 +437,11 @@ std::optional<HTTPError> RaftNode::refusal_of(const NodeIdentity& other) const {
     }
     if (membership.empty()) return std::nullopt;  // this node has just joined
     if (member == nullptr) {
+        // Only the leader is sure to know all members.
+        if (!other.cluster_id.empty() && owner() != id() && !mutated("refuses_new_leaders")) {
+            if (may_be_new_leader(other.node_id)) return std::nullopt;
+            return HTTPError(503, name + " is not in the log of this node yet");
+        }
         return HTTPError(409, name + " is not a member of this cluster; start it with JOIN");
     }
     const bool are_founders = founder != nullptr && initial_.find(id()) != nullptr;
@@ -403,16 +452,21 @@ std::optional<HTTPError> RaftNode::refusal_of(const NodeIdentity& other) const {
     return std::nullopt;
 }
 
-Response RaftNode::greet(const NodeIdentity& other) const {
+Response RaftNode::greet(const nlohmann::json& greeting, const std::string& peer) {
+    const auto other = NodeIdentity::from_json(greeting);
     if (const auto refusal = refusal_of(other)) {
         service_logger("raft")->warn("refused node {}: {}", other.node_id, refusal->what());
-        return JSONResponse::error(*refusal);
+        Response response = JSONResponse::error(*refusal);
+        if (driver_ != nullptr) response.headers.set(cluster_header, identity_.cluster_id);
+        return response;
     }
     auto answer = identity_.to_json();
     answer["version"] = settings_.version;
     if (driver_ != nullptr && !driver_->core().membership().empty()) {
         answer["initial_members"] = members_to_json(initial_);
         answer["founders_version"] = founders_version_;
+        search_->note_greeting(other.node_id, greeting, peer);
+        search_->add_found(answer);
     }
     return JSONResponse(200, answer);
 }

@@ -38,6 +38,8 @@ struct NodeSettings {
     std::uint8_t version = 0;
 };
 
+class MemberSearch;
+
 // One node of a cluster: its identity, its disk, the driver and the links to the others. The node
 // opens its log once it knows its cluster; before that it has no driver.
 //
@@ -46,6 +48,7 @@ class RaftNode : public LogNode {
   public:
     // Throws std::runtime_error with instructions when the data folder cannot be used.
     RaftNode(Host& host, const NodeSettings& settings, MakeReader make_reader);
+    ~RaftNode() override;
 
     // ---- LogNode: the owner is the leader -------------------------------------------------------
     void start() override;
@@ -79,7 +82,8 @@ class RaftNode : public LogNode {
     // Handles the messages of an admitted node: all, or none if it throws MalformedBytes.
     void receive(const std::string& bundle, NodeId from);
     // The answer to POST /raft/hello: 200 with the identity of this node, or the refusal.
-    Response greet(const NodeIdentity& other) const;
+    // `peer` is the caller's host. Throws std::runtime_error for an invalid greeting.
+    Response greet(const nlohmann::json& greeting, const std::string& peer);
     // This node was removed from the cluster.
     void end_removed(const std::string& why);
     // The member with this disk, or null.
@@ -94,9 +98,13 @@ class RaftNode : public LogNode {
     void begin(const Place& place);
     void begin_later(const Place& place);
     void begin_alone();
-    void join();
+    void join(const std::string& asked_url);
+    void announce_address();
     void open();
-    void greet_members();
+    void greet_members(bool is_start);
+    void end_if_refused(const std::vector<ServiceResult>& results);
+    bool lacks_contact() const;
+    bool may_be_new_leader(NodeId node) const;
     void note_election();
     void follow_membership();
     void promote_learners();
@@ -116,6 +124,8 @@ class RaftNode : public LogNode {
     PeerLinks links_;
     std::unique_ptr<Bootstrap> bootstrap_;
     std::unique_ptr<Joining> joining_;
+    std::unique_ptr<MemberSearch> search_;
+    bool must_announce_ = false;  // see announce_address()
     Membership initial_;
     std::uint8_t founders_version_ = 0;
     std::unique_ptr<Executor> disk_;
