@@ -16,6 +16,17 @@ bool differ(std::int64_t a_us, std::int64_t b_us) {
     return std::abs(a_us - b_us) > tolerance_us;
 }
 
+// The own wall clock and the recently measured ones, in ascending order.
+std::vector<std::int64_t> recent_bases(std::int64_t own_us, const auto& clocks,
+                                       std::int64_t steady_us) {
+    std::vector<std::int64_t> bases = {own_us};
+    for (const auto& [voter, clock] : clocks) {
+        if (clock.seen_us + measurement_keep_us > steady_us) bases.push_back(clock.base_us);
+    }
+    std::sort(bases.begin(), bases.end());
+    return bases;
+}
+
 }  // namespace
 
 LogClock::LogClock(const Scheduler& scheduler, std::function<std::int64_t()> wall_clock_us)
@@ -41,7 +52,10 @@ void LogClock::set_now(std::int64_t log_us) {
 void LogClock::read_wall_clocks() {
     if (is_running_) return;
     const std::int64_t own_us = own_wall_base_us();
-    const std::int64_t median_us = median_wall_base_us().value_or(own_us);
+    // If the two clocks in the middle disagree, the earlier one counts: a correction can still end
+    // an auction, but it cannot open one again.
+    const auto bases = recent_bases(own_us, clocks_, scheduler_.now_us());
+    const std::int64_t median_us = median_wall_base_us().value_or(bases[(bases.size() - 1) / 2]);
     // A smaller difference may be the error of a measurement.
     const bool is_own_wrong = std::abs(own_us - median_us) > max_error_us;
     set_now(scheduler_.now_us() + (is_own_wrong ? median_us : own_us) - offset_us_);
@@ -72,7 +86,9 @@ void LogClock::set_voters(const std::vector<Voter>& others) {
 }
 
 void LogClock::saw_clock(Voter voter, std::int64_t offset_us, std::int64_t error_us) {
-    if (others_.count(voter) == 0 || error_us > max_error_us) return;
+    // Machines are slow while they start, and a rough measurement still shows a large difference.
+    const bool corrects_guess = !is_running_ && std::abs(offset_us) > error_us + tolerance_us;
+    if (others_.count(voter) == 0 || (error_us > max_error_us && !corrects_guess)) return;
     // Stored relative to the steady clock, since the wall clock of this node may jump.
     clocks_[voter] = {own_wall_base_us() + offset_us, scheduler_.now_us()};
     read_wall_clocks();
@@ -85,13 +101,8 @@ std::int64_t LogClock::own_wall_base_us() const {
 // The median of this wall clock and the recently measured ones. With an even number the two clocks
 // in the middle must agree, because either of them may be wrong.
 std::optional<std::int64_t> LogClock::median_wall_base_us() const {
-    std::vector<std::int64_t> bases = {own_wall_base_us()};
-    for (const auto& [voter, clock] : clocks_) {
-        const bool is_recent = clock.seen_us + measurement_keep_us > scheduler_.now_us();
-        if (is_recent) bases.push_back(clock.base_us);
-    }
+    const auto bases = recent_bases(own_wall_base_us(), clocks_, scheduler_.now_us());
     if (bases.size() == 1 && !others_.empty()) return std::nullopt;
-    std::sort(bases.begin(), bases.end());
     const std::int64_t low_us = bases[(bases.size() - 1) / 2];
     const std::int64_t high_us = bases[bases.size() / 2];
     if (differ(low_us, high_us)) return std::nullopt;

@@ -114,6 +114,7 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
                                 .auctions = *auction_handler_,
                                 .founders_version = founders_version,
                                 .begins_alone = opening.is_alone,
+                                .is_elected = !options_.database,
                                 .on_settled = [this] { gate_->release_waiting(); }});
     gate_ = std::make_unique<NodeGate>(*node_, *house_, *agreement_);
     serve(*auction_handler_);

@@ -1,6 +1,7 @@
 #include "services/node/cluster_agreement.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -13,6 +14,8 @@ namespace gavel {
 namespace {
 
 constexpr std::int64_t clock_exchange_ms = 1'000;
+constexpr int max_spare_rounds = 3;
+constexpr std::int64_t reported_difference_us = 1'000'000;
 
 }  // namespace
 
@@ -23,7 +26,8 @@ ClusterAgreement::ClusterAgreement(const Parts& parts)
       house_(parts.house),
       auctions_(parts.auctions),
       on_settled_(parts.on_settled),
-      rules_(auction::Command::current_rules_version) {
+      rules_(auction::Command::current_rules_version),
+      spare_rounds_(parts.is_elected ? max_spare_rounds : 0) {
     rules_.note_agreed(parts.founders_version);
     if (!parts.begins_alone) house_.set_common_rules(rules_.agreed());
     route("POST", "/clock", internal(AnsweredBy::receiver), &ClusterAgreement::clock);
@@ -55,8 +59,12 @@ void ClusterAgreement::exchange() {
     // The round itself counts as one, so that it also ends without other nodes.
     const auto unanswered = std::make_shared<std::size_t>(1);
     const bool is_guess = !house_.clock().is_running();
+    if (!is_guess || voters.empty()) spare_rounds_ = 0;
     const auto count_answer = [this, unanswered, is_guess] {
-        if (--*unanswered == 0 && node_.leads()) has_asked_others_ = true;
+        if (--*unanswered == 0 && node_.leads()) {
+            has_asked_others_ = spare_rounds_ == 0;
+            if (spare_rounds_ > 0) --spare_rounds_;
+        }
         if (is_guess && node_.leads()) house_.owner_changed();
         if (!waits_for_others()) on_settled_();
     };
@@ -89,8 +97,10 @@ void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
     if (!answer.is_object()) return;
     const std::int64_t error_us = (host_.loop().now_us() - sent_us) / 2;
     const std::int64_t then_us = host_.wall_clock_us() - error_us;
-    house_.clock().saw_clock(node, answer.value("wall_clock_us", std::int64_t{0}) - then_us,
-                             error_us);
+    const std::int64_t offset_us = answer.value("wall_clock_us", std::int64_t{0}) - then_us;
+    house_.clock().saw_clock(node, offset_us, error_us);
+    report_clock(node, offset_us, error_us);
+    spare_rounds_ = 0;
     if (!house_.clock().is_running() && answer.contains("log_time_us")) {
         house_.clock().follow(answer.value("log_time_us", std::int64_t{0}));
     }
@@ -101,6 +111,19 @@ void ClusterAgreement::read_clock(LogNode::Id node, std::int64_t sent_us,
     }
     compare_rules();
     compare_access(answer);
+}
+
+void ClusterAgreement::report_clock(LogNode::Id node, std::int64_t offset_us,
+                                    std::int64_t error_us) {
+    if (std::abs(offset_us) + error_us < reported_difference_us) differing_clocks_.erase(node);
+    const bool differs = std::abs(offset_us) - error_us > reported_difference_us;
+    if (!differs || !differing_clocks_.insert(node).second) return;
+    service_logger("auction_service")
+        ->warn(
+            "the clocks disagree: that of node {} is {} s {} this machine's; set the wrong one "
+            "(docs/cluster.md, \"Clocks\")",
+            node, (std::abs(offset_us) + 500'000) / 1'000'000,
+            offset_us > 0 ? "ahead of" : "behind");
 }
 
 // Commands use new rules only when every node knows them.

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <nlohmann/json_fwd.hpp>
+#include <set>
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
@@ -32,6 +33,7 @@ class ClusterAgreement : public JSONRequestHandler {
         // The format that all nodes knew when the log began; 0 if it is unknown.
         std::uint8_t founders_version;
         bool begins_alone;
+        bool is_elected;  // a leader has other running voters, unless it is the only one
         // Called when waits_for_others() may have become false.
         std::function<void()> on_settled;
     };
@@ -50,6 +52,7 @@ class ClusterAgreement : public JSONRequestHandler {
   private:
     Response clock(const JSONRequest& request);
     void read_clock(LogNode::Id node, std::int64_t sent_us, const ServiceResult& result);
+    void report_clock(LogNode::Id node, std::int64_t offset_us, std::int64_t error_us);
     void compare_rules();
     bool requires_accounts() const;
     void compare_access(const nlohmann::json& other_node);
@@ -62,8 +65,10 @@ class ClusterAgreement : public JSONRequestHandler {
     const std::function<void()> on_settled_;
     CommonRules rules_;
     TimerId clock_timer_;
-    bool has_asked_others_ = false;  // as the leader; each node has answered or failed to
-    bool has_marked_lots_ = false;   // as the leader; see RequireAccounts
+    int spare_rounds_;  // that a first leader repeats while no other clock has answered
+    std::set<LogNode::Id> differing_clocks_;  // that were reported
+    bool has_asked_others_ = false;           // as the leader; each node has answered or failed to
+    bool has_marked_lots_ = false;            // as the leader; see RequireAccounts
     Lifetime lifetime_;
 };
 

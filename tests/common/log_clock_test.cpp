@@ -122,6 +122,18 @@ TEST_CASE("one wrong wall clock among three voters changes nothing") {
     CHECK_FALSE(node.offset_within(20));
 }
 
+TEST_CASE("the first owner takes the earlier of two clocks, also from a slow response") {
+    for (const std::int64_t error_us : {second_us / 1000, second_us / 2}) {
+        for (const std::int64_t own_us : {hour_us, 0 * hour_us}) {
+            Node node(own_us);
+            node.clock.set_voters({2, 3});
+            node.clock.saw_clock(2, hour_us - 2 * own_us, error_us);
+            node.clock.own();
+            CHECK(node.clock.now_us() == node.right_us());
+        }
+    }
+}
+
 TEST_CASE("no offset is recorded while only two clocks are known and they disagree") {
     Node node;
     node.clock.set_voters({2, 3});

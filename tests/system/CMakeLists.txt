@@ -20,6 +20,10 @@ if(GAVEL_SANITIZE)  # the class Archive needs libfaketime, which does not work w
   set(cases_of_large_sales Previews)
 endif()
 
+if(GAVEL_SANITIZE)  # so does the class Clocks
+  set(cases_of_returning_machines Members EmptyFirstMachine)
+endif()
+
 if(is_release)
   set(release_tests executable)
 endif()

@@ -4,11 +4,18 @@ The steps are those of docs/cluster.md."""
 
 from __future__ import annotations
 
-from harness.gavel_process import CLUSTER, Platform, free_port
+import runpy
+import time
+
+from harness.command import run_gavel
+from harness.gavel_process import CLUSTER, ROOT, Platform, free_port
 from harness.http_client import HOST
 from harness.machines import MachinesTest, ask_node, leader_of, wait_voters
+from harness.postgres import PostgresServer
 from harness.program import main
 from harness.waiting import wait_for
+
+CLOCK = runpy.run_path(str(ROOT / "tests/releases/recording/clock.py"))
 
 
 def url_of(machine: Platform) -> str:
@@ -75,6 +82,49 @@ class Members(MachinesTest):
     @staticmethod
     def urls_at(machine: Platform) -> list[str]:
         return [one["url"] for one in ask_node(machine, "GET", "/raft/members").json["members"]]
+
+
+class Clocks(MachinesTest):
+    def after_power_cut(self, *ahead_s: int) -> tuple[list[Platform], str]:
+        """A lot has 50 minutes left. Two of three machines return; the first leads."""
+        machines = self.machines(3)
+        self.ann = self.guest(machines[0], "ann@example.org", "Ann")
+        lot = self.lot(machines[0], "Lamp", duration_seconds=3000)
+        leader = leader_of(machines)
+        machines.sort(key=lambda machine: machine is not leader)
+        for machine, seconds in reversed(list(zip(machines, ahead_s))):
+            machine.kill()
+            machine.one.environment |= CLOCK["clock_at"](time.time() + seconds)
+        for machine in machines[1:]:
+            machine.one.environment["RAFT_ELECTION_TIMEOUT_MS"] = "50000-60000"
+        start_together(*machines[:2])
+        return machines, lot
+
+    def test_an_owner_of_a_log_in_postgresql_whose_clock_is_ahead_ends_no_lot(self):
+        if not PostgresServer.is_installed():
+            self.skipTest("the package postgresql is not installed")
+        server = PostgresServer()
+        self.addCleanup(server.remove)
+        settings = {"AUCTION_LOG": server.start().new_database()}
+        owner, other = self.machine(settings), self.machine(settings)
+        ann = self.guest(owner, "ann@example.org", "Ann")
+        lot = self.lot(owner, "Lamp", duration_seconds=3000)
+        other.kill()
+        owner.kill()
+        other.one.start()
+        wait_for(lambda: other.one.log().count(" uses log ") == 2, 20, "it has opened the log")
+        owner.one.environment |= CLOCK["clock_at"](time.time() + 3600)
+        self.act(owner.start(), lot, "bid", ann, amount=60)
+
+    def extend(self, machine: Platform) -> None:
+        ended = run_gavel("extend", "10m", environment=machine.environment)
+        self.assertEqual(ended.stdout, "1 auctions end 600 s later\n", ended)
+
+    def test_a_leader_whose_clock_is_ahead_ends_no_lot(self):
+        machines, lot = self.after_power_cut(3600, 0, 0)
+        self.act(machines[0], lot, "bid", self.ann, amount=60)
+        wait_logged(machines[0], "the clocks disagree")
+        self.extend(machines[2].start())
 
 
 if __name__ == "__main__":
