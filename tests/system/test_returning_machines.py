@@ -126,6 +126,15 @@ class Clocks(MachinesTest):
         wait_logged(machines[0], "the clocks disagree")
         self.extend(machines[2].start())
 
+    def test_lots_wait_for_the_operator_when_the_later_clock_was_right(self):
+        machines, lot = self.after_power_cut(3600, 0, 3600)
+        wait_logged(machines[0], "the clocks disagree")
+        self.act(machines[0], lot, "bid", self.ann, amount=60)
+        machines[2].start()
+        wait_logged(machines[0], "whose end has passed by this correction")
+        self.extend(machines[0])
+        self.act(machines[0], lot, "bid", self.ann, amount=70)
+
 
 if __name__ == "__main__":
     main()

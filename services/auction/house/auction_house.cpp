@@ -400,13 +400,29 @@ void AuctionHouse::correct_clock() {
     clock_timer_ = scheduler().call_after_ms(clock_check_ms, [this] { correct_clock(); });
     const auto offset_us = clock_.offset_to_record();
     if (!offset_us) return;
+    const std::int64_t change_us = *offset_us - live_.book().public_clock().offset_us();
     service_logger("auction_service")
         ->warn(
             "the clock was corrected by {} s; auctions keep the end that was announced, and new "
             "ones their remaining time",
-            (*offset_us - live_.book().public_clock().offset_us()) / 1'000'000);
+            change_us / 1'000'000);
+    // A cluster starts from the earlier of two clocks, which can hide an outage until now.
+    const bool was_outage = has_replicas() && change_us >= limits::short_outage_us;
+    const auto hold_ended = [this, was_outage](SubmitError, const Outcome* outcome) {
+        if (outcome == nullptr || !was_outage || !expiry_) return;
+        const std::int64_t now_us = live_.book().time_us();
+        service_logger("auction_service")
+            ->warn(
+                "auctions whose end has passed by this correction end in {} minutes, unless `gavel "
+                "extend` gives them more time before",
+                limits::hold_after_outage_us / 60'000'000);
+        expiry_ = std::make_unique<ExpiryWatch>(
+            scheduler(), live_.book(), clock_,
+            ExpiryWatch::Hold{now_us, now_us + limits::hold_after_outage_us},
+            std::bind_front(&AuctionHouse::submit, this));
+    };
     submit({.idempotency = std::nullopt, .action = SetClockOffset{*offset_us, clock_.started_us()}},
-           [](SubmitError, const Outcome*) {});  // after a refusal the next check tries again
+           hold_ended);  // after a refusal the next check tries again
 }
 
 void AuctionHouse::restore(std::uint64_t index, const std::string& state) {
