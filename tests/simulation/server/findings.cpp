@@ -34,6 +34,7 @@ const char* name_of(Check check) {
                                      "payments_are_kept",
                                      "progress",
                                      "membership_changes",
+                                     "members_stay",
                                      "deterministic"};
     static_assert(std::size(names) == static_cast<std::size_t>(Check::count_));
     return names[static_cast<int>(check)];
@@ -88,6 +89,7 @@ constexpr struct {
     {"forgets_acknowledged", 8},
     {"promotes_in_order", 32},
     {"runs_on_removed", 24},
+    {"refuses_new_leaders", 1},
     {"reads_after_lost_answer", 2},
     {"trusts_conflicts", 9},
     {"extends_batches", 2},
@@ -184,6 +186,7 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::forgets_acknowledged:
         case PlantedBug::promotes_in_order:
         case PlantedBug::runs_on_removed: return check == Check::membership_changes;
+        case PlantedBug::refuses_new_leaders: return check == Check::members_stay;
         case PlantedBug::reads_after_lost_answer:
         case PlantedBug::trusts_conflicts:
         case PlantedBug::extends_batches:

@@ -38,6 +38,7 @@ enum class Check : std::uint8_t {
     payments_are_kept,        // each acknowledged payment is there once, and no other
     progress,                 // after the faults every client's writes are accepted
     membership_changes,       // nodes join and leave on request; a node with an old disk ends
+    members_stay,             // no healthy member ends by itself
     deterministic,            // the same seed gives the same run
     count_,
 };
@@ -93,8 +94,9 @@ enum class PlantedBug : std::uint8_t {
     change_without_majority,  // a member that the majority needs is removed: progress
     forgets_acknowledged,     // a follower with an older copy of its disk continues:
                               // membership_changes
-    promotes_in_order,  // a dead learner prevents the promotion of later ones: membership_changes
-    runs_on_removed,    // a node does not end when it is removed: membership_changes
+    promotes_in_order,    // a dead learner prevents the promotion of later ones: membership_changes
+    runs_on_removed,      // a node does not end when it is removed: membership_changes
+    refuses_new_leaders,  // and ends when their call back fails: members_stay
     // In the log in a database: writes_take_effect, or another check that compares logs
     reads_after_lost_answer,  // entries that a read does not find are taken for not committed
     trusts_conflicts,         // a conflict is taken for the proof that the own entries exist

@@ -173,6 +173,7 @@ void Operator::add_nodes() {
 void Operator::remove_node() {
     Node& node = *followers_.front();
     world_.trace("OPERATOR removes " + node.name());
+    node.allow_end();
     ask("DELETE", "/raft/members/" + node.name().substr(1), [this, &node](int status, const json&) {
         if (status == 200) expect_end(node, "it was removed");
     });

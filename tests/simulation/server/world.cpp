@@ -11,6 +11,7 @@
 #include "tests/simulation/server/checks.h"
 #include "tests/simulation/server/clients.h"
 #include "tests/simulation/server/guests.h"
+#include "tests/simulation/server/replacement.h"
 
 namespace gavel::server_simulation {
 namespace {
@@ -92,6 +93,7 @@ Node::Node(World& world, const std::string& name, Environment environment)
 void Node::start() {
     if (process_ != nullptr) return;
     const std::uint64_t life = ++lives_;
+    may_end_ = machine_.disk.sync_fails;
     const bool is_alone = world_.auction_nodes().size() == 1 && name() == "a1";
     if (is_alone && std::abs(machine_.wall_clock_error_us) > World::second_us) {
         world_.shared().started_with_wrong_clock = true;
@@ -123,6 +125,13 @@ void Node::start_later(std::int64_t us) {
 }
 
 void Node::ended(int status) {
+    // Other planted bugs damage a member, and have checks of their own.
+    const bool is_healthy =
+        world_.bug() == PlantedBug::none || world_.bug() == PlantedBug::refuses_new_leaders;
+    if (is_healthy && has_log() && may_restart_ && !may_end_ && process_ != nullptr) {
+        world_.report(Check::members_stay,
+                      name() + " ends: " + process_->failure().value_or("without an error"));
+    }
     process_.reset();
     host_.reset();
     // After a failed sync the disk may have lost unsynced writes.
@@ -152,7 +161,9 @@ World::World(std::uint64_t seed, PlantedBug bug, bool trace)
     : bug_(bug),
       trace_(trace),
       queue_(seed),
-      log_is_in_database_(needs_database(bug) || (bug == PlantedBug::none && seed % 5 == 0)) {
+      log_is_in_database_(needs_database(bug) || (bug == PlantedBug::none && seed % 5 == 0)),
+      replaces_cluster_(bug == PlantedBug::refuses_new_leaders ||
+                        (bug == PlantedBug::none && seed % 3 == 0)) {
     if (trace_) network_.on_message([this](const std::string& what) { this->trace(what); });
     network_.watch_answers([this](const std::string& machine, const JSONRequestHandler& handler,
                                   const std::string& target, int status, std::int64_t us) {
@@ -343,6 +354,13 @@ std::optional<Finding> World::run() {
     if (!finding_) check_log(*this);
     if (!finding_ && has_sales) organiser_.check();
     if (!finding_ && has_sales) treasurer_.check();
+    if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {
+        // The other services know only the first members.
+        for (const auto& node : nodes_) {
+            if (!node->has_log()) node->kill();
+        }
+        replace_cluster(*this);
+    }
     statistics_.events = queue_.events();
     statistics_.simulated_us = static_cast<std::uint64_t>(queue_.now_us());
     return finding_;
@@ -373,9 +391,13 @@ void World::send(const std::string& authority, ServiceRequest request,
 
 std::optional<Response> World::ask(const std::string& authority, const std::string& target,
                                    const Caller& caller) {
-    std::optional<ServiceResult> result;
     ServiceRequest request{"GET", target};
     request.caller = caller;
+    return call(authority, std::move(request));
+}
+
+std::optional<Response> World::call(const std::string& authority, ServiceRequest request) {
+    std::optional<ServiceResult> result;
     send(authority, std::move(request),
          [&result](ServiceResult received) { result = std::move(received); });
     while (!result) queue_.run_until(queue_.now_us() + 1'000);
@@ -575,6 +597,7 @@ void World::do_fault() {
         case 10:
             note("failed sync");
             disk.sync_fails = true;
+            node.allow_end();
             // If the process does not sync meanwhile, the fault has no effect.
             undo_after(us, [&disk] { disk.sync_fails = false; });
             break;

@@ -79,11 +79,18 @@ class Node {
     // The same, but the disk loses unsynced writes.
     void lose_power();
     void shut_down() {
+        allow_end();
         if (process_ != nullptr) process_->shut_down();
     }
+    // The running process has a reason to end (Check::members_stay).
+    void allow_end() { may_end_ = true; }
     // For its next start.
     void set(const std::string& setting, const std::string& value) {
         environment_[setting] = value;
+    }
+    bool has_log() const {
+        const std::string& service = environment_.at("SERVICE");
+        return service == "raft_node" || service == "auction_service";
     }
     bool runs() const { return process_ != nullptr; }
     // When the process ends, it is not started again.
@@ -101,6 +108,7 @@ class Node {
     std::unique_ptr<Process> process_;
     std::uint64_t lives_ = 0;
     bool may_restart_ = true;
+    bool may_end_ = false;
 };
 
 // One seed: production processes on simulated machines, with clients, subscribers, an operator and
@@ -144,7 +152,9 @@ class World {
     const std::vector<std::unique_ptr<Client>>& clients() const { return clients_; }
     const std::vector<std::unique_ptr<Subscriber>>& subscribers() const { return subscribers_; }
 
-    // Sends a GET request and runs the simulation until its answer. Not within a task.
+    // Sends a request and runs the simulation until its answer. Not within a task.
+    std::optional<Response> call(const std::string& authority, ServiceRequest request);
+    // The same for a GET request.
     std::optional<Response> ask(const std::string& authority, const std::string& target,
                                 const Caller& caller = {.is_house = true});
     // The same, repeated until the answer is 200; nothing after 20 attempts.
@@ -194,6 +204,7 @@ class World {
     SimNetwork network_{queue_};
     table_log::SimDatabase database_{queue_};
     bool log_is_in_database_ = false;
+    const bool replaces_cluster_;
     SimMailServer mail_server_{*this};
     SimThread script_{queue_};
     Statistics statistics_;
