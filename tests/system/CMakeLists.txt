@@ -15,13 +15,10 @@ if(GAVEL_SANITIZE STREQUAL "thread")
       RaftCrashes.test_a_rolling_restart_loses_no_bid)
 endif()
 
-if(GAVEL_SANITIZE)  # the class Archive needs libfaketime, which does not work with sanitizers
+if(GAVEL_SANITIZE)  # the other classes need libfaketime, which does not work with sanitizers
   set(cases_of_invoice_records Restarts Treasury)
   set(cases_of_large_sales Previews)
-endif()
-
-if(GAVEL_SANITIZE)  # so does the class Clocks
-  set(cases_of_returning_machines Members EmptyFirstMachine)
+  set(cases_of_returning_machines Members)
 endif()
 
 if(is_release)

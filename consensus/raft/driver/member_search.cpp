@@ -63,7 +63,7 @@ void MemberSearch::greet(const Greeted& greeted) {
     for (const auto& [id, other] : others_) {
         // A machine that was alone has no URL in the first entries of the log.
         if (other.logged.url.empty()) continue;
-        send(other.logged.url, id,
+        send(other.logged.url,
              [this, member = id, results, end_round](const ServiceResult& result) {
                  if (read_response(result) != member) {
                      missing_.insert(member);
@@ -88,7 +88,7 @@ void MemberSearch::search() {
         }
     }
     for (const std::string& url : urls) {
-        send(url, no_node, [this, url](const ServiceResult& result) { searched(url, result); });
+        send(url, [this, url](const ServiceResult& result) { searched(url, result); });
     }
 }
 
@@ -109,13 +109,12 @@ void MemberSearch::searched(const std::string& url, const ServiceResult& result)
     }
 }
 
-void MemberSearch::send(const std::string& url, NodeId expected, ServiceClient::Callback then) {
+void MemberSearch::send(const std::string& url, ServiceClient::Callback then) {
     auto greeting = self_.to_json();
     greeting["url"] = options_.advertised_url;
     greeting["port"] = options_.port;
     ServiceRequest request = hello_request(self_, options_.caller);
     request.body = json_text(greeting);
-    if (expected != no_node) request.headers.set(expected_node_header, std::to_string(expected));
     ServiceClient* client = nullptr;
     for (const auto& [id, other] : others_) {
         if (links_.url(id) == url) client = links_.client(id);

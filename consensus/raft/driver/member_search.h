@@ -17,9 +17,6 @@
 
 namespace gavel::raft {
 
-// In a greeting: the id of the member that the caller's log has at the called address.
-inline constexpr const char* expected_node_header = "Gavel-Expected-Node";
-
 // Greets the other members, and finds those that have moved.
 //
 // The log has the addresses of the members, but only a leader can change it, and an election needs
@@ -58,7 +55,7 @@ class MemberSearch {
   private:
     void search();
     void searched(const std::string& url, const ServiceResult& result);
-    void send(const std::string& url, NodeId expected, ServiceClient::Callback then);
+    void send(const std::string& url, ServiceClient::Callback then);
     // Notes the hints in a response, and returns the member that sent it, or no_node.
     NodeId read_response(const ServiceResult& result);
     void link();
