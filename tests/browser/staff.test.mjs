@@ -243,6 +243,20 @@ scenario('operators see who has made a link, and what was changed', async (dashb
     /limit: 77/);
 });
 
+scenario('the audit log spells out a sale’s fees', async (dashboard) => {
+  const { sale } = await operator.request('POST', '/api/sales',
+    { name: 'Audited', currency: 'EUR', fees: { premium: [{ percent: 17 }] } });
+  await operator.request('DELETE', `/api/sales/${sale.id}`);
+  await eventually(async () => {
+    const { rows } = await operator.request('GET', '/api/audit');
+    assert.ok(rows.some(({ change }) => change?.fees));
+  });
+  await joinAs(dashboard, 'operator', 'Otto');
+  await dashboard.go('#/operators/audit');
+  await expectText(rowsOf(dashboard, 'Audit log').filter({ hasText: 'fees' }),
+    /fees: {"premium":\[{"percent":17}\]}/);
+});
+
 scenario('the notice of an accepted offer has its reason in the page’s language',
   async (dashboard) => {
     const bidders = [await operator.invite('Uwe', 100), await operator.invite('Vera', 100)];

@@ -163,13 +163,14 @@ export class AuditPage {
     const request = `${action} ${target}`;
     const [pattern, words] = ACTIONS.find(([known]) => known.test(request)) ?? [request, request];
     const what = text(request.replace(pattern, words));
+    const shown = (value) => (value instanceof Object ? JSON.stringify(value) : value ?? '–');
     const values = Object.entries(change ?? {})
-      .map(([name, value]) => `${name}: ${value ?? '–'}`).join(', ');
+      .map(([name, value]) => `${name}: ${text(shown(value))}`).join(', ');
     return this.#table.row([
       timeElement(time),
       account === null ? '–' : dataText(text(displayName(`#${account}`))),
       [dataText(count > 1 ? texts.operators.times(what, formatWhole(count)) : what),
-        element('span', { className: 'audit-change data', textContent: text(values) })],
+        element('span', { className: 'audit-change data', textContent: values })],
       status < REFUSED_FROM ? String(status)
         : element('span', { className: 'state', textContent: String(status) }),
       dataText(text(address)),
