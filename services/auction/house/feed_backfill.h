@@ -114,10 +114,12 @@ class FeedBackfill {
             ask();
         });
         const bool queued = executor_.submit([&scheduler = scheduler_, &store = store_, reached,
-                                              next, batch] {
+                                              next, batch, is_last = reached >= stretch_.target] {
             bool stored = true;
             try {
                 store.append({batch}, reached);
+                // This node's log cannot make them again, and the nodes that had them may leave.
+                if (is_last) store.sync();
             } catch (const std::exception& error) {
                 service_logger("auction_service")->warn("cannot store events: {}", error.what());
                 stored = false;
