@@ -50,9 +50,11 @@ class PeopleHandler : public JSONRequestHandler {
     void admit(const JSONRequest& request, const Responder& respond,
                const Router::Route& next) const {
         require_from_service(request);
-        if (const auto missing = house_.not_caught_up(); missing != SubmitError::none) {
-            return respond(answer_for(missing));
-        }
+        // A single machine with a full disk does not lead, but its people must reach a backup.
+        const bool reads_only_copy =
+            is_read(request.method()) && house_.is_current() && !house_.has_replicas();
+        const auto missing = reads_only_copy ? SubmitError::none : house_.not_caught_up();
+        if (missing != SubmitError::none) return respond(answer_for(missing));
         next.answer(request, respond);
     }
 
