@@ -323,7 +323,11 @@ NoticeKinds WebhookStore::wanted(std::uint64_t index) {
     }
     NoticeKinds kinds = 0;
     for (const auto& [since, requested] : *wanted_) {
-        if (since < static_cast<std::int64_t>(index)) kinds |= requested;
+        // Releases up to 0.3 counted earlier notices, too, when they read a log again. Webhooks of
+        // theirs still request these, so that a restored backup has the ids that they gave it.
+        const auto begin = static_cast<std::uint64_t>(since);
+        const bool is_older = !timed_numbers_index || begin < *timed_numbers_index;
+        if (is_older || begin < index) kinds |= requested;
     }
     return kinds;
 }

@@ -92,19 +92,21 @@ TEST_CASE("other kinds of notices are listed on request, also by recipient") {
     testing::ask(notifier.service, "POST", "/webhooks", R"({"url":"https://example.com/"})",
                  testing::as_operator());
     notifier.host.run();
+    // The webhook has taken two entries, and the ids after it follow from the time.
     notifier.feed(page(
-        "L", 3,
-        {testing::bid(1, 7, "ann", 50), testing::bid(2, 7, "bob", 60), closed(3, 7, "bob", 60)}));
+        "L", 5,
+        {testing::bid(3, 7, "ann", 50), testing::bid(4, 7, "bob", 60), closed(5, 7, "bob", 60)}));
     CHECK(notifier.get("/notifications")->body() ==
-          R"({"notifications":[{"id":2,"auction_id":"7","winner":"bob","amount":60.0,"time":3.0,)"
-          R"("reason":"Closed manually"}],"next":null})");
-    CHECK(notifier.get("/notifications?kinds=outbid,lost&after=0")->body() ==
-          R"({"notifications":[{"id":1,"kind":"outbid","auction_id":"7","recipient":"ann",)"
-          R"("amount":60.0,"time":2.0},{"id":3,"kind":"lost","auction_id":"7","recipient":"ann",)"
-          R"("amount":60.0,"time":3.0,"reason":"Closed manually"}],"next":null})");
+          R"({"notifications":[{"id":5000000,"auction_id":"7","winner":"bob","amount":60.0,)"
+          R"("time":5.0,"reason":"Closed manually"}],"next":null})");
+    CHECK(
+        notifier.get("/notifications?kinds=outbid,lost&after=0")->body() ==
+        R"({"notifications":[{"id":4000000,"kind":"outbid","auction_id":"7",)"
+        R"("recipient":"ann","amount":60.0,"time":4.0},{"id":5000001,"kind":"lost","auction_id":"7",)"
+        R"("recipient":"ann","amount":60.0,"time":5.0,"reason":"Closed manually"}],"next":null})");
     CHECK(notifier.get("/notifications?kinds=won,lost&recipient=bob")->body() ==
-          R"({"notifications":[{"id":2,"kind":"won","auction_id":"7","recipient":"bob",)"
-          R"("amount":60.0,"time":3.0,"reason":"Closed manually"}],"next":null})");
+          R"({"notifications":[{"id":5000000,"kind":"won","auction_id":"7","recipient":"bob",)"
+          R"("amount":60.0,"time":5.0,"reason":"Closed manually"}],"next":null})");
     CHECK(notifier.get("/notifications?kinds=sold")->status() == 400);
 }
 
