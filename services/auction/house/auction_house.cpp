@@ -473,6 +473,7 @@ void AuctionHouse::fetch_missing_events(std::uint64_t target) {
     // Posted, since the log is not set during construction. The task runs after those that store
     // older events.
     scheduler().post(lifetime_.guard([this, target, fetch] {
+        if (log_ == nullptr) return;  // the start has failed, and the process is ending
         const bool queued = events_thread_->submit([this, &loop = scheduler(), target, fetch] {
             const std::uint64_t reached = remake_events(*log_, *store_, target, stopping_);
             loop.post([fetch, reached]() mutable { fetch(reached); });
