@@ -77,6 +77,15 @@ TEST_CASE("refusals, sign-ins and what operators do belong into the audit log") 
           "null POST /api/sign_in 410*1\n");
 }
 
+TEST_CASE("rows keep the order of their requests, also when they are sent again") {
+    Queue q;
+    q.answer("POST", "/api/sales", 201);
+    q.sent();
+    q.answer("DELETE", "/api/sales/7", 204);
+    q.accounts.fail(ServiceFailure::unreachable);
+    CHECK(q.sent() == "null POST /api/sales 201*1\nnull DELETE /api/sales/7 204*1\n");
+}
+
 TEST_CASE("each new address of an account belongs into the audit log") {
     Queue q;
     for (const char* account : {"42", "42", "57"}) {

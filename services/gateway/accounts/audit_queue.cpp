@@ -52,13 +52,13 @@ std::function<void(const Response&)> AuditQueue::recorder(const JSONRequest& req
         row.account = parse_number<AccountNumber>(answer.headers.find(account_header).value_or(""));
         row.status = answer.status;
         note_address(row);
-        if (answer.status == 401 || answer.status == 403) return add(std::move(row), 1);
+        if (answer.status == 401 || answer.status == 403) return add(std::move(row));
         if (!is_candidate) return;
         const bool is_accepted = answer.status < 300;
         row.is_for_other = audit.when == Audit::When::for_others;
         if (row.is_for_other && !(is_accepted && names_other_bidder(body, row.account))) return;
         if (is_accepted) row.change = change_in(body, audit.values);
-        add(std::move(row), 1);
+        add(std::move(row));
     };
     return lifetime_.guard(std::move(record));
 }
@@ -67,21 +67,21 @@ void AuditQueue::note_address(const Row& row) {
     if (!row.account) return;
     if (last_addresses_.size() >= limits::max_known_addresses) last_addresses_.clear();
     std::string& last = last_addresses_[*row.account];
-    if (last != row.address) add({row.account, row.address, new_address, "", 200}, 1);
+    if (last != row.address) add({row.account, row.address, new_address, "", 200});
     last = row.address;
 }
 
-void AuditQueue::add(Row row, std::uint64_t count) {
+void AuditQueue::add(Row row) {
     const auto known = waiting_.find(row);
     std::size_t most = limits::max_waiting_audit_rows;
     if (row.is_for_other) most = limits::max_waiting_audit_bids;
     if (!row.account && !row.is_of_house) most = limits::max_waiting_audit_strangers;
     if (known != waiting_.end()) {
-        known->second += count;
+        ++known->second.count;
     } else if (waiting_.size() + sent_rows_ < most) {
-        waiting_.emplace(std::move(row), count);
+        waiting_.emplace(std::move(row), Requests{1, added_++});
     } else {
-        lost_ += count;
+        ++lost_;
     }
     if (!std::exchange(is_sending_, true)) send_later(limits::audit_delay_ms);
 }
@@ -93,14 +93,18 @@ void AuditQueue::send_later(std::int64_t delay_ms) {
 void AuditQueue::send() {
     Rows taken;
     std::string rows;
-    while (!waiting_.empty() && rows.size() < limits::audit_request_bytes) {
-        const auto& [row, count] = *taken.insert(waiting_.extract(waiting_.begin())).position;
+    std::map<std::uint64_t, Rows::iterator> oldest_first;
+    for (auto at = waiting_.begin(); at != waiting_.end(); ++at)
+        oldest_first[at->second.place] = at;
+    for (const auto& [place, at] : oldest_first) {
+        if (rows.size() >= limits::audit_request_bytes) break;
+        const auto& [row, requests] = *taken.insert(waiting_.extract(at)).position;
         json one{{"account", row.account ? json(*row.account) : json()},
                  {"address", row.address},
                  {"action", row.action},
                  {"target", row.target},
                  {"status", row.status},
-                 {"count", count}};
+                 {"count", requests.count}};
         if (!row.change.empty()) one["change"] = row.change;
         rows += (rows.empty() ? "" : ",") + json_text(one);
     }
@@ -109,8 +113,8 @@ void AuditQueue::send() {
                   has_more = !waiting_.empty()](const ServiceResult& result) {
         // If only the answer was lost, the rows are counted twice.
         const bool is_done = result.ok() && result.response.status < 500;
-        for (const auto& [row, count] : sent) {
-            if (!is_done) waiting_[row] += count;
+        for (const auto& [row, requests] : sent) {
+            if (!is_done) waiting_[row] = {waiting_[row].count + requests.count, requests.place};
         }
         is_sending_ = !waiting_.empty();
         sent_rows_ = 0;

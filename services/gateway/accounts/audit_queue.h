@@ -47,16 +47,21 @@ class AuditQueue {
         bool is_for_other = false;
         auto operator<=>(const Row&) const = default;
     };
-    using Rows = std::map<Row, std::uint64_t>;  // with the number of equal requests
+    struct Requests {
+        std::uint64_t count = 0;
+        std::uint64_t place = 0;  // of the first one, among all that this queue has had
+    };
+    using Rows = std::map<Row, Requests>;
 
     void note_address(const Row& row);
-    void add(Row row, std::uint64_t count);
+    void add(Row row);
     void send_later(std::int64_t delay_ms);
     void send();
 
     Scheduler& scheduler_;
     ServiceClient* const accounts_;
     Rows waiting_;
+    std::uint64_t added_ = 0;
     std::size_t sent_rows_ = 0;  // they keep their places until the service has them
     bool is_sending_ = false;    // or will do so soon
     std::uint64_t lost_ = 0;     // requests that were not recorded
