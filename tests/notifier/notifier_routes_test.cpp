@@ -102,7 +102,8 @@ TEST_CASE("other kinds of notices are listed on request, also by recipient") {
     CHECK(
         notifier.get("/notifications?kinds=outbid,lost&after=0")->body() ==
         R"({"notifications":[{"id":4000000,"kind":"outbid","auction_id":"7",)"
-        R"("recipient":"ann","amount":60.0,"time":4.0},{"id":5000001,"kind":"lost","auction_id":"7",)"
+        R"("recipient":"ann","amount":60.0,"time":4.0},)"
+        R"({"id":5000001,"kind":"lost","auction_id":"7",)"
         R"("recipient":"ann","amount":60.0,"time":5.0,"reason":"Closed manually"}],"next":null})");
     CHECK(notifier.get("/notifications?kinds=won,lost&recipient=bob")->body() ==
           R"({"notifications":[{"id":5000000,"kind":"won","auction_id":"7","recipient":"bob",)"
