@@ -216,7 +216,8 @@ class Growth(RaftTest):
 
     @staticmethod
     def knows_progress(machine: RaftNode) -> bool:
-        [webhook] = machine.ask("/settings")["settings"]
+        [webhook] = [setting for setting in machine.ask("/settings")["settings"]
+                     if setting["name"].startswith("webhook")]
         return json.loads(webhook["value"])["done_index"] > 0
 
 
