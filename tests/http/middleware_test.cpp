@@ -98,8 +98,8 @@ TEST_CASE("the rate limit is for the routes that declare it, and in each of thei
     const auto refusal = f.ask("/api/auctions");
     REQUIRE(refusal);
     CHECK(refusal->status == 429);
-    for (const auto limit : {ClientLimit::none, ClientLimit::pictures}) {
-        f.limit = limit;
+    for (const auto other : {ClientLimit::none, ClientLimit::pictures}) {
+        f.limit = other;
         CHECK_FALSE(f.ask("/api/auctions"));
         CHECK_FALSE(f.finished().find("RateLimit"));
     }

@@ -37,13 +37,13 @@ json value_or_set(const json& value) {
 }
 
 std::set<std::string> bidders_of_list(const json& object) {
-    std::set<std::string> bidders;
+    std::set<std::string> names;
     const auto bids = object.find("bids");
-    if (bids == object.end() || !bids->is_array()) return bidders;
+    if (bids == object.end() || !bids->is_array()) return names;
     for (const json& bid : *bids) {
-        if (bid.is_object()) bidders.insert(text_member(bid, "bidder"));
+        if (bid.is_object()) names.insert(text_member(bid, "bidder"));
     }
-    return bidders;
+    return names;
 }
 
 }  // namespace
