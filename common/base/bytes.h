@@ -165,7 +165,7 @@ class ByteReader {
     }
 
   private:
-    // A call is shorter than a throw, so the compiler inlines the functions that read.
+    // A call is shorter than a throw in each function that reads.
     [[noreturn, gnu::noinline]] static void fail(const char* why) { throw MalformedBytes(why); }
 
     std::string_view take(std::size_t size) {

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <array>
-#include <charconv>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -13,12 +11,16 @@ namespace gavel {
 // Appends a quoted JSON string (RFC 8259, section 7). The text must be UTF-8.
 void append_json_string(std::string& out, std::string_view text);
 
+void append_digits(std::string& out, std::uint64_t value);
+
 // Appends the decimal digits of an integer.
 template <std::integral Number>
 void append_number(std::string& out, Number value) {
-    std::array<char, 20> digits;
-    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
-    out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
+    const auto bits = static_cast<std::uint64_t>(value);
+    if constexpr (std::signed_integral<Number>) {
+        if (value < 0) return append_digits(out += '-', 0 - bits);
+    }
+    append_digits(out, bits);
 }
 
 // Appends a time in microseconds as seconds, like a Python float: at least one decimal and no

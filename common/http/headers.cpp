@@ -31,7 +31,10 @@ bool is_derived(std::string_view name) {
 
 bool is_field_value(std::string_view text) {
     constexpr std::size_t step = sizeof(std::uint64_t);
-    while (text.size() >= step && !has_control_character(text.data())) text.remove_prefix(step);
+    if (text.size() >= step && !has_control_character(text.data() + text.size() - step)) {
+        while (text.size() > step && !has_control_character(text.data())) text.remove_prefix(step);
+        if (text.size() <= step) return true;
+    }
     return std::none_of(text.begin(), text.end(), [](char c) {
         return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f;
     });
@@ -41,64 +44,69 @@ Headers::Headers(std::initializer_list<Field> fields) {
     for (const auto& [name, value] : fields) add(name, value);
 }
 
+Headers::Headers(const Headers& other) {
+    for (const auto& [name, value] : other) add(name, value);
+}
+
+// Returns the former buffer.
+std::unique_ptr<char[]> Headers::grow(std::size_t capacity) {
+    auto former = std::exchange(bytes_, std::make_unique_for_overwrite<char[]>(capacity));
+    std::copy_n(former.get(), extent_.used, bytes_.get());
+    extent_.capacity = static_cast<std::uint32_t>(capacity);
+    return former;
+}
+
 void Headers::add(std::string_view name, std::string_view value) {
     const Sizes sizes{static_cast<std::uint32_t>(name.size()),
                       static_cast<std::uint32_t>(value.size())};
-    const std::size_t begin = bytes_.size();
-    const std::size_t needed = begin + sizeof sizes + name.size() + value.size();
-    std::vector<char> former;  // the arguments may be in it
-    if (needed > bytes_.capacity()) {
-        former.swap(bytes_);
-        bytes_.reserve(std::max(usual_bytes, 2 * needed));
-        bytes_.assign(former.begin(), former.end());
-    }
-    bytes_.resize(needed);
-    char* const place = bytes_.data() + begin;
+    const std::size_t needed = extent_.used + sizeof sizes + name.size() + value.size();
+    std::unique_ptr<char[]> former;  // the arguments may be in it
+    if (needed > extent_.capacity) former = grow(std::max(usual_bytes, 2 * needed));
+    char* const place = bytes_.get() + extent_.used;
     std::memcpy(place, &sizes, sizeof sizes);
     std::copy(value.begin(), value.end(),
               std::copy(name.begin(), name.end(), place + sizeof sizes));
-    name_bits_ |= bit_of(name);
+    extent_.name_bits |= bit_of(name);
+    extent_.used = static_cast<std::uint32_t>(needed);
+    ++extent_.fields;
 }
 
 bool Headers::may_have(std::string_view name) const {
-    return (name_bits_ & bit_of(name)) != 0;
+    return (extent_.name_bits & bit_of(name)) != 0;
 }
 
-Headers Headers::without(std::string_view name) const {
-    Headers others;
-    for (const Field field : *this) {
-        if (!equal_ignoring_case(field.first, name)) others.add(field.first, field.second);
-    }
-    return others;
+Headers::Iterator Headers::erase(const Field& field) {
+    char* const place = bytes_.get() + (field.first.data() - sizeof(Sizes) - bytes_.get());
+    const char* const next = field.second.data() + field.second.size();
+    const char* const last = bytes_.get() + extent_.used;
+    std::copy(next, last, place);
+    extent_.used -= static_cast<std::uint32_t>(next - place);
+    --extent_.fields;
+    return Iterator(place);
 }
 
 void Headers::set(std::string_view name, std::string_view value) {
     if (!find(name)) return add(name, value);
-    Headers changed = without(name);
+    Headers changed = *this;  // the arguments may be in this buffer
+    changed.remove(name);
     changed.add(name, value);
     *this = std::move(changed);
 }
 
 void Headers::remove(std::string_view name) {
-    while (const auto value = find(name)) {
-        const auto value_place = bytes_.begin() + (value->data() - bytes_.data());
-        bytes_.erase(value_place - static_cast<std::ptrdiff_t>(sizeof(Sizes) + name.size()),
-                     value_place + std::ssize(*value));
+    if (!may_have(name)) return;
+    for (Iterator field = begin(); field != end();) {
+        field = equal_ignoring_case((*field).first, name) ? erase(*field) : ++field;
     }
 }
 
 void Headers::keep_only(std::span<const std::string_view> names) {
-    const auto is_kept = [names](const Field& field) {
-        return std::any_of(names.begin(), names.end(), [&field](std::string_view name) {
-            return equal_ignoring_case(field.first, name);
-        });
-    };
-    if (std::all_of(begin(), end(), is_kept)) return;
-    Headers kept;
-    for (const Field field : *this) {
-        if (is_kept(field)) kept.add(field.first, field.second);
+    for (Iterator field = begin(); field != end();) {
+        const auto is_its_name = [own = (*field).first](std::string_view name) {
+            return equal_ignoring_case(own, name);
+        };
+        field = std::any_of(names.begin(), names.end(), is_its_name) ? ++field : erase(*field);
     }
-    *this = std::move(kept);
 }
 
 std::optional<std::string_view> Headers::find(std::string_view name) const {
@@ -107,10 +115,6 @@ std::optional<std::string_view> Headers::find(std::string_view name) const {
         if (equal_ignoring_case(field.first, name)) return field.second;
     }
     return std::nullopt;
-}
-
-std::size_t Headers::size() const {
-    return static_cast<std::size_t>(std::distance(begin(), end()));
 }
 
 bool Headers::has_token(std::string_view name, std::string_view token) const {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <cstring>
 #include <iterator>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -90,6 +91,15 @@ class Headers {
 
     Headers() = default;
     Headers(std::initializer_list<Field> fields);
+    Headers(const Headers& other);
+    Headers(Headers&& other) noexcept
+        : bytes_(std::move(other.bytes_)), extent_(std::exchange(other.extent_, {})) {}
+    Headers& operator=(Headers other) noexcept {
+        bytes_ = std::move(other.bytes_);
+        extent_ = other.extent_;
+        return *this;
+    }
+    ~Headers() = default;
 
     void add(std::string_view name, std::string_view value);
     // Replaces every field of that name by one.
@@ -102,7 +112,7 @@ class Headers {
     // True when a comma-separated list under that name holds the token ("Connection: close").
     bool has_token(std::string_view name, std::string_view token) const;
 
-    std::size_t size() const;
+    std::size_t size() const { return extent_.fields; }
     Iterator begin() const;
     Iterator end() const;
 
@@ -112,12 +122,23 @@ class Headers {
         std::uint32_t value = 0;
     };
 
-    bool may_have(std::string_view name) const;
-    Headers without(std::string_view name) const;
+    struct Extent {
+        // A bit for each name. Most names that are looked up are absent, and this spares their
+        // search.
+        std::uint64_t name_bits = 0;
+        std::uint32_t used = 0;  // bytes
+        std::uint32_t capacity = 0;
+        std::uint32_t fields = 0;
+    };
 
-    std::vector<char> bytes_;  // for each field its Sizes, its name and its value
-    // A bit for each name. Most names that are looked up are absent, and this spares their search.
-    std::uint64_t name_bits_ = 0;
+    bool may_have(std::string_view name) const;
+    std::unique_ptr<char[]> grow(std::size_t capacity);
+    // Returns the place of the next field.
+    Iterator erase(const Field& field);
+
+    // For each field its Sizes, its name and its value. A vector would fill them with zeros first.
+    std::unique_ptr<char[]> bytes_;
+    Extent extent_;
 };
 
 class Headers::Iterator {
@@ -148,10 +169,10 @@ class Headers::Iterator {
 };
 
 inline Headers::Iterator Headers::begin() const {
-    return Iterator(bytes_.data());
+    return Iterator(bytes_.get());
 }
 inline Headers::Iterator Headers::end() const {
-    return Iterator(bytes_.data() + bytes_.size());
+    return Iterator(bytes_.get() + extent_.used);
 }
 
 // Appends a header to the head of an HTTP/1.1 message. Each line but the first begins with the end

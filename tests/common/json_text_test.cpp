@@ -48,6 +48,20 @@ TEST_CASE("a JSON parser reads every escaped ASCII character back") {
     CHECK(parse_json(as_json(all)).get<std::string>() == all);
 }
 
+TEST_CASE("append_number() has the digits of std::to_string() at each length and sign") {
+    const auto check = [](auto value) {
+        std::string out = "x";
+        append_number(out, value);
+        CHECK(out == "x" + std::to_string(value));
+    };
+    for (std::int64_t power = 1; power < INT64_MAX / 10; power *= 10) {
+        for (const std::int64_t value : {power - 1, power, -power, 10 * power}) check(value);
+    }
+    check(INT32_MIN);
+    check(INT64_MIN);
+    check(UINT64_MAX);
+}
+
 TEST_CASE("append_decimal() is exact, with at least one decimal and no trailing zeros") {
     const auto decimal = [](std::uint64_t value, std::size_t decimals) {
         std::string out = "x";

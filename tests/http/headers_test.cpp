@@ -42,6 +42,19 @@ TEST_CASE("set replaces every field of that name, and no other") {
     CHECK(headers.size() == 1);
 }
 
+TEST_CASE("keep_only() keeps the order of the named fields, and a copy keeps all") {
+    Headers headers{{"X", "1"}, {"Via", "2"}, {"Y", ""}, {"Z", "4"}, {"via", "5"}, {"X", "6"}};
+    const Headers copy = headers;
+    headers.keep_only(std::array<std::string_view, 2>{"VIA", "absent"});
+    std::string kept;
+    append_fields(kept, headers);
+    CHECK(kept == "\r\nVia: 2\r\nvia: 5");
+    CHECK(headers.size() == 2);
+    CHECK_FALSE(headers.find("X"));
+    CHECK(copy.size() == 6);
+    CHECK(copy.find("z") == "4");
+}
+
 TEST_CASE("a value that was read can be the argument of add() and set()") {
     const std::string value(300, 'v');
     Headers headers{{"a", value}};
