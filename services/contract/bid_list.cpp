@@ -82,10 +82,18 @@ void BidList::push_back(Bid bid) {
         out.step(is_first ? 0 : last_.amount.units, bid.amount.units);
     });
     name_bytes_ += bid.bidder.size();
+    const bool is_pair = size() > 1 && bid.time_us == last_.time_us;
+    before_last_ = is_pair ? std::make_shared<const Bid>(std::move(last_)) : nullptr;
     last_ = std::move(bid);
 }
 
+void BidList::shrink_to_fit() {
+    records_.shrink_to_fit();
+    before_last_ = nullptr;
+}
+
 Bid BidList::read(std::size_t number) const {
+    if (number + 2 == size() && before_last_ != nullptr) return *before_last_;
     PackedBid bid;
     records_.read_up_to(number, [&bid](ByteReader& in) { bid.read_next(in); });
     return bid.unpacked();

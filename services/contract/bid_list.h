@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <memory>
 #include <string>
 
 #include "common/base/delta_records.h"
@@ -24,7 +25,8 @@ struct Bid {
 // The bids of an auction, which are only appended. Most of a server's memory is bids, so this list
 // packs a bid of an account into about 13 bytes. Snapshots and pages of the book have the same
 // bytes, and a copy shares most of them. Only the last bid, which most commands need, is there as a
-// Bid; the others are made when they are read. Thread safety: like std::vector.
+// Bid, and the one before it if both are from one offer; the others are made when they are read.
+// Thread safety: like std::vector.
 class BidList {
   public:
     class Iterator;
@@ -41,7 +43,7 @@ class BidList {
     std::size_t name_bytes() const { return name_bytes_; }
     void push_back(Bid bid);
     // The auction is over: frees the space for further bids.
-    void shrink_to_fit() { records_.shrink_to_fit(); }
+    void shrink_to_fit();
 
     // REQUIRES: number < size()
     Bid operator[](std::size_t number) const { return number + 1 == size() ? last_ : read(number); }
@@ -58,6 +60,7 @@ class BidList {
     DeltaRecords records_;
     std::size_t name_bytes_ = 0;
     Bid last_;
+    std::shared_ptr<const Bid> before_last_;  // null unless it has the time of the last one
 };
 
 class BidList::Iterator {

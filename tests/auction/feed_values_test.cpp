@@ -88,7 +88,8 @@ TEST_CASE("a page with another event than a bid is JSON") {
 TEST_CASE("an entry that readers parse in steps is not kept") {
     RecentBids recent;
     Event event = bid_in_entry(1);
-    for (event.n = 1; event.n / 2 <= limits::parsed_events_at_once; event.n += 2) recent.add(event);
+    for (event.n = 1; event.n / 2 <= limits::parsed_events_at_once; event.n += 2)
+        recent.add(Event(event));
     CHECK_FALSE(recent.between(0, 1));
 }
 

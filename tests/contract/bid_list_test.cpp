@@ -48,6 +48,16 @@ TEST_CASE("a list of bids that is unpacked at any length continues like the orig
     }
 }
 
+TEST_CASE("the bid before the last one is right, whether or not they have the same time") {
+    BidList list;
+    std::vector<Bid> placed;
+    for (const std::int64_t time_us : {0, 0, 1, 2, 2, 2, 3}) {
+        placed.push_back({"b" + std::to_string(placed.size()), {std::ssize(placed) + 1}, time_us});
+        list.push_back(placed.back());
+        CHECK(std::equal(list.begin(), list.end(), placed.begin(), placed.end()));
+    }
+}
+
 TEST_CASE("packed bids that end early or are out of range are refused") {
     BidList list;
     list.push_back({"ann", {5, Money::Notation::integer}, 100});

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "services/contract/event.h"
@@ -18,14 +19,30 @@ class RecentBids {
     explicit RecentBids(std::uint64_t index = 0) : start_(index) {}
 
     // Takes each event of the log, in order.
-    void add(Event event);
+    void add(Event&& event);
     // The events after entry `after` and up to `through`, equal to those that a reader parses;
     // nothing if some are not kept. REQUIRES: all events up to `through` were added
     std::optional<std::vector<Event>> between(std::uint64_t after, std::uint64_t through) const;
 
   private:
+    // The members that such an Event has. A whole one is three times as large, and the newest
+    // events would push the book out of the CPU's cache.
+    struct Kept {
+        std::uint64_t index = 0;
+        std::uint32_t n = 0;
+        Event::Type type = Event::Type::bid;
+        bool automatic = false;
+        std::uint64_t auction_id = 0;
+        std::int64_t time_us = 0;
+        std::int64_t closing_time_us = 0;
+        Money amount;
+        std::string bidder;
+        std::string rules;
+        std::string rule_state;
+    };
+
     std::uint64_t start_;  // all events after this entry are kept
-    std::deque<Event> events_;
+    std::deque<Kept> events_;
 };
 
 }  // namespace gavel::auction

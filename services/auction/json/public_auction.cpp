@@ -193,6 +193,8 @@ std::string public_rule_state(const Auction& auction, std::uint32_t bid_count) {
     std::string out;
     JSONMembers members(out);
     if (rules.format == Format::dutch) return out;
+    constexpr std::size_t usual_bytes = 60;
+    out.reserve(usual_bytes);
     if (rules.is_sealed()) {
         members.money("min_next_bid", auction.starting_bid);
         return out;
