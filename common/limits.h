@@ -59,7 +59,7 @@ inline constexpr std::int64_t unread_wait_ms = write_stall_timeout_ms + 5'000;
 // address may send as many as 20 accounts, since a whole hall can share one.
 inline constexpr std::int64_t account_requests_per_second = 50;
 inline constexpr std::uint64_t accounts_of_address = 20;
-// For the rate limit. Above this number the least recently active client is forgotten.
+// For the rate limit. Above this number a client of the less recently active half is forgotten.
 inline constexpr std::size_t max_rate_limited_clients = 100'000;
 // Then a credential counts as an address again, until the auction service has accepted it again.
 inline constexpr std::int64_t known_account_us = 60'000'000;

@@ -145,6 +145,15 @@ TEST_CASE("above the limit of clients, the one with the oldest request is forgot
     CHECK(l.allows("192.0.2.2"));
 }
 
+TEST_CASE("a client that stays active is never forgotten, however many others come") {
+    Limited l(10);
+    for (int i = 0; i < 2; ++i) CHECK(l.allows("192.0.2.1"));
+    for (int other = 0; other < 100; ++other) {
+        CHECK(l.allows("198.51.100." + std::to_string(other)));
+        if (other % 5 == 0) CHECK_FALSE(l.allows("192.0.2.1"));
+    }
+}
+
 TEST_CASE("a 429 has Retry-After, and each response the remaining requests") {
     RateLimiter limiter({.account = {1, 1}, .address = {2, 10}});
     RateLimiter::Result result;

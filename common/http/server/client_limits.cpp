@@ -31,29 +31,38 @@ std::int64_t whole_seconds(std::int64_t time_us) {
     return (time_us + 999'999) / 1'000'000;
 }
 
+// 120 bits fit a std::string without an allocation.
+std::string name_of_credential(const Digest& credential) {
+    return std::string(bytes_of(credential).substr(0, 15));
+}
+
 }  // namespace
 
+// A move in the order misses the CPU's cache three times. A client in the first half is far from
+// being forgotten, so it stays where it is.
 RateLimiter::Client& RateLimiter::client(const std::string& name) {
-    const auto known = by_name_.find(name);
-    if (known != by_name_.end()) {
-        clients_.splice(clients_.begin(), clients_, known->second);
-        return *known->second;
+    const auto [entry, is_new] = by_name_.try_emplace(name);
+    Client& found = entry->second;
+    if (is_new) {
+        found.place = order_.insert(order_.begin(), &entry->first);
+    } else if (moves_ - found.moved_at < options_.max_clients / 2) {
+        return found;
     }
-    if (by_name_.size() >= options_.max_clients) {
-        by_name_.erase(clients_.back().name);
-        clients_.pop_back();
+    order_.splice(order_.begin(), order_, found.place);
+    found.moved_at = ++moves_;
+    if (by_name_.size() > options_.max_clients) {
+        by_name_.erase(by_name_.find(*order_.back()));
+        order_.pop_back();
     }
-    clients_.push_front({name});
-    by_name_.emplace(name, clients_.begin());
-    return clients_.front();
+    return found;
 }
 
 const RateLimiter::Client* RateLimiter::account_of(const Caller& caller,
                                                    std::int64_t now_us) const {
     if (!caller.credential) return nullptr;
-    const auto known = by_name_.find(std::string(bytes_of(*caller.credential)));
-    const bool is_recent = known != by_name_.end() && now_us < known->second->known_until_us;
-    return is_recent ? &*known->second : nullptr;
+    const auto known = by_name_.find(name_of_credential(*caller.credential));
+    const bool is_recent = known != by_name_.end() && now_us < known->second.known_until_us;
+    return is_recent ? &known->second : nullptr;
 }
 
 std::optional<RateLimiter::Result> RateLimiter::take(const std::string& address,
@@ -70,7 +79,7 @@ std::optional<RateLimiter::Result> RateLimiter::take(const std::string& address,
 void RateLimiter::learn(const Digest& credential, const Headers& answer, std::int64_t now_us) {
     const auto account = answer.find(account_header);
     if (!account) return;
-    Client& known = client(std::string(bytes_of(credential)));
+    Client& known = client(name_of_credential(credential));
     known.account = '#';
     known.account += *account;
     known.is_unlimited = answer.find(unlimited_header).has_value();
@@ -93,7 +102,10 @@ void RateLimiter::append_to(MetricsPage& page) const {
 void RateLimiter::describe(const Result& result, Response& response) {
     const auto& limit = result.limit;
     const auto window_s = std::max<std::uint64_t>(1, limit.burst / limit.per_second);
-    std::string value = R"("default";q=)";
+    constexpr std::size_t usual_bytes = 48;
+    std::string value;
+    value.reserve(usual_bytes);
+    value = R"("default";q=)";
     append_number(value, limit.burst);
     append_number(value += ";w=", window_s);
     response.headers.set("RateLimit-Policy", value);

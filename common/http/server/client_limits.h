@@ -75,12 +75,14 @@ class RateLimiter {
     void append_to(MetricsPage& page) const;
 
   private:
-    // An address, an account ("#42") or a credential (the bytes of its digest).
+    using Order = std::list<const std::string*>;
+    // An address, an account ("#42") or a credential (the start of its digest).
     struct Client {
-        std::string name;
-        TokenBucket bucket = {};
+        TokenBucket bucket;
+        Order::iterator place;
+        std::uint64_t moved_at = 0;  // the value of `moves_` when it became the first
         // Of a credential only:
-        std::string account = {};
+        std::string account;
         bool is_unlimited = false;
         std::int64_t known_until_us = 0;
     };
@@ -89,8 +91,9 @@ class RateLimiter {
     const Client* account_of(const Caller& caller, std::int64_t now_us) const;
 
     const Options options_;
-    std::list<Client> clients_;  // by their last use, the newest first
-    std::unordered_map<std::string, std::list<Client>::iterator> by_name_;
+    std::unordered_map<std::string, Client> by_name_;
+    Order order_;  // of the names, about by their last use, the newest first
+    std::uint64_t moves_ = 0;
     std::uint64_t refused_ = 0;
 };
 

@@ -98,6 +98,7 @@ bool KeyQuota::take(AccountNumber account, std::int64_t now_us, std::uint64_t co
                     std::uint64_t limit) {
     if (utc_day_of(now_us) != day_) used_.clear();
     day_ = utc_day_of(now_us);
+    if (account >= used_.size()) used_.resize(account + 1);
     std::uint64_t& used = used_[account];
     if (used + count > limit) return false;
     used += count;

@@ -3,7 +3,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "common/http/json_request.h"
@@ -47,7 +46,7 @@ class KeyQuota {
   private:
     std::vector<TokenBucket> buckets_ = std::vector<TokenBucket>(limits::key_quota_buckets);
     std::int64_t day_ = 0;
-    std::unordered_map<AccountNumber, std::uint64_t> used_;  // on that day
+    std::vector<std::uint64_t> used_;  // on that day, by account
 };
 
 // Reads the header Gavel-Write-Number, "<gateway as 16 hex digits>-<number>-<lowest>", which a

@@ -69,10 +69,13 @@ std::function<void(const Response&)> AuditQueue::recorder(const JSONRequest& req
 
 void AuditQueue::note_address(const Row& row) {
     if (!row.account) return;
-    if (last_addresses_.size() >= limits::max_known_addresses) last_addresses_.clear();
-    std::string& last = last_addresses_[*row.account];
-    if (last != row.address) add({row.account, row.address, new_address, "", 200});
-    last = row.address;
+    const std::size_t place = *row.account % limits::max_known_addresses;
+    if (place >= last_addresses_.size()) last_addresses_.resize(place + 1);
+    auto& [account, address] = last_addresses_[place];
+    if (account == *row.account && address == row.address) return;
+    add({row.account, row.address, new_address, "", 200});
+    account = *row.account;
+    address = row.address;
 }
 
 void AuditQueue::add(Row row) {

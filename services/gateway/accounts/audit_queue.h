@@ -6,7 +6,8 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <unordered_map>
+#include <utility>
+#include <vector>
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
@@ -65,7 +66,8 @@ class AuditQueue {
     std::size_t sent_rows_ = 0;  // they keep their places until the service has them
     bool is_sending_ = false;    // or will do so soon
     std::uint64_t lost_ = 0;     // requests that were not recorded
-    std::unordered_map<AccountNumber, std::string> last_addresses_;
+    // By the account's number modulo limits::max_known_addresses.
+    std::vector<std::pair<AccountNumber, std::string>> last_addresses_;
     Lifetime lifetime_;
 };
 
