@@ -83,7 +83,8 @@ MACHINE_HOMES = (
     # LinuxHost and its parts.
     "common/host/", "common/runtime/", "common/base/clock", "common/base/crypto",
     "common/http/client/http_service_client", "common/http/server/http_connection",
-    "common/http/server/http_server", "common/http/server/stream_sends", "common/storage/files",
+    "common/http/server/http_server", "common/http/server/response_sends",
+    "common/http/server/stream_sends", "common/storage/files",
     # Calls webhooks from its own threads (NotifierOptions::call replaces it).
     "common/web/",
     # Reads the dashboard's files once.

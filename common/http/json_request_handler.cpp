@@ -8,7 +8,7 @@ JSONRequestHandler::JSONRequestHandler(std::string service)
       without_route_(fallback(AnsweredBy::receiver,
                               std::bind_front(&JSONRequestHandler::handle_without_route, this))) {}
 
-void JSONRequestHandler::handle(JSONRequest request, Responder respond) const {
+void JSONRequestHandler::handle(JSONRequest&& request, Responder respond) const {
     const Router::Route* const selected = router_.select(request);
     (selected != nullptr ? *selected : without_route_).answer(request, respond);
 }

@@ -41,7 +41,7 @@ class JSONRequestHandler {
     JSONRequestHandler& operator=(const JSONRequestHandler&) = delete;
 
     // Answers the request, also if its route throws (Router::Route::answer()).
-    virtual void handle(JSONRequest request, Responder respond) const;
+    virtual void handle(JSONRequest&& request, Responder respond) const;
 
     const std::string& service() const { return service_; }
     // A service that has several handlers includes their routes in one router. Requests then reach

@@ -12,7 +12,9 @@
 namespace gavel {
 namespace {
 
-constexpr int max_events_per_turn = 256;
+// A write of the log begins at the end of a turn. With short turns it runs while the loop reads
+// further requests.
+constexpr int max_events_per_turn = 32;
 constexpr std::uint64_t wake_tag = ~0ULL;
 // The timeout of epoll does not count the time while the machine is suspended. So timers fire at
 // most this late after a suspension.

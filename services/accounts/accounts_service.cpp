@@ -107,7 +107,7 @@ void AccountsService::append_to(MetricsPage& page) const {
 
 // ---- Which machine answers ---------------------------------------------------------------------
 
-void AccountsService::handle(JSONRequest request, Responder respond) const {
+void AccountsService::handle(JSONRequest&& request, Responder respond) const {
     if (!request.is_from_service() && !is_health_check(request.path())) {
         return respond(JSONResponse::error(401, wrong_cluster_token));
     }

@@ -73,7 +73,7 @@ class AccountsService : public JSONRequestHandler {
     void start();
     void append_to(MetricsPage& page) const;
 
-    void handle(JSONRequest request, Responder respond) const override;
+    void handle(JSONRequest&& request, Responder respond) const override;
     // Other machines know only the address of this machine's node, which must serve this route.
     const Router::Route& route_for_machines() const { return router().at("GET", "/audit/rows"); }
 

@@ -51,7 +51,7 @@ Responder announcing_tokens(Responder respond) {
 
 }  // namespace
 
-void CompatibilityHandler::handle(JSONRequest request, Responder respond) const {
+void CompatibilityHandler::handle(JSONRequest&& request, Responder respond) const {
     std::string_view path = request.path();
     if (path.ends_with('/')) path.remove_suffix(1);
     if (request.method() == "POST") {

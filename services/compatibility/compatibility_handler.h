@@ -14,7 +14,7 @@ class CompatibilityHandler : public JSONRequestHandler {
     CompatibilityHandler(const JSONRequestHandler& inner, bool has_tokens)
         : JSONRequestHandler(inner.service()), inner_(inner), has_tokens_(has_tokens) {}
 
-    void handle(JSONRequest request, Responder respond) const override;
+    void handle(JSONRequest&& request, Responder respond) const override;
 
   private:
     const JSONRequestHandler& inner_;

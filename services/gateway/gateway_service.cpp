@@ -120,13 +120,13 @@ void GatewayService::append_to(MetricsPage& page) const {
                static_cast<double>(view_.auctions().size()));
 }
 
-void GatewayService::handle(JSONRequest request, Responder respond) const {
+void GatewayService::handle(JSONRequest&& request, Responder respond) const {
     const Router::Route* const row = router().select(request);
     const Audit audit = row != nullptr ? row->policy.audit : Audit(Audit::When::refused);
     std::string read_target = is_read(request.method()) ? request.target() : "";
     respond = compression_.responder_for(request, std::move(respond));
     Responder recorded([record = audit_.recorder(request, audit), target = std::move(read_target),
-                        respond = std::move(respond)](Response response) {
+                        respond = std::move(respond)](Response&& response) {
         record(response);
         if (response.status == 201) add_location(response);
         if (response.status == 200 && !target.empty()) add_link(response, target);

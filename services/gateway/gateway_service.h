@@ -71,7 +71,7 @@ class GatewayService : public JSONRequestHandler {
     void append_to(MetricsPage& page) const;
 
     // Records requests for the audit log, and completes the headers of answers.
-    void handle(JSONRequest request, Responder respond) const override;
+    void handle(JSONRequest&& request, Responder respond) const override;
     // The Go dialect alone.
     const JSONRequestHandler& go_handler() const { return go_routes_; }
 

@@ -216,7 +216,7 @@ void AuctionNode::pass_gate(const JSONRequest& request, const Responder& respond
     gate_->pass(request, respond, next);
 }
 
-void AuctionNode::handle(JSONRequest request, Responder respond) const {
+void AuctionNode::handle(JSONRequest&& request, Responder respond) const {
     if (request.header(from_client_header)) request.set_from_service(false);
     JSONRequestHandler::handle(std::move(request), std::move(respond));
 }

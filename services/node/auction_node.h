@@ -90,7 +90,7 @@ class AuctionNode : public JSONRequestHandler {
     void note_call(const JSONRequest& request) {
         if (second_house_) second_house_->note(request);
     }
-    void handle(JSONRequest request, Responder respond) const override;
+    void handle(JSONRequest&& request, Responder respond) const override;
     void append_to(MetricsPage& page) const;
 
   protected:

@@ -40,7 +40,7 @@ MetricsHandler::MetricsHandler(const JSONRequestHandler& inner, ServiceClient& a
     route("GET", metrics_path, internal(AnsweredBy::receiver), &MetricsHandler::read);
 }
 
-void MetricsHandler::handle(JSONRequest request, Responder respond) const {
+void MetricsHandler::handle(JSONRequest&& request, Responder respond) const {
     if (request.path() == metrics_path) {
         JSONRequestHandler::handle(std::move(request), std::move(respond));
     } else {

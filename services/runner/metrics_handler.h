@@ -21,7 +21,7 @@ class MetricsHandler : public JSONRequestHandler {
     MetricsHandler(const JSONRequestHandler& inner, ServiceClient& auctions,
                    std::function<std::string()> text);
 
-    void handle(JSONRequest request, Responder respond) const override;
+    void handle(JSONRequest&& request, Responder respond) const override;
 
   private:
     void read(const JSONRequest& request, const Responder& respond);

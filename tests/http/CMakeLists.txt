@@ -5,7 +5,7 @@ gavel_unit_test(http_test CONCURRENT
     headers_test.cpp caller_test.cpp json_request_test.cpp json_request_handler_test.cpp response_test.cpp
     piece_stream_test.cpp compression_test.cpp static_files_test.cpp url_test.cpp request_parser_test.cpp response_parser_test.cpp
     network_address_test.cpp request_guard_test.cpp client_limits_test.cpp middleware_test.cpp
-    http_connection_test.cpp http_server_test.cpp
+    http_connection_test.cpp http_server_test.cpp response_sends_test.cpp
     service_client_test.cpp http_service_client_test.cpp cluster_service_client_test.cpp
     batching_test.cpp
   LINKS gavel_http_client gavel_http_server PkgConfig::cpp_httplib)

@@ -186,7 +186,7 @@ class BatchHandler::BatchResponse : public std::enable_shared_from_this<BatchRes
     bool scheduled_ = false;
 };
 
-void BatchHandler::handle(JSONRequest request, Responder respond) const {
+void BatchHandler::handle(JSONRequest&& request, Responder respond) const {
     if (request.method() == "POST" && request.target() == batch_target) {
         handle_batch(request, respond);
     } else if (request.method() == "GET" && request.target().starts_with(long_response_path)) {

@@ -43,7 +43,7 @@ class BatchHandler : public JSONRequestHandler {
     BatchHandler(Scheduler& scheduler, const JSONRequestHandler& inner)
         : JSONRequestHandler(inner.service()), scheduler_(scheduler), inner_(inner) {}
 
-    void handle(JSONRequest request, Responder respond) const override;
+    void handle(JSONRequest&& request, Responder respond) const override;
 
   private:
     class BatchResponse;

@@ -60,7 +60,7 @@ Response passed_back(ServiceResult result, const std::string& service);
 template <class Respond>
 void pass_on(ServiceClient& client, const char* service, ServiceRequest request, Respond respond) {
     client.send(std::move(request),
-                [service, respond = std::move(respond)](ServiceResult result) mutable {
+                [service, respond = std::move(respond)](ServiceResult&& result) mutable {
                     respond(passed_back(std::move(result), service));
                 });
 }

@@ -95,7 +95,7 @@ void InProcessServiceClient::send(ServiceRequest request, Callback callback) {
     }
     auto call = std::make_shared<PendingCall>(deadlines_, request.timeout_ms, std::move(callback));
     Responder respond(
-        [call = std::move(call), takes_stream = request.takes_stream](Response response) {
+        [call = std::move(call), takes_stream = request.takes_stream](Response&& response) {
             if (response.stream && response.has_end && !takes_stream) {
                 response.has_end = false;
                 std::make_shared<WholeResponse>(call, std::move(response))->begin();

@@ -92,7 +92,7 @@ class PendingCall : public Deadlines::Entry {
 
     bool finished() const { return !callback_; }
     // Ignored after the first call. The callback may destroy this.
-    void finish(ServiceResult result) {
+    void finish(ServiceResult&& result) {
         if (finished()) return;
         deadlines_->drop(*this);
         const auto callback = std::exchange(callback_, nullptr);

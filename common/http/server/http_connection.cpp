@@ -54,7 +54,8 @@ ConnectionUnread::Kind kind_of(const JSONRequest& request, ClientLimit limit) {
 
 HTTPConnection::HTTPConnection(EventLoop& loop, const JSONRequestHandler& handler,
                                StreamSends& stream_sends, FileDescriptor socket, Closed closed,
-                               std::string peer, Middleware* middleware)
+                               std::string peer, Middleware* middleware,
+                               ResponseSends* response_sends)
     : loop_(loop),
       handler_(handler),
       stream_sends_(stream_sends),
@@ -63,6 +64,7 @@ HTTPConnection::HTTPConnection(EventLoop& loop, const JSONRequestHandler& handle
       closed_(std::move(closed)),
       peer_(std::move(peer)),
       middleware_(middleware),
+      response_sends_(response_sends),
       unread_(middleware != nullptr ? middleware->unread() : nullptr) {}
 
 void HTTPConnection::start() {
@@ -121,6 +123,7 @@ void HTTPConnection::read_input() {
     }
     if (count == 0) {
         peer_finished_ = true;
+        take_back();
         // The client may have closed only its sending side, and still wait for the response.
         const bool answering = state_ == State::handling || state_ == State::flushing ||
                                (state_ == State::streaming && chunked_) ||
@@ -169,6 +172,7 @@ bool HTTPConnection::take_requests(std::string_view& bytes) {
             break;
         }
         if (parser_.state() == RequestParser::State::body && parser_.take_expectation()) {
+            take_back();
             output_.push(std::make_shared<const std::string>("HTTP/1.1 100 Continue\r\n\r\n"));
             flush();
         }
@@ -248,16 +252,16 @@ void HTTPConnection::count_unread() {
     unread_.set_bytes(has_end_ ? output_.size_bytes() : 0);
 }
 
-void HTTPConnection::handle(JSONRequest request) {
+void HTTPConnection::handle(JSONRequest&& request) {
     handler_.handle(std::move(request), Responder([weak = weak_from_this(),
-                                                   serial = request_serial_](Response response) {
+                                                   serial = request_serial_](Response&& response) {
                         const auto self = weak.lock();
                         if (self == nullptr || self->request_serial_ != serial) return;
                         self->deliver(std::move(response));
                     }));
 }
 
-void HTTPConnection::deliver(Response response) {
+void HTTPConnection::deliver(Response&& response) {
     if (state_ != State::handling) return;
     const auto self = shared_from_this();
     if (middleware_ != nullptr) {
@@ -286,7 +290,8 @@ void HTTPConnection::deliver_stream(Response response) {
     watch();
 }
 
-void HTTPConnection::send(Response response) {
+void HTTPConnection::send(Response&& response) {
+    take_back();
     HeadOptions options;
     options.keep_alive = keep_alive_;
     options.http_1_0 = http_1_0_;
@@ -298,12 +303,38 @@ void HTTPConnection::send(Response response) {
     const bool joined = head_only_ || response.body.size() <= joined_body_bytes;
     if (joined && !head_only_) text += response.body;
     if (joined && !is_processing_) {
-        after_send(output_.send_to(socket_.get(), text), 0);
+        after_send(
+            hand_over(text) ? OutputQueue::Progress::drained : output_.send_to(socket_.get(), text),
+            0);
         return;
     }
     output_.push(std::make_shared<const std::string>(text));
     if (!joined) output_.push(std::make_shared<const std::string>(std::move(response.body)));
     if (!is_processing_) flush();
+}
+
+// Only if nothing follows until the client's next request.
+bool HTTPConnection::hand_over(std::string_view bytes) {
+    const bool is_idle = state_ == State::reading && output_.empty() && input_.empty();
+    if (response_sends_ == nullptr || !is_idle || peer_finished_ || !response_sends_->takes_next())
+        return false;
+    handed_over_ =
+        std::make_shared<ResponseSends::Send>(socket_.get(), bytes, [weak = weak_from_this()] {
+            const auto self = weak.lock();
+            if (self == nullptr) return;
+            self->take_back();
+            self->flush();
+        });
+    response_sends_->add(handed_over_);
+    return true;
+}
+
+void HTTPConnection::take_back() {
+    if (handed_over_ == nullptr) return;
+    std::string unsent = std::exchange(handed_over_, nullptr)->take_back();
+    if (unsent.empty()) return;
+    output_.push(std::make_shared<const std::string>(std::move(unsent)));
+    stalled_ = true;
 }
 
 void HTTPConnection::flush() {
@@ -426,6 +457,7 @@ void HTTPConnection::close_now() {
     const auto self = shared_from_this();
     state_ = State::closed;
     ++request_serial_;  // ignores a later response
+    take_back();
     watch_.stop();
     socket_.reset();
     output_.clear();
@@ -454,6 +486,7 @@ void HTTPConnection::check_deadline(std::int64_t now_us) {
 void HTTPConnection::shut_down(std::int64_t retry_ms) {
     const auto self = shared_from_this();
     shutting_down_ = true;
+    take_back();
     if (state_ == State::handling || (state_ == State::streaming && chunked_)) {
         keep_alive_ = false;
     } else if (state_ == State::streaming) {

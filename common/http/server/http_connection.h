@@ -13,6 +13,7 @@
 #include "common/http/response.h"
 #include "common/http/server/client_limits.h"
 #include "common/http/server/middleware.h"
+#include "common/http/server/response_sends.h"
 #include "common/http/server/stream_sends.h"
 #include "common/runtime/event_loop.h"
 #include "common/runtime/file_descriptor.h"
@@ -30,10 +31,10 @@ class HTTPConnection : public IOHandler,
     using Closed = std::function<void(HTTPConnection&)>;
 
     // Borrows everything except the socket. `closed` is called once, after the socket was closed.
-    // `peer`: the address at the other end. `middleware`: null for none.
+    // `peer`: the address at the other end. `middleware`, `response_sends`: null for none.
     HTTPConnection(EventLoop& loop, const JSONRequestHandler& handler, StreamSends& stream_sends,
                    FileDescriptor socket, Closed closed, std::string peer = {},
-                   Middleware* middleware = nullptr);
+                   Middleware* middleware = nullptr, ResponseSends* response_sends = nullptr);
 
     // Starts to read. Not part of the constructor, because it needs shared_from_this().
     void start();
@@ -74,13 +75,15 @@ class HTTPConnection : public IOHandler,
     void dispatch();
     void wait_for_reader(JSONRequest request);
     bool stop_waiting();
-    void handle(JSONRequest request);
+    void handle(JSONRequest&& request);
     void count_unread();
     void process_input();
-    void deliver(Response response);
+    void deliver(Response&& response);
     void deliver_stream(Response response);
     void end_chunks();
-    void send(Response response);
+    void send(Response&& response);
+    bool hand_over(std::string_view bytes);
+    void take_back();
     void flush();
     void after_send(OutputQueue::Progress progress, std::size_t before);
     void linger();
@@ -96,14 +99,16 @@ class HTTPConnection : public IOHandler,
     Closed closed_;
     const std::string peer_;
     Middleware* const middleware_;
+    ResponseSends* const response_sends_;
 
     State state_ = State::reading;
     RequestParser parser_;
     std::string input_;  // pipelined requests, which wait until the current response is sent
     OutputQueue output_;
-    bool is_processing_ = false;  // process() is running
-    bool stalled_ = false;        // the client does not read output_
-    bool peer_finished_ = false;  // the client has closed its sending side
+    std::shared_ptr<ResponseSends::Send> handed_over_;  // comes before output_, which is empty
+    bool is_processing_ = false;                        // process() is running
+    bool stalled_ = false;                              // the client does not read output_
+    bool peer_finished_ = false;                        // the client has closed its sending side
     bool shutting_down_ = false;
     bool is_surplus_ = false;  // see start_surplus()
     std::int64_t deadline_us_ = 0;

@@ -157,7 +157,7 @@ bool HTTPServer::accept_one(int listener) {
     const auto connection = std::make_shared<HTTPConnection>(
         loop_, handler_, stream_sends_, std::move(socket),
         [this](HTTPConnection& closed) { connections_.erase(closed.shared_from_this()); },
-        address_text(peer), middleware_);
+        address_text(peer), middleware_, &response_sends_);
     connections_.insert(connection);
     if (connections_.size() <= max_connections_) {
         connection->start();

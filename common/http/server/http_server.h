@@ -51,6 +51,7 @@ class HTTPServer : public Listener {
     const std::size_t max_connections_;
     Middleware* const middleware_;
     StreamSends stream_sends_{loop_};
+    ResponseSends response_sends_{loop_};
     std::vector<std::unique_ptr<ListeningSocket>> listeners_;
     std::uint16_t port_ = 0;
     bool accepting_ = false;

@@ -87,7 +87,7 @@ void ParticipantHandler::acknowledge(const JSONRequest&, const Responder& respon
 
 void ParticipantHandler::handle_unmatched(const JSONRequest& request,
                                           const Responder& respond) const {
-    service_handler_.handle(request, respond);
+    service_handler_.handle(JSONRequest(request), respond);
 }
 
 }  // namespace gavel::two_phase

@@ -390,7 +390,7 @@ Headers account_headers(const CallingAccount& caller) {
 }
 
 Responder naming_account(const CallingAccount& caller, const Responder& respond) {
-    return Responder([caller, respond](Response answer) {
+    return Responder([caller, respond](Response&& answer) {
         name_account(caller, answer.headers);
         respond(std::move(answer));
     });

@@ -88,7 +88,7 @@ class SettlementHandler : public JSONRequestHandler {
 
     void recall_next(std::vector<AuctionId> ids, const JSONRequest& request,
                      const Responder& respond) {
-        if (ids.empty()) return JSONRequestHandler::handle(request, respond);
+        if (ids.empty()) return JSONRequestHandler::handle(JSONRequest(request), respond);
         const AuctionId id = ids.back();
         ids.pop_back();
         house_.read_archived(

@@ -1,0 +1,63 @@
+#include "common/http/server/response_sends.h"
+
+#include <sys/socket.h>
+
+#include <thread>
+#include <utility>
+
+namespace gavel {
+namespace {
+
+constexpr std::size_t sent_by_loop = 4;   // in each turn
+constexpr std::size_t sends_at_once = 8;  // the thread is woken for so many
+
+}  // namespace
+
+std::string ResponseSends::Send::take_back() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(bytes_, {});
+}
+
+// The loop repeats a send that has failed, and handles its error.
+void ResponseSends::Send::run(Scheduler& loop) {
+    const std::lock_guard lock(mutex_);
+    if (bytes_.empty()) return;
+    const auto sent = ::send(socket_, bytes_.data(), bytes_.size(), MSG_NOSIGNAL);
+    if (sent > 0) bytes_.erase(0, static_cast<std::size_t>(sent));
+    if (!bytes_.empty()) loop.post(std::move(on_unsent_));
+}
+
+ResponseSends::ResponseSends(Scheduler& scheduler)
+    : ResponseSends(scheduler, std::thread::hardware_concurrency() > 1) {}
+
+ResponseSends::ResponseSends(Scheduler& scheduler, bool has_thread)
+    : scheduler_(scheduler), has_thread_(has_thread) {}
+
+bool ResponseSends::takes_next() {
+    if (!has_thread_) return false;
+    if (++in_turn_ == 1) {
+        scheduler_.post(lifetime_.guard([this] {
+            in_turn_ = 0;
+            submit();
+        }));
+    }
+    return in_turn_ > sent_by_loop;
+}
+
+void ResponseSends::add(std::shared_ptr<Send> send) {
+    waiting_.reserve(sends_at_once);
+    waiting_.push_back(std::move(send));
+    if (waiting_.size() == sends_at_once) submit();
+}
+
+// A connection has one Send at most, so the thread's queue has room. Else the loop sends.
+void ResponseSends::submit() {
+    if (waiting_.empty()) return;
+    if (thread_ == nullptr) thread_ = std::make_unique<Worker>("responses");
+    const Task run = [&loop = scheduler_, sends = std::exchange(waiting_, {})] {
+        for (const auto& send : sends) send->run(loop);
+    };
+    if (!thread_->submit(run)) run();
+}
+
+}  // namespace gavel

@@ -1,0 +1,61 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/runtime/lifetime.h"
+#include "common/runtime/scheduler.h"
+#include "common/runtime/worker.h"
+
+namespace gavel {
+
+// Sends responses on a thread of its own while the loop makes the next ones. One sync of the log
+// ends many requests, and their sends would take a fifth of the loop's time. The first responses of
+// a turn are not worth waking a thread, so their connections send them. Loop thread only.
+class ResponseSends {
+  public:
+    class Send {
+      public:
+        // `on_unsent` runs on the loop if the socket does not accept all bytes.
+        Send(int socket, std::string_view bytes, Task on_unsent)
+            : socket_(socket), bytes_(bytes), on_unsent_(std::move(on_unsent)) {}
+
+        // Returns the bytes that are not sent. Afterwards the thread does not use the socket, so
+        // call it before any other send, and before the socket is closed.
+        std::string take_back();
+
+      private:
+        friend class ResponseSends;
+        void run(Scheduler& loop);
+
+        std::mutex mutex_;  // is held during the system call, which does not block
+        const int socket_;
+        std::string bytes_;
+        Task on_unsent_;
+    };
+
+    // Without a further processor it takes no response.
+    explicit ResponseSends(Scheduler& scheduler);
+    ResponseSends(Scheduler& scheduler, bool has_thread);
+
+    // Counts a response of this turn. True if it should go to add().
+    bool takes_next();
+    void add(std::shared_ptr<Send> send);
+
+  private:
+    void submit();
+
+    Scheduler& scheduler_;
+    const bool has_thread_;
+    std::size_t in_turn_ = 0;
+    std::vector<std::shared_ptr<Send>> waiting_;
+    std::unique_ptr<Worker> thread_;  // starts when it is first needed
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel
