@@ -29,7 +29,7 @@ void Mailer::send(Mail mail, Done done) {
         return done({MailResult::deferred, "too many mails are waiting"});
     }
     const std::int64_t deadline_us = host_.loop().now_us() + limits::slow_mail_ms * 1000;
-    host_.loop().call_at(deadline_us, lifetime_.guard([this] { release_callers(); }));
+    release_callers_at(deadline_us);
     Waiting waiting{std::move(mail), std::move(done), deadline_us};
     if (sending_ && !sending_->done && sending_->mail.id == waiting.mail.id) {
         sending_ = std::move(waiting);
@@ -39,9 +39,15 @@ void Mailer::send(Mail mail, Done done) {
     send_next();
 }
 
+// One timer serves all callers: a later mail has a later deadline.
+void Mailer::release_callers_at(std::int64_t deadline_us) {
+    if (std::exchange(will_release_, true)) return;
+    host_.loop().call_at(deadline_us, lifetime_.guard([this] { release_callers(); }));
+}
+
 void Mailer::release_callers() {
     const auto is_overdue = [now_us = host_.loop().now_us()](const Waiting& one) {
-        return one.done && one.mail.awaited_until_us == 0 && one.deadline_us <= now_us;
+        return one.can_time_out() && one.deadline_us <= now_us;
     };
     if (sending_ && is_overdue(*sending_)) {
         std::exchange(sending_->done, nullptr)({MailResult::failed, slow_server, true});
@@ -51,6 +57,10 @@ void Mailer::release_callers() {
         others_.pop_front();
         done({MailResult::failed, slow_server});
     }
+    will_release_ = false;
+    std::int64_t next_us = others_.empty() ? INT64_MAX : others_.front().deadline_us;
+    if (sending_ && sending_->can_time_out()) next_us = std::min(next_us, sending_->deadline_us);
+    if (next_us != INT64_MAX) release_callers_at(next_us);
 }
 
 void Mailer::report(const std::string& reason) {

@@ -53,9 +53,12 @@ class Mailer {
         Mail mail;
         Done done;                     // null once the caller has stopped waiting
         std::int64_t deadline_us = 0;  // of that wait; time of the loop
+
+        bool can_time_out() const { return done && mail.awaited_until_us == 0; }
     };
 
     void send_next();
+    void release_callers_at(std::int64_t deadline_us);
     void release_callers();
     void report(const std::string& reason);
     void finish(const MailOutcome& outcome);
@@ -66,6 +69,7 @@ class Mailer {
     std::deque<Waiting> others_;
     std::optional<Waiting> sending_;  // the mail that the thread has
     TimerId slow_timer_;
+    bool will_release_ = false;                // a timer calls release_callers()
     std::map<std::string, MailOutcome> late_;  // by Mail::id: outcomes that no caller has got yet
     std::string trouble_;
     std::int64_t pause_ms_ = 0;  // the length of the last one

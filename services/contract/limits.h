@@ -385,6 +385,14 @@ inline constexpr std::int64_t admission_seconds = 60;
 inline constexpr std::int64_t win_delay_us = 3'000'000;
 inline constexpr std::int64_t message_delay_us = 500'000;
 inline constexpr std::size_t max_notices_of_mail = 100;  // others go into the next mail
+// Mails that are written and wait for the mail server; the others wait in the outbox. The upper
+// limit applies while the server takes half as many within mail_record_delay_ms.
+inline constexpr std::size_t usual_mail_calls = 4;
+inline constexpr std::size_t max_mail_calls = 128;
+// Results wait so long for those of further mails. A crash in that time repeats their mails.
+inline constexpr std::int64_t mail_record_delay_ms = 20;
+// When all due mails were taken, the next ones are taken no sooner.
+inline constexpr std::int64_t mail_round_us = 100'000;
 // Bidders are informed of an extension only if the last one was so long ago.
 inline constexpr std::int64_t extension_pause_us = 10LL * 60 * 1'000'000;
 inline constexpr std::int64_t message_keep_us = 5LL * 86'400 * 1'000'000;  // then it is given up
@@ -422,7 +430,7 @@ inline constexpr std::size_t max_audit_value_bytes = 1'000;  // a longer value i
 inline constexpr std::size_t max_audit_members = 40;
 inline constexpr std::size_t max_audit_name_bytes = 32;
 inline constexpr std::size_t max_audit_target_bytes = 200;   // a longer path is truncated
-inline constexpr std::size_t max_known_addresses = 100'000;  // of accounts; then all are forgotten
+inline constexpr std::size_t max_known_addresses = 100'000;  // of accounts; others replace them
 
 // ---- Backups --------------------------------------------------------------------------------
 inline constexpr std::size_t backup_page_bytes = 4 * 1024 * 1024;  // then another request follows

@@ -1,6 +1,7 @@
 #include "services/notifier/mail_courier.h"
 
 #include <algorithm>
+#include <memory>
 
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
@@ -38,6 +39,11 @@ MailAttempt attempt_of(const ServiceResult& result, const nlohmann::json& answer
 
 }  // namespace
 
+MailCourier::~MailCourier() {
+    parts_.host.loop().cancel(timer_);
+    if (!attempted_.empty()) record_attempts();
+}
+
 void MailCourier::wake_at(std::int64_t due_us) {
     parts_.host.loop().cancel(timer_);
     timer_ = parts_.host.loop().call_at(due_us, [this] { wake(); });
@@ -55,11 +61,17 @@ void MailCourier::wake() {
     if (now_us < paused_until_us_) return wake_at(paused_until_us_);
     looks_again_ = is_looking_;
     // One mail tests a server that has failed.
-    const std::size_t most = trouble_.empty() ? parts_.max_calls : 1;
+    const std::size_t most = trouble_.empty() ? allowed_calls_ : 1;
     if (is_looking_ || busy_.size() >= most) return;
-    const auto send_all = [this](const std::optional<StorageError>& error,
-                                 const MailOutbox::Due& due) {
+    const std::size_t count = most - busy_.size();
+    const auto send_all = [this, count](const std::optional<StorageError>& error,
+                                        const MailOutbox::Due& due) {
         is_looking_ = false;
+        if (!due.mails.empty() && due.mails.size() < count) {
+            const std::int64_t next_us = parts_.host.loop().now_us() + limits::mail_round_us;
+            paused_until_us_ = std::max(paused_until_us_, next_us);
+        }
+        open_calls_ += due.mails.size();
         for (const PendingMail& mail : due.mails) send(as_begun(mail));
         if (looks_again_) return wake();
         if (!due.next_us && !error) return;
@@ -69,10 +81,10 @@ void MailCourier::wake() {
         wake_at(parts_.host.loop().now_us() +
                 std::clamp<std::int64_t>(wait_us, 1'000, courier_pause_us));
     };
-    is_looking_ = parts_.disk.run(
-        [unix_us = parts_.host.wall_clock_us(), busy = busy_, count = most - busy_.size()](
-            MailOutbox& outbox) { return outbox.due(unix_us, busy, count); },
-        send_all);
+    is_looking_ =
+        parts_.disk.run([unix_us = parts_.host.wall_clock_us(), busy = busy_,
+                         count](MailOutbox& outbox) { return outbox.due(unix_us, busy, count); },
+                        send_all);
     if (!is_looking_) wake_at(now_us + courier_pause_us);
 }
 
@@ -98,10 +110,10 @@ void MailCourier::send(const PendingMail& mail) {
     request.timeout_ms = limits::mail_call_timeout_ms;
     parts_.accounts->send(
         std::move(request),
-        lifetime_.guard([this, mail](const ServiceResult& result) { record(mail, result); }));
+        lifetime_.guard([this, mail](const ServiceResult& result) { note(mail, result); }));
 }
 
-void MailCourier::record(const PendingMail& mail, const ServiceResult& result) {
+void MailCourier::note(const PendingMail& mail, const ServiceResult& result) {
     auto answer = try_parse_json(result.response.body);
     if (!answer.is_object()) answer = nlohmann::json::object();
     const MailAttempt attempt = attempt_of(result, answer);
@@ -116,14 +128,26 @@ void MailCourier::record(const PendingMail& mail, const ServiceResult& result) {
     if (has_failed) {
         paused_until_us_ = parts_.host.loop().now_us() + answer.value("pause_us", courier_pause_us);
     }
+    attempted_.push_back({mail, attempt, parts_.host.wall_clock_us()});
+    if (--open_calls_ == 0) return record_attempts();
+    if (attempted_.size() > 1) return;
+    record_timer_ = parts_.host.loop().call_after_ms(limits::mail_record_delay_ms,
+                                                     [this] { record_attempts(); });
+}
+
+void MailCourier::record_attempts() {
+    parts_.host.loop().cancel(record_timer_);
+    const auto attempted =
+        std::make_shared<const std::vector<AttemptedMail>>(std::exchange(attempted_, {}));
+    allowed_calls_ = std::clamp(2 * attempted->size(), parts_.usual_calls, parts_.max_calls);
     write_until_stored(
         parts_.host.loop(), parts_.disk, lifetime_,
-        [mail, attempt, now_us = parts_.host.wall_clock_us()](MailOutbox& outbox) {
-            outbox.record(mail, attempt, now_us);
+        [attempted](MailOutbox& outbox) {
+            outbox.record(*attempted);
             return true;
         },
-        [this, recipient = mail.recipient](bool) {
-            busy_.erase(recipient);
+        [this, attempted](bool) {
+            for (const AttemptedMail& one : *attempted) busy_.erase(one.mail.recipient);
             parts_.on_progress();
             wake();
         });

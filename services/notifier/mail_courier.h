@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
@@ -18,7 +19,8 @@ namespace gavel::notifier {
 
 // Passes the due mails of the outbox to the accounts service, which knows the addresses and the
 // mail server. A mail that is deferred delays no other; while the server or that service fails, all
-// wait. Loop thread only. Borrows its parts.
+// wait. It reads and records many mails at a time, because a transaction and the waking of a thread
+// cost more than a mail. Loop thread only. Borrows its parts.
 class MailCourier {
   public:
     struct Parts {
@@ -26,13 +28,15 @@ class MailCourier {
         MailDisk& disk;
         ServiceClient* accounts = nullptr;  // null: mails wait
         std::function<bool()> may_send;     // of several machines, one does
-        std::function<void()> on_progress;  // after each recorded attempt
+        std::function<void()> on_progress;  // after attempts were recorded
         const char* path = "/mails";        // of the accounts service
-        std::size_t max_calls = limits::max_calls_of_webhook;
+        // At a time. The upper limit applies only while the answers come quickly.
+        std::size_t usual_calls = limits::usual_mail_calls;
+        std::size_t max_calls = limits::max_mail_calls;
     };
 
     explicit MailCourier(Parts parts) : parts_(std::move(parts)) {}
-    ~MailCourier() { parts_.host.loop().cancel(timer_); }
+    ~MailCourier();
     MailCourier(const MailCourier&) = delete;
     MailCourier& operator=(const MailCourier&) = delete;
 
@@ -49,10 +53,14 @@ class MailCourier {
     void wake_at(std::int64_t due_us);
     const PendingMail& as_begun(const PendingMail& mail) const;
     void send(const PendingMail& mail);
-    void record(const PendingMail& mail, const ServiceResult& result);
+    void note(const PendingMail& mail, const ServiceResult& result);
+    void record_attempts();
 
     const Parts parts_;
     std::set<std::string> busy_;  // recipients whose mail is being sent or recorded
+    std::size_t allowed_calls_ = parts_.usual_calls;
+    std::size_t open_calls_ = 0;
+    std::vector<AttemptedMail> attempted_;  // and not recorded yet
     // Mails that a slow server may still accept, by their first notice.
     std::map<std::int64_t, PendingMail> under_way_;
     bool is_looking_ = false;
@@ -61,6 +69,7 @@ class MailCourier {
     std::string trouble_;
     MailOutbox::Counts counts_;
     TimerId timer_;
+    TimerId record_timer_;
     Lifetime lifetime_;
 };
 

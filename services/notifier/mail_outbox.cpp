@@ -118,10 +118,16 @@ PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind,
     return mail;
 }
 
+void MailOutbox::record(const std::vector<AttemptedMail>& attempted) {
+    file_.write(ViewFile::Durability::not_synced, [&] {
+        for (const auto& [mail, attempt, unix_us] : attempted) update(mail, attempt, unix_us);
+    });
+}
+
 // A failure of the server is no attempt of the mail: it stays due, and the courier pauses. It goes
 // behind the other due mails, in case the failure concerns it alone. Nor is a postponement an
 // attempt: its delay does not grow, so that the mail follows soon after a repair.
-void MailOutbox::record(const PendingMail& mail, const MailAttempt& attempt, std::int64_t now_us) {
+void MailOutbox::update(const PendingMail& mail, const MailAttempt& attempt, std::int64_t now_us) {
     using Result = MailAttempt::Result;
     const bool is_postponed = attempt.result == Result::postponed;
     const int attempts = mail.attempts + (attempt.result == Result::failed || is_postponed ? 0 : 1);
@@ -134,22 +140,20 @@ void MailOutbox::record(const PendingMail& mail, const MailAttempt& attempt, std
                        !mutated("mails_get_one_attempt");
     const bool is_done = attempt.result == Result::sent || attempt.result == Result::skipped;
     if (!waits) webhooks_.mark_changed(transport_);
-    file_.write(ViewFile::Durability::not_synced, [&] {
-        for (const auto& item : mail.items) {
-            if (is_done) {
-                file_.run("DELETE FROM deliveries WHERE webhook_id = ?1 AND notice_id = ?2",
-                          transport_, item.notice_id);
-                continue;
-            }
-            file_.run(
-                "UPDATE deliveries SET state = ?3, attempts = ?4, tried_us = ?5, answer = ?6,"
-                " due_us = max(due_us, ?7) WHERE webhook_id = ?1 AND notice_id = ?2",
-                transport_, item.notice_id,
-                static_cast<int>(waits ? DeliveryState::pending : DeliveryState::failed), attempts,
-                now_us, transport_ == push_transport ? served : attempt.reason,
-                waits ? now_us + delay_us.value_or(0) : 0);
+    for (const auto& item : mail.items) {
+        if (is_done) {
+            file_.run("DELETE FROM deliveries WHERE webhook_id = ?1 AND notice_id = ?2", transport_,
+                      item.notice_id);
+            continue;
         }
-    });
+        file_.run(
+            "UPDATE deliveries SET state = ?3, attempts = ?4, tried_us = ?5, answer = ?6,"
+            " due_us = max(due_us, ?7) WHERE webhook_id = ?1 AND notice_id = ?2",
+            transport_, item.notice_id,
+            static_cast<int>(waits ? DeliveryState::pending : DeliveryState::failed), attempts,
+            now_us, transport_ == push_transport ? served : attempt.reason,
+            waits ? now_us + delay_us.value_or(0) : 0);
+    }
 }
 
 MailOutbox::Counts MailOutbox::counts() {

@@ -42,6 +42,12 @@ struct MailAttempt {
     std::int64_t retry_after_us = 0;
 };
 
+struct AttemptedMail {
+    PendingMail mail;
+    MailAttempt attempt;
+    std::int64_t unix_us = 0;
+};
+
 // Mails in the outbox of the webhooks. The mail transport is a row of their table, with the id
 // mail_transport. So a mail is queued in the transaction of its notice, and its progress reaches
 // the log and the next leader, as that of a webhook does. The outbox has account numbers, but no
@@ -71,7 +77,8 @@ class MailOutbox {
     };
     // At most `count` mails, none to the `busy` recipients.
     Due due(std::int64_t now_us, const std::set<std::string>& busy, std::size_t count);
-    void record(const PendingMail& mail, const MailAttempt& attempt, std::int64_t now_us);
+    // In one transaction.
+    void record(const std::vector<AttemptedMail>& attempted);
 
     struct Counts {
         std::uint64_t waiting = 0;
@@ -87,6 +94,7 @@ class MailOutbox {
 
   private:
     PendingMail collect(const std::string& recipient, Notice::Kind kind, std::int64_t tried_us);
+    void update(const PendingMail& mail, const MailAttempt& attempt, std::int64_t now_us);
 
     ViewFile& file_;
     WebhookStore& webhooks_;

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -50,7 +51,7 @@ struct Outbox {
             const PendingMail& mail = next.front();
             sent += mail.recipient + ' ' + to_string(mail.kind) + ' ' +
                     std::to_string(mail.items.size()) + ", ";
-            mails.record(mail, {Result::sent}, later_us);
+            mails.record({{mail, {Result::sent}, later_us}});
         }
         return sent;
     }
@@ -96,7 +97,7 @@ TEST_CASE("when 700 lots end together, each is in a mail") {
     const auto first = outbox.due();
     CHECK(first.size() == 551);
     CHECK(first.at(0).items.size() == limits::max_notices_of_mail);
-    for (const auto& mail : first) outbox.mails.record(mail, {Outbox::Result::sent}, 0);
+    for (const auto& mail : first) outbox.mails.record({{mail, {Outbox::Result::sent}, 0}});
     CHECK(outbox.deliver() == "#1 won 50, ");
 }
 
@@ -122,13 +123,13 @@ TEST_CASE("a mail outlasts a failing server and a restart with the same id, but 
         Outbox outbox(directory.file("notices.db"));
         outbox.append({testing::closed(2, 7, "#1", 60)});
         id = outbox.due().at(0).id;
-        for (int i = 0; i < 20; ++i) outbox.mails.record(outbox.due().at(0), failure, 0);
+        for (int i = 0; i < 20; ++i) outbox.mails.record({{outbox.due().at(0), failure, 0}});
     }
     Outbox outbox(directory.file("notices.db"));
     const PendingMail mail = outbox.due().at(0);
     CHECK(mail.id == id);
     CHECK(mail.attempts == 0);
-    outbox.mails.record(mail, failure, mail.since_us + limits::message_keep_us);
+    outbox.mails.record({{mail, failure, mail.since_us + limits::message_keep_us}});
     CHECK(outbox.mails.counts().waiting == 0);
     CHECK(outbox.mails.counts().failed == 1);
 }
@@ -136,10 +137,11 @@ TEST_CASE("a mail outlasts a failing server and a restart with the same id, but 
 TEST_CASE("a deferred mail delays no other, and a refused one waits for an operator") {
     Outbox outbox;
     outbox.append({testing::closed(2, 7, "#1", 60), testing::closed(3, 8, "#2", 60)});
-    outbox.mails.record(outbox.due().at(0), {Outbox::Result::deferred, "450"}, Outbox::later_us);
+    outbox.mails.record(
+        {{outbox.due().at(0), {Outbox::Result::deferred, "450"}, Outbox::later_us}});
     CHECK(outbox.deliver() == "#2 won 1, ");
     const PendingMail again = outbox.due(Outbox::later_us + 5'000'000).at(0);
-    outbox.mails.record(again, {Outbox::Result::refused, "550 unknown"}, Outbox::later_us);
+    outbox.mails.record({{again, {Outbox::Result::refused, "550 unknown"}, Outbox::later_us}});
     CHECK(outbox.due(100 * Outbox::later_us).empty());
     const auto shown = outbox.mails.describe();
     CHECK(shown["failed"] == 1);
@@ -157,7 +159,7 @@ TEST_CASE("the next leader sends the mails that the progress in the log leaves o
     Outbox leader;
     leader.append(events);
     const auto mails = leader.due();
-    leader.mails.record(mails.at(1), {Outbox::Result::sent}, Outbox::later_us);
+    leader.mails.record({{mails.at(1), {Outbox::Result::sent}, Outbox::later_us}});
     Outbox next;
     next.append(events);
     next.store.webhooks().replace_copy({leader.store.webhooks().changed().at(0).webhook});
@@ -182,7 +184,7 @@ TEST_CASE("a postponed mail delays no other, and uses up no attempts") {
     Outbox outbox;
     outbox.append({testing::closed(2, 7, "#1", 60)});
     const PendingMail mail = outbox.due().at(0);
-    outbox.mails.record(mail, {Outbox::Result::postponed}, Outbox::later_us);
+    outbox.mails.record({{mail, {Outbox::Result::postponed}, Outbox::later_us}});
     outbox.append({testing::closed(3, 8, "#2", 60)});
     CHECK(outbox.deliver() == "#2 won 1, ");
     CHECK(outbox.due(2 * Outbox::later_us).at(0).attempts == 0);
@@ -200,7 +202,7 @@ TEST_CASE("other machines know which mails of one entry were refused, until they
     Outbox follower;
     leader.append(wins);
     follower.append(wins);
-    leader.mails.record(leader.due().at(0), {Outbox::Result::refused, "550"}, 0);
+    leader.mails.record({{leader.due().at(0), {Outbox::Result::refused, "550"}, 0}});
     CHECK(leader.deliver() == "#2 won 1, ");
     const Webhook refused = publish(leader);
     follower.store.webhooks().replace_copy({refused});
@@ -222,7 +224,8 @@ TEST_CASE("the log gets a limited number of failed mails, and wins before outbid
         events.push_back(testing::bid(i, 7, '#' + std::to_string(i), 5));
     }
     leader.append(events);
-    for (const auto& mail : leader.due()) leader.mails.record(mail, {Outbox::Result::refused}, 0);
+    for (const auto& mail : leader.due())
+        leader.mails.record({{mail, {Outbox::Result::refused}, 0}});
     Outbox next("", leader.store.webhooks().changed().at(0).webhook);
     next.append(events);
     CHECK(next.mails.send_again() == max_shared_failures);
@@ -232,7 +235,7 @@ TEST_CASE("the log gets a limited number of failed mails, and wins before outbid
 TEST_CASE("a failing server is tested with each waiting mail in turn") {
     Outbox outbox;
     outbox.append({testing::closed(2, 7, "#1", 60), testing::closed(3, 8, "#2", 60)});
-    outbox.mails.record(outbox.due().at(0), {Outbox::Result::failed, "454"}, Outbox::later_us);
+    outbox.mails.record({{outbox.due().at(0), {Outbox::Result::failed, "454"}, Outbox::later_us}});
     CHECK(outbox.deliver() == "#2 won 1, #1 won 1, ");
 }
 
@@ -244,9 +247,10 @@ TEST_CASE("a deferred push message keeps its notices, its served browsers and Re
     {
         Outbox before(directory.file("notices.db"), transport);
         before.append({testing::closed(2, 7, "#1", 60)});
-        before.store.pushes().record(before.store.pushes().due(Outbox::later_us, {}, 1).mails.at(0),
-                                     {Outbox::Result::deferred, "", "phone", wait_us},
-                                     Outbox::later_us);
+        before.store.pushes().record(
+            {{before.store.pushes().due(Outbox::later_us, {}, 1).mails.at(0),
+              {Outbox::Result::deferred, "", "phone", wait_us},
+              Outbox::later_us}});
     }
     Outbox outbox(directory.file("notices.db"), transport);
     MailOutbox& pushes = outbox.store.pushes();
@@ -254,33 +258,82 @@ TEST_CASE("a deferred push message keeps its notices, its served browsers and Re
     const PendingMail newer = pushes.due(Outbox::later_us, {}, 1).mails.at(0);
     CHECK(newer.items.size() == 1);
     CHECK(newer.served == "");
-    pushes.record(newer, {Outbox::Result::sent}, Outbox::later_us);
+    pushes.record({{newer, {Outbox::Result::sent}, Outbox::later_us}});
     const std::int64_t due_us = Outbox::later_us + wait_us;
     CHECK(pushes.due(Outbox::later_us, {}, 1).next_us == due_us);
-    pushes.record(pushes.due(due_us, {}, 1).mails.at(0), {Outbox::Result::failed, "busy"}, due_us);
+    pushes.record(
+        {{pushes.due(due_us, {}, 1).mails.at(0), {Outbox::Result::failed, "busy"}, due_us}});
     CHECK(pushes.due(due_us, {}, 1).mails.at(0).served == "phone");
 }
 
-TEST_CASE("a newer notice does not join a mail that a slow server may still accept") {
+struct Courier {
     Outbox outbox;
     testing::ManualScheduler scheduler;
     testing::TestHost host{scheduler, Outbox::later_us};
     testing::InlineExecutor thread;
-    WriteErrorReporter trouble("notifier_service", "notices", nullptr);
-    MailDisk disk(scheduler, thread, outbox.mails, trouble);
+    WriteErrorReporter trouble{"notifier_service", "notices", nullptr};
+    MailDisk disk{scheduler, thread, outbox.mails, trouble};
     testing::FakeServiceClient accounts;
-    MailCourier courier({host, disk, &accounts, [] { return true; }, [] {}});
-    outbox.append({testing::closed(2, 7, "#1", 60)});
-    courier.wake();
-    scheduler.run_ready();
-    outbox.append({testing::closed(3, 8, "#1", 60)});
-    for (const char* reply : {R"({"result":"failed","under_way":true})", R"({"result":"sent"})"}) {
-        REQUIRE(accounts.waiting() == 1);
-        CHECK(accounts.last().body == accounts.requests().at(0).body);
-        accounts.answer(200, reply);
-        scheduler.advance_ms(2'000);
+    std::optional<MailCourier> courier;
+
+    Courier() {
+        courier.emplace(MailCourier::Parts{host, disk, &accounts, [] { return true; }, [] {}});
     }
-    const auto notices = nlohmann::json::parse(accounts.last().body).at("notices");
+    void queue_wins(std::uint64_t count) {
+        for (std::uint64_t lot = 1; lot <= count; ++lot) {
+            outbox.append({testing::closed(lot + 1, lot, "#" + std::to_string(lot), 60)});
+        }
+        courier->wake();
+        scheduler.run_ready();
+    }
+    void accept(std::size_t mails) {
+        for (; mails > 0; --mails) accounts.answer(200, R"({"result":"sent"})");
+    }
+};
+
+TEST_CASE("a fast server gets more mails at a time, and a slow one few again") {
+    Courier c;
+    c.queue_wins(1'000);
+    for (auto calls = limits::usual_mail_calls; calls <= limits::max_mail_calls; calls *= 2) {
+        REQUIRE(c.accounts.waiting() == calls);
+        c.accept(calls);
+        c.scheduler.run_ready();
+    }
+    REQUIRE(c.accounts.waiting() == limits::max_mail_calls);
+    for (std::size_t i = 0; i < limits::max_mail_calls; ++i) {
+        c.accept(1);
+        c.scheduler.advance_ms(limits::mail_record_delay_ms);
+    }
+    CHECK(c.accounts.waiting() == limits::usual_mail_calls);
+    CHECK(c.outbox.mails.counts().waiting ==
+          1'000 - (c.accounts.requests().size() - c.accounts.waiting()));
+}
+
+TEST_CASE("a sent mail is recorded although the next one hangs, and before a shutdown") {
+    Courier c;
+    c.queue_wins(3);
+    c.accept(1);
+    c.scheduler.advance_ms(limits::mail_record_delay_ms);
+    CHECK(c.outbox.mails.counts().waiting == 2);
+    c.accept(1);
+    c.courier.reset();
+    c.scheduler.advance_ms(1'000);
+    CHECK(c.outbox.mails.counts().waiting == 1);
+}
+
+TEST_CASE("a newer notice does not join a mail that a slow server may still accept") {
+    Courier c;
+    c.outbox.append({testing::closed(2, 7, "#1", 60)});
+    c.courier->wake();
+    c.scheduler.run_ready();
+    c.outbox.append({testing::closed(3, 8, "#1", 60)});
+    for (const char* reply : {R"({"result":"failed","under_way":true})", R"({"result":"sent"})"}) {
+        REQUIRE(c.accounts.waiting() == 1);
+        CHECK(c.accounts.last().body == c.accounts.requests().at(0).body);
+        c.accounts.answer(200, reply);
+        c.scheduler.advance_ms(2'000);
+    }
+    const auto notices = nlohmann::json::parse(c.accounts.last().body).at("notices");
     REQUIRE(notices.size() == 1);
     CHECK(notices[0]["auction_id"] == 8);
 }
