@@ -41,6 +41,7 @@
 #include "services/contract/limits.h"
 #include "services/history/history_store.h"
 #include "services/runner/demo.h"
+#include "services/runner/free_memory.h"
 #include "services/runner/gateway_client.h"
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
@@ -70,6 +71,7 @@ int serve(Settings settings) {
     std::optional<Process> process;
     const Signals signals(host.event_loop(), [&process] { process->shut_down(); });
     write_logs_regularly();
+    return_free_memory_regularly(host.event_loop());
     process.emplace(host, settings, [&](int status) {
         exit_status = status;
         host.event_loop().stop();

@@ -40,7 +40,7 @@ constexpr std::size_t max_block_bytes =
 // The `kind` of a row with several commands of one term. Its payload has their number, then each
 // payload after its length.
 constexpr std::int64_t several_commands = 3;
-constexpr std::ptrdiff_t fewest_in_a_row = 32;       // fewer commands have rows of their own
+constexpr std::ptrdiff_t fewest_in_a_row = 8;        // fewer commands have rows of their own
 constexpr std::size_t shared_row_bytes = 64 * 1024;  // a row ends with the command that reaches it
 
 }  // namespace

@@ -274,6 +274,7 @@ const std::string& checked(const std::string& path) {
 template <class Work>
 auto reading_beside(const std::string& path, Work work) {
     Database database(path, Database::Mode::read_only);
+    database.execute("PRAGMA cache_size = -64");  // KiB; such a reader reads each page once
     return reading(database, [&] {
         const std::int64_t layout = schema.check(database);
         if (layout == Schema::no_tables) throw StorageDamaged(path + ": it has no auction log");

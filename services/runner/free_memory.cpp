@@ -1,0 +1,20 @@
+#include "services/runner/free_memory.h"
+
+#include <cstddef>
+#include <cstdint>
+
+// Of gperftools/malloc_extension_c.h. Null unless the executable has tcmalloc.
+// NOLINTNEXTLINE(readability-identifier-naming)
+extern "C" [[gnu::weak]] void MallocExtension_ReleaseToSystem(std::size_t bytes);
+
+namespace gavel {
+
+void return_free_memory_regularly(Scheduler& loop) {
+    constexpr std::int64_t pause_ms = 1'000;
+    constexpr std::size_t bytes_at_once = std::size_t{8} << 20;  // about a millisecond of the loop
+    if (MallocExtension_ReleaseToSystem == nullptr) return;
+    MallocExtension_ReleaseToSystem(bytes_at_once);
+    loop.call_after_ms(pause_ms, [&loop] { return_free_memory_regularly(loop); });
+}
+
+}  // namespace gavel
