@@ -55,6 +55,10 @@ struct TokenCheck {
         for (const auto& offer : bids.offers) (*this)(offer);
         return false;
     }
+    bool operator()(const auction::PlaceOrder& order) const {
+        if (token) proves(order.party, "an order");
+        return false;
+    }
     template <class Action>
     bool operator()(const Action& action) const {
         if constexpr (requires { action.is_maximum; }) {

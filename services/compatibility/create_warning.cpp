@@ -9,6 +9,7 @@
 #include "common/http/headers.h"
 #include "common/http/response.h"
 #include "services/auction/json/create_input.h"
+#include "services/auction/json/lot_fields.h"
 
 namespace gavel::compatibility {
 namespace {
@@ -45,6 +46,13 @@ std::string_view meant_field(std::string_view name) {
     return "";
 }
 
+bool needs_sale(std::string_view name) {
+    const auto fields = auction::lot_fields();
+    return std::any_of(fields.begin(), fields.end(), [name](const auction::LotField& field) {
+        return field.group == auction::LotField::Group::of_sale && name == field.name;
+    });
+}
+
 bool is_empty(const nlohmann::json& value) {
     return value.is_null() || value == "" || value == 0 || value == false;
 }
@@ -65,7 +73,7 @@ std::string warning_for_create(const nlohmann::json& create) {
     }
     const bool is_whole_auction = create.contains("status");
     for (const auto& [name, value] : create.items()) {
-        if (name == "hammer_tax_percent" && !is_empty(value) && !create.contains("sale_id")) {
+        if (needs_sale(name) && !is_empty(value) && !create.contains("sale_id")) {
             add(name, "only a lot of a sale has it");
         }
         const std::string_view meant = meant_field(name);

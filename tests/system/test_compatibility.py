@@ -55,6 +55,10 @@ class Creates(SystemTest):
                 ("reserve_price", 80, "use reserve"),
                 ("Buy-Now-Price", 90, "use buy_now_price"),
                 ("hammer_tax_percent", 7, "only a lot of a sale has it"),
+                ("lot_number", "7", "only a lot of a sale has it"),
+                ("value", 7, "only a lot of a sale has it"),
+                ("live", True, "only a lot of a sale has it"),
+                ("units", 6, "only a lot of a sale has it"),
                 ("category", 5, "category must be text"),
                 ("category", "x" * 61, "category is longer than 60 bytes"),
                 ("images", ["a.png"], "an image must be an object"),
@@ -169,6 +173,22 @@ class BidderTokens(SystemTest):
                 self.check_rights(gavel, "frontend")
                 self.check_rights(gavel, "auction_service", "/auctions")
                 gavel.stop()
+
+    def test_a_token_that_is_sent_with_an_order_must_be_the_buyers(self):
+        gavel = self.keyed()
+
+        def created(path, kind, fields):
+            answer = gavel.call("POST", path, fields, bearer(ADMIN))
+            self.assert_answer(answer, 201)
+            return f"{path}/{answer.json[kind]['id']}"
+
+        sale = created("/api/sales", "sale", {"name": "Gala", "currency": "EUR"})
+        seat = created(sale + "/items", "item", {"name": "Seat", "price": 20})
+        self.assert_answer(gavel.call("POST", sale + "/open", {}, bearer(ADMIN)), 200)
+        statuses = [gavel.call("POST", seat + "/orders", {"bidder": "bob"}, headers).status
+                    for headers in (bearer("wrong"), bearer(token_of("ann")),
+                                    bearer(token_of("bob")), None)]
+        self.assertEqual(statuses, [401, 403, 201, 201])
 
     def test_only_a_whole_token_of_this_key_counts_and_only_until_it_expires(self):
         gavel = self.keyed()

@@ -20,7 +20,8 @@ void check_caller(const Callers& callers, AccessMode access,
         throw HTTPError({403, "suspended"}, suspended_message);
     }
     if (!needs_no_credential && !callers.roles.has(caller->role)) {
-        throw HTTPError(403, "this is for operators only");
+        throw HTTPError(403, callers.roles.has(Role::bidder) ? "this is not for your role"
+                                                             : "this is for operators only");
     }
 }
 

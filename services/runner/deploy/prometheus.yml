@@ -19,5 +19,5 @@ scrape_configs:
           - localhost:8002  # bidding service
           - localhost:8003  # history service
           - localhost:8004  # notifier service
-          - localhost:8005  # accounts service, on the first machine only
+          - localhost:8005  # accounts service
           - localhost:8080  # dashboard
