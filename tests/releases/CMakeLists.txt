@@ -6,7 +6,7 @@ function(gavel_release_test name file)
     "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_PREVIOUS_BUILD=${CMAKE_CURRENT_BINARY_DIR}/previous")
 endfunction()
 
-# The first run compiles the previous release, so it starts early.
+# The first run compiles the earlier releases, so it starts early.
 gavel_release_test(releases_build_previous previous_release.py)
 set_tests_properties(releases_build_previous PROPERTIES
   FIXTURES_SETUP previous_release COST 1000 TIMEOUT 3600

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Builds the executable of the previous release from the history, and prints its path.
+"""Builds the executables of earlier releases from the history, and prints their paths.
 
-GAVEL_PREVIOUS_BIN names an executable to use instead. GAVEL_PREVIOUS_BUILD is the folder of the
-build, which is kept. CXX is the compiler."""
+GAVEL_PREVIOUS_BUILD is the folder of the builds, which is kept; an executable gavel-0.3 in it is
+used as it is. CXX is the compiler."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ import sys
 import unittest
 from pathlib import Path
 
-RELEASE = "0.2"
-COMMIT = "8ec7af0c9b97bdb323e14c24ed7b0acce3bfdb94"
+COMMITS = {"0.2": "8ec7af0c9b97bdb323e14c24ed7b0acce3bfdb94",
+           "0.3": "cda562352a334ea39c4244f1d9c45e5c4ed90637"}
 ROOT = Path(__file__).resolve().parents[2]
-# That release has spdlog in its headers. The function instantiates the formatting.
+# These releases have spdlog in their headers. The function instantiates the formatting.
 LOGGING = """
 #define SPDLOG_COMPILED_LIB 1
 #define SPDLOG_FMT_EXTERNAL 1
@@ -39,10 +39,10 @@ def _run(reason: str, *command: str | Path) -> None:
         raise unittest.SkipTest(f"{reason}: {first_error}")
 
 
-def _extract(source: Path) -> None:
+def _extract(release: str, source: Path) -> None:
     unfinished, archive = source.with_suffix(".new"), source.with_suffix(".tar")
-    _run(f"release {RELEASE} is not in the history (a shallow clone or a source archive)",
-         "git", "-C", ROOT, "archive", f"--output={archive}", COMMIT)
+    _run(f"release {release} is not in the history (a shallow clone or a source archive)",
+         "git", "-C", ROOT, "archive", f"--output={archive}", COMMITS[release])
     unfinished.mkdir(exist_ok=True)
     subprocess.run(["tar", "--extract", "--no-same-owner", "--file", archive,
                     "--directory", unfinished], check=True)
@@ -65,19 +65,17 @@ def _precompile(reason: str, build: Path) -> str:
     return f"-include-pch {result.name}"
 
 
-def previous_executable() -> str:
+def previous_executable(release: str) -> str:
     """Raises unittest.SkipTest with the reason if this machine cannot build it."""
-    if given := os.environ.get("GAVEL_PREVIOUS_BIN"):
-        return os.path.abspath(given)
     folder = Path(os.environ.get("GAVEL_PREVIOUS_BUILD") or ROOT / "build/previous").resolve()
     folder.mkdir(parents=True, exist_ok=True)
-    source, executable = folder / COMMIT, folder / f"gavel-{RELEASE}"
+    source, executable = folder / COMMITS[release], folder / f"gavel-{release}"
     with open(folder / "lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not executable.exists():
             if not source.exists():
-                _extract(source)
-            reason = f"release {RELEASE} does not compile on this system"
+                _extract(release, source)
+            reason = f"release {release} does not compile on this system"
             # Its own CMakeLists.txt uses ccache. -w: a newer compiler has more warnings.
             flags = "-O0 -w " + _precompile(reason, source / "build")
             _run(reason, "cmake", "-S", source, "-B", source / "build", "-G", "Ninja",
@@ -92,7 +90,8 @@ def previous_executable() -> str:
 if __name__ == "__main__":
     os.nice(10)  # other tests run meanwhile, and they have time limits
     try:
-        print(previous_executable())
+        for known in COMMITS:
+            print(previous_executable(known))
     except unittest.SkipTest as skipped:
         print(f"skipped: {skipped}")
         sys.exit(77)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Processes of the previous release and of this one run together while clients bid."""
+"""Processes of an earlier release and of this one run together while clients bid."""
 
 from __future__ import annotations
 
@@ -19,8 +19,6 @@ from harness.program import main
 from harness.raft_test import RaftTest
 from harness.waiting import wait_for
 
-NEW_FIELDS = {"donor": "The Lamp Society", "estimate_low": 40, "estimate_high": 60}
-
 
 def upgrade(process):
     assert process.stop() == 0, process.last_log_lines()
@@ -32,13 +30,24 @@ def create(node, name, fields):
     return node.call("POST", "/auctions", {"name": name, "starting_bid": 1, **fields})
 
 
-class Upgrade(RaftTest):
+class Upgrade:
+    """A subclass names the `release`, and the `new_fields` of a lot that it does not know."""
+
     needs_log_file = True
+    is_in_sale = False
 
     @classmethod
     def setUpClass(cls):
-        cls.previous = previous_executable()
+        cls.previous = previous_executable(cls.release)
         super().setUpClass()
+
+    def place_of_lot(self, post):
+        """The fields that a lot needs beside the new ones."""
+        if not self.is_in_sale:
+            return {}
+        answer = post("/sales", {"name": "Gala", "currency": "EUR"})
+        self.assert_answer(answer, 201)
+        return {"sale_id": answer.json["sale"]["id"]}
 
     def lead(self, cluster, node):
         def leads():
@@ -68,6 +77,7 @@ class Upgrade(RaftTest):
         load = self.load(cluster, ledger)
         self.lead(cluster, second)
         load.wait_progress(120)
+        place = self.place_of_lot(lambda path, body: second.call("POST", path, body))
 
         upgrade(first.process)  # a new follower of an old leader
         wait_for(lambda: first.ask("/readyz"), 30, "the first node is ready")
@@ -78,13 +88,13 @@ class Upgrade(RaftTest):
         load.wait_progress()
         self.lead(cluster, first)
         load.wait_progress(120)
-        for name, value in NEW_FIELDS.items():
+        for name, value in self.new_fields.items():
             for node in (first, second, last):
-                self.assert_waits_for_the_upgrade(node, {name: value})
+                self.assert_waits_for_the_upgrade(node, place | {name: value})
 
         last.kill()  # it may return with the old version
         load.wait_progress(120)
-        self.assert_waits_for_the_upgrade(first, NEW_FIELDS)
+        self.assert_waits_for_the_upgrade(first, place | self.new_fields)
         last.start()
         wait_for(lambda: last.ask("/readyz"), 30, "the old node has caught up")
         load.wait_progress()
@@ -95,7 +105,7 @@ class Upgrade(RaftTest):
 
         def created():
             answer = first.call("POST", "/auctions",
-                                {"name": "donated", "starting_bid": 1, **NEW_FIELDS},
+                                {"name": "donated", "starting_bid": 1, **place, **self.new_fields},
                                 {"Idempotency-Key": "donated"})
             return answer.status != 503 and answer
 
@@ -111,7 +121,8 @@ class Upgrade(RaftTest):
         for node in cluster.nodes.values():
             auctions = {auction["name"]: auction for auction in node.ask("/auctions")["auctions"]}
             self.assertNotIn("too early", auctions)
-            self.assertEqual({name: auctions["donated"][name] for name in NEW_FIELDS}, NEW_FIELDS)
+            self.assertEqual({name: auctions["donated"][name] for name in self.new_fields},
+                             self.new_fields)
 
     def test_the_previous_release_restores_its_backup_after_this_one_has_continued_it(self):
         self.go_back(self.unstarted_platform(), self.unstarted_platform())
@@ -122,7 +133,7 @@ class Upgrade(RaftTest):
         server = PostgresServer()
         self.addCleanup(server.remove)
         settings = {"AUCTION_LOG": server.start().new_database()}
-        # Release 0.2 restores a log only to a file.
+        # Earlier releases restore a log only to a file.
         self.go_back(self.unstarted_platform(environment=settings), self.unstarted_platform())
 
     def go_back(self, gavel, restored):
@@ -138,7 +149,9 @@ class Upgrade(RaftTest):
         run(gavel, "backup", "saved")
         upgrade(gavel.one)
         gavel.wait_ready()
-        gavel.create(**NEW_FIELDS)
+        place = self.place_of_lot(
+            lambda path, body: gavel.call("POST", "/api" + path, body, OPERATOR))
+        gavel.create(headers=OPERATOR, **place, **self.new_fields)
         self.assert_answer(gavel.call("DELETE", f"/api/images/{picture}", None, OPERATOR), 204)
         self.assertIn("saved/before-upgrade-1", run(gavel, "backup", "saved"))
         self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
@@ -181,10 +194,21 @@ class Upgrade(RaftTest):
         gavel.stop()
 
 
+class From02(Upgrade, RaftTest):
+    release = "0.2"
+    new_fields = {"donor": "The Lamp Society", "estimate_low": 40, "estimate_high": 60}
+
+
+class From03(Upgrade, RaftTest):
+    release = "0.3"
+    new_fields = {"value": 40}
+    is_in_sale = True
+
+
 class PeopleOfMachines(MachinesTest):
     def unstarted_machine(self, settings=None):
         machine = super().unstarted_machine(settings)
-        machine.one.executable = previous_executable()
+        machine.one.executable = previous_executable("0.2")
         if "JOIN" in machine.environment:  # in 0.2 only the first machine has this service
             machine.awaited.remove("accounts_service")
         return machine
