@@ -39,7 +39,7 @@ BidRequests::BidRequests(const std::string& authority, const nlohmann::json& hou
       cookies_(house.at("cookies").get<std::vector<std::string>>()),
       lots_(house.at("lots").get<std::vector<std::string>>()),
       key_seed_(random_seed()),
-      turns_(lots_.size()) {
+      turns_(lots_.size(), house.value("first_turn", std::uint64_t{0})) {
     if (cookies_.empty() || lots_.empty()) throw std::runtime_error("no cookies, or no lots");
 }
 

@@ -22,6 +22,7 @@ nlohmann::json read_house(const std::string& path);
 class BidRequests : public Requests {
   public:
     // `house` has the lists "cookies" and "lots". Throws std::exception if one is missing or empty.
+    // With "first_turn", the amounts are those after so many bids on each lot.
     BidRequests(const std::string& authority, const nlohmann::json& house);
 
     // Empty when all lots are left out.

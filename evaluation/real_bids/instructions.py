@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import servers
@@ -54,12 +55,22 @@ def read_profile(path: Path) -> tuple[int, int]:
                              if ALLOCATORS.match(other) and not ALLOCATORS.match(one))
 
 
+def wait_for_audit_log(of: house.House) -> None:
+    """The rows about the sign-ins are no work for bids."""
+    deadline = time.monotonic() + TOOL_LIMIT_S
+    while not of.exchange(f"/api/audit?account={of.guests[-1].number}")["rows"]:
+        if time.monotonic() > deadline:
+            raise ServerError("the audit log lacks the last sign-in")
+        time.sleep(0.1)
+
+
 def count(bench: Bench, kept_as: str) -> Result:
     bids = bench.size(20_000)
     with bench.start(counted_gavel, bench.program) as server:
         (_, environment), = server.commands.values()
         server.commands["gavel"] = ([bench.program], environment)  # for `gavel link`
         guests, lots = house.prepare(bench, server)
+        wait_for_audit_log(guests)
         control(server, "--instr=on")
         load = bench.load(server, "--real-bids", guests.write(lots), "--connections", CONNECTIONS,
                           "--requests", bids, "--timeout", 60)

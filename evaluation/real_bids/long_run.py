@@ -1,4 +1,5 @@
-"""Millions of real bids in a row, then kill -9: on one machine, or on three with Raft."""
+"""Millions of real bids in a row, then kill -9: on one machine, or on three with Raft. The speed
+of a shared machine drifts, so the last slices alternate with the first one of fresh servers."""
 
 from __future__ import annotations
 
@@ -16,16 +17,17 @@ import time
 import urllib.error
 import urllib.request
 import uuid
-from typing import Callable, Iterator, NamedTuple, Sequence, TypeVar
+from pathlib import Path
+from typing import Callable, ContextManager, Iterator, NamedTuple, Sequence, TypeVar
 
 import servers
-from bench import Bench, Result, number, table
+from bench import Bench, Result, median, number, table
 from real_bids import house, plot
 from real_bids.house import House
 from servers import Server, ServerError
 
 SLICE_BIDS = 200_000
-MIN_SLICES, LAST_SLICES = 10, 5
+MIN_SLICES = 10
 MIN_BIDS, QUICK_BIDS = 100, 2_000
 SLICE_LIMIT_S = RESTART_LIMIT_S = 600
 HIGHEST_AMOUNT = house.ACCOUNT_LIMIT // 2  # above all bids of a run
@@ -33,6 +35,7 @@ COLUMNS = {"accepted_per_second": "accepted/s", "p50_ms": "p50 ms", "p99_ms": "p
            "max_ms": "max ms", "refused": "refused", "failed": "failed", "rss_mb": "RSS MB"}
 
 Value = TypeVar("Value")
+Start = Callable[[], ContextManager[Sequence[Server]]]
 
 
 class Response(NamedTuple):
@@ -87,39 +90,49 @@ def lines_of(command: list[str]) -> Iterator[Result]:
             tool.kill()
 
 
-def run_slices(bench: Bench, name: str, command: list[str]) -> list[Result]:
-    """Writes the file and the plot after each slice, so that a run that breaks off leaves both."""
-    bench.results.mkdir(parents=True, exist_ok=True)
-    path = bench.results / f"{name}.json"
-    slices: list[Result] = []
-    bids = 0
-    for line in lines_of(command):
-        if "histogram_us" not in line:  # the tool's summary
-            if line["failed"]:
-                print(f"{line['failed']} requests failed: {line['errors']}", file=sys.stderr)
-            continue
-        bids += line["accepted"] + line["refused"] + line["failed"]
-        slices.append({"bids": bids} | figures([line]) | line)
-        print(f"{number(bids)} bids: " + ", ".join(
-            f"{title} {number(value)}" for title, value in zip(COLUMNS.values(), cells(slices[-1]))
-        ), file=sys.stderr, flush=True)
-        path.write_text(json.dumps({"name": name, "slices": slices}), encoding="utf-8")
-        plot.draw(path)
-    print(f"slices and plot: {path}, {path.with_suffix('.svg')}", file=sys.stderr)
-    return slices
+def slices_of(bench: Bench, machines: Sequence[Server], file: Path, bids: int,
+              slice_bids: int) -> Iterator[Result]:
+    """The first machine gets the bids."""
+    for line in lines_of(bench.command(
+            "load_generator", machines[0], "--real-bids", file, "--requests", bids,
+            "--slice", slice_bids, *(word for one in machines for word in ("--observe", one.pid)))):
+        if "histogram_us" in line:
+            yield figures([line]) | line
+        elif line["failed"]:  # the tool's summary
+            print(f"{line['failed']} requests failed: {line['errors']}", file=sys.stderr)
 
 
-def report(bench: Bench, name: str, slices: list[Result]) -> None:
-    first, last = figures(slices[:1]), figures(slices[-LAST_SLICES:])
-    first_name = f"the first {number(slices[0]['bids'])}"
-    last_name = f"the last {number(slices[-1]['bids'] - slices[-LAST_SLICES - 1]['bids'])}"
+def first_slice(bench: Bench, start: Start, bids: int) -> Result:
+    with start() as machines:
+        prepared, lots = house.prepare(bench, machines[0])
+        return list(slices_of(bench, machines, prepared.write(lots), bids, bids))[0]
+
+
+def add_slice(path: Path, slices: list[Result], new: Result) -> None:
+    """Writes the file and the plot each time, so that a run that breaks off leaves both."""
+    bids = (slices[-1]["bids"] if slices else 0) + new["accepted"] + new["refused"] + new["failed"]
+    slices.append({"bids": bids} | new)
+    print(f"{number(bids)} bids: " + ", ".join(
+        f"{title} {number(value)}" for title, value in zip(COLUMNS.values(), cells(new))
+    ), file=sys.stderr, flush=True)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(json.dumps({"name": path.stem, "slices": slices}), encoding="utf-8")
+    plot.draw(path)
+
+
+def report(bench: Bench, name: str, slices: list[Result], fresh: list[Result]) -> None:
+    """The last slices have alternated with the `fresh` ones."""
+    last = slices[-len(fresh):]
+    first_name = f"the first {number(slices[0]['bids'])} of fresh servers"
+    last_name = f"the last {number(slices[-1]['bids'] - slices[-len(last) - 1]['bids'])}"
     table(f"{name}, bids so far|" + "|".join(COLUMNS.values()),
-          [*((one["bids"], *cells(one)) for one in slices), (first_name, *cells(first)),
-           (last_name, *cells(last)), ("all", *cells(figures(slices)))])
+          [*((one["bids"], *cells(one)) for one in slices), (first_name, *cells(figures(fresh))),
+           (last_name, *cells(figures(last))), ("all", *cells(figures(slices)))])
     bench.compare(f"{name}: {last_name} of {number(slices[-1]['bids'])} real bids",
-                  last["accepted_per_second"], "/s", first_name, first["accepted_per_second"])
-    bench.compare(f"{name}: their p99", last["p99_ms"] or math.nan, "ms", first_name,
-                  first["p99_ms"] or math.nan)
+                  median(last, "accepted_per_second"), "/s", first_name,
+                  median(fresh, "accepted_per_second"))
+    bench.compare(f"{name}: their p99", figures(last)["p99_ms"] or math.nan, "ms", first_name,
+                  figures(fresh)["p99_ms"] or math.nan)
     accepted = list(itertools.accumulate(one["accepted"] for one in slices))
     slope = math.nan
     if accepted[0] < accepted[-1]:
@@ -179,7 +192,8 @@ def terms(machines: Sequence[Server]) -> list[int]:
     return [status["term"] for status in statuses]
 
 
-def run(bench: Bench, name: str, machines: Sequence[Server], full_bids: int) -> None:
+def run(bench: Bench, name: str, machines: Sequence[Server], start: Start,
+        full_bids: int) -> None:
     """The first machine gets the bids, and is killed after them."""
     bids = bench.long_run_bids or (QUICK_BIDS if bench.quick else full_bids)
     server, is_cluster = machines[0], len(machines) > 1
@@ -187,11 +201,22 @@ def run(bench: Bench, name: str, machines: Sequence[Server], full_bids: int) -> 
     early_key = uuid.uuid4()
     early = bid(prepared, lots[0], 1, early_key)
     first_term = max(terms(machines)) if is_cluster else 0
-    slices = run_slices(bench, name, bench.command(
-        "load_generator", server, "--real-bids", prepared.write(lots), "--requests", bids,
-        "--slice", min(SLICE_BIDS, bids // MIN_SLICES),
-        *(word for one in machines for word in ("--observe", one.pid))))
-    report(bench, name, slices)
+    path = bench.results / f"{name}.json"
+    slice_bids = min(SLICE_BIDS, bids // max(MIN_SLICES, bench.rounds + 1))
+    slices: list[Result] = []
+
+    def go_on(further: int) -> Result:
+        turn = slices[-1]["bids"] // len(lots) + len(slices) if slices else 0
+        file = prepared.write(lots, first_turn=turn)
+        for one in slices_of(bench, machines, file, further, slice_bids):
+            add_slice(path, slices, one)
+        return slices[-1]
+
+    go_on(bids - bench.rounds * slice_bids)
+    rounds = bench.in_turns({"old": lambda: go_on(slice_bids),
+                             "fresh": lambda: first_slice(bench, start, slice_bids)})
+    print(f"slices and plot: {path}, {path.with_suffix('.svg')}", file=sys.stderr)
+    report(bench, name, slices, rounds["fresh"])
     if is_cluster:
         bench.compare(f"{name}: elections (terms after term {first_term})",
                       max(terms(machines)) - first_term, "")
@@ -220,17 +245,29 @@ def run(bench: Bench, name: str, machines: Sequence[Server], full_bids: int) -> 
           "response.", flush=True)
 
 
-def measure_one(bench: Bench) -> None:
+@contextlib.contextmanager
+def one_machine(bench: Bench) -> Iterator[Sequence[Server]]:
     with bench.gavel(settings=house.SETTINGS) as server:
-        run(bench, "long-run", [server], 10_000_000)
+        yield [server]
 
 
-def measure_cluster(bench: Bench) -> None:
+@contextlib.contextmanager
+def three_machines(bench: Bench) -> Iterator[Sequence[Server]]:
     settings = house.SETTINGS | {"CLUSTER_TOKEN": secrets.token_urlsafe()}
     if bench.quick:
         settings["RAFT_HEARTBEAT_MS"] = "100"  # the machines join sooner
     with contextlib.ExitStack() as stack:
         machines = servers.joined_machines(stack, bench.program, settings, bench.data)
-        run(bench, "long-run-raft", machines, 3_000_000)
+        yield machines
         for machine in machines:  # an orderly stop of the last ones would wait for a majority
             kill(machine)
+
+
+def measure_one(bench: Bench) -> None:
+    with one_machine(bench) as machines:
+        run(bench, "long-run", machines, lambda: one_machine(bench), 10_000_000)
+
+
+def measure_cluster(bench: Bench) -> None:
+    with three_machines(bench) as machines:
+        run(bench, "long-run-raft", machines, lambda: three_machines(bench), 3_000_000)
