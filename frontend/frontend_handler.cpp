@@ -196,6 +196,13 @@ Response lot_page(const nlohmann::json& auction, std::string_view id,
     return small_page(200, head, "<p><a href=\"" + link + "\">" + name + "</a></p>\n");
 }
 
+// The embedded files are compressed once, however many servers a simulation starts.
+std::shared_ptr<const StaticFiles> files_in(const std::filesystem::path& directory) {
+    if (!directory.empty()) return std::make_shared<const StaticFiles>(directory);
+    static const auto embedded = std::make_shared<const StaticFiles>(embedded_files());
+    return embedded;
+}
+
 }  // namespace
 
 FrontendHandler::FrontendHandler(ServiceClient& gateway,
@@ -204,13 +211,12 @@ FrontendHandler::FrontendHandler(ServiceClient& gateway,
     : JSONRequestHandler("frontend"),
       gateway_(gateway),
       public_url_(std::move(public_url)),
-      files_(static_directory.empty() ? StaticFiles(embedded_files())
-                                      : StaticFiles(static_directory)) {}
+      files_(files_in(static_directory)) {}
 
 void FrontendHandler::handle_unmatched(const JSONRequest& request, const Responder& respond) const {
     const auto path = request.path();
     if (is_answered_by_gateway(path)) return pass_on(request, respond);
-    const StaticFile* file = files_.find(path);
+    const StaticFile* file = files_->find(path);
     const auto lot = lot_in(path);
     if (lot && is_read(request.method())) {
         show_lot(request, std::string(*lot), respond);

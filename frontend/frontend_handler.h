@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <string>
 
 #include "common/http/client/service_client.h"
@@ -30,7 +31,7 @@ class FrontendHandler : public JSONRequestHandler {
 
     ServiceClient& gateway_;
     const std::string public_url_;
-    const StaticFiles files_;
+    const std::shared_ptr<const StaticFiles> files_;
 };
 
 }  // namespace gavel::frontend

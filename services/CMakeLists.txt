@@ -22,8 +22,8 @@ gavel_library(gavel_auction NORMAL FOLDER auction/api auction/api/invoices aucti
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/release_0_2
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)
 gavel_library(gavel_bidding NORMAL FOLDER bidding LINKS gavel_contract)
-gavel_library(gavel_history LIGHT FOLDER history LINKS gavel_contract)
-gavel_library(gavel_notifier LIGHT FOLDER notifier LINKS gavel_contract gavel_web)
+gavel_library(gavel_history NORMAL FOLDER history LINKS gavel_contract)
+gavel_library(gavel_notifier NORMAL FOLDER notifier LINKS gavel_contract gavel_web)
 
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway openapi.json docs/*)
 gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/accounts gateway/stream

@@ -113,9 +113,9 @@ std::string read_profile(const nlohmann::json& object) {
 }
 
 std::string profile_in(const SettingsTable& settings) {
+    static const std::string unset = read_profile(nlohmann::json::object());
     const auto found = settings.all().find(profile_setting);
-    return found == settings.all().end() ? read_profile(nlohmann::json::object())
-                                         : found->second.value;
+    return found == settings.all().end() ? unset : found->second.value;
 }
 
 std::string profile_field(const SettingsTable& settings, const char* name) {

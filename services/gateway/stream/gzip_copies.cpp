@@ -93,6 +93,8 @@ std::vector<SharedRun> copies_from(std::string_view earlier, std::string_view te
 }
 
 CopyingPart::CopyingPart() {
+    constexpr std::size_t usual_bytes = 1'000;
+    bytes_.reserve(usual_bytes);
     put_bits(0b010, 3);  // a block with fixed codes, and not the last one
 }
 
@@ -118,16 +120,20 @@ void CopyingPart::add(std::string_view text, std::span<const SharedRun> runs,
 std::string CopyingPart::finish() {
     put_symbol(end_of_block);
     put_bits(0, 3);
-    put_bits(0, (8 - bit_count_) % 8);
+    put_bits(0, (8 - bit_count_ % 8) % 8);
     put_bits(0xffff0000, 32);
+    for (; bit_count_ > 0; bit_count_ -= 8, bits_ >>= 8) bytes_ += static_cast<char>(bits_ & 0xff);
     return std::move(bytes_);
 }
 
 void CopyingPart::put_bits(std::uint32_t value, int count) {
     bits_ |= std::uint64_t{value} << bit_count_;
-    for (bit_count_ += count; bit_count_ >= 8; bit_count_ -= 8, bits_ >>= 8) {
-        bytes_ += static_cast<char>(bits_ & 0xff);
-    }
+    bit_count_ += count;
+    if (bit_count_ < 32) return;
+    const auto word = std::bit_cast<std::array<char, 4>>(static_cast<std::uint32_t>(bits_));
+    bytes_.append(word.data(), word.size());
+    bits_ >>= 32;
+    bit_count_ -= 32;
 }
 
 void CopyingPart::put_symbol(std::size_t symbol) {

@@ -46,7 +46,7 @@ class CopyingPart {
     void put_copy(std::size_t size_bytes, std::size_t distance);
 
     std::string bytes_;
-    std::uint64_t bits_ = 0;  // those that do not fill a byte yet
+    std::uint64_t bits_ = 0;  // those that do not fill four bytes yet
     int bit_count_ = 0;
 };
 
