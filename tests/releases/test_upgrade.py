@@ -26,8 +26,14 @@ def upgrade(process):
     process.start()
 
 
-def create(node, name, fields):
-    return node.call("POST", "/auctions", {"name": name, "starting_bid": 1, **fields})
+def post_as_house(node, path, body, headers=()):
+    token = node.process.environment["CLUSTER_TOKEN"]
+    return node.call("POST", path, body,
+                     {"Gavel-Cluster-Token": token, "Gavel-Caller": "house", **dict(headers)})
+
+
+def create(node, name, fields, headers=()):
+    return post_as_house(node, "/auctions", {"name": name, "starting_bid": 1, **fields}, headers)
 
 
 class Upgrade:
@@ -77,7 +83,7 @@ class Upgrade:
         load = self.load(cluster, ledger)
         self.lead(cluster, second)
         load.wait_progress(120)
-        place = self.place_of_lot(lambda path, body: second.call("POST", path, body))
+        place = self.place_of_lot(lambda path, body: post_as_house(second, path, body))
 
         upgrade(first.process)  # a new follower of an old leader
         wait_for(lambda: first.ask("/readyz"), 30, "the first node is ready")
@@ -104,9 +110,8 @@ class Upgrade:
         load.wait_progress()
 
         def created():
-            answer = first.call("POST", "/auctions",
-                                {"name": "donated", "starting_bid": 1, **place, **self.new_fields},
-                                {"Idempotency-Key": "donated"})
+            answer = create(first, "donated", place | self.new_fields,
+                            {"Idempotency-Key": "donated"})
             return answer.status != 503 and answer
 
         answer = wait_for(created, 10, "all nodes know the new fields")
