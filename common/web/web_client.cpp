@@ -12,6 +12,8 @@
 #include <stdexcept>
 #include <vector>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "common/http/network_address.h"
 #include "common/http/url.h"
 #include "common/limits.h"
@@ -40,6 +42,14 @@ CurlList curl_list(const std::vector<std::string>& lines) {
     return list;
 }
 
+// Negative without a usable header. A newer libcurl cuts CURLINFO_RETRY_AFTER to six hours.
+std::int64_t retry_after_seconds(CURL* curl) {
+    curl_header* header = nullptr;
+    if (curl_easy_header(curl, "Retry-After", 0, CURLH_HEADER, -1, &header) != CURLHE_OK) return -1;
+    if (const auto seconds = parse_number<std::int64_t>(header->value)) return *seconds;
+    return curl_getdate(header->value, nullptr) - wall_clock_us() / 1'000'000;
+}
+
 // Collects a response. A callback that returns 0 ends the transfer.
 struct Reception {
     CURL* curl = nullptr;
@@ -62,10 +72,8 @@ struct Reception {
         curl_easy_getinfo(self.curl, CURLINFO_RESPONSE_CODE, &status);
         if (status < 200) return size;
         self.response.status = static_cast<int>(status);
-        curl_off_t seconds = 0;
-        curl_easy_getinfo(self.curl, CURLINFO_RETRY_AFTER, &seconds);
-        self.response.retry_after_seconds =
-            std::clamp<std::int64_t>(seconds, 0, limits::longest_retry_after_seconds);
+        self.response.retry_after_seconds = std::clamp<std::int64_t>(
+            retry_after_seconds(self.curl), 0, limits::longest_retry_after_seconds);
         return self.read_body ? size : 0;
     }
     static std::size_t on_body(char* bytes, std::size_t, std::size_t size, void* data) {
