@@ -160,7 +160,7 @@ describe('cards', () => {
     const { invoice } = await api(`${path}/refunds`, { amount: 60, payment, reduce_price: true });
     fake.refundStatus = 'succeeded';
     assert.deepEqual([invoice.paid, invoice.payments[0].refundable], [100, 40]);
-    assert.deepEqual(cases(await checked(path)), ['refund open']);
+    assert.deepEqual(cases(await checked(path)), ['refund pending']);
     assert.equal((await api(`${path}/refunds`, { amount: 41 })).code, 'above_refundable');
     assert.equal((await api(`${path}/payments`, { amount: -41, method: 'cash' })).code, 'above_paid');
     for (const [status, balance] of [['succeeded', 0], ['failed', -60]]) {
