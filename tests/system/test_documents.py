@@ -119,6 +119,11 @@ def write_program(path: Path, text: str) -> None:
     path.chmod(0o755)
 
 
+# jq 1.6 prints 120.00 as 120, and jq 1.7 keeps the zeros.
+SHORTEST_NUMBERS = (r"sed -E -e :again -e "
+                    r"'s/(^|[:,[])(-?[0-9]+)(\.0+|(\.[0-9]*[1-9])0+)([],}]|$)/\1\2\4\5/; t again'")
+
+
 def run_commands(text: str) -> tuple[int, str]:
     """The exit status, and the output of the commands and their servers."""
     if not STARTS_A_SERVER.search(text):
@@ -127,7 +132,8 @@ def run_commands(text: str) -> tuple[int, str]:
     free = {str(default): ports[name] for name, default in PORTS.items()}
     text = re.sub(r"(?<=:)\d{4}\b", lambda port: free[port[0]], text)
     text = re.sub(r"\n# prints: (.*)",
-                  lambda line: f" | diff <(echo {shlex.quote(line[1])}) -", text)
+                  lambda line: f" | {SHORTEST_NUMBERS} | diff <(echo {shlex.quote(line[1])}) -",
+                  text)
     text = text.replace("first:", "127.0.0.1:")
     with tempfile.TemporaryDirectory(prefix="gavel-documents-") as folder:
         scratch = Path(folder)
@@ -169,6 +175,11 @@ class Commands(unittest.TestCase):
     def test_another_output_than_the_printed_one_fails_its_page(self) -> None:
         status, output = run_commands("echo 12\n# prints: 1\ntrue\n")
         self.assertEqual(status, 1, output)
+
+    def test_only_the_last_zeros_of_decimals_do_not_count(self) -> None:
+        status, output = run_commands(
+            """echo '[120.00,0.50,1.05,100,"1.0"]'\n# prints: [120,0.5,1.05,100,"1.0"]\n""")
+        self.assertEqual(status, 0, output)
 
     def test_a_volunteer_signs_in_again_and_extends_the_lots(self) -> None:
         page = (ROOT / "docs/running-a-sale.md").read_text()
