@@ -61,7 +61,7 @@ struct Node {
         REQUIRE(name_of(storage->save(batch)) == "durable");
     }
     // Term 2, entries 1 to `last`, each in a row of its own: a write has at most `together`.
-    void fill(Index last, Index together = 30) const {
+    void fill(Index last, Index together = 7) const {
         for (Index i = 1; i <= last;) {
             auto batch = batch_of(HardState{2, 3});
             for (const Index end = std::min(last, i + together - 1); i <= end; ++i) {
@@ -181,7 +181,7 @@ TEST_CASE("compressed entries are read like others, also after a restart") {
     auto batch = batch_of(HardState{2, 3});
     for (Index i = 4; i <= 35; ++i) {
         batch.entries.push_back(entry(i, 2, std::string(i % 3 * 100, 'x') + std::to_string(i)));
-        if (i == 20) node.save(std::exchange(batch, {}));
+        if (i % 6 == 0) node.save(std::exchange(batch, {}));  // each has a row of its own
     }
     node.save(batch);
     const auto before = node.read(1, 35);
@@ -211,6 +211,7 @@ TEST_CASE("the only voter finds the newest membership, and leaves its entries on
     for (Index i = 1; i <= 25; ++i) batch.entries.push_back(entry(i, 2, "x"));
     batch.entries[3] = {4, 2, EntryKind::membership, Payload(three.encode())};
     batch.entries[5] = {6, 2, EntryKind::membership, Payload(alone.encode())};
+    for (const Index i : {12, 19}) batch.entries[i - 1] = {i, 2, EntryKind::no_op, Payload()};
     node.save(batch);
     for (int i = 0; i < 2; ++i) {
         const auto restored = node->load(2);
@@ -506,8 +507,9 @@ struct Closed {
         storage.set_identity("node", "7");
         auto batch = batch_of(
             {2, 3}, {entry(1, 1, "one"), {2, 1, EntryKind::membership, Payload(three.encode())}});
-        for (Index i = 3; i <= 10; ++i) batch.entries.push_back(entry(i, 2, "same"));
+        for (Index i = 3; i <= 9; ++i) batch.entries.push_back(entry(i, 2, "same"));
         storage.save(batch);
+        storage.save(batch_of(std::vector{entry(10, 2, "same")}));  // eight would share a row
         const std::string data(600'000, 's');
         if (installed) {
             storage.save(batch_of(SnapshotChunk{0, data}));
