@@ -78,8 +78,11 @@ def previous_executable(release: str) -> str:
             reason = f"release {release} does not compile on this system"
             # Its own CMakeLists.txt uses ccache. -w: a newer compiler has more warnings.
             flags = "-O0 -w " + _precompile(reason, source / "build")
+            # A release build of 0.3 has hardening flags, which the precompiled header lacks.
+            kind = "Release" if release == "0.2" else "Debug"
             _run(reason, "cmake", "-S", source, "-B", source / "build", "-G", "Ninja",
-                 "-DGAVEL_TESTS=OFF", f"-DCMAKE_CXX_FLAGS_RELEASE={flags}")
+                 "-DGAVEL_TESTS=OFF", f"-DCMAKE_BUILD_TYPE={kind}",
+                 f"-DCMAKE_CXX_FLAGS_{kind.upper()}={flags}")
             _run(reason, "cmake", "--build", source / "build", "--target", "gavel",
                  "--parallel", str(len(os.sched_getaffinity(0))))
             (source / "build/gavel").rename(executable)
