@@ -38,8 +38,8 @@ std::string name_of_credential(const Digest& credential) {
 
 }  // namespace
 
-// A move in the order misses the CPU's cache three times. A client in the first half is far from
-// being forgotten, so it stays where it is.
+// A move in the order writes to list nodes that are seldom in the CPU's cache. A client in the
+// first half is far from being forgotten, so it stays where it is.
 RateLimiter::Client& RateLimiter::client(const std::string& name) {
     const auto [entry, is_new] = by_name_.try_emplace(name);
     Client& found = entry->second;
