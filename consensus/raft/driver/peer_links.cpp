@@ -124,12 +124,14 @@ void PeerLinks::set_peers(const std::map<NodeId, std::string>& urls) {
         retire(std::move(link->second.client));
         link = links_.erase(link);
     }
-    for (const auto& [peer, where] : urls) {
-        auto& link = links_[peer];
-        if (link.url == where) continue;
-        link.url = where;
-        retire(std::exchange(link.client, make_client_(where)));
-    }
+    for (const auto& [peer, where] : urls) set_peer(peer, where);
+}
+
+void PeerLinks::set_peer(NodeId peer, const std::string& where) {
+    auto& link = links_[peer];
+    if (link.url == where) return;
+    link.url = where;
+    retire(std::exchange(link.client, make_client_(where)));
 }
 
 void PeerLinks::retire(std::unique_ptr<ServiceClient> client) {

@@ -99,6 +99,8 @@ class PeerLinks : public Transport {
 
     // Replaces the peers and their URLs.
     void set_peers(const std::map<NodeId, std::string>& urls);
+    // Adds a peer, or changes its URL. It removes no link, so a callback of a link may call it.
+    void set_peer(NodeId peer, const std::string& where);
     // The client of a peer, for other requests to it; null for an unknown peer.
     ServiceClient* client(NodeId peer) const;
     // A client for a node that is no peer yet. Throws std::invalid_argument for an invalid URL.

@@ -120,8 +120,8 @@ std::vector<LogMember> RaftNode::members() const {
     return members;
 }
 
-// follow_membership() opens the link to a new member on a timer. Until then this function returns a
-// client that fails each request, so that callers count the member as unreachable.
+// follow_membership() runs on a timer, so a new member may have no link yet. One without a URL gets
+// a client that fails each request, so that callers count it as unreachable.
 ServiceClient* RaftNode::client(NodeId node) const {
     class Unlinked : public ServiceClient {
         void send(ServiceRequest, Callback callback) override {
@@ -131,9 +131,11 @@ ServiceClient* RaftNode::client(NodeId node) const {
     static Unlinked unlinked;
     if (node == id()) return nullptr;
     if (ServiceClient* const linked = links_.client(node)) return linked;
-    const auto all = members();
-    const auto is_node = [node](const LogMember& member) { return member.id == node; };
-    return std::any_of(all.begin(), all.end(), is_node) ? &unlinked : nullptr;
+    const Member* const member = driver_ ? driver_->core().membership().find(node) : nullptr;
+    if (member == nullptr) return nullptr;
+    links_.set_peer(node, MemberAddress::parse(member->address).url);
+    ServiceClient* const opened = links_.client(node);
+    return opened != nullptr ? opened : &unlinked;
 }
 
 void RaftNode::start() {

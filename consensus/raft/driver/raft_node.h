@@ -125,7 +125,7 @@ class RaftNode : public LogNode {
 
     SqliteRaftStorage storage_;
     NodeIdentity identity_;
-    PeerLinks links_;
+    mutable PeerLinks links_;  // client() opens a missing one
     std::unique_ptr<Bootstrap> bootstrap_;
     std::unique_ptr<Joining> joining_;
     std::unique_ptr<MemberSearch> search_;

@@ -181,6 +181,24 @@ TEST_CASE(
     cluster.wait_for_commands({"a", "b", "c"});
 }
 
+// Otherwise it is ready before it has asked anybody for people and pictures.
+TEST_CASE("a node that joins reaches each member as soon as it knows of it") {
+    NodeCluster cluster(3);
+    cluster.start_all();
+    const RaftNode& joined = *cluster.join(4, cluster.wait_for_leader()).node;
+    cluster.run_until([&] { return !joined.members().empty(); });
+    std::vector<int> statuses;
+    for (const NodeId member : {1U, 2U, 3U}) {
+        ServiceRequest request{"GET", "/raft/status", "", {{caller_header, "house"}}};
+        request.timeout_ms = 1'000;
+        joined.client(member)->send(std::move(request), [&](const ServiceResult& result) {
+            statuses.push_back(result.ok() ? result.response.status : 0);
+        });
+    }
+    cluster.run_until([&] { return statuses.size() == 3; });
+    CHECK(statuses == std::vector{200, 200, 200});
+}
+
 TEST_CASE("a cluster of five shrinks to one node; each removed node ends and names the reason") {
     for (const bool leader_first : {false, true}) {
         NodeCluster cluster(0);
