@@ -21,6 +21,17 @@ export function launchBrowser() {
   });
 }
 
+// page.route() returns while the change is still a task in the page's queue. Keys and clicks overtake
+// such tasks, and their requests would miss the route. So it also waits for a later task.
+function waitForRoutes(page) {
+  const route = page.route.bind(page);
+  page.route = async (...rule) => {
+    await route(...rule);
+    // This fails if the page is being replaced, and the next one begins with the route.
+    await page.evaluate(() => globalThis.scheduler.postTask(() => {})).catch(() => {});
+  };
+}
+
 export class DashboardPage {
   #context;
   #origin;
@@ -39,6 +50,7 @@ export class DashboardPage {
     dashboard.#context = context;
     dashboard.page = await context.newPage();
     dashboard.page.setDefaultTimeout(10_000 * SLOWNESS);
+    waitForRoutes(dashboard.page);
     dashboard.#watch();
     return dashboard;
   }
