@@ -37,7 +37,10 @@ class ServicesDown(SystemTest):
         gavel = self.platform(separate=True)
         auction = gavel.create()["id"]
         self.assert_answer(gavel.bid(auction, "alice", 60), 200)
-        listed, events = gavel.auctions(), gavel.history()
+        # A history that lacks the entry of this link would be behind the gateway, and answer 503.
+        wait_for(lambda: "operator: " in gavel.processes["gateway"].log(), 20,
+                 "the gateway has made the operator's link")
+        listed, events = gavel.auctions(), gavel.settled_history()
         gavel.processes["auction_service"].kill()
         # The first attempts lose a connection, the later ones are refused.
         for attempt in range(5):
