@@ -326,21 +326,18 @@ class Crowd(HouseTest):
     def test_refused_bids_of_an_account_with_the_limit_0_stay_out_of_the_log(self):
         stranger, lots = self.one(limit=0), (self.lot(), self.lot(buy_now_price=90))
 
-        def read(path):
-            return self.gavel.call("GET", path, headers=CLUSTER, service="auction_service")
+        def settings():
+            return self.gavel.call("GET", "/settings", headers=CLUSTER, service="auction_service")
 
-        def log_index():
-            return read("/auctions").headers["gavel-index"]
-
-        wait_for(lambda: b"timed-notice-numbers" in read("/settings").body, 20,
+        wait_for(lambda: b"timed-notice-numbers" in settings().body, 20,
                  "the notifier has written the entry that follows its start")
-        before = log_index()
+        before = self.gavel.log_index()
         for path, body in ((f"{lots[0]}/bid", {"amount": 60}), (f"{lots[1]}/bid", {"amount": 60}),
                            (f"{lots[0]}/bids/bulk", {"bids": [{"amount": 60}]}),
                            (f"{lots[1]}/buy_now", {})):
             keyed = Person(0, {**stranger.headers, "Idempotency-Key": str(time.time_ns())})
             self.ask(keyed, "POST", f"/auctions/{path}", body, 409)
-        self.assertEqual(log_index(), before)
+        self.assertEqual(self.gavel.log_index(), before)
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ from typing import Any, Mapping
 from harness.accounts import (ACCOUNTS, cards, change, internal_ports, people, public_ports,
                               sign_in, with_token, write)
 from harness.command import verified
-from harness.gavel_process import CLUSTER, OPERATOR, PORT_VARIABLES, Platform, free_port
+from harness.gavel_process import OPERATOR, PORT_VARIABLES, Platform, free_port
 from harness.http_client import Answer, call, is_ready
 from harness.program import main
 from harness.system_test import SystemTest
@@ -31,11 +31,6 @@ class AccountsTest(SystemTest):
         """Without an operator, the gateway adds a link for the first one to the log."""
         people(gavel, 1, "operator")
 
-    def log_index(self) -> int:
-        """The number of entries in the log."""
-        answer = self.gavel.call("GET", "/auctions", headers=CLUSTER, service="auction_service")
-        return int(answer.headers["gavel-index"])
-
     def assert_refusal(self, port: str, answer: Answer, status: int, code: str) -> None:
         if port == "go_gateway":
             self.assertEqual((answer.status, list(answer.json)), (200, ["message"]), str(answer))
@@ -45,7 +40,7 @@ class AccountsTest(SystemTest):
     def assert_refused(self, action: str, auction: str, body: Mapping[str, Any],
                        headers: Mapping[str, str], status: int, code: str) -> None:
         """Sends the write to every port. All refuse it, and the log does not grow."""
-        before = self.log_index()
+        before = self.gavel.log_index()
         for port in public_ports(action):
             with self.subTest(action, port=port):
                 self.assert_refusal(port, write(self.gavel, port, action, auction, body, headers),
@@ -53,7 +48,7 @@ class AccountsTest(SystemTest):
         for port in internal_ports(action):
             with self.subTest(action, port=port):
                 self.assert_answer(write(self.gavel, port, action, auction, body, headers), 401)
-        self.assertEqual(self.log_index(), before, "the log does not grow")
+        self.assertEqual(self.gavel.log_index(), before, "the log does not grow")
 
 
 class Attacks:
@@ -108,11 +103,11 @@ class Attacks:
             self.assert_refused("bid", auction, {"bidder": "ann", "amount": 1}, headers, 401, code)
 
     def test_signing_in_with_unknown_links_does_not_fill_the_log(self):
-        before = self.log_index()
+        before = self.gavel.log_index()
         for port in ("gateway", "frontend"):
             answer = self.gavel.call("POST", "/api/sign_in", {"link": "A" * 22}, service=port)
             self.assertEqual((answer.status, answer.code), (410, "link_used"))
-        self.assertEqual(self.log_index(), before)
+        self.assertEqual(self.gavel.log_index(), before)
 
     def test_an_account_cannot_bid_under_another_name(self):
         auction = self.auction(buy_now_price=500)
@@ -150,7 +145,7 @@ class Attacks:
         [ann] = people(self.gavel, 1, limit=10)
         token = with_token(self.gavel, ann)
         own, auction = f"/api/accounts/{ann.number}", self.auction()
-        before = self.log_index()
+        before = self.gavel.log_index()
         for method, path, body in (
                 ("POST", "/api/accounts", {"count": 1, "role": "operator", "limit": None}),
                 ("PATCH", own, {"role": "operator"}), ("PATCH", own, {"limit": None}),
@@ -164,7 +159,7 @@ class Attacks:
                 with self.subTest(f"{method} {path} {body}", status=status):
                     self.assert_answer(self.gavel.call(method, path, body, headers), status)
         self.assert_answer(self.gavel.call("POST", "/api/tokens", {}, token.headers), 403)
-        self.assertEqual(self.log_index(), before, "the log does not grow")
+        self.assertEqual(self.gavel.log_index(), before, "the log does not grow")
 
 
 class InOneProcess(Attacks, AccountsTest):
@@ -196,10 +191,10 @@ class InSeparateProcesses(Attacks, AccountsTest):
         [listed] = self.gavel.call("GET", "/api/tokens", headers=ann.headers).json["tokens"]
         self.assert_answer(self.gavel.call("DELETE", f"/api/tokens/{listed['id']}",
                                            headers=ann.headers), 204)
-        before = self.log_index()
+        before = self.gavel.log_index()
         refused = call(other, "POST", path, {"amount": 70}, token.headers)
         self.assertEqual((refused.status, refused.code), (401, "unknown_credential"))
-        self.assertEqual(self.log_index(), before, "the log does not grow")
+        self.assertEqual(self.gavel.log_index(), before, "the log does not grow")
         self.assert_answer(call(other, "POST", path, {"amount": 70}, ann.headers), 200)
         self.assert_answer(self.gavel.call("POST", "/api/sign_out", {}, ann.headers), 204)
         self.assert_answer(call(other, "POST", path, {"amount": 80}, ann.headers), 401)
@@ -262,7 +257,7 @@ class OpenMode(AccountsTest):
             owned = self.gavel.create(headers=sue.headers)["id"]
             free = self.gavel.create(retractions=True)["id"]
             self.assert_answer(self.gavel.bid(free, "ann", 60), 200)
-            before = self.log_index()
+            before = self.gavel.log_index()
             for action, auction, body, status, code in (
                     ("close", owned, {}, 401, "no_credential"),
                     ("retract", free, {"bidder": "ann"}, 401, "no_credential"),
@@ -273,7 +268,7 @@ class OpenMode(AccountsTest):
                     with self.subTest(f"{action} {body}", port=port, separate=separate):
                         answer = write(self.gavel, port, action, auction, body)
                         self.assert_refusal(port, answer, status, code)
-            self.assertEqual(self.log_index(), before, "the log does not grow")
+            self.assertEqual(self.gavel.log_index(), before, "the log does not grow")
             self.assert_answer(write(self.gavel, "gateway", "close", free, {}), 200)
 
 

@@ -309,6 +309,11 @@ class Platform:
         assert answer.status == 200, str(answer)
         return answer.json["events"]
 
+    def log_index(self) -> int:
+        """The number of entries in the log."""
+        answer = self.call("GET", "/auctions", headers=CLUSTER, service="auction_service")
+        return int(answer.headers["gavel-index"])
+
     def explain(self) -> str:
         """For failed tests: the last log lines, and the folder of the data."""
         logs = "\n".join(process.last_log_lines() for process in self.processes.values())
