@@ -11,7 +11,7 @@ RUN scripts/run --build-only && strip build/run/gavel
 FROM debian:bookworm-slim
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends \
-        ca-certificates libcctz2 libicu72 tzdata \
+        ca-certificates libarchive13 libcctz2 libicu72 tzdata \
         libcpp-httplib0.11 libcurl4 libdeflate0 libpq5 libprometheus-cpp-core1.0 \
         libspdlog1.10 libqrencode4 libsqlite3-0 libssl3 libutf8proc2 libzstd1 zlib1g \
     && apt-get clean && rm -rf /var/lib/apt/lists/* \

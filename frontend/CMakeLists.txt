@@ -12,4 +12,19 @@ add_custom_command(OUTPUT ${embedding}
   COMMENT "Bundling the dashboard" VERBATIM)
 gavel_embedding_library(gavel_dashboard ${embedding})
 
-gavel_library(gavel_frontend NORMAL FOLDER . LINKS gavel_http_client gavel_texts gavel_dashboard)
+# It also has the manual, which scripts/cmake/manual.cmake renders.
+find_program(CMARK_GFM cmark-gfm REQUIRED)
+file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/pictures/*
+     manual/* ${PROJECT_SOURCE_DIR}/README.md)
+set(renderer ${PROJECT_SOURCE_DIR}/scripts/cmake/manual.cmake)
+set(embedding ${CMAKE_CURRENT_BINARY_DIR}/gavel_manual.cpp)
+file(CONFIGURE OUTPUT pages.txt CONTENT "${pages}")
+add_custom_command(OUTPUT ${embedding}
+  DEPENDS ${pages} ${CMAKE_CURRENT_BINARY_DIR}/pages.txt ${renderer}
+  COMMAND ${CMAKE_COMMAND} -DCMARK_GFM=${CMARK_GFM} -DROOT=${PROJECT_SOURCE_DIR}
+          -DMANUAL=${CMAKE_CURRENT_BINARY_DIR}/manual -DEMBEDDING=${embedding} -P ${renderer}
+  COMMENT "Rendering the manual" VERBATIM)
+gavel_embedding_library(gavel_manual ${embedding})
+
+gavel_library(gavel_frontend NORMAL FOLDER .
+  LINKS gavel_http_client gavel_texts gavel_dashboard gavel_manual)

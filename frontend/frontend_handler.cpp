@@ -11,6 +11,7 @@
 #include "common/base/text.h"
 #include "common/http/compression.h"
 #include "common/http/headers.h"
+#include "common/http/server/proxied_requests.h"
 #include "common/http/server/request_guard.h"
 #include "common/limits.h"
 #include "common/texts/formatting.h"
@@ -36,10 +37,19 @@ constexpr std::string_view of_one_connection[] = {"Connection",
 // Headers that the HTTP client writes itself or does not need. Origin and Sec-Fetch-Site were
 // checked by this server; the gateway has another name than the one that they refer to. The caller
 // of the request stands for its credentials, and its client for the headers of proxies.
-constexpr std::string_view of_the_request[] = {
-    "Host",      "Expect",           "X-Request-Id",       "Origin",          "Sec-Fetch-Site",
-    "Cookie",    "Authorization",    cluster_token_header, "X-Forwarded-For", "Forwarded",
-    "X-Real-IP", house_client_header};
+constexpr std::string_view of_the_request[] = {"Host",
+                                               "Expect",
+                                               "X-Request-Id",
+                                               "Origin",
+                                               "Sec-Fetch-Site",
+                                               "Cookie",
+                                               "Authorization",
+                                               cluster_token_header,
+                                               "X-Forwarded-For",
+                                               "Forwarded",
+                                               "X-Real-IP",
+                                               house_client_header,
+                                               proxied_header};
 constexpr std::string_view of_the_answer[] = {"Date", "Server"};
 
 constexpr std::string_view gateway_folders[] = {"/api", "/docs"};
@@ -207,7 +217,8 @@ FrontendHandler::FrontendHandler(ServiceClient& gateway,
 void FrontendHandler::handle_unmatched(const JSONRequest& request, const Responder& respond) const {
     const auto path = request.path();
     if (is_answered_by_gateway(path)) return pass_on(request, respond);
-    const auto [file, is_immutable] = dashboard_->find(path);
+    auto [file, is_immutable] = dashboard_->find(path);
+    if (file == nullptr) file = manual_->find(path);
     const auto lot = lot_in(path);
     if (lot && is_read(request.method())) {
         show_lot(request, std::string(*lot), respond);
@@ -284,6 +295,7 @@ void FrontendHandler::pass_on(const JSONRequest& request, const Responder& respo
                              std::string(provider_cookie) + '=' + std::string(provider_secret));
     }
     name_client(request, outgoing.headers);
+    if (is_proxied(request)) outgoing.headers.set(proxied_header, "1");
     outgoing.client = request.client();
     outgoing.caller = request.caller();
     outgoing.request_id = request.request_id();

@@ -8,12 +8,13 @@
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
 #include "frontend/dashboard.h"
+#include "frontend/manual.h"
 
 namespace gavel::frontend {
 
-// Serves the dashboard's files and the pages behind shared links of lots, and passes requests for
-// the API and its documentation on to the gateway unchanged. It has no routes, so that each of its
-// own answers, including refusals, has the same security headers. Loop thread only; borrows the
+// Serves the dashboard, the manual and the pages behind shared links of lots, and passes requests
+// for the API and its documentation on to the gateway unchanged. It has no routes, so that each of
+// its own answers, including refusals, has the same security headers. Loop thread only; borrows the
 // client.
 class FrontendHandler : public JSONRequestHandler {
   public:
@@ -34,6 +35,7 @@ class FrontendHandler : public JSONRequestHandler {
     ServiceClient& gateway_;
     const std::string public_url_;
     const std::shared_ptr<const Dashboard> dashboard_;
+    const std::unique_ptr<Manual> manual_ = std::make_unique<Manual>();
 
     // index.html with the house's profile as it was last read.
     struct Pages {

@@ -12,7 +12,8 @@ build_packages=("${compiler_packages[@]}" ccache:ccache cmake:cmake ninja:ninja-
     pkg-config:pkg-config libcli11-dev
     libcpp-httplib-dev nlohmann-json3-dev libspdlog-dev libsqlite3-dev libssl-dev libqrencode-dev
     libcctz-dev tzdata libcurl4-openssl-dev libdeflate-dev libpq-dev libutf8proc-dev libzstd-dev zlib1g-dev
-    libicu-dev esbuild prometheus-cpp-dev libgoogle-perftools-dev ca-certificates)
+    libicu-dev libarchive-dev esbuild cmark-gfm prometheus-cpp-dev libgoogle-perftools-dev
+    ca-certificates)
 # Gavel builds without these, so it is no error if apt does not have them.
 optional_packages=(libgoogle-perftools-dev)
 packaging_packages=(git:git dh:debhelper help2man:help2man)
@@ -25,7 +26,7 @@ clang_packages=("clang-$clang_version" "libclang-rt-$clang_version-dev")
 # with. Only CI installs them, because the packages start their servers; without them, these tests
 # are skipped.
 server_packages=(nginx:nginx libnginx-mod-nchan caddy:caddy haproxy:haproxy prometheus:prometheus
-    postgresql pgbouncer patroni:patroni etcd:etcd-server redis-server:redis-server)
+    postgresql pgbouncer patroni:patroni etcd:etcd-server redis-server:redis-server pebble:pebble)
 lint_packages=(git:git python3:python3 clang-format:clang-format shellcheck:shellcheck
     flake8:flake8 mypy:mypy node:nodejs npm:npm ca-certificates
     python3-aiosmtpd)  # mypy reads the modules that evaluation/ imports

@@ -33,13 +33,14 @@ gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/account
 
 # Only these four libraries put folders together.
 gavel_library(gavel_backup LIGHT FOLDER backup backup/origin backup/release_0_1
-  LINKS gavel_auction_attachments gavel_raft_driver gavel_table_log_driver gavel_host)
+  LINKS gavel_auction_attachments gavel_raft_driver gavel_table_log_driver gavel_host
+        PkgConfig::libarchive)
 gavel_library(gavel_node LIGHT FOLDER node
   LINKS gavel_auction gavel_backup gavel_gateway gavel_two_phase_driver)
 gavel_library(gavel_compatibility LIGHT FOLDER compatibility compatibility/release_0_1
   LINKS gavel_auction gavel_raft_driver)
 gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalogue *)
-gavel_library(gavel_runner LIGHT FOLDER runner
+gavel_library(gavel_runner LIGHT FOLDER runner runner/setup runner/backups runner/package
   LINKS gavel_catalogue gavel_compatibility
         gavel_node gavel_accounts gavel_bidding gavel_history gavel_notifier gavel_frontend)
 target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}")

@@ -56,6 +56,7 @@ AUCTION_LAYERS = ("rules", "book", "json", "proofs", "house", "attachments", "ca
 
 # A library's headers, and the only folders that may include them.
 LIBRARY_HOMES = (
+    (re.compile(r"archive(_entry)?\.h"), ("services/backup/backup_archive.cpp",)),
     (re.compile(r"CLI/.*"), ("services/runner/main.cpp",)),  # 9,000 lines of templates
     (re.compile(r"cctz/.*"), ("common/zones/",)),
     (re.compile(r"curl/.*"), ("common/mail/", "common/web/")),
@@ -94,6 +95,8 @@ MACHINE_HOMES = (
     "services/runner/main.cpp", "services/runner/settings.cpp", "services/backup/stored_log.cpp",
     # Signals, limits and the service manager.
     "services/runner/machine.cpp",
+    # Checks the network for `gavel publish`.
+    "services/runner/package/",
 )
 
 # Where a raw `new` is right: path and the text that follows `new`.

@@ -181,6 +181,20 @@ struct MailConnection::Dialogue {
 
     bool lacks_mechanism() const { return code == CURLE_LOGIN_DENIED && stage == Stage::greeting; }
 
+    Cause cause() const {
+        if (code == CURLE_COULDNT_RESOLVE_HOST) return Cause::unknown_host;
+        if (code == CURLE_PEER_FAILED_VERIFICATION) return Cause::untrusted_certificate;
+        if (code == CURLE_USE_SSL_FAILED || code == CURLE_SSL_CONNECT_ERROR) {
+            return Cause::no_encryption;
+        }
+        // RFC 4954: 530 demands a login.
+        if (code == CURLE_LOGIN_DENIED || refusal.starts_with("530")) return Cause::login_refused;
+        if (refusal.empty()) return stage == Stage::greeting ? Cause::no_connection : Cause::other;
+        if (!refusal.starts_with('5') || stage == Stage::greeting) return Cause::other;
+        if (stage == Stage::login) return Cause::login_refused;
+        return stage == Stage::sender ? Cause::sender_refused : Cause::recipient_refused;
+    }
+
     std::string reason() const {
         if (stage == Stage::login && !token_error.empty()) {
             return "the server refuses the token: " + token_error + ' ' + refusal;
@@ -203,6 +217,7 @@ std::shared_ptr<RefreshToken> MailConnection::refresh_token() const {
 
 MailOutcome MailConnection::send(const Mail& mail, std::int64_t unix_seconds,
                                  const std::stop_token& cancelled) {
+    last_cause_ = Cause::other;
     if (token_) {
         std::string failure = token_->refresh(unix_seconds, cancelled);
         if (!failure.empty()) return {MailResult::failed, std::move(failure)};
@@ -221,6 +236,7 @@ MailOutcome MailConnection::send(const Mail& mail, std::int64_t unix_seconds,
             transfer(mail, unix_seconds, "AUTH=CRAM-MD5;AUTH=DIGEST-MD5;AUTH=NTLM", cancelled);
     }
     if (dialogue.code == CURLE_OK) return {};
+    last_cause_ = dialogue.cause();
     if (token_) {
         dialogue.secrets.push_back(token_->text());
         if (dialogue.stage == Dialogue::Stage::login) token_->expire();

@@ -23,6 +23,19 @@ class MailConnection {
     // the time now.
     MailOutcome send(const Mail& mail, std::int64_t unix_seconds, const std::stop_token& cancelled);
 
+    // Why the last mail was not sent.
+    enum class Cause : std::uint8_t {
+        other,
+        unknown_host,
+        no_connection,  // refused, or not answered
+        no_encryption,  // the server does not offer the kind of TLS that the settings name
+        untrusted_certificate,
+        login_refused,
+        sender_refused,
+        recipient_refused,
+    };
+    Cause last_cause() const { return last_cause_; }
+
     // Null unless the server's login uses one. Any thread.
     std::shared_ptr<RefreshToken> refresh_token() const;
 
@@ -38,6 +51,7 @@ class MailConnection {
     std::optional<AccessToken> token_;
     std::unique_ptr<Session> session_;  // null before the first mail
     std::int64_t used_at_seconds_ = 0;  // Unix time
+    Cause last_cause_ = Cause::other;
 };
 
 }  // namespace gavel

@@ -219,6 +219,15 @@ export const SCREEN_APPEAL_MS = 120_000;
 export const POLL_MS = 1_000;
 export const ACTIVITY_POLL_MS = 10_000;
 export const MAILS_POLL_MS = 3_000;
+export const SETUP_POLL_MS = 2_000;
+export const SETUP_NOTICES_POLL_MS = 15_000;
+// A test of settings, and one attempt at a download, take less than this time.
+export const SETUP_TIMEOUT_MS = 40_000;
+// After a change of its settings, the page asks this often and this long whether the server is back.
+export const RESTART_POLL_MS = 250;
+export const RESTART_WAIT_MS = 120_000;
+export const DOWNLOAD_ATTEMPTS = 60;
+export const OUTAGE_MAX_MINUTES = 1_440;
 // For paths and lists that the server does not have.
 export const ABSENT_POLL_MS = 30_000;
 // Longer than the gateway waits for each node (1 s).

@@ -144,6 +144,7 @@ DeliveryHandler::DeliveryHandler(Parts parts)
     route("POST", "/pushes", needing(Need::people), &DeliveryHandler::deliver_push);
     route("GET", "/mails/server", needing(Need::mail_server), &DeliveryHandler::describe_server);
     route("POST", "/mails/test", needing(Need::mail_server), &DeliveryHandler::send_test);
+    route("POST", "/mails/backup", needing(Need::mail_server), &DeliveryHandler::report_backup);
     route("POST", "/mails/reminders", needing(Need::mail_server), &DeliveryHandler::remind);
     route("POST", "/messages", needing(Need::people), &DeliveryHandler::take_older_messages);
 }
@@ -441,6 +442,28 @@ void DeliveryHandler::send_test(const JSONRequest& request, const Responder& res
         });
     };
     parts_.directory.ask("GET", "/house", nullptr, respond, write);
+}
+
+// Also to an operator who has turned the mails about lots off.
+void DeliveryHandler::report_backup(const JSONRequest& request, const Responder& respond) {
+    require_from_service(request);
+    mailer();
+    const auto account = parse_id(text_member(request.object(), "account"));
+    if (!account) throw bad_request("account must be like \"42\"");
+    const auto write = [this, respond, reason = text_member(request.object(), "reason")](
+                           const Holder& holder, const json& profile) {
+        Mail mail =
+            backup_failure_mail({parts_.public_url, profile, holder.text("language")}, reason);
+        mail.to = holder.text("email");
+        if (mail.to.empty()) return respond(delivery_answer("skipped", "there is no address"));
+        mail.id = base64url(parts_.host.random_bytes(limits::salt_bytes));
+        mailer().send(std::move(mail), lifetime_.guard([this, respond](const MailOutcome& outcome) {
+            respond(delivery_answer(outcome, mailer()));
+        }));
+    };
+    parts_.directory.read(*account, respond, [this, respond, write](const Holder& holder) {
+        parts_.directory.ask("GET", "/house", nullptr, respond, std::bind_front(write, holder));
+    });
 }
 
 }  // namespace gavel::accounts

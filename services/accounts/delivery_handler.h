@@ -55,6 +55,7 @@ class DeliveryHandler : public JSONRequestHandler {
     void queue_reminders(const std::vector<AccountNumber>& accounts, const Responder& respond);
     Response describe_server(const JSONRequest& request);
     void send_test(const JSONRequest& request, const Responder& respond);
+    void report_backup(const JSONRequest& request, const Responder& respond);
 
     const Parts parts_;
     bool has_outbox_ = false;

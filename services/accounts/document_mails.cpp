@@ -192,8 +192,9 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
         text += (text.empty() ? "" : "\n") + invoice_text(head, invoice);
     }
     const std::string title = document_title(head, invoices.back().at("documents").back());
-    return head.linked_mail(
-        head.say("subject.document", {{"document", title}, {"house", head.house}}), text,
+    // An invoice with an open balance has the instructions itself.
+    return head.payment_mail(
+        head.say("subject.document", {{"document", title}, {"house", head.house}}), text, "",
         head.say("link.invoices"), "purchases/" + link_secret, unsubscribe_key);
 }
 
@@ -205,8 +206,9 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
     }
     const bool corrects = !receipts.back().value("replaces", nlohmann::json::array()).empty();
     const char* const subject = corrects ? "subject.correctedGiftReceipt" : "subject.giftReceipt";
-    return head.linked_mail(head.say(subject, {{"house", head.house}}), text,
-                            head.say("link.invoices"), "purchases/" + link_secret, unsubscribe_key);
+    return head.payment_mail(head.say(subject, {{"house", head.house}}), text, "",
+                             head.say("link.invoices"), "purchases/" + link_secret,
+                             unsubscribe_key);
 }
 
 }  // namespace gavel::accounts

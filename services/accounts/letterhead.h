@@ -30,12 +30,25 @@ struct Letterhead {
     Mail linked_mail(std::string subject, const std::string& text, const std::string& about_link,
                      const std::string& link, const std::string& unsubscribe_key) const;
 
+    // True if the dashboard's address works only in the house's Wi-Fi.
+    bool is_out_of_reach() const;
+    // A mail about what the reader owes. It is linked_mail(), unless the link would not work from
+    // home: then it ends with `instructions`, and has no link that signs in.
+    Mail payment_mail(std::string subject, const std::string& text, const std::string& instructions,
+                      const std::string& about_link, const std::string& link,
+                      const std::string& unsubscribe_key) const;
+
     std::string public_url;  // of the dashboard
     std::string house;       // its name, or else its host
     std::string currency;    // of lots that have none
     std::string time_zone;
+    std::string payment;   // the house's instructions and bank account; perhaps ""
     std::string language;  // of the texts
     std::string locale;    // of amounts and dates
+
+  private:
+    Mail with_unsubscribe(std::string subject, const std::string& text,
+                          const std::string& unsubscribe_key) const;
 };
 
 }  // namespace gavel::accounts

@@ -151,6 +151,12 @@ Mail test_mail(const Letterhead& head) {
                             head.say("test.text", {{"url", head.public_url}}));
 }
 
+Mail backup_failure_mail(const Letterhead& head, const std::string& reason) {
+    return head.signed_mail(head.say("backup.subject", {{"house", head.house}}),
+                            head.say("backup.text", {{"reason", reason}}) + "\n\n" +
+                                head.public_url + "/#/operators/setup/backup");
+}
+
 Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& lots,
                const std::string& link_secret, const std::string& unsubscribe_key) {
     std::string text;
@@ -159,7 +165,7 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
         text += '\n' + head.say(key, {{"total", total_text(head, lots)}}) + '\n';
     };
     if (kind == Kind::unpaid) {
-        add_total("lot.pay");
+        add_total(head.is_out_of_reach() ? "lot.payWithoutLink" : "lot.pay");
     } else if (kind == Kind::won && has_fees(lots)) {
         add_total("lot.totalWithFees");
     } else if (kind == Kind::won && lots.size() > 1) {
@@ -171,6 +177,13 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
     const char* const about_link = is_purchase        ? "link.purchases"
                                    : lots.size() == 1 ? "link.lot"
                                                       : "link.firstLot";
+    if (kind == Kind::unpaid || kind == Kind::won) {
+        const std::string instructions =
+            head.payment.empty() ? head.say("lot.askHowToPay", {{"house", head.house}}) + '\n'
+                                 : head.say("lot.howToPay") + '\n' + head.payment;
+        return head.payment_mail(subject_about(head, kind, lots), text, instructions,
+                                 head.say(about_link), place + "/" + link_secret, unsubscribe_key);
+    }
     return head.linked_mail(subject_about(head, kind, lots), text, head.say(about_link),
                             place + "/" + link_secret, unsubscribe_key);
 }

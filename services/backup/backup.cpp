@@ -34,6 +34,7 @@ class BackupRun {
   public:
     BackupRun(BackupOrigin& origin, const BackupOptions& options)
         : version_(options.version),
+          setting_names_(options.setting_names),
           folder_(options.folder),
           images_(options.folder),
           origin_(origin) {}
@@ -46,6 +47,7 @@ class BackupRun {
         backup_ = before_;
         ++backup_.number;
         backup_.written_by = version_;
+        backup_.setting_names = setting_names_;
         backup_.time = utc_text(LinuxHost().wall_clock_us() / 1'000'000, "%Y-%m-%dT%H:%M:%SZ");
         find_log();
         copy_accounts();
@@ -325,6 +327,7 @@ class BackupRun {
     }
 
     const std::string version_;
+    const std::vector<std::string> setting_names_;
     const BackupFolder folder_;
     const BackupImages images_;
     std::size_t new_images_ = 0;

@@ -35,6 +35,7 @@ struct BackupOptions {
     // Then deletes the log entries that the backup has from the installation, as far as it can run
     // without them.
     bool prunes = false;
+    std::vector<std::string> setting_names = {};  // see Backup
 };
 
 // Copies the data of a running installation to a folder, or adds what is new to the backup there.

@@ -1,6 +1,7 @@
 #include "services/backup/backup_folder.h"
 
 #include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -85,6 +86,15 @@ void link_or_copy(const std::string& from, const std::string& to) {
 
 }  // namespace
 
+bool is_plain_file_name(std::string_view name) {
+    constexpr std::size_t longest_bytes = 100;
+    const auto is_plain = [](unsigned char c) {
+        return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_';
+    };
+    return !name.empty() && name.size() <= longest_bytes && name != "." && name != ".." &&
+           std::all_of(name.begin(), name.end(), is_plain);
+}
+
 void write_entry(ByteWriter& out, const BackupEntry& entry) {
     out.u64(entry.index);
     out.text(entry.record);
@@ -131,6 +141,11 @@ std::optional<Backup> BackupFolder::read() const {
             from_json(file, backup.copies[role]);
         }
         backup.earlier = object.value("earlier", std::vector<std::string>());
+        backup.setting_names = object.value("settings", std::vector<std::string>());
+        // A backup may come from a stranger, who can compute the hash above.
+        std::set<std::string> names = names_in(backup);
+        names.insert(backup.earlier.begin(), backup.earlier.end());
+        if (!std::all_of(names.begin(), names.end(), is_plain_file_name)) throw_damaged(list_name);
         return backup;
     } catch (const json::exception&) {
         throw_damaged(list_name);
@@ -192,6 +207,7 @@ void BackupFolder::complete(const Backup& backup) const {
     for (const auto& file : backup.log) to_json(object["log"].emplace_back(), file);
     for (const auto& [role, file] : backup.copies) to_json(object["copies"][role], file);
     if (!backup.earlier.empty()) object["earlier"] = backup.earlier;
+    if (!backup.setting_names.empty()) object["settings"] = backup.setting_names;
     object["sha256"] = sha256_text(json_text(object));
     write_private_file(path_of(list_name), indented_json_text(object) + "\n");
     const auto needed = names_in(backup);

@@ -33,6 +33,9 @@ struct LogPoint {
     void pass(const BackupEntry& entry);
 };
 
+// True for a name that a file or subfolder of a backup may have. It cannot lead out of its folder.
+bool is_plain_file_name(std::string_view name);
+
 struct BackupFile {
     std::string name;
     std::uint64_t bytes = 0;
@@ -55,6 +58,9 @@ struct Backup {
     std::map<std::string, BackupFile> copies;
     // Subfolders with the log that this folder had before it continued with a state.
     std::vector<std::string> earlier;
+    // The settings that the operator must enter again after a restore. Their values are in no
+    // backup.
+    std::vector<std::string> setting_names;
 };
 
 // A folder with a backup. Files never change: a new backup adds files, then replaces backup.json,

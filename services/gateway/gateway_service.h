@@ -29,6 +29,7 @@
 #include "services/gateway/relay_api.h"
 #include "services/gateway/routes/route_handler.h"
 #include "services/gateway/settlement_api.h"
+#include "services/gateway/setup_api.h"
 #include "services/gateway/status.h"
 #include "services/gateway/stream/event_hub.h"
 #include "services/gateway/stream/stream_api.h"
@@ -55,6 +56,7 @@ class GatewayService : public JSONRequestHandler {
         std::string secrets_dir = {};  // for the first operator's link; "": it is only printed
         std::vector<std::string> start_lines = {};   // see OperatorLink
         std::vector<std::string> public_peers = {};  // see ClusterStatus
+        SetupLinks setup = {};
     };
 
     // `nodes` lists those of the auction service, `has_replicas` returns whether it is a cluster
@@ -68,6 +70,8 @@ class GatewayService : public JSONRequestHandler {
     // Begins to follow the auction service's feed, and prints a sign-in link if there is no
     // operator.
     void start();
+    // See AuditQueue::flush().
+    bool flush_audit_rows() { return audit_.flush(); }
     void append_to(MetricsPage& page) const;
 
     // Records requests for the audit log, and completes the headers of answers.
@@ -97,6 +101,7 @@ class GatewayService : public JSONRequestHandler {
     GoDialectHandler go_;
     AccountLookup lookup_;
     OperatorLink operator_link_;
+    SetupSessions setup_sessions_;
     AccountsAPI accounts_;
     CredentialsAPI credentials_;
     ImagesAPI images_;
@@ -107,6 +112,7 @@ class GatewayService : public JSONRequestHandler {
     AuctionsAPI auctions_;
     StreamAPI stream_;
     HouseAPI house_;
+    SetupAPI setup_;
     const APIs apis_;
     RouteHandler go_routes_;
     RouteHandler routes_;

@@ -195,13 +195,21 @@ json ClusterStatus::render(const std::vector<SharedProbe::Answer>& answers,
         if (leads || members.empty()) members = list_in(object_of(answers[2 * i + 1]), "members");
     }
     json nodes = json::array();
+    json without_cards = json::array();
+    bool has_cards = false;
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         nodes.push_back(describe(nodes_[i].address, statuses[i], leader, members));
+        if (for_operator && text_member(statuses[i], "cards") == "on") has_cards = true;
+        if (for_operator && text_member(statuses[i], "cards") == "off") {
+            without_cards.push_back(nodes_[i].address);
+        }
         if (for_operator) continue;
         nodes.back()["url"] = "";
         for (const auto* name : log_positions) nodes.back()[name] = nullptr;
     }
-    return {{"nodes", std::move(nodes)}, {"leader_id", leader_id}, {"term", term}};
+    json cluster{{"nodes", std::move(nodes)}, {"leader_id", leader_id}, {"term", term}};
+    if (has_cards && !without_cards.empty()) cluster["without_stripe_key"] = without_cards;
+    return cluster;
 }
 
 GatewayStatus::GatewayStatus(Parts parts)

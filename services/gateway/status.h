@@ -81,7 +81,8 @@ class ClusterStatus {
     //
     // Only operators see positions in the log: these count every command, so they would reveal
     // hidden bids. For others "url" is "". Operators also get "public_peers" if there are any: the
-    // hosts of nodes and services that may be on the Internet.
+    // hosts of nodes and services that may be on the Internet. If only some nodes have the key for
+    // card payments, they get the others as "without_stripe_key".
     void read(bool for_operator, const Responder& respond);
 
   private:

@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
@@ -28,6 +29,18 @@ void refuse_shortened_log(const std::string& log_path, const LogNode::Opening& o
                              std::to_string(opening.last_index) + ", but its events reach entry " +
                              std::to_string(events->reached_index) +
                              ": acknowledged entries are missing; restore " + remedy);
+}
+
+// Adds to the status of a node whether it could make card payments as the leader.
+void add_cards(bool has_key, const JSONRequest& request, const Responder& respond,
+               const Router::Route& next) {
+    next.answer(request, Responder([has_key, respond](Response answer) {
+                    if (answer.status != 200) return respond(std::move(answer));
+                    nlohmann::json status = parse_json(answer.body);
+                    status["cards"] = has_key ? "on" : "off";
+                    answer.body = json_text(status);
+                    respond(std::move(answer));
+                }));
 }
 
 }  // namespace
@@ -67,6 +80,8 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
                                                       [this] { return not_ready_because(); });
     add_health_routes([this] { return ready_unless(not_ready_because()); });
     route("GET", "/book", internal(AnsweredBy::receiver), &AuctionNode::book);
+    node_handler_->router().decorate(
+        "GET", "/raft/status", std::bind_front(add_cards, !options.stripe.secret_key.empty()));
     serve(*node_handler_);
     serve(*backup_handler_);
     node_->on_fatal(options_.on_fatal);

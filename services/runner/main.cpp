@@ -14,6 +14,7 @@
 #include <csignal>
 #include <cstdint>
 #include <exception>
+#include <filesystem>
 #include <functional>
 #include <future>
 #include <iostream>
@@ -35,67 +36,26 @@
 #include "services/auction/book/command.h"
 #include "services/auction/proofs/proof_check.h"
 #include "services/backup/backup.h"
+#include "services/backup/backup_archive.h"
+#include "services/backup/backup_folder.h"
 #include "services/backup/stored_log.h"
 #include "services/compatibility/bidder_tokens.h"
 #include "services/contract/account.h"
-#include "services/contract/limits.h"
+#include "services/gateway/accounts/credentials.h"
 #include "services/history/history_store.h"
 #include "services/runner/demo.h"
-#include "services/runner/free_memory.h"
 #include "services/runner/gateway_client.h"
 #include "services/runner/machine.h"
+#include "services/runner/package/allow_backups.h"
+#include "services/runner/package/publish.h"
 #include "services/runner/process.h"
+#include "services/runner/serve.h"
 #include "services/runner/settings.h"
+#include "services/runner/setup/addresses.h"
+#include "services/runner/setup/saved_setup.h"
 
 namespace gavel {
 namespace {
-
-// Raises the limit of open files, and warns if it is too low for SSE_MAX_SUBSCRIBERS.
-void make_room_for_connections(const Settings& settings) {
-    const bool has_streams = settings.runs(Service::gateway) || settings.runs(Service::frontend);
-    const std::size_t wanted =
-        has_streams ? settings.max_subscribers + limits::descriptors_beside_subscribers : 0;
-    const std::size_t granted = raise_descriptor_limit(wanted);
-    if (granted >= wanted) return;
-    service_logger("gavel")->warn(
-        "this process may open {} files only, too few for SSE_MAX_SUBSCRIBERS={}; raise the limit "
-        "to {} (ulimit -n, LimitNOFILE=) or lower SSE_MAX_SUBSCRIBERS",
-        granted, settings.max_subscribers, wanted);
-}
-
-int serve(Settings settings) {
-    settings.open_secrets();
-    make_room_for_connections(settings);
-    LinuxHost host;
-    int exit_status = 0;
-    std::optional<Process> process;
-    const Signals signals(host.event_loop(), [&process] { process->shut_down(); });
-    write_logs_regularly();
-    return_free_memory_regularly(host.event_loop());
-    process.emplace(host, settings, [&](int status) {
-        exit_status = status;
-        host.event_loop().stop();
-    });
-    process->when_open(report_ready);
-    host.event_loop().run();
-    // Like an error at the start, the reason becomes the last line of the output.
-    if (const auto& why = process->failure()) throw std::runtime_error(*why);
-    return exit_status;
-}
-
-// A program that reads JSON lines also finds the reason of a failed start there.
-int run_services() {
-    const Environment environment;
-    const LogSettings logging = read_log_settings(environment);
-    try {
-        configure_logging(logging);
-        return serve(Settings::read(environment));
-    } catch (const std::exception& error) {
-        if (!logging.json) throw;
-        service_logger("gavel")->critical("{}", error.what());
-        return 1;
-    }
-}
 
 int probe(const std::string& url) {
     WebRequest request;
@@ -177,6 +137,52 @@ void print_link(AccountNumber account) {
     std::cout << ask_gateway("/api/links", wanted).at("link").get<std::string>() << "\n";
 }
 
+// The active operator with this number, or the first one for house_account; nothing if there is
+// none.
+std::optional<AccountNumber> find_operator(const GatewayClient& gateway, AccountNumber wanted) {
+    for (nlohmann::json after = 0; !after.is_null();) {
+        const auto page = gateway.call("GET", "/api/accounts?limit=1000&after=" + json_text(after));
+        for (const auto& account : page.at("accounts")) {
+            const AccountNumber number = account.at("number");
+            if ((wanted == house_account || wanted == number) &&
+                account.at("role") == to_string(Role::manager) &&
+                account.at("state") == to_string(AccountState::active)) {
+                return number;
+            }
+        }
+        after = page.at("next");
+    }
+    return std::nullopt;
+}
+
+// It makes an operator's account only if the house has none. `url` is the dashboard's; "":
+// setup_url().
+std::string make_setup_link(AccountNumber account, const std::string& url = "") {
+    const Environment environment;
+    Settings settings = Settings::read(environment);
+    settings.read_secrets();
+    const GatewayClient gateway(settings);
+    nlohmann::json wanted{{"role", to_string(Role::manager)}, {"uses", 1}};
+    if (const auto found = find_operator(gateway, account)) {
+        wanted = {{"account", *found}, {"keep_others", true}};  // such as a printed recovery code
+    } else if (account != house_account) {
+        throw std::runtime_error(name_of_account(account) + " is not an active operator");
+    }
+    const std::string link = gateway.call("POST", "/api/links", json_text(wanted)).at("link");
+    return gateway::setup_link_with(gateway::secret_in(link),
+                                    url.empty() ? setup_url(environment, settings) : url,
+                                    settings.secrets.cluster);
+}
+
+void publish_and_print_link(const PublishOptions& options) {
+    if (options.name.empty())
+        throw std::runtime_error("name the server, as in auctions.example.org");
+    const std::string url = publish(options, std::cout);
+    std::cout << "\nGavel is at " << url << "/\n"
+              << "Open this link to sign in and set it up. It works once, within an hour:\n\n"
+              << make_setup_link(house_account, url) << "\n";
+}
+
 // Moves the end of all open auctions.
 void extend_auctions(std::int64_t seconds) {
     const auto answer = ask_gateway("/api/auctions/extend", {{"seconds", seconds}});
@@ -203,8 +209,10 @@ DataFiles data_files(const Settings& settings) {
     return files;
 }
 
-std::string backup(const BackupOptions& options, bool is_offline) {
-    Settings settings = Settings::read(Environment());
+std::string backup(BackupOptions options, bool is_offline) {
+    const Environment environment;
+    Settings settings = Settings::read(environment);
+    options.setting_names = names_for_backup(environment);
     const DataFiles files = data_files(settings);
     if (!is_offline) {
         settings.read_secrets();
@@ -216,6 +224,22 @@ std::string backup(const BackupOptions& options, bool is_offline) {
             "PostgreSQL, start any machine and leave it out");
     }
     return back_up_offline(files, options);
+}
+
+std::string verify_folder_or_archive(const std::string& path) {
+    // A scheduled check must not hold up bids.
+    [[maybe_unused]] const int priority = ::nice(10);
+    std::error_code none;  // then only an archive cannot be checked
+    return verify_backup(OpenedBackup(path, std::filesystem::temp_directory_path(none)).folder());
+}
+
+std::string restore(const std::string& path) {
+    const RestoreTarget target = Settings::read(Environment()).restore_target();
+    const OpenedBackup opened(path, target.data_dir);
+    std::string done = restore_backup(target, opened.folder());
+    note_restored_settings(target.data_dir,
+                           BackupFolder(opened.folder()).read_existing().setting_names);
+    return done;
 }
 
 std::string read_existing_file(const std::string& path) {
@@ -276,6 +300,9 @@ int run(std::vector<std::string> arguments) {
     bool prunes = false;
     bool verifies = false;
     bool is_offline = false;
+    bool is_for_setup = false;
+    bool undoes = false;
+    PublishOptions site;
     demo::Options sample;
     bool wants_credits = false;
     std::string bidder;
@@ -298,14 +325,39 @@ int run(std::vector<std::string> arguments) {
     command->footer(
         "It needs the settings of the server. One that runs all services may be stopped.");
 
-    command = add("link", "print a link that makes an operator's account, or signs in, once",
-                  [&] { print_link(account); });
+    command = add("link", "print a link that makes an operator's account, or signs in, once", [&] {
+        if (!is_for_setup) return print_link(account);
+        std::cout << make_setup_link(account) << "\n";
+    });
+    command->add_flag("--setup", is_for_setup,
+                      "sign in to an operator's account, with the right to change settings");
     command->add_option("NUMBER", account, "the link signs in to the account with this number")
         ->check([](const std::string& text) {
             const auto number = parse_number<AccountNumber>(text).value_or(house_account);
             return number == house_account ? "no account has the number " + text : "";
         });
     command->footer("It needs the settings of a running server, which may be on another machine.");
+
+    command =
+        add("publish", "put the installed service on the Internet, with HTTPS; needs root", [&] {
+            if (undoes) return unpublish(std::cout);
+            publish_and_print_link(site);
+        });
+    command->add_option("NAME", site.name, "the server's name, as in auctions.example.org");
+    command->add_flag("--undo", undoes, "take it off the Internet again")->excludes("NAME");
+    command->add_option("--wait", site.wait_seconds, "seconds to wait for the certificate (120)")
+        ->check(CLI::Range(1, 3'600).description(""))
+        ->type_name("N");
+    command
+        ->add_option("--acme-url", site.acme_url, "the directory of another certificate authority")
+        ->type_name("URL");
+    command->add_option("--acme-root", site.acme_root, "the root certificate of that URL's server")
+        ->needs("--acme-url")
+        ->type_name("FILE");
+
+    command = add("allow-backups", "let the installed service write to a folder; needs root",
+                  [&] { std::cout << allow_backups(folder) << "\n"; });
+    command->add_option("DIR", folder, "a new or empty folder, or one with a backup")->required();
 
     command = add("token", "print a token that proves a bidder's name, with BIDDER_TOKEN_KEY",
                   [&] { print_token(bidder, lifetime); });
@@ -320,23 +372,26 @@ int run(std::vector<std::string> arguments) {
             CLI::AsNumberWithUnit::UNIT_REQUIRED));
 
     command = add("backup", "write a backup of a running server, or add to it what is new", [&] {
-        const std::string done =
-            verifies ? verify_backup(folder) : backup({folder, version_text(), prunes}, is_offline);
+        const std::string done = verifies ? verify_folder_or_archive(folder)
+                                          : backup({folder, version_text(), prunes}, is_offline);
         if (!is_quiet) std::cout << done << "\n";
     });
     command->add_option("DIR", folder, "the folder of the backup")->required();
     command->add_flag("--quiet", is_quiet, "print only errors");
     command->add_flag("--prune", prunes,
                       "then delete old log entries from the server; only the backup has them");
-    command->add_flag("--verify", verifies, "only check the folder; this needs no server")
+    command
+        ->add_flag("--verify", verifies, "only check the folder or archive; this needs no server")
         ->excludes("--prune");
     command->add_flag("--offline", is_offline, "read the DATA_DIR of a stopped server")
         ->excludes("--prune", "--verify");
 
-    command = add("restore", "check a backup, and write it to an empty DATA_DIR", [&] {
-        std::cout << restore_backup(Settings::read(Environment()).restore_target(), folder) << "\n";
-    });
-    command->add_option("DIR", folder, "the folder of the backup")->required();
+    command = add("restore", "check a backup, and write it to an empty DATA_DIR",
+                  [&] { std::cout << restore(folder) << "\n"; });
+    command
+        ->add_option("DIR", folder,
+                     "the folder of the backup, a downloaded file, or - for standard input")
+        ->required();
 
     command = add("export", "write a log as JSON Lines, including secrets",
                   [&] { export_to(file, log, is_public); });

@@ -17,6 +17,8 @@
 #include "services/contract/mail_texts.h"
 #include "services/gateway/routes/route_table.h"
 #include "services/runner/machine.h"
+#include "services/runner/setup/addresses.h"
+#include "services/runner/setup/setup_service.h"
 
 namespace gavel {
 namespace {
@@ -105,11 +107,13 @@ class LocalNotifier : public ServiceClient {
 
 }  // namespace
 
-Process::Process(Host& host, const Settings& settings, std::function<void(int)> on_end)
+Process::Process(Host& host, const Settings& settings, std::function<void(int)> on_end,
+                 std::optional<ProcessSetup> setup)
     : host_(host),
       loop_(host.loop()),
       settings_(settings),
       on_end_(std::move(on_end)),
+      setup_parts_(std::move(setup)),
       started_us_(host.wall_clock_us()),
       guard_(for_clients(settings.guard)),
       service_guard_(for_services(settings.guard)) {
@@ -295,6 +299,23 @@ void Process::make_bidding_service() {
     bidding_->start();
 }
 
+gateway::SetupLinks Process::make_setup_service() {
+    if (!setup_parts_) return {};
+    const auto book = [this]() -> const auction::AuctionBook* {
+        const auction::AuctionHouse* const house = auction_node_ ? auction_node_->house() : nullptr;
+        return house != nullptr && house->is_current() ? &house->live().book() : nullptr;
+    };
+    const auto has_other_machines = [this] {
+        return !settings_.raft.join_url.empty() || (auction_node_ && !auction_node_->is_alone());
+    };
+    setup_ = std::make_unique<SetupService>(
+        SetupService::Parts{host_, setup_parts_->environment, settings_,
+                            client_for(accounts_.get(), settings_.accounts_url), book,
+                            has_other_machines, setup_parts_->restart});
+    return {&client_for(setup_.get(), {}), settings_.secrets.cluster, is_own_address,
+            setup_parts_->announce};
+}
+
 void Process::make_gateway() {
     ServiceClient* const coordinator = coordinator_client();
     gateway_ = std::make_unique<gateway::GatewayService>(
@@ -304,7 +325,7 @@ void Process::make_gateway() {
             client_for(history_.get(), settings_.history_url), &notifier_client(), coordinator,
             &client_for(accounts_.get(), settings_.accounts_url), settings_.access,
             settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
-            settings_.public_peers()},
+            settings_.public_peers(), make_setup_service()},
         auction_nodes(),
         [this] { return auction_node_ ? !auction_node_->is_alone() : auctions_are_a_cluster(); },
         settings_.max_subscribers);
@@ -470,10 +491,11 @@ void Process::listen(const JSONRequestHandler& handler, std::uint16_t port, Midd
     const std::size_t max_connections =
         std::max(limits::max_connections,
                  settings_.max_subscribers + limits::connections_beside_subscribers);
-    servers_.push_back(
-        host_.listen({settings_.bind_address, port, max_connections, middlewares_.back().get()},
-                     *metrics_handlers_.back()));
-    service_logger(handler.service())->info("listening on {}:{}", settings_.bind_address, port);
+    const std::string& address =
+        &handler == frontend_.get() ? settings_.frontend_address() : settings_.bind_address;
+    servers_.push_back(host_.listen({address, port, max_connections, middlewares_.back().get()},
+                                    *metrics_handlers_.back()));
+    service_logger(handler.service())->info("listening on {}:{}", address, port);
 }
 
 void Process::log_access() const {
@@ -496,6 +518,7 @@ void Process::append_to(MetricsPage& page) const {
     page.gauge("gavel_info", "The version of this process.", {{"version", GAVEL_VERSION}}, 1);
     append_process_metrics(page, started_us_);
     if (limiter_) limiter_->append_to(page);
+    if (setup_) setup_->append_to(page);
 }
 
 void Process::shut_down() {
@@ -505,11 +528,21 @@ void Process::shut_down() {
     }
     stopping_ = true;
     service_logger("gavel")->info("stopping");
+    if (setup_) setup_->shut_down();
     // While another node takes over leadership, this one still answers. So the cluster needs no
     // election time-out.
     const bool hands_over = auction_node_ && auction_node_->hand_over_leadership();
     wait_until([this, hands_over] { return !hands_over || !auction_node_->leads(); },
                handover_checks, [this] { close_servers(); });
+}
+
+void Process::shut_down_for_restart() {
+    service_logger("gavel")->info("starting again with the new settings from the page Setup");
+    for (const auto& server : servers_) server->shut_down();
+    wait_until([this] { return gateway_->flush_audit_rows(); }, handover_checks,
+               [this] {
+                   if (!stopping_) shut_down();
+               });
 }
 
 void Process::close_servers() {

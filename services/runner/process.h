@@ -29,6 +29,15 @@
 
 namespace gavel {
 
+class SetupService;
+
+// What the page Setup needs of a real process.
+struct ProcessSetup {
+    Environment environment;        // from which the settings were read
+    std::function<void()> restart;  // calls Process::shut_down_for_restart(), and starts again
+    std::function<void(const std::string& secret)> announce = {};  // see OperatorLink
+};
+
 // Runs the services that the settings name, on one event loop. Only this class knows all services.
 // They reach each other through a ServiceClient, which is a function call within the process or
 // HTTP.
@@ -36,7 +45,9 @@ class Process {
   public:
     // Opens the data and the ports. Throws an error that says what to do. Borrows the host. Calls
     // `on_end` on the loop with the exit status; the owner destroys the process after that turn.
-    Process(Host& host, const Settings& settings, std::function<void(int)> on_end);
+    // Without `setup` it has neither the page Setup nor scheduled backups.
+    Process(Host& host, const Settings& settings, std::function<void(int)> on_end,
+            std::optional<ProcessSetup> setup = std::nullopt);
     ~Process();
     Process(const Process&) = delete;
     Process& operator=(const Process&) = delete;
@@ -46,6 +57,9 @@ class Process {
     void when_open(const std::function<void()>& then);
     // Answers pending requests, then ends. A second call ends at once.
     void shut_down();
+    // The same, after the audit log has the request that has changed the settings.
+    void shut_down_for_restart();
+    bool is_stopping() const { return stopping_; }
     // The first error that ends the process, if there is one.
     const std::optional<std::string>& failure() const { return failure_; }
 
@@ -57,6 +71,7 @@ class Process {
     void make_history_service();
     void make_notifier_service();
     void make_accounts_service();
+    gateway::SetupLinks make_setup_service();
     void make_gateway();
     void make_frontend();
     void make_coordinator();
@@ -100,6 +115,7 @@ class Process {
     Scheduler& loop_;
     const Settings settings_;
     const std::function<void(int)> on_end_;
+    const std::optional<ProcessSetup> setup_parts_;
     std::optional<std::string> failure_;
     const std::int64_t started_us_;
     const RequestGuard guard_;
@@ -114,6 +130,7 @@ class Process {
     std::unique_ptr<accounts::AccountsService> accounts_;
     std::unique_ptr<notifier::NotifierService> notifier_;
     std::unique_ptr<bidding::BiddingService> bidding_;
+    std::unique_ptr<SetupService> setup_;
     std::unique_ptr<gateway::GatewayService> gateway_;
     std::unique_ptr<frontend::FrontendHandler> frontend_;
     std::unique_ptr<two_phase::CoordinatorService> coordinator_;

@@ -24,6 +24,7 @@
 #include "services/backup/stored_log.h"
 #include "services/contract/limits.h"
 #include "services/runner/settings_file.h"
+#include "services/runner/setup/saved_setup.h"
 
 namespace gavel {
 
@@ -34,7 +35,11 @@ const char* const settings_help =
                          accounts_service, gateway, frontend, raft_node or two_phase_coordinator
                          (all in one process)
   BIND_ADDRESS           address to listen on (127.0.0.1; 0.0.0.0 for one service and with JOIN)
-  DATA_DIR               folder of the databases (data)
+  FRONTEND_BIND_ADDRESS  the same for the dashboard's port alone ($BIND_ADDRESS)
+  DATA_DIR               folder of the databases, and of the settings from the page Setup (data)
+  BACKUP_DIR             folder for scheduled backups, if one process runs all services (none)
+  BACKUP_INTERVAL_SECONDS
+                         least time between two scheduled backups (3600)
   AUCTION_LOG            sqlite:PATH, postgresql://USER:PASSWORD@HOST/DATABASE, or memory: to store
                          nothing (sqlite:$DATA_DIR/auction.db)
   STATIC_DIR             folder of the dashboard's files (the files in the executable)
@@ -377,7 +382,7 @@ bool read_public_url(const Environment& environment, Settings& settings) {
         throw ConfigError("PUBLIC_URL=" + settings.public_url + ": it has a query (?)");
     }
     if (url.target != "/") settings.path_prefix = url.target;
-    return is_public_name(url.host) || is_public(url.host);
+    return settings.is_on_internet();
 }
 
 // Who may do what, and which requests the servers accept (RequestGuard).
@@ -395,8 +400,10 @@ void read_access(const Environment& environment, Settings& settings) {
             "PUBLIC_URL must begin with https://, since people sign in there, not \"" +
             settings.public_url + "\"; ACCESS=open works without accounts");
     }
-    if (access.empty() && !has_accounts && is_public(settings.bind_address)) {
-        throw ConfigError("BIND_ADDRESS=" + settings.bind_address +
+    for (const char* name : {"BIND_ADDRESS", "FRONTEND_BIND_ADDRESS"}) {
+        const std::string address = environment.text(name, "");
+        if (!access.empty() || has_accounts || !is_public(address)) continue;
+        throw ConfigError(name + ('=' + address) +
                           " is a public address: set ACCESS=accounts, or ACCESS=open to let "
                           "everybody bid under any name");
     }
@@ -489,7 +496,7 @@ std::string shared_secret(const std::string& path) {
 // Throws if SETTINGS_FILE does not exist. Without the default file there are no further settings.
 std::map<std::string, std::string> read_settings_file() {
     const char* const chosen = std::getenv("SETTINGS_FILE");
-    const std::string path = chosen == nullptr ? default_settings_file : chosen;
+    const std::string path = Environment::settings_file();
     std::ifstream file(path);
     if (!file) {
         if (chosen == nullptr && errno == ENOENT) return {};
@@ -543,12 +550,34 @@ Environment::Environment()
           const bool is_unset =
               value == nullptr || (*value == '\0' && restricts_access(name, found->second));
           return is_unset ? found->second.c_str() : value;
-      }) {}
+      }),
+      has_file_(true) {
+    page_values_ = SavedSetup::read(data_dir()).values;
+}
+
+std::string Environment::settings_file() {
+    const char* const chosen = std::getenv("SETTINGS_FILE");
+    return chosen == nullptr ? default_settings_file : chosen;
+}
+
+Environment Environment::with_page_values(SettingValues values) const {
+    Environment changed = *this;
+    changed.page_values_ = std::move(values);
+    return changed;
+}
+
+Environment::Source Environment::source_of(const char* name) const {
+    const auto is_set = [](const char* value) { return value != nullptr && *value != '\0'; };
+    if (!is_set(lookup_(name))) return page_values_.contains(name) ? Source::page : Source::none;
+    return has_file_ && !is_set(std::getenv(name)) ? Source::file : Source::environment;
+}
 
 std::optional<std::string> Environment::find(const char* name) const {
     const char* value = lookup_(name);
-    if (value == nullptr || *value == '\0') return std::nullopt;
-    return value;
+    if (value != nullptr && *value != '\0') return value;
+    const auto saved = page_values_.find(name);
+    if (saved == page_values_.end()) return std::nullopt;
+    return saved->second;
 }
 
 std::string Environment::text(const char* name, const std::string& fallback) const {
@@ -631,6 +660,18 @@ bool Settings::listens_on_all_addresses() const {
     return bind_address == "0.0.0.0" || bind_address == "::";
 }
 
+bool Settings::is_on_internet() const {
+    return is_public_name(guard.public_host) || is_public(guard.public_host);
+}
+
+std::string Settings::local_dashboard_url() const {
+    const std::string& address = frontend_address();
+    const bool has_localhost = address == "127.0.0.1" || address == "0.0.0.0" || address == "::";
+    return "http://" +
+           ServiceURL{has_localhost ? "localhost" : address, frontend_port}.authority() +
+           path_prefix;
+}
+
 ServiceURL Settings::local_url(std::uint16_t port) const {
     return {listens_on_all_addresses() ? "127.0.0.1" : bind_address, port};
 }
@@ -646,7 +687,7 @@ std::vector<std::string> Settings::start_lines() const {
                                                           : local.authority());
     };
     return {
-        "the dashboard is at " + url(frontend_port) + "/",
+        "the dashboard is at " + (has_public_url ? public_url : local_dashboard_url()) + "/",
         "the API is at " + url(gateway_port) + "/api, described at " + url(gateway_port) + "/docs"};
 }
 
@@ -697,7 +738,11 @@ Settings Settings::read(const Environment& environment) {
     // Other machines must reach a single service and a machine that joins them.
     const bool is_local = settings.service == Service::all && !environment.find("JOIN");
     settings.bind_address = environment.text("BIND_ADDRESS", is_local ? "127.0.0.1" : "0.0.0.0");
-    settings.data_dir = environment.text("DATA_DIR", "data");
+    settings.frontend_bind_address = environment.text("FRONTEND_BIND_ADDRESS", "");
+    settings.data_dir = environment.data_dir();
+    settings.backup_dir = environment.text("BACKUP_DIR", "");
+    settings.backup_interval_s =
+        environment.number("BACKUP_INTERVAL_SECONDS", settings.backup_interval_s, 1, 86'400);
     settings.secrets_dir = environment.text("SECRETS_DIR", settings.data_dir);
     settings.raft = read_raft(environment);
     settings.is_new_house = environment.flag("NEW_HOUSE");

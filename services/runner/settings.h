@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -37,15 +38,27 @@ class ConfigError : public std::runtime_error {
 // Describes all settings, for `gavel --help`. A file of settings can have those that it names.
 extern const char* const settings_help;
 
+using SettingValues = std::map<std::string, std::string>;  // by name
+
 // Environment variables. An empty variable counts as unset, and an unset one has its fallback. All
 // functions throw ConfigError.
 class Environment {
   public:
     using Lookup = std::function<const char*(const char* name)>;
 
-    // The environment of the process. Variables that it does not have come from SETTINGS_FILE.
+    enum class Source : std::uint8_t { environment, file, page, none };
+
+    // The environment of the process. Variables that it does not have come from SETTINGS_FILE, and
+    // else from the page Setup (setup/saved_setup.h).
     Environment();
     explicit Environment(Lookup lookup) : lookup_(std::move(lookup)) {}
+
+    const SettingValues& page_values() const { return page_values_; }
+    Environment with_page_values(SettingValues values) const;
+    Source source_of(const char* name) const;
+    std::string data_dir() const { return text("DATA_DIR", "data"); }
+    // The path of SETTINGS_FILE.
+    static std::string settings_file();
 
     std::optional<std::string> find(const char* name) const;
     std::string text(const char* name, const std::string& fallback) const;
@@ -59,6 +72,8 @@ class Environment {
 
   private:
     Lookup lookup_;
+    bool has_file_ = false;  // lookup_ reads the process's environment, and then the file
+    SettingValues page_values_;
 };
 
 // The settings of a coordinator of two-phase commit.
@@ -99,6 +114,7 @@ struct Settings {
     Service service = Service::all;
     AccessMode access = AccessMode::open;
     std::string bind_address;
+    std::string frontend_bind_address = {};  // "": bind_address
     std::string data_dir;
     std::string secrets_dir;       // of cluster.token
     std::string auction_database;  // URL of the database that has the log; "": it is on this disk
@@ -140,6 +156,8 @@ struct Settings {
     std::optional<accounts::ProviderSettings> provider;
     auction::StripeSettings stripe;
     bool webhook_allow_private = false;
+    std::string backup_dir = {};  // "": no backups are scheduled
+    std::int64_t backup_interval_s = 3'600;
     std::optional<RateLimiter::Options> rate_limits;  // nothing: no limits
 
     // Of the auction service; a single machine is a group of one node. Without a log_path the log
@@ -157,6 +175,13 @@ struct Settings {
     // The process runs this service, or all of them.
     bool runs(Service one) const;
     bool listens_on_all_addresses() const;
+    const std::string& frontend_address() const {
+        return frontend_bind_address.empty() ? bind_address : frontend_bind_address;
+    }
+    // PUBLIC_URL has a public name or address.
+    bool is_on_internet() const;
+    // The URL of the dashboard for a browser on this machine, without a slash at its end.
+    std::string local_dashboard_url() const;
     // The URL of a port that this process listens on, for other processes on this machine.
     ServiceURL local_url(std::uint16_t port) const;
     // The URL of a service for them: on this port if the process runs it, else elsewhere.

@@ -509,7 +509,7 @@ scenario('a poster lets many guests join, until it is revoked', async (dashboard
   const poster = page.locator('.poster');
   await expectText(poster, /^Scan to bid\s+Write your name, .*\$20\.00\.\s+http:\S+\/#\/in\/\S+$/);
   // The server's address in this test is one that phones cannot reach.
-  await expectText(page.locator('.print-panel .note'), /start Gavel with PUBLIC_URL=/);
+  await expectText(page.locator('.print-panel .note'), /choose an address under Setup/);
   assert.deepEqual(await faultsOn(page), []);
   const link = await poster.locator('.guest-card-link').innerText();
 

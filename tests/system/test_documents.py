@@ -184,19 +184,15 @@ class Commands(CheckedTest):
             """echo '[120.00,0.50,1.05,100,"1.0"]'\n# prints: [120,0.5,1.05,100,"1.0"]\n""")
         self.assertEqual(status, 0, output)
 
-    def test_a_volunteer_signs_in_again_and_extends_the_lots(self) -> None:
+    def test_a_volunteer_signs_in_again_to_the_same_account(self) -> None:
         page = (ROOT / "docs/running-a-sale.md").read_text()
-        [rescue] = [block["text"] for block in BLOCK.finditer(page) if "extend" in block["text"]]
+        [rescue] = [block["text"] for block in BLOCK.finditer(page) if "link" in block["text"]]
         status, output = run_commands(commands(page) + f"""
 sign_in() {{ curl -c cookies localhost:8000/api/sign_in -d '{{"link": "'$1'", "name": "Olga"}}'; }}
 sign_in $(gavel link)
-curl -b cookies localhost:8000/api/auctions \\
-    -d '{{"name": "Lamp", "starting_bid": 1, "duration_seconds": 600}}'
-({rescue}) >printed
-sign_in $(head -1 printed) | jq .account.number
+({rescue.replace("sudo ", "")}) >printed
+sign_in $(cat printed) | jq .account.number
 # prints: 1
-tail -1 printed
-# prints: 1 auctions end 600 s later
 """)
         self.assertEqual(status, 0, output)
 
@@ -243,9 +239,9 @@ class Help(unittest.TestCase):
 
     def test_the_manual_has_the_commands_of_the_help(self) -> None:
         section = self.help.partition("Commands:\n")[2].partition("\n\n")[0]
-        listed = set(re.findall(r"^  ([a-z]+) ", section, re.MULTILINE))
+        listed = set(re.findall(r"^  ([a-z-]+) ", section, re.MULTILINE))
         self.assertIn("backup", listed)
-        self.assertEqual(set(re.findall(r"`gavel ([a-z]+)", self.first_column)), listed)
+        self.assertEqual(set(re.findall(r"`gavel ([a-z-]+)", self.first_column)), listed)
 
 
 if __name__ == "__main__":

@@ -175,6 +175,6 @@ function isTemporary(status) {
   return status === 502 || status === 503 || status === 504;
 }
 
-function pause(milliseconds) {
+export function pause(milliseconds) {
   return new Promise((resolve) => { setTimeout(resolve, milliseconds); });
 }

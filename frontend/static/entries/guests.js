@@ -18,4 +18,5 @@ export { PhonePage } from '../views/live/phone_page.js';
 export { BidsPage } from '../views/receipts/bids_page.js';
 export { VerifyPage } from '../views/receipts/verify_page.js';
 export { AboutPage } from '../views/room/about_page.js';
+export { HelloPage } from '../views/room/hello_page.js';
 export { PurchasesPage } from '../views/settlement/purchases_page.js';

@@ -28,3 +28,5 @@ export { SaleForm } from '../views/sales/sale_form.js';
 export { SalePage } from '../views/sales/sale_page.js';
 export { SalesPage } from '../views/sales/sales_page.js';
 export { SellPage } from '../views/selling/sell_page.js';
+export { ReprintPage } from '../views/setup/reprint_page.js';
+export { SetupPage } from '../views/setup/setup_page.js';

@@ -8,6 +8,7 @@ import { pathOfFile } from '../texts/page_files.js';
 import { texts } from '../texts/texts.js';
 
 const WITH_SALES = ['tables.css', 'sales.css', 'items.css'];
+const WITH_SETUP = [...WITH_SALES, 'setup.css'];
 const WITH_INVOICES = ['tables.css', 'invoices.css'];
 const WITH_BLOCK = ['screen.css', 'live.css', 'items.css'];
 // The class that entries/guests.js or entries/staff.js exports for each view, and its styles.
@@ -22,12 +23,13 @@ const OF_GUESTS = {
   account: { view: 'AccountPage', style: 'account.css' },
   phone: { view: 'PhonePage', style: ['auction_page.css', 'live.css'] },
   about: { view: 'AboutPage', style: 'tables.css' },
+  hello: { view: 'HelloPage', style: 'account.css' },
   purchases: { view: 'PurchasesPage', style: WITH_INVOICES },
 };
 const OF_STAFF = {
   sell: { view: 'SellPage', style: 'forms.css' },
-  sales: { view: 'SalesPage', style: WITH_SALES },
-  sale: { view: 'SalePage', style: WITH_SALES },
+  sales: { view: 'SalesPage', style: WITH_SETUP },
+  sale: { view: 'SalePage', style: WITH_SETUP },
   saleForm: { view: 'SaleForm', style: ['forms.css', 'tiers.css'] },
   desk: { view: 'DeskPage', style: WITH_SALES },
   orders: { view: 'OrdersPage', style: WITH_SALES },
@@ -44,6 +46,8 @@ const OF_STAFF = {
   live: { view: 'ConsolePage', style: 'live.css' },
   auctioneer: { view: 'AuctioneerPage', style: WITH_BLOCK },
   house: { view: 'HouseForm', style: 'forms.css' },
+  setup: { view: 'SetupPage', style: ['forms.css', 'setup.css'] },
+  reprint: { view: 'ReprintPage', style: ['cards.css', 'setup.css'] },
   settlement: { view: 'SettlementPage', style: WITH_INVOICES },
   checkout: { view: 'BuyersPage', style: WITH_INVOICES },
   consignors: { view: 'ConsignorsPage', style: [...WITH_INVOICES, 'tiers.css'] },
@@ -55,12 +59,12 @@ const OF_STAFF = {
 };
 
 const SECTIONS = [
-  'sell', 'history', 'verify', 'account', 'components', 'screen', 'about', 'unsubscribe',
+  'sell', 'history', 'verify', 'account', 'components', 'screen', 'about', 'unsubscribe', 'hello',
 ];
 const OPERATORS_VIEWS = [
   'status', 'desk', 'settlement', 'people', 'cards', 'poster', 'labels', 'house', 'mails', 'audit',
   'recovery', 'guests', 'results', 'checkout', 'consignors', 'report', 'live', 'auctioneer',
-  'orders', 'items', 'credits',
+  'orders', 'items', 'credits', 'setup', 'reprint',
 ];
 
 // Everybody may open the views and sections that are missing here.
@@ -91,6 +95,8 @@ const RIGHTS = {
   poster: (identity) => identity.isAtDesk,
   labels: (identity) => identity.isOperator || identity.isOpenMode,
   house: (identity) => identity.isOperator,
+  setup: (identity) => identity.isOperator,
+  reprint: (identity) => identity.isOperator,
   mails: (identity) => identity.isOperator,
   recovery: (identity) => identity.isOperator,
   audit: (identity) => identity.mayAudit,

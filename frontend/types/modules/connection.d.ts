@@ -72,6 +72,10 @@ declare module '*/requests.js' {
   function read<Answer = unknown>(path: string, options?: ReadOptions): Promise<Answer>;
   function readTagged<Answer = unknown>(path: string, options?: ReadOptions):
     Promise<{ answer: Answer; tag: string | null }>;
+  function request(path: string, options: RequestInit): Promise<Response>;
+  function timeoutSignal(milliseconds: number): AbortSignal;
+  function jsonOf<Answer = unknown>(response: Response): Promise<Answer | null>;
+  function errorOf(response: Response, answer: unknown): RequestError;
   function reasonIn(answer: unknown): string | null;
 }
 
@@ -106,6 +110,7 @@ declare module '*/writes.js' {
   function write<Answer = unknown>(method: Method, path: string, fields: object | null,
     onRetry?: () => void, ownKey?: string | null, headers?: { 'If-Match'?: string },
   ): Promise<{ answer: Answer; receipt: string | null; tag: string | null }>;
+  function pause(milliseconds: number): Promise<void>;
   function newIdempotencyKey(): string;
   type WithLot = { auction?: Api.Auction };
   type Written = {

@@ -209,6 +209,8 @@ void AccountsAPI::sign_in(const JSONRequest& request, const Responder& respond) 
     if (link.empty()) throw bad_request("link, passkey or email is required");
     const std::string secret(secret_in(link));
     guest.cookie = cookie_secret(parts_.host, secret, read_write_key(request));
+    guest.has_setup_link =
+        parts_.setup_sessions != nullptr && parts_.setup_sessions->begin_with(link);
     if (!secret.starts_with(mailed_link_prefix)) return redeem(by_nobody, secret, guest, respond);
     prove(
         by_nobody,
@@ -263,6 +265,7 @@ void AccountsAPI::redeem(const JSONRequest& request, const std::string& link_sec
     const auto finish = [this, request, guest, link_secret](const json& redeemed,
                                                             const Responder& answer) {
         parts_.operator_link.note_used(link_secret);
+        if (guest.has_setup_link) parts_.setup_sessions->add(guest.cookie);
         const json account{{"number", redeemed.at("account")}, {"role", redeemed.at("role")}};
         welcome(request, account, guest, answer);
     };

@@ -15,6 +15,7 @@
 #include "services/contract/account.h"
 #include "services/gateway/accounts/account_lookup.h"
 #include "services/gateway/accounts/operator_link.h"
+#include "services/gateway/accounts/setup_sessions.h"
 #include "services/gateway/write_path.h"
 
 namespace gavel::gateway {
@@ -33,7 +34,8 @@ class AccountsAPI {
         const AccountLookup& lookup;
         const OperatorLink& operator_link;
         AccessMode access = AccessMode::open;
-        std::string public_url = {};  // of the dashboard, without a slash at its end
+        std::string public_url = {};              // of the dashboard, without a slash at its end
+        SetupSessions* setup_sessions = nullptr;  // null: no link is a setup link
     };
 
     explicit AccountsAPI(Parts parts) : parts_(std::move(parts)) {}
@@ -98,6 +100,7 @@ class AccountsAPI {
         // What the accounts service knows about a person without an account; "": nothing.
         std::string identity = {};
         bool keeps_name = false;  // `name` is only for an account without one
+        bool has_setup_link = false;
     };
     // Sends a link to the `email` of the request. It signs in to this account, unless the address
     // has one.

@@ -97,7 +97,13 @@ void AuditQueue::send_later(std::int64_t delay_ms) {
     scheduler_.call_after_ms(delay_ms, lifetime_.guard([this] { send(); }));
 }
 
+bool AuditQueue::flush() {
+    send();
+    return waiting_.empty() && sent_rows_ == 0;
+}
+
 void AuditQueue::send() {
+    if (waiting_.empty() || sent_rows_ > 0) return;  // flush() came before the timer
     Rows taken;
     std::string rows;
     std::map<std::uint64_t, Rows::iterator> oldest_first;

@@ -33,6 +33,9 @@ class AuditQueue {
     std::function<void(const Response& answer)> recorder(const JSONRequest& request,
                                                          const Audit& audit);
 
+    // Sends the waiting rows now. Returns true if the service has all rows.
+    bool flush();
+
     void append_to(MetricsPage& page) const;
 
   private:

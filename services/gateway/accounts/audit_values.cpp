@@ -22,10 +22,13 @@ json audited_object(const std::string& body) {
     }
 }
 
-// The caller chooses the names of unknown members.
+// The caller chooses the names of unknown members. Those of settings are in capitals.
 bool is_plain_name(std::string_view name) {
+    const auto has_only = [name](const char* letters) {
+        return name.find_first_not_of(letters) == std::string_view::npos;
+    };
     return !name.empty() && name.size() <= limits::max_audit_name_bytes &&
-           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string_view::npos;
+           (has_only("abcdefghijklmnopqrstuvwxyz_") || has_only("ABCDEFGHIJKLMNOPQRSTUVWXYZ_"));
 }
 
 bool has_word(std::string_view words, const std::string& word) {

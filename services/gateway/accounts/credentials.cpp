@@ -40,6 +40,21 @@ std::string cookie(std::string_view value, std::int64_t seconds, const std::stri
     return https ? text + "; Secure" : text;
 }
 
+constexpr char tag_mark = '.';  // is in no secret
+
+std::string_view tagged_secret_in(std::string_view link) {
+    constexpr const char* blanks = " \t\r\n";
+    // Links for a second device and for recovery have a query for the page in their fragment.
+    link = link.substr(0, link.find('?', link.find("#/in/")));
+    link = link.substr(0, link.find_last_not_of(blanks) + 1);
+    return link.substr(link.find_last_of(std::string("/") + blanks) + 1);
+}
+
+std::string with_setup_tag(std::string_view secret, const std::string& cluster_secret) {
+    const Digest tag = hmac_sha256(cluster_secret, std::string("setup link ").append(secret));
+    return std::string(secret) + tag_mark + base64url(bytes_of(tag).substr(0, secret_size));
+}
+
 }  // namespace
 
 std::string new_secret(Host& host) {
@@ -59,11 +74,18 @@ std::string link_with(std::string_view secret, const std::string& public_url) {
 }
 
 std::string_view secret_in(std::string_view link) {
-    constexpr const char* blanks = " \t\r\n";
-    // Links for a second device and for recovery have a query for the page in their fragment.
-    link = link.substr(0, link.find('?', link.find("#/in/")));
-    link = link.substr(0, link.find_last_not_of(blanks) + 1);
-    return link.substr(link.find_last_of(std::string("/") + blanks) + 1);
+    const std::string_view tagged = tagged_secret_in(link);
+    return tagged.substr(0, tagged.find(tag_mark));
+}
+
+std::string setup_link_with(std::string_view secret, const std::string& dashboard_url,
+                            const std::string& cluster_secret) {
+    return link_with(with_setup_tag(secret, cluster_secret), dashboard_url);
+}
+
+bool is_setup_link(std::string_view link, const std::string& cluster_secret) {
+    return !cluster_secret.empty() &&
+           same_secret(tagged_secret_in(link), with_setup_tag(secret_in(link), cluster_secret));
 }
 
 std::vector<std::string> qr_code(const std::string& text) {

@@ -50,7 +50,9 @@ void CredentialsAPI::create_link(const JSONRequest& request, const Responder& re
     if (!creates_accounts && credential.size() > 1) {
         throw bad_request("a link to an account has no role, limit or uses of its own");
     }
-    if (!creates_accounts) credential["replaces_links"] = true;
+    const json keeps_others = object.value("keep_others", json(false));
+    if (!keeps_others.is_boolean()) throw bad_request("keep_others must be true or false");
+    if (!creates_accounts && keeps_others == false) credential["replaces_links"] = true;
     send_link(request, std::move(credential), lifetime_s, "", respond);
 }
 

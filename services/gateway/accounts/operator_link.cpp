@@ -32,9 +32,8 @@ void OperatorLink::search(std::uint64_t after) {
     ask(by_house("GET", target), [this](const json& page) {
         const json& accounts = page.at("accounts");
         const json& next = page.at("next");
-        if (std::any_of(accounts.begin(), accounts.end(), is_operator)) {
-            return end_start("has an account; `gavel link` prints a link for a new one");
-        }
+        const auto first = std::find_if(accounts.begin(), accounts.end(), is_operator);
+        if (first != accounts.end()) return make_for(first->at("number"));
         if (next.is_null()) return make();
         search(next.get<std::uint64_t>());
     });
@@ -49,8 +48,11 @@ void OperatorLink::make() {
                           {"uses", 1},
                           {"lifetime_s", limits::link_seconds}};
     ask(by_house("POST", "/credentials", json_text(credential)), [this, secret](const json&) {
-        const std::string link = link_with(secret, options_.public_url);
-        end_start(link + " (works once, within an hour)");
+        const std::string link =
+            options_.cluster_secret.empty()
+                ? link_with(secret, options_.public_url)
+                : setup_link_with(secret, options_.public_url, options_.cluster_secret);
+        end_start(link + " (works once, within an hour)", secret);
         if (options_.path.empty()) return;
         try {
             options_.host.write_private_file(options_.path, link + '\n');
@@ -60,11 +62,25 @@ void OperatorLink::make() {
     });
 }
 
-void OperatorLink::end_start(const std::string& for_operator) const {
-    options_.host.loop().call_after_ms(last_lines_ms, lifetime_.guard([this, for_operator] {
+void OperatorLink::make_for(const json& account) {
+    constexpr const char* line = "has an account; `gavel link` prints a link for a new one";
+    if (!options_.announce) return end_start(line, "");
+    const std::string secret = new_secret(options_.host);
+    const json credential{{"sha256", sha256_text(secret)},
+                          {"kind", "link"},
+                          {"account", account},
+                          {"lifetime_s", limits::link_seconds}};
+    ask(by_house("POST", "/credentials", json_text(credential)),
+        [this, secret](const json& made) { end_start(line, made.contains("id") ? secret : ""); });
+}
+
+void OperatorLink::end_start(const std::string& for_operator, const std::string& secret) const {
+    const auto print = [this, for_operator, secret] {
         for (const auto& line : options_.start_lines) service_logger("gavel")->info("{}", line);
         service_logger("gavel")->info("operator: {}", for_operator);
-    }));
+        if (options_.announce) options_.announce(secret);
+    };
+    options_.host.loop().call_after_ms(last_lines_ms, lifetime_.guard(print));
 }
 
 void OperatorLink::ask(ServiceRequest request, std::function<void(const json&)> then) {

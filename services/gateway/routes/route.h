@@ -24,11 +24,12 @@ class ImagesAPI;
 class InvoicesAPI;
 class RelayAPI;
 class SettlementAPI;
+class SetupAPI;
 class StreamAPI;
 
 // The objects that answer the routes. Those without a route on a port may be null there.
 using APIs = std::tuple<AccountsAPI*, CredentialsAPI*, AuctionsAPI*, GoDialectHandler*, HouseAPI*,
-                        ImagesAPI*, InvoicesAPI*, RelayAPI*, SettlementAPI*, StreamAPI*>;
+                        ImagesAPI*, InvoicesAPI*, RelayAPI*, SettlementAPI*, SetupAPI*, StreamAPI*>;
 
 class Roles {
   public:

@@ -20,6 +20,7 @@
 #include "services/gateway/invoices_api.h"
 #include "services/gateway/relay_api.h"
 #include "services/gateway/settlement_api.h"
+#include "services/gateway/setup_api.h"
 #include "services/gateway/stream/stream_api.h"
 
 namespace gavel::gateway {
@@ -275,6 +276,16 @@ std::vector<Route> rest_routes() {
         {"GET", "/api/activity", anybody, unaudited, &HouseAPI::read_activity},
         {"GET", "/api/codes", anybody, unaudited, &HouseAPI::read_codes},
 
+        // The settings of this machine, and its backups
+        {"GET", "/api/setup", operators, unaudited, &SetupAPI::read},
+        {"PATCH", "/api/setup", operators, audited("ACCESS FRONTEND_BIND_ADDRESS BACKUP_DIR"),
+         &SetupAPI::relay_privileged},
+        {"POST", "/api/setup/test", operators, audited("part"), &SetupAPI::relay_privileged},
+        {"POST", "/api/setup/backup", operators, audited(), &SetupAPI::relay},
+        {"GET", "/api/setup/backup", operators, audited(), &SetupAPI::relay_privileged},
+        {"POST", "/api/setup/dismiss", operators, audited("notice"), &SetupAPI::relay},
+        {"POST", "/api/setup/phone", anybody, audited(), &SetupAPI::note_phone},
+
         // Signing in and out. The link, passkey or key in the request is the proof.
         {"GET", "/api/me", anybody, unaudited, &AccountsAPI::describe_caller},
         {"POST", "/api/sign_in", anybody, audited("keep_name"), &AccountsAPI::sign_in},
@@ -305,8 +316,8 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/accounts/<account>/merge", by_log(desk), audited("into"),
          &AccountsAPI::merge_account},
         {"GET", "/api/links", by_log(desk), unaudited, &CredentialsAPI::list_links},
-        {"POST", "/api/links", by_log(desk), audited("account uses role limit expires_at"),
-         &CredentialsAPI::create_link},
+        {"POST", "/api/links", by_log(desk),
+         audited("account uses role limit expires_at keep_others"), &CredentialsAPI::create_link},
         {"DELETE", "/api/links/<link_id>", by_log(any_account), audited(),
          &CredentialsAPI::delete_link},
         {"POST", "/api/me/device_link", active_accounts, audited(),

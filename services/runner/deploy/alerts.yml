@@ -136,6 +136,15 @@ groups:
           description: Guests may be unable to pay by card, or payments and refunds may wait.
           action: Read Stripe's message on the checkout's page Credits. Repair the key, and test it there.
 
+      - alert: GavelBackupFailing
+        expr: gavel_backup_failing == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The scheduled backups fail
+          description: The last good backup stays, but it lacks everything that has happened since.
+          action: Open the page Setup of the dashboard, which names the cause.
+
       - alert: GavelBackupOld
         expr: time() - max by (job) (gavel_last_backup_timestamp_seconds) > 26 * 3600
         for: 1h
@@ -143,4 +152,4 @@ groups:
         annotations:
           summary: There is no backup of the last day
           description: If all disks are lost, so are the bids, people and pictures since the last backup.
-          action: Run gavel backup, and read its error if it fails. Let a timer run it every day.
+          action: Run gavel backup, and read its error if it fails. Set BACKUP_DIR, or use a timer.

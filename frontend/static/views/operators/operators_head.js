@@ -1,13 +1,16 @@
 // The heading of a page for operators, with links to the others, grouped by the steps of a sale.
 
 import { element, newId } from '../../parts/element.js';
+import { helpLink } from '../../parts/manual_link.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 import { mayOpen } from '../views.js';
 
 const STEPS = [
-  [texts.operators.toPrepare,
-    { sales: texts.staff.title, labels: texts.room.labels, house: texts.room.house }],
+  [texts.operators.toPrepare, {
+    sales: texts.staff.title, labels: texts.room.labels, house: texts.room.house,
+    setup: texts.setup.title,
+  }],
   [texts.operators.toInvite, {
     people: texts.operators.people, cards: texts.operators.cards, poster: texts.operators.poster,
   }],
@@ -45,7 +48,9 @@ export class OperatorsHead {
     }));
     this.#nav.setAttribute('aria-label', texts.operators.title);
     this.root = element('div', { className: 'operators-head' },
-      element('h2', { className: 'page-title', textContent: title }), this.#nav);
+      element('div', { className: 'title-row' },
+        element('h2', { className: 'page-title', textContent: title }), helpLink(page)),
+      this.#nav);
   }
 
   draw() {

@@ -53,9 +53,7 @@ export class PrintPanel {
 
 // Returns what is wrong with the links of this server for guests with phones, or null.
 function problemOf(link) {
-  if (!isOfThisComputer(link)) return null;
-  const url = THIS_COMPUTER.test(location.hostname) ? 'http://ADDRESS:8080' : location.origin;
-  return texts.operators.onlyHere({ url });
+  return isOfThisComputer(link) ? texts.operators.onlyHere : null;
 }
 
 // Such a link works on the server's own computer only.

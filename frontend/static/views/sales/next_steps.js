@@ -1,5 +1,7 @@
-// What an organiser does before a sale, in order. The first step that is not done has the button.
+// What an organiser does before a sale, in order. The first step that is neither done nor skipped
+// has the button.
 
+import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { loadText, saveText } from '../../state/storage.js';
@@ -7,10 +9,18 @@ import { texts } from '../../texts/staff_texts.js';
 import { RUNNING } from './sale_field.js';
 
 /** @typedef {import('./sale_field.js').Sale} Sale */
-/** @typedef {{words: string, href: string | null, isDone: boolean}} Step */
+/**
+ * @typedef {object} Step
+ * @property {string} words
+ * @property {string | null} href
+ * @property {boolean} isDone
+ * @property {string} [without] what does not work without it; only such a step can be skipped
+ */
 
 // The server forgets a discarded rehearsal, so the browser stores the sale that has had one.
 const REHEARSED = 'gavel.rehearsed';
+// The addresses of the skipped steps, separated by blanks.
+const SKIPPED = 'gavel.skipped';
 
 /** @param {string} saleId */
 export function noteRehearsal(saleId) {
@@ -21,13 +31,21 @@ export class NextSteps {
   #list = element('ol', { className: 'next-steps' });
   #heading = element('h3', { className: 'data' });
   #drawn = '';
+  #skipped = (loadText(SKIPPED) ?? '').split(' ');
+  #onSkip;
   root = element('section', { className: 'panel', hidden: true }, this.#heading, this.#list);
+
+  /** @param {() => void} onSkip draws the list again */
+  constructor(onSkip) {
+    this.#onSkip = onSkip;
+  }
 
   /**
    * @param {Model} model
    * @param {{hasGuests: boolean, hasRecovery: boolean}} known
+   * @param {Api.Setup | null} setup
    */
-  draw({ sales, house }, { hasGuests, hasRecovery }) {
+  draw({ sales, house }, { hasGuests, hasRecovery }, setup) {
     /** @type {Sale[]} */
     const all = sales.all;
     const sale = all.find(({ state, rehearsal }) => state === 'PREVIEW' && !rehearsal);
@@ -36,11 +54,15 @@ export class NextSteps {
     setText(this.#heading,
       sale === undefined ? texts.staff.next : `${texts.staff.next}: ${sale.name}`);
     const rehearsal = all.find((other) => other.rehearsal);
+    const ofServer = setup?.read_only === null ? stepsOf(setup) : [];
     /** @type {Step[]} */
     const steps = [
-      { words: texts.staff.stepHouse, href: '#/operators/house',
+      ...ofServer.slice(0, 1),
+      { words: texts.staff.stepHouse, href: '#/operators/house', without: texts.setup.withoutHouse,
         isDone: house.profile.name !== '' && house.currency !== null },
-      { words: texts.account.printRecovery, href: '#/operators/recovery', isDone: hasRecovery },
+      ...ofServer.slice(1),
+      { words: texts.account.printRecovery, href: '#/operators/recovery', isDone: hasRecovery,
+        without: texts.setup.withoutRecovery },
       { words: texts.staff.stepSale, isDone: sale !== undefined,
         href: pageOf(sale) ?? '#/operators/sales/new' },
       { words: texts.staff.stepLots, isDone: Boolean(sale?.lot_count),
@@ -51,27 +73,69 @@ export class NextSteps {
         isDone: rehearsal === undefined && sale?.id === loadText(REHEARSED) },
       { words: texts.staff.stepOpen, href: pageOf(sale), isDone: false },
     ];
-    const drawn = JSON.stringify(steps);
+    const drawn = JSON.stringify([steps, this.#skipped]);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
-    const next = steps.find(({ isDone }) => !isDone);
-    this.#list.replaceChildren(...steps.map((step) => itemOf(step, step === next)));
+    const next = steps.find((step) => !step.isDone && !this.#isSkipped(step));
+    this.#list.replaceChildren(...steps.map((step) => this.#itemOf(step, step === next)));
   }
+
+  /** @param {Step} step */
+  #isSkipped({ href, isDone, without }) {
+    return !isDone && without !== undefined && this.#skipped.includes(href ?? '');
+  }
+
+  /** @param {Step} step */
+  #skip({ href }) {
+    this.#skipped.push(href ?? '');
+    saveText(SKIPPED, this.#skipped.join(' '));
+    this.#onSkip();
+    /** @type {HTMLElement | null} */ (this.#list.querySelector('[aria-current] a'))?.focus();
+  }
+
+  /**
+   * @param {Step} step
+   * @param {boolean} isNext
+   */
+  #itemOf(step, isNext) {
+    const { words: textContent, href, isDone, without } = step;
+    const isSkipped = this.#isSkipped(step);
+    const body = element('div', {}, href === null ? element('span', { textContent })
+      : element('a', { href, textContent, className: isNext ? 'button button-primary' : '' }));
+    if (without !== undefined && isNext) {
+      body.append(button(texts.setup.skip, () => this.#skip(step), 'button button-quiet'));
+    }
+    if (without !== undefined && (isNext || isSkipped)) {
+      body.append(element('p', { className: 'note', textContent: without }));
+    }
+    const item = element('li', { ariaCurrent: isNext ? 'step' : null }, body);
+    if (isDone || isSkipped) {
+      const badge = isDone ? texts.staff.done : texts.setup.skipped;
+      item.append(element('span', { className: 'badge', textContent: badge }));
+    }
+    return item;
+  }
+}
+
+/**
+ * @param {Api.Setup} setup
+ * @returns {Step[]}
+ */
+function stepsOf({ address, mail, cards, backup }) {
+  const partOf = (/** @type {string} */ name) => hashOf(['operators', 'setup', name]);
+  return [
+    { words: texts.setup.stepAddress, href: partOf('address'), without: texts.setup.withoutAddress,
+      isDone: address.kind !== 'computer' && !address.is_lost && !address.is_port_closed },
+    { words: texts.setup.stepMail, href: partOf('mail'), without: texts.setup.withoutMail,
+      isDone: mail !== null },
+    { words: texts.setup.stepCards, href: partOf('cards'), without: texts.setup.withoutCards,
+      isDone: cards !== null },
+    { words: texts.setup.stepBackup, href: partOf('backup'), without: texts.setup.withoutBackup,
+      isDone: backup !== null },
+  ];
 }
 
 /** @param {Sale | undefined} sale */
 function pageOf(sale) {
   return sale === undefined ? null : hashOf(['operators', 'sales', sale.id]);
-}
-
-/**
- * @param {Step} step
- * @param {boolean} isNext
- */
-function itemOf({ words, href, isDone }, isNext) {
-  const item = element('li', {}, href === null ? element('span', { textContent: words })
-    : element('a', { href, textContent: words, className: isNext ? 'button button-primary' : '' }));
-  if (isDone) item.append(element('span', { className: 'badge', textContent: texts.staff.done }));
-  if (isNext) item.setAttribute('aria-current', 'step');
-  return item;
 }

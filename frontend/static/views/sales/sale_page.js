@@ -2,8 +2,9 @@
 
 import { discardSale, editSale, switchSale } from '../../connection/staff_requests.js';
 import { localTimeOf } from '../../format/dates.js';
+import { SetupWatch } from '../../connection/setup.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
-import { REFUSALS_SHOWN } from '../../limits.js';
+import { REFUSALS_SHOWN, SETUP_NOTICES_POLL_MS } from '../../limits.js';
 import { button, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -16,6 +17,7 @@ import { lotLines } from '../corrections/lot_words.js';
 import { saveCatalogue } from '../import/catalogue_export.js';
 import { ItemTable } from '../items/staff/item_table.js';
 import { OperatorsHead } from '../operators/operators_head.js';
+import { SetupNotices } from '../setup/setup_notices.js';
 import { askToCopy } from './copy_sale.js';
 import { LotTable } from './lot_table.js';
 import { lotsOf, RUNNING } from './sale_field.js';
@@ -29,6 +31,9 @@ export class SalePage {
   title = texts.staff.sale;
   #model;
   #head;
+  /** @type {SetupWatch} */
+  #setup = new SetupWatch(() => this.#notices.draw(), SETUP_NOTICES_POLL_MS);
+  #notices = new SetupNotices(this.#setup);
   #id = '';
   #missing = element('p', { className: 'empty' });
   #name = element('h3', { className: 'sale-name data' });
@@ -68,12 +73,13 @@ export class SalePage {
       this.#name, this.#facts, this.#unlisted, actions, this.#links, this.#lots.root,
       this.#items.root);
     this.root = element('div', { className: 'view sheet' },
-      this.#head.root, this.#missing, this.#body);
+      this.#head.root, this.#notices.root, this.#missing, this.#body);
   }
 
   /** @param {{path: string[]}} address */
   open({ path: [, , id] }) {
     this.#model.sales.refresh();
+    this.#setup.start();
     if (id === this.#id) return;
     this.#id = id;
     this.#status.show('');
@@ -100,6 +106,7 @@ export class SalePage {
 
   close() {
     this.#items.follow(null);
+    this.#setup.stop();
   }
 
   tick() {}

@@ -2,8 +2,9 @@
 
 import { Refresh } from '../../connection/refresh.js';
 import { read } from '../../connection/requests.js';
+import { SetupWatch } from '../../connection/setup.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
-import { LINK_MAX_SECONDS, PEOPLE_SHOWN } from '../../limits.js';
+import { LINK_MAX_SECONDS, PEOPLE_SHOWN, SETUP_NOTICES_POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { saleNameOf } from '../../parts/sale_words.js';
@@ -11,6 +12,7 @@ import { Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { MailHint } from '../operators/mail_hint.js';
 import { OperatorsHead } from '../operators/operators_head.js';
+import { SetupNotices } from '../setup/setup_notices.js';
 import { NextSteps } from './next_steps.js';
 import { stateWords } from './state_words.js';
 
@@ -22,7 +24,10 @@ export class SalesPage {
   #head;
   #trouble = element('p', { className: 'headline', hidden: true });
   #mails = new MailHint(() => this.#drawTrouble());
-  #steps = new NextSteps();
+  /** @type {SetupWatch} */
+  #setup = new SetupWatch(() => this.#drawSteps(), SETUP_NOTICES_POLL_MS);
+  #notices = new SetupNotices(this.#setup);
+  #steps = new NextSteps(() => this.#drawSteps());
   #known = { hasGuests: false, hasRecovery: false };
   // Without an answer these steps are shown as not done.
   #refresh = new Refresh(() => this.#read(), () => {});
@@ -38,7 +43,7 @@ export class SalesPage {
     this.#model = model;
     this.#head = new OperatorsHead('sales', texts.operators.title, model.identity);
     this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#trouble,
-      this.#mails.root, this.#steps.root,
+      this.#mails.root, this.#notices.root, this.#steps.root,
       element('section', { className: 'panel' },
         element('div', { className: 'panel-head' },
           element('h3', { textContent: texts.staff.title }),
@@ -46,24 +51,26 @@ export class SalesPage {
             className: 'button', href: '#/operators/sales/new', textContent: texts.staff.newSale,
           })),
         this.#table.root));
-    model.house.listen(() => this.#steps.draw(model, this.#known));
+    model.house.listen(() => this.#drawSteps());
   }
 
   open() {
     this.#mails.follow(true);
     this.#refresh.open();
+    this.#setup.start();
   }
 
   close() {
     this.#mails.follow(false);
     this.#refresh.close();
+    this.#setup.stop();
   }
 
   tick() {}
 
   draw() {
     this.#head.draw();
-    this.#steps.draw(this.#model, this.#known);
+    this.#drawSteps();
     const { all } = this.#model.sales;
     if (all === this.#drawn) return;
     this.#drawn = all;
@@ -75,6 +82,11 @@ export class SalesPage {
       }),
       formatMoney(sale.total, sale.currency), formatWhole(sale.lot_count), stateWords(sale),
     ])));
+  }
+
+  #drawSteps() {
+    this.#notices.draw();
+    this.#steps.draw(this.#model, this.#known, this.#setup.setup);
   }
 
   #drawTrouble() {
@@ -94,6 +106,6 @@ export class SalesPage {
       hasRecovery: links.some((link) => (
         link.account === own && link.expires_at - link.created_at > LINK_MAX_SECONDS)),
     };
-    this.#steps.draw(this.#model, this.#known);
+    this.#drawSteps();
   }
 }

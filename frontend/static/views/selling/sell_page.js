@@ -2,6 +2,7 @@
 // only for users who may bid under any name.
 
 import { element, setText } from '../../parts/element.js';
+import { helpLink } from '../../parts/manual_link.js';
 import { texts } from '../../texts/staff_texts.js';
 import { LotImport } from '../import/lot_import.js';
 import { RUNNING, SaleField } from '../sales/sale_field.js';
@@ -37,7 +38,8 @@ export class SellPage {
     const tabs = element('nav', { className: 'tabs' }, ...Object.values(this.#tabs));
     tabs.setAttribute('aria-label', texts.shell.sell);
     this.root = element('div', { className: 'view' },
-      this.#title, tabs, this.#choice, ...Object.values(this.#parts).map(({ root }) => root));
+      element('div', { className: 'title-row' }, this.#title, helpLink('sell')), tabs, this.#choice,
+      ...Object.values(this.#parts).map(({ root }) => root));
   }
 
   get title() { return this.#title.textContent; }

@@ -1,0 +1,23 @@
+// What a phone shows after scanning the test code of the page Setup. It reports its arrival there.
+
+import { write } from '../../connection/writes.js';
+import { element } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { texts } from '../../texts/texts.js';
+
+export class HelloPage {
+  title = texts.room.connectionTest;
+  root = element('div', { className: 'view narrow-view welcome' },
+    element('h2', { className: 'page-title', textContent: this.title }), statusLine(),
+    element('p', {}, element('a', { href: '#/auctions', textContent: texts.lot.back })));
+  #status = new FormStatus(this.root);
+
+  open() {
+    this.#status.follow((onRetry) => write('POST', 'api/setup/phone', {}, onRetry),
+      () => texts.room.phoneConnected);
+  }
+
+  close() {}
+  tick() {}
+  draw() {}
+}

@@ -1,0 +1,109 @@
+// What the four parts of the page Setup have in common: a form that tests its settings before it
+// saves them, and the reason why it is not available.
+
+import { RequestError } from '../../connection/requests.js';
+import { testSettings } from '../../connection/setup.js';
+import { element, setText } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { texts } from '../../texts/staff_texts.js';
+import { language } from '../../texts/texts.js';
+import { causeWords } from './causes.js';
+
+/** @typedef {import('../../connection/setup.js').SetupWatch} SetupWatch */
+
+export class SetupForm {
+  #watch;
+  #names;
+  #locked = element('p', { className: 'note' });
+  #form;
+  #status;
+
+  /**
+   * @param {SetupWatch} watch
+   * @param {(keyof Api.SetupChange)[]} names the settings that the form changes
+   * @param {Node[]} content its fields and buttons
+   * @param {() => void} onSubmit
+   */
+  constructor(watch, names, content, onSubmit) {
+    this.#watch = watch;
+    this.#names = names;
+    this.#form = element('form', { className: 'setup-form', noValidate: true }, ...content);
+    this.root = element('div', {}, this.#locked, this.#form, statusLine());
+    this.#status = new FormStatus(this.root);
+    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      onSubmit();
+      /** @type {HTMLElement | null} */ (this.#form.querySelector('[aria-invalid]'))?.focus();
+    });
+  }
+
+  /** @param {Api.Setup} setup */
+  draw(setup) {
+    const locked = this.#names.filter((name) => isLocked(setup, name));
+    const isInFile = locked.some((name) => setup.settings[name].source === 'file');
+    setText(this.#locked, locked.length === 0 ? ''
+      : (isInFile ? texts.setup.inFile : texts.setup.inEnvironment)({ names: locked.join(', ') }));
+    this.#form.hidden = locked.length > 0 || !mayChange(setup);
+  }
+
+  /**
+   * Shows the progress and the result of the work.
+   * @param {() => Promise<string>} work resolves with the words for its success
+   */
+  follow(work) {
+    return this.#status.follow(work, (words) => words);
+  }
+
+  /**
+   * Throws a RequestError that names the cause of a failure.
+   * @param {Api.SetupTest} test
+   * @param {(found: Api.Diagnosis) => void} [onResult]
+   */
+  async test(test, onResult) {
+    this.#status.show(texts.setup.testing, 'waiting');
+    const found = await testSettings({ ...test, language });
+    onResult?.(found);
+    if (found.cause !== null) throw new RequestError(causeWords(test.part, found), 200);
+  }
+
+  /** @param {Api.SetupChange} settings */
+  save(settings) {
+    return this.#watch.save(settings, () => this.#status.show(texts.setup.restarting, 'waiting'));
+  }
+}
+
+/**
+ * @param {Api.Setup} setup
+ * @param {keyof Api.SetupChange} name
+ */
+export function isLocked({ settings }, name) {
+  return ['environment', 'file'].includes(settings[name].source);
+}
+
+/** @param {Api.Setup} setup */
+export function mayChange(setup) {
+  return setup.read_only === null && setup.refusal === null;
+}
+
+/** @param {...Node} buttons */
+export function actions(...buttons) {
+  return element('div', { className: 'setup-actions' }, ...buttons);
+}
+
+/** @param {string} textContent */
+export function submitButton(textContent) {
+  return element('button', { className: 'button button-primary', textContent });
+}
+
+/** @param {string} textContent a command for the server's terminal */
+export function command(textContent) {
+  return element('code', { className: 'setup-command', textContent });
+}
+
+/**
+ * @param {import('../../parts/field.js').Field} field
+ * @returns {boolean} false after saying that it is empty
+ */
+export function isFilled(field) {
+  return field.showProblem(field.value.trim() === '' ? texts.setup.required : null);
+}

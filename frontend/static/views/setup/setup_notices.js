@@ -1,0 +1,121 @@
+// What the operator must know about this installation now, each with its remedy.
+
+import { write } from '../../connection/writes.js';
+import { formatTime, formatWhole } from '../../format/locale.js';
+import { OUTAGE_MAX_MINUTES } from '../../limits.js';
+import { button } from '../../parts/button.js';
+import { textInput } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { hashOf } from '../../parts/router.js';
+import { texts } from '../../texts/staff_texts.js';
+import { causeWords } from './causes.js';
+import { actions } from './setup_form.js';
+
+/** @type {Record<string, { part: string, words: string }>} by the names of settings */
+const TO_ENTER = {
+  PUBLIC_URL: { part: 'address', words: texts.setup.enterAddress },
+  MAIL_URL: { part: 'mail', words: texts.setup.enterMail },
+  STRIPE_SECRET_KEY: { part: 'cards', words: texts.setup.enterKey },
+  STRIPE_WEBHOOK_SECRET: { part: 'cards', words: texts.setup.enterSigning },
+  BACKUP_DIR: { part: 'backup', words: texts.setup.enterFolder },
+};
+
+export class SetupNotices {
+  #watch;
+  #list = element('div');
+  root = element('div', { className: 'setup-notices' }, this.#list, statusLine());
+  #status = new FormStatus(this.root);
+  #drawn = '';
+
+  /** @param {import('../../connection/setup.js').SetupWatch} watch */
+  constructor(watch) {
+    this.#watch = watch;
+  }
+
+  /** @param {string} [openPart] of the page Setup; it shows its own state */
+  draw(openPart) {
+    const { setup } = this.#watch;
+    if (setup === null) return;
+    const { outage, address, failure, to_enter: toEnter } = setup;
+    const backup = openPart === 'backup' ? null : setup.backup?.failure;
+    const isLost = address.is_lost && openPart !== 'address';
+    const drawn = JSON.stringify([outage, isLost, address.former_url, backup, failure, toEnter]);
+    if (drawn === this.#drawn) return;
+    this.#drawn = drawn;
+    const missing = toEnter.flatMap((name) => TO_ENTER[name] ?? []);
+    this.#list.replaceChildren(...[
+      outage && this.#outage(outage),
+      isLost && notice(texts.setup.lost({ url: address.url }),
+        actions(linkTo('address', texts.setup.chooseNew, 'button button-primary'))),
+      address.former_url && notice(texts.setup.outdated({ url: address.former_url }), actions(
+        element('a', {
+          className: 'button', href: '#/operators/reprint', textContent: texts.setup.reprint,
+        }), this.#dismissal('former_url'))),
+      backup && notice(`${texts.setup.backupFailed} ${causeWords('backup', backup)}`,
+        actions(linkTo('backup', texts.setup.backups, 'button'))),
+      failure && notice(texts.setup.notStarted({ reason: failure }),
+        actions(this.#dismissal('failure'))),
+      missing.length > 0 && notice(texts.setup.restored,
+        element('ul', { className: 'setup-list' },
+          ...missing.map(({ part, words }) => element('li', {}, linkTo(part, words)))),
+        actions(this.#dismissal('to_enter'))),
+    ].flatMap((node) => node || []));
+  }
+
+  /** @param {Api.SetupNotice['notice']} kind */
+  #dismissal(kind, words = texts.setup.dismiss) {
+    return button(words, () => this.#status.follow(() => this.#watch.dismiss(kind), () => ''));
+  }
+
+  /** @param {NonNullable<Api.Setup['outage']>} outage */
+  #outage({ from, until }) {
+    const value = String(Math.min(Math.ceil((until - from) / 60), OUTAGE_MAX_MINUTES));
+    const field = new Field(texts.setup.minutes,
+      textInput('minutes', { inputMode: 'numeric', value }));
+    const extend = () => {
+      const minutes = Number(field.value);
+      const isRight = Number.isInteger(minutes) && minutes >= 1 && minutes <= OUTAGE_MAX_MINUTES;
+      const problem = texts.operators.countWanted({ most: formatWhole(OUTAGE_MAX_MINUTES) });
+      if (!field.showProblem(isRight ? null : problem)) return;
+      this.#status.follow((onRetry) => this.#extend(until, minutes, onRetry), (count) => (
+        count === null ? texts.setup.extendedByOther : texts.setup.extended({ count, minutes })));
+    };
+    return notice(texts.setup.outage({ from: formatTime(from), until: formatTime(until) }),
+      field.root, actions(button(texts.setup.extend, extend, 'button button-primary'),
+        this.#dismissal('outage', texts.setup.keepEnds)));
+  }
+
+  /**
+   * @param {number} until the end of the outage
+   * @param {number} minutes
+   * @param {OnRetry} onRetry
+   * @returns {Promise<number | null>} the number of lots; null if another operator was faster
+   */
+  async #extend(until, minutes, onRetry) {
+    if ((await this.#watch.refresh()).outage === null) return null;
+    /** @type {{answer: { extended: number }}} */
+    const { answer } = await write('POST', 'api/auctions/extend', { seconds: minutes * 60 },
+      onRetry, `outage-${until}-${minutes}`);
+    await this.#watch.dismiss('outage');
+    return answer.extended;
+  }
+}
+
+/**
+ * @param {string} textContent
+ * @param {...Node} remedies
+ */
+function notice(textContent, ...remedies) {
+  return element('div', { className: 'setup-notice' },
+    element('p', { className: 'data', textContent }), ...remedies);
+}
+
+/**
+ * @param {string} part
+ * @param {string} textContent
+ */
+function linkTo(part, textContent, className = '') {
+  return element('a', { className, href: hashOf(['operators', 'setup', part]), textContent });
+}

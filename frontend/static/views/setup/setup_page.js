@@ -1,0 +1,108 @@
+// The page Setup: address, mail, card payments and backups, one part at a time.
+
+import { SetupWatch } from '../../connection/setup.js';
+import { SETUP_POLL_MS } from '../../limits.js';
+import { element, setText } from '../../parts/element.js';
+import { manualLink } from '../../parts/manual_link.js';
+import { hashOf } from '../../parts/router.js';
+import { texts } from '../../texts/staff_texts.js';
+import { OperatorsHead } from '../operators/operators_head.js';
+import { AddressPart } from './address_part.js';
+import { BackupPart } from './backup_part.js';
+import { CardsPart } from './cards_part.js';
+import { MailPart } from './mail_part.js';
+import { command } from './setup_form.js';
+import { SetupNotices } from './setup_notices.js';
+
+/** @type {Record<string, string>} those of the manual, by part */
+const SECTIONS = {
+  address: 'the-address', mail: 'mail', cards: 'card-payments', backup: 'backups',
+};
+
+export class SetupPage {
+  title = texts.setup.title;
+  #identity;
+  #head;
+  #watch;
+  #notices;
+  #parts;
+  #refusal = element('p');
+  #link = command('');
+  #barrier = element('div', { className: 'setup-notice', hidden: true }, this.#refusal, this.#link);
+  #waiting = element('p', { textContent: texts.shell.loading });
+  #chosen = 'address';
+
+  /**
+   * @param {Model} model
+   * @param {() => void} requestDraw
+   */
+  constructor(model, requestDraw) {
+    this.#identity = model.identity;
+    this.#head = new OperatorsHead('setup', this.title, model.identity);
+    const watch = new SetupWatch(requestDraw, SETUP_POLL_MS);
+    this.#watch = watch;
+    this.#notices = new SetupNotices(watch);
+    this.#parts = [
+      { name: 'address', words: texts.setup.address, part: new AddressPart(watch) },
+      { name: 'mail', words: texts.setup.mail, part: new MailPart(watch) },
+      { name: 'cards', words: texts.setup.cards, part: new CardsPart(watch) },
+      { name: 'backup', words: texts.setup.backups, part: new BackupPart(watch) },
+    ].map(({ name, words, part }) => ({
+      name, part,
+      tab: element('a', { href: hashOf(['operators', 'setup', name]), textContent: words }),
+      section: element('section', { className: 'setup-part', hidden: true },
+        element('h3', { className: 'visually-hidden', textContent: words }), part.root,
+        element('p', { className: 'setup-end' },
+          element('a', { className: 'button', href: '#/operators', textContent: texts.setup.goOn }),
+          manualLink(`setup.html#${SECTIONS[name]}`, texts.setup.partHelp))),
+    }));
+    const tabs = element('nav', { className: 'tabs', ariaLabel: this.title },
+      ...this.#parts.map(({ tab }) => tab));
+    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#notices.root,
+      this.#barrier, tabs, this.#waiting, ...this.#parts.map(({ section }) => section));
+  }
+
+  /** @param {{path: string[]}} address */
+  open({ path: [, , name] }) {
+    this.#chosen = Object.hasOwn(SECTIONS, name) ? name : 'address';
+    this.#watch.start();
+    this.draw();
+  }
+
+  close() {
+    this.#watch.stop();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#head.draw();
+    const { setup } = this.#watch;
+    this.#waiting.hidden = setup !== null;
+    for (const { name, tab, section } of this.#parts) {
+      section.hidden = setup === null || name !== this.#chosen;
+      if (name === this.#chosen) tab.setAttribute('aria-current', 'page');
+      else tab.removeAttribute('aria-current');
+    }
+    if (setup === null) return;
+    this.#notices.draw(this.#chosen);
+    this.#drawBarrier(setup);
+    for (const { part } of this.#parts) part.draw(setup, Boolean(this.#identity.account?.email));
+  }
+
+  /** @param {Api.Setup} setup */
+  #drawBarrier({ read_only: readOnly, refusal, is_package: isPackage, address }) {
+    const words = {
+      several_processes: texts.setup.severalProcesses,
+      in_memory: texts.setup.inMemory,
+      setup_link_needed: texts.setup.linkNeeded,
+      plain_http: texts.setup.plainHttp({ url: address.local_url }),
+    };
+    const reason = readOnly ?? refusal;
+    this.#barrier.hidden = reason === null;
+    setText(this.#refusal, reason === null ? '' : words[reason]);
+    this.#link.hidden = readOnly !== null;
+    const number = this.#identity.account?.number ?? '';
+    setText(this.#link, `${isPackage ? 'sudo ' : 'build/run/'}gavel link --setup ${number}`);
+  }
+}

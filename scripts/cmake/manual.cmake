@@ -1,0 +1,55 @@
+# Renders the manual as HTML; the build runs it as a script (frontend/CMakeLists.txt).
+#
+#   ROOT       the project
+#   MANUAL     the folder that it fills
+#   EMBEDDING  the source file that it writes for that folder
+#   CMARK_GFM  the program
+cmake_minimum_required(VERSION 3.25)
+include(${CMAKE_CURRENT_LIST_DIR}/embed.cmake)
+
+# Gives each heading of the page the id that links in the manual use.
+function(add_heading_ids page)
+  set(html "${${page}}")
+  while(html MATCHES "<h([1-6])>([^\n]*)</h[1-6]>")
+    set(heading "${CMAKE_MATCH_0}")
+    set(level ${CMAKE_MATCH_1})
+    set(words "${CMAKE_MATCH_2}")
+    string(TOLOWER "${words}" id)
+    string(REGEX REPLACE "<[^>]*>|&[a-z]+;|[^a-z0-9 _-]" "" id "${id}")
+    string(REPLACE " " "-" id "${id}")
+    string(REPLACE "${heading}" "<h${level} id=\"${id}\">${words}</h${level}>" html "${html}")
+  endwhile()
+  set(${page} "${html}" PARENT_SCOPE)
+endfunction()
+
+function(render source name)
+  execute_process(COMMAND ${CMARK_GFM} --extension table ${source}
+    OUTPUT_VARIABLE BODY COMMAND_ERROR_IS_FATAL ANY)
+  string(REGEX REPLACE "href=\"(docs/)?([a-z-]+)\\.md" "href=\"\\2.html" BODY "${BODY}")
+  # The source files are not in the executable, so their names become plain text.
+  string(REGEX REPLACE "<a href=\"\\.\\./[^\"]*\">(([^<]|</?code>)*)</a>" "\\1" BODY "${BODY}")
+  # What can scroll must be reachable with the keyboard.
+  string(REGEX REPLACE "<(table|pre)>" "<\\1 tabindex=\"0\">" BODY "${BODY}")
+  string(REGEX MATCH "<h1>([^\n]*)</h1>" TITLE "${BODY}")
+  set(TITLE "${CMAKE_MATCH_1}")
+  add_heading_ids(BODY)
+  configure_file(${ROOT}/frontend/manual/page.html ${MANUAL}/${name}.html @ONLY)
+endfunction()
+
+file(REMOVE_RECURSE ${MANUAL})
+file(GLOB sources ${ROOT}/docs/*.md)
+foreach(source IN LISTS sources)
+  get_filename_component(name ${source} NAME_WE)
+  render(${source} ${name})
+endforeach()
+# The README ends with the table of contents.
+file(READ ${ROOT}/README.md readme)
+string(REGEX MATCH "# The manual\n.*" index "${readme}")
+file(WRITE ${MANUAL}.md "${index}")
+render(${MANUAL}.md index)
+
+file(COPY ${ROOT}/frontend/manual/manual.css ${ROOT}/docs/pictures DESTINATION ${MANUAL}
+     PATTERN dashboard.png EXCLUDE)  # only the README shows it
+file(GLOB_RECURSE paths RELATIVE ${MANUAL} ${MANUAL}/*)
+gavel_write_embedding(${EMBEDDING} gavel::frontend::manual ${MANUAL} ${paths})
+file(TOUCH ${EMBEDDING})  # its text stays the same if only a page has changed

@@ -1,0 +1,53 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "common/host/host.h"
+#include "common/http/client/service_client.h"
+#include "common/http/json_request.h"
+#include "services/gateway/accounts/setup_sessions.h"
+
+namespace gavel::gateway {
+
+// What the process contributes to the page Setup. The simulator has none of it.
+struct SetupLinks {
+    ServiceClient* service = nullptr;  // answers the routes under /setup
+    std::string cluster_secret = {};
+    // True for an address of this machine.
+    std::function<bool(const std::string& client)> is_own_address = {};
+    std::function<void(const std::string& secret)> announce = {};  // see OperatorLink
+};
+
+// The routes under /api/setup (docs/setup.md). It decides who may use them; the process has the
+// settings, and does the work. Loop thread only; borrows all parts.
+class SetupAPI {
+  public:
+    struct Parts {
+        Host& host;
+        const SetupLinks& links;
+        const SetupSessions& sessions;
+        std::string public_url;
+    };
+
+    explicit SetupAPI(Parts parts) : parts_(std::move(parts)) {}
+
+    // For every operator.
+    void read(const JSONRequest& request, const Responder& respond);
+    void relay(const JSONRequest& request, const Responder& respond);
+    // For a setup session, on a connection that nobody else can read.
+    void relay_privileged(const JSONRequest& request, const Responder& respond);
+    // A phone reports that it reaches this server.
+    Response note_phone(const JSONRequest& request);
+
+  private:
+    bool is_from_this_machine(const JSONRequest& request) const;
+    bool is_protected(const JSONRequest& request) const;
+
+    const Parts parts_;
+    std::int64_t phone_arrived_s_ = 0;  // Unix time; 0: none has since the start
+};
+
+}  // namespace gavel::gateway

@@ -1,0 +1,82 @@
+#include "services/runner/backups/backup_place.h"
+
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "common/runtime/file_descriptor.h"
+#include "services/runner/programs.h"
+#include "services/runner/setup/limits.h"
+
+namespace gavel {
+namespace {
+
+Diagnosis diagnosis_of_write(const std::string& folder, int error) {
+    const char* cause = "other";
+    if (error == ENOSPC || error == EDQUOT) cause = "disk_full";
+    if (error == EROFS || error == EACCES || error == EPERM) {
+        cause = is_sandboxed() ? "sandboxed" : "not_writable";
+    }
+    return {cause, "cannot write to " + folder + ": " + std::generic_category().message(error)};
+}
+
+}  // namespace
+
+bool is_sandboxed() {
+    return std::getenv("STATE_DIRECTORY") != nullptr;
+}
+
+Diagnosis test_backup_folder(const std::string& folder) {
+    const std::string path = std::filesystem::path(folder).lexically_normal().string() + '/';
+    // The unit has its own /tmp, which a restart deletes.
+    if (is_sandboxed() && (path.starts_with("/tmp/") || path.starts_with("/var/tmp/"))) {
+        return {"temporary", "the files in " + folder + " are deleted when Gavel stops"};
+    }
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    if (error) return diagnosis_of_write(folder, error.value());
+    std::string name = folder + "/test-XXXXXX";
+    const FileDescriptor file(::mkstemp(name.data()));
+    if (!file.valid()) return diagnosis_of_write(folder, errno);
+    const std::string block(4'096, 'x');
+    const bool is_written =
+        ::write(file.get(), block.data(), block.size()) >= 0 && ::fsync(file.get()) == 0;
+    const int write_error = errno;
+    ::unlink(name.c_str());
+    return is_written ? Diagnosis() : diagnosis_of_write(folder, write_error);
+}
+
+std::string mount_point_of(const std::string& folder) {
+    std::error_code missing;
+    std::filesystem::path path = std::filesystem::canonical(folder, missing);
+    struct stat own {};
+    if (missing || ::stat(path.c_str(), &own) != 0) return "";
+    for (; path != path.root_path(); path = path.parent_path()) {
+        struct stat above {};
+        if (::stat(path.parent_path().c_str(), &above) != 0 || above.st_dev != own.st_dev) break;
+    }
+    return path;
+}
+
+Diagnosis run_backup_command(const std::string& folder, bool only_verifies,
+                             const std::stop_token& cancelled) {
+    std::vector<std::string> arguments{own_executable, "backup", "--quiet"};
+    if (only_verifies) arguments.emplace_back("--verify");
+    arguments.insert(arguments.end(), {"--", folder});
+    ProgramResult result = run_program(std::move(arguments), cancelled);
+    if (result.has_succeeded) return {};
+    if (only_verifies) return {"damaged", std::move(result.output)};
+    // The command has removed its unfinished file, so a full disk may have a little room again.
+    std::error_code unknown;
+    const bool is_full =
+        std::filesystem::space(folder, unknown).available < limits::backup_room_bytes;
+    return {is_full ? "disk_full" : "other", std::move(result.output)};
+}
+
+}  // namespace gavel

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <stop_token>
+#include <string>
+
+#include "services/runner/setup/connection_tests.h"
+
+// The folders into which the server backs up. All functions block.
+
+namespace gavel {
+
+// The process runs under the package's systemd unit, which makes most folders read-only.
+bool is_sandboxed();
+
+// Creates the folder if necessary, and tries to write to it.
+Diagnosis test_backup_folder(const std::string& folder);
+
+// The folder at which the drive of an existing folder is mounted; "" if the folder is missing.
+std::string mount_point_of(const std::string& folder);
+
+// Runs `gavel backup` in a process of its own. That has a low priority, and the
+// memory that a replay of the log needs is not the server's.
+Diagnosis run_backup_command(const std::string& folder, bool only_verifies,
+                             const std::stop_token& cancelled);
+
+}  // namespace gavel

@@ -1,0 +1,176 @@
+#include "services/runner/serve.h"
+
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <exception>
+#include <functional>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+#include "common/host/linux_host.h"
+#include "common/logging/logging.h"
+#include "services/contract/limits.h"
+#include "services/gateway/accounts/credentials.h"
+#include "services/runner/free_memory.h"
+#include "services/runner/machine.h"
+#include "services/runner/process.h"
+#include "services/runner/programs.h"
+#include "services/runner/settings.h"
+#include "services/runner/setup/addresses.h"
+#include "services/runner/setup/limits.h"
+#include "services/runner/setup/saved_setup.h"
+
+namespace gavel {
+namespace {
+
+// Raises the limit of open files, and warns if it is too low for SSE_MAX_SUBSCRIBERS.
+void make_room_for_connections(const Settings& settings) {
+    const bool has_streams = settings.runs(Service::gateway) || settings.runs(Service::frontend);
+    const std::size_t wanted =
+        has_streams ? settings.max_subscribers + limits::descriptors_beside_subscribers : 0;
+    const std::size_t granted = raise_descriptor_limit(wanted);
+    if (granted >= wanted) return;
+    service_logger("gavel")->warn(
+        "this process may open {} files only, too few for SSE_MAX_SUBSCRIBERS={}; raise the limit "
+        "to {} (ulimit -n, LimitNOFILE=) or lower SSE_MAX_SUBSCRIBERS",
+        granted, settings.max_subscribers, wanted);
+}
+
+// For a person at a terminal, below the lines of the log.
+void print_next_steps(const Environment& environment, const Settings& settings,
+                      const std::string& link_secret) {
+    const std::string url = setup_url(environment, settings);
+    std::string text = "\n  Gavel is running.\n\n";
+    if (link_secret.empty()) {
+        text += "  Open " + url + "/ in a browser.\n\n";
+    } else {
+        text += "  Open this link to sign in and set it up. It works once, within an hour:\n\n    ";
+        text += gateway::setup_link_with(link_secret, url, settings.secrets.cluster) + "\n\n";
+    }
+    if (has_lost_address(environment, settings)) {
+        text += "  This computer has a new address. Choose it on the page Setup.\n";
+    } else if (settings.guard.public_host.empty()) {
+        text += "  To let the guests' phones in, choose an address on the page Setup.\n";
+    } else {
+        text += "  Guests open " + settings.public_url + "/\n";
+    }
+    text += "  The manual is at " + url + "/manual/\n  Ctrl-C stops Gavel.\n\n";
+    std::fputs(text.c_str(), stdout);
+    std::fflush(stdout);
+}
+
+// A full disk must not prevent a start.
+void try_to_update(const Environment& environment, const std::function<void(SavedSetup&)>& change) {
+    try {
+        SavedSetup::update(environment.data_dir(), change);
+    } catch (const std::runtime_error& error) {
+        service_logger("gavel")->warn("{}", error.what());
+    }
+}
+
+// The services have started with these settings, so a trial of them has succeeded.
+void note_start(const Environment& environment, const Settings& settings) {
+    if (settings.service != Service::all || settings.raft.log_path.empty()) return;
+    try_to_update(environment, [&](SavedSetup& saved) {
+        if (saved.trial == environment.page_values()) saved.failure.clear();
+        saved.values = environment.page_values();
+        saved.trial.reset();
+        std::erase_if(saved.to_enter,
+                      [&](const std::string& name) { return environment.find(name.c_str()); });
+        const std::string before = std::exchange(saved.url, settings.public_url);
+        if (before != saved.url) saved.former_url = before;
+    });
+    if (!has_lost_address(environment, settings)) return;
+    service_logger("gavel")->warn(
+        "this machine no longer has the address of {}; run `gavel link --setup`, open its link, "
+        "and choose the new address",
+        settings.public_url);
+}
+
+// Sets `has_started` once the data and all ports are open.
+int serve(const Environment& environment, bool is_at_terminal, bool& has_started) {
+    Settings settings = Settings::read(environment);
+    settings.open_secrets();
+    make_room_for_connections(settings);
+    int exit_status = 0;
+    bool restarts = false;
+    {
+        LinuxHost host;
+        std::optional<Process> process;
+        const Signals signals(host.event_loop(), [&] {
+            restarts = false;
+            process->shut_down();
+        });
+        write_logs_regularly();
+        return_free_memory_regularly(host.event_loop());
+        ProcessSetup setup{environment, [&] {
+                               restarts = !process->is_stopping();
+                               process->shut_down_for_restart();
+                           }};
+        if (is_at_terminal && settings.service == Service::all) {
+            setup.announce = std::bind_front(print_next_steps, environment, settings);
+        }
+        const auto end = [&](int status) {
+            exit_status = status;
+            host.event_loop().stop();
+        };
+        process.emplace(host, settings, end, std::move(setup));
+        has_started = true;
+        note_start(environment, settings);
+        process->when_open(report_ready);
+        host.event_loop().run();
+        // Like an error at the start, the reason becomes the last line of the output.
+        if (const auto& why = process->failure()) throw std::runtime_error(*why);
+    }
+    if (restarts) execute_again();
+    return exit_status;
+}
+
+// Serves with the settings that the page has just saved, or else with the previous ones.
+int serve_with_trial(const Environment& environment, bool is_at_terminal) {
+    const SavedSetup found = SavedSetup::read(environment.data_dir());
+    bool has_started = false;
+    if (!found.trial || environment.find("SERVICE")) {
+        return serve(environment, is_at_terminal, has_started);
+    }
+    std::string failure = "the server has died each time that it started with them";
+    if (found.trial_starts < limits::max_trial_starts) {
+        try_to_update(environment, [](SavedSetup& saved) { ++saved.trial_starts; });
+        try {
+            return serve(environment.with_page_values(*found.trial), is_at_terminal, has_started);
+        } catch (const std::exception& error) {
+            if (has_started) throw;
+            failure = error.what();
+        }
+    }
+    service_logger("gavel")->warn("the new settings do not work, so the previous ones return: {}",
+                                  failure);
+    // The trial stays in the file until the previous settings have started. If they fail as well,
+    // the cause is another one, such as a second server in this folder.
+    try_to_update(environment, [&failure](SavedSetup& saved) { saved.failure = failure; });
+    return serve(environment, is_at_terminal, has_started);
+}
+
+}  // namespace
+
+// A program that reads JSON lines also finds the reason of a failed start there.
+int run_services() {
+    ::prctl(PR_SET_NAME, program_invocation_short_name);  // execute_again() has made it "exe"
+    const Environment environment;
+    const LogSettings logging = read_log_settings(environment);
+    try {
+        configure_logging(logging);
+        return serve_with_trial(environment, ::isatty(STDOUT_FILENO) == 1 && !logging.json);
+    } catch (const std::exception& error) {
+        if (!logging.json) throw;
+        service_logger("gavel")->critical("{}", error.what());
+        return 1;
+    }
+}
+
+}  // namespace gavel

@@ -1,0 +1,88 @@
+#include "services/runner/setup/settings_change.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "common/http/headers.h"
+#include "common/http/response.h"
+#include "services/runner/setup/limits.h"
+#include "services/runner/setup/saved_setup.h"
+
+namespace gavel {
+namespace {
+
+// The name is not repeated, since a secret may stand in its place.
+void check_setting_name(const std::string& name) {
+    if (is_page_setting(name)) return;
+    std::string known;
+    for (const PageSetting& setting : page_settings) {
+        known.append(known.empty() ? "" : ", ").append(setting.name);
+    }
+    throw bad_request("only these settings can be changed here: " + known);
+}
+
+// "" unsets the setting.
+std::string checked_setting_value(const std::string& name, const nlohmann::json& given) {
+    if (!given.is_string() && !given.is_null()) throw bad_request(name + " must be a text or null");
+    const std::string whole = given.is_null() ? "" : given.get<std::string>();
+    std::string value(without_outer_blanks(whole));
+    if (value.size() > limits::max_setting_bytes) {
+        throw bad_request(name + " must have at most " + std::to_string(limits::max_setting_bytes) +
+                          " bytes");
+    }
+    if (std::any_of(value.begin(), value.end(), [](unsigned char c) { return c < ' '; })) {
+        throw bad_request(name + " must be one line without control characters");
+    }
+    if (name == "ACCESS" && value != "accounts") {
+        throw bad_request("ACCESS can only be set to accounts here, and cannot be unset");
+    }
+    if (value.empty()) return value;
+    if (name == "FRONTEND_BIND_ADDRESS" && value != "127.0.0.1" && value != "0.0.0.0") {
+        throw bad_request("FRONTEND_BIND_ADDRESS must be 127.0.0.1 or 0.0.0.0");
+    }
+    if (name == "BACKUP_DIR" && !value.starts_with('/')) {
+        throw bad_request("BACKUP_DIR must begin with /, as in /var/backups/gavel");
+    }
+    // The error of the start would repeat a password in it.
+    if (name == "PUBLIC_URL" && value.find_first_of("@ \"<>") != std::string::npos) {
+        throw bad_request("PUBLIC_URL must be an address like http://192.168.1.5:8080");
+    }
+    return value;
+}
+
+}  // namespace
+
+Environment changed_environment(const Environment& present, const nlohmann::json& change) {
+    if (!change.is_object()) throw bad_request("the settings must be an object");
+    SettingValues values = present.page_values();
+    for (const auto& member : change.items()) {
+        const std::string& name = member.key();
+        check_setting_name(name);
+        const Environment::Source source = present.source_of(name.c_str());
+        if (source == Environment::Source::environment || source == Environment::Source::file) {
+            const bool is_in_file = source == Environment::Source::file;
+            throw HTTPError({409, "setting_locked"},
+                            name + " is set in " +
+                                (is_in_file ? Environment::settings_file() : "the environment") +
+                                ", which takes precedence; change or remove it there");
+        }
+        const std::string value = checked_setting_value(name, member.value());
+        values.erase(name);
+        if (!value.empty()) values[name] = value;
+    }
+    try {
+        // An address on the Internet turns accounts on. They stay on if it is replaced.
+        const bool has_accounts = Settings::read(present).access == AccessMode::accounts;
+        if (has_accounts && change.contains("PUBLIC_URL") && !present.find("ACCESS")) {
+            values["ACCESS"] = "accounts";
+        }
+        Environment changed = present.with_page_values(std::move(values));
+        Settings::read(changed);
+        return changed;
+    } catch (const ConfigError& error) {
+        throw bad_request(error.what());
+    }
+}
+
+}  // namespace gavel
