@@ -64,26 +64,15 @@ void print_next_steps(const Environment& environment, const Settings& settings,
     std::fflush(stdout);
 }
 
-// A full disk must not prevent a start.
-void try_to_update(const Environment& environment, const std::function<void(SavedSetup&)>& change) {
-    try {
-        SavedSetup::update(environment.data_dir(), change);
-    } catch (const std::runtime_error& error) {
-        service_logger("gavel")->warn("{}", error.what());
-    }
-}
-
 // The services have started with these settings, so a trial of them has succeeded.
 void note_start(const Environment& environment, const Settings& settings) {
     if (settings.service != Service::all || settings.raft.log_path.empty()) return;
-    try_to_update(environment, [&](SavedSetup& saved) {
+    SavedSetup::try_update(environment.data_dir(), [&](SavedSetup& saved) {
         if (saved.trial == environment.page_values()) saved.failure.clear();
         saved.values = environment.page_values();
         saved.trial.reset();
         std::erase_if(saved.to_enter,
                       [&](const std::string& name) { return environment.find(name.c_str()); });
-        const std::string before = std::exchange(saved.url, settings.public_url);
-        if (before != saved.url) saved.former_url = before;
     });
     if (!has_lost_address(environment, settings)) return;
     service_logger("gavel")->warn(
@@ -140,7 +129,8 @@ int serve_with_trial(const Environment& environment, bool is_at_terminal) {
     }
     std::string failure = "the server has died each time that it started with them";
     if (found.trial_starts < limits::max_trial_starts) {
-        try_to_update(environment, [](SavedSetup& saved) { ++saved.trial_starts; });
+        SavedSetup::try_update(environment.data_dir(),
+                               [](SavedSetup& saved) { ++saved.trial_starts; });
         try {
             return serve(environment.with_page_values(*found.trial), is_at_terminal, has_started);
         } catch (const std::exception& error) {
@@ -150,9 +140,10 @@ int serve_with_trial(const Environment& environment, bool is_at_terminal) {
     }
     service_logger("gavel")->warn("the new settings do not work, so the previous ones return: {}",
                                   failure);
-    // The trial stays in the file until the previous settings have started. If they fail as well,
-    // the cause is another one, such as a second server in this folder.
-    try_to_update(environment, [&failure](SavedSetup& saved) { saved.failure = failure; });
+    // The trial stays in the file until the previous settings have started. If those fail as well,
+    // the trial was not the cause, and the next start uses it again.
+    SavedSetup::try_update(environment.data_dir(),
+                           [&failure](SavedSetup& saved) { saved.failure = failure; });
     return serve(environment, is_at_terminal, has_started);
 }
 

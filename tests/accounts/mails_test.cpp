@@ -38,6 +38,27 @@ TEST_CASE("a mail has the reader's language, or else that of the house, and the 
     CHECK(test_mail(unnamed).subject == "Test mail from auctions.example.org");
 }
 
+TEST_CASE("a reminder has the payment instructions instead of a link that works only in the hall") {
+    const auto reminder = [](const char* url, const nlohmann::json& profile) {
+        return lots_mail({url, profile, "en"}, Notice::Kind::unpaid, {{7, "Vase", {600'000}}},
+                         "LINK", "KEY")
+            .text;
+    };
+    const nlohmann::json profile{{"iban", "DE89370400440532013000"},
+                                 {"payment", "Or at the office."}};
+    for (const char* url :
+         {"http://192.168.1.5:8080", "http://laptop.local/gala", "http://[fd00::1]"}) {
+        const std::string text = reminder(url, profile);
+        CHECK(
+            text.find("Please pay $60.00.\n\nHow to pay:\nIBAN: DE89370400440532013000\nOr at the "
+                      "office.\n") != std::string::npos);
+        CHECK(text.find("LINK") == std::string::npos);
+    }
+    CHECK(reminder("http://10.0.0.1", {{"name", "Hill School"}})
+              .find("Please ask Hill School how to pay.") != std::string::npos);
+    CHECK(reminder("https://auctions.example.org", profile).find("LINK") != std::string::npos);
+}
+
 TEST_CASE("an amount is exact, in the currency of the lot or else of the house") {
     const auto won = [](std::int64_t units, const char* currency, const char* language = "en") {
         return first_line(

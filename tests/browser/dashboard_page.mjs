@@ -14,9 +14,11 @@ import { eventually, expectText, SLOWNESS } from './expect.mjs';
 const BROWSERS = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
 const DESKTOP = { width: 1440, height: 900 };
 
-export function launchBrowser() {
+export const CHROMIUM = process.env.CHROMIUM_BIN ?? BROWSERS.find(existsSync);
+
+export function launchBrowser(executablePath = CHROMIUM) {
   return chromium.launch({
-    executablePath: process.env.CHROMIUM_BIN ?? BROWSERS.find(existsSync),
+    executablePath,
     args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run'],
   });
 }

@@ -108,7 +108,10 @@ export class GavelProcess extends Processes {
 
   // environment: variables that are set beside those of every test. With streamDelayMs, pages reach
   // the server through a LateProxy.
-  static async launch({ environment = {}, streamDelayMs = process.env.STREAM_DELAY_MS } = {}) {
+  // backup: the path of one that is restored first.
+  static async launch({
+    environment = {}, streamDelayMs = process.env.STREAM_DELAY_MS, backup = null,
+  } = {}) {
     const gavel = new GavelProcess();
     await gavel.prepare();
     const ports = await freePorts(PORT_VARIABLES.length);
@@ -121,6 +124,7 @@ export class GavelProcess extends Processes {
     }
     Object.assign(gavel.#environment, environment);
     PORT_VARIABLES.forEach((name, i) => { gavel.#environment[name] = String(ports[i]); });
+    if (backup !== null) gavel.command('restore', backup);
     await gavel.start();
     if (streamDelayMs !== undefined) {
       gavel.proxy = await LateProxy.to(gavel.dashboardUrl, Number(streamDelayMs));
@@ -139,7 +143,12 @@ export class GavelProcess extends Processes {
 
   // As `gavel link` prints it.
   makeSignInLink() {
-    return execFileSync(EXECUTABLE, ['link'], { env: this.#environment, encoding: 'utf8' }).trim();
+    return this.command('link');
+  }
+
+  // Runs a command with the server's settings, and returns what it prints.
+  command(...words) {
+    return execFileSync(EXECUTABLE, words, { env: this.#environment, encoding: 'utf8' }).trim();
   }
 
   // Also after end(): same ports, same data.

@@ -117,7 +117,8 @@ const TRANSACTIONS = { transactions: [
 const PAGES = ['auctions', 'auctions?q=zzz', 'mine', 'mine/bids', 'sell', 'history', 'verify',
   'account', 'operators', 'operators/people', 'operators/cards', 'operators/poster',
   'operators/audit', 'operators/house', 'operators/mails', 'operators/status', 'operators/desk',
-  'operators/sales/new', 'operators/checkout', 'in'];
+  'operators/sales/new', 'operators/checkout', 'operators/setup/address', 'operators/setup/mail',
+  'operators/setup/cards', 'operators/setup/backup', 'operators/reprint', 'hello', 'in'];
 
 for (const [device, viewport, colorScheme] of [
   ['phone', { width: 390, height: 844 }, 'light'],

@@ -20,6 +20,7 @@ from harness.openapi import ACCEPT, Description
 from harness.images import image_file
 from harness.invoices import FEES
 from harness.raft_test import RaftTest
+from harness.setup import setup_session, wait_for_restart
 from harness.sse import StreamReader
 from harness.system_test import SystemTest
 from harness.waiting import wait_for
@@ -34,7 +35,10 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "RefusedBid.left", "Cluster.leader_id", "Cluster.term", "Delivery.next_attempt",
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "Passkey", "Status.bidder_tokens", "HistoryEvent.id", "SettlementPage.winners.email",
-              "Cluster.public_peers"}
+              "Cluster.public_peers", "Cluster.without_stripe_key"}
+# test_setup.py checks these against the document.
+UNANSWERED |= {"Setup.outage.from", "Setup.outage.until", "SetupAddress.choices.url",
+               "SetupAddress.choices.interface"}
 # The fake of Stripe has no faults and no disputes here; tests/clients/cards.test.mjs has them.
 UNANSWERED |= {
     "Statement.lots.disputed",
@@ -116,9 +120,10 @@ class OpenAPI(SystemTest):
                     if "{" not in path:
                         [self.operator] = people(self.gavel, 1, "operator")  # one of them signs out
                         answer = self.ask(method, path, example["value"])
-                        # The examples have a used link, unknown lots, or no signature.
+                        # The examples have a used link, unknown lots, no signature, or no setup link.
                         expected = {"/api/sign_in": 410, "/api/sign_in/check": 410,
-                                    "/api/settlement": 404, "/api/stripe/webhook": 400}.get(path)
+                                    "/api/settlement": 404, "/api/stripe/webhook": 400,
+                                    "/api/setup": 403, "/api/setup/test": 403}.get(path)
                         self.assertTrue(answer.status < 400 or answer.status == expected,
                                         str(answer))
 
@@ -161,6 +166,7 @@ class OpenAPI(SystemTest):
         self.walk_cards()
         self.walk_mails()
         self.walk_accounts()
+        self.walk_setup()
         self.assertEqual(set(self.api.operations) - self.api.checked, set())
         # The type of a property is proven only by a value.
         self.assertEqual({name for name in self.api.properties() - self.api.answered
@@ -543,6 +549,18 @@ class OpenAPI(SystemTest):
                  10, "the winner's mail waits")
         self.walk("POST", "/api/outbox/retry", 200)
 
+    def walk_setup(self) -> None:
+        self.operator = setup_session(self.gavel)
+        self.walk("POST", "/api/setup/test", 200, {"part": "cards"})
+        self.walk("GET", "/api/setup/backup", 200)
+        self.walk("POST", "/api/setup/phone", 204)
+        self.walk("POST", "/api/setup/dismiss", 204, {"notice": "outage"})
+        before = self.walk("GET", "/api/setup", 200).json
+        self.walk("PATCH", "/api/setup", 200, {"BACKUP_DIR": str(self.gavel.folder / "saved")})
+        wait_for_restart(self.gavel, self.operator, before)
+        self.walk("POST", "/api/setup/backup", 204)
+        self.walk("GET", "/api/setup", 200)
+
     def walk_accounts(self) -> None:
         key = self.walk("GET", "/api/push", 200).json["public_key"]
         self.walk("PUT", "/api/me/push", 204,
@@ -620,7 +638,7 @@ class Cluster(RaftTest):
             api.check("GET", path, gavel.call("GET", path))
         self.assertEqual({name for name in api.properties() - api.answered
                           if name.startswith(("Cluster.", "Node.", "Transaction."))},
-                         {"Cluster.public_peers"})
+                         {"Cluster.public_peers", "Cluster.without_stripe_key"})
 
 
 if __name__ == "__main__":

@@ -38,10 +38,8 @@ OutageWatch::OutageWatch(Host& host, std::string data_dir, FindBook book)
 }
 
 void OutageWatch::mark() {
-    constexpr std::int64_t start_check_ms = 100;
     const auction::AuctionBook* const book = book_();
-    host_.loop().call_after_ms(book == nullptr ? start_check_ms : limits::alive_mark_ms,
-                               lifetime_.guard([this] { mark(); }));
+    host_.loop().call_after_ms(limits::alive_mark_ms, lifetime_.guard([this] { mark(); }));
     if (book == nullptr) return;
     const std::int64_t now_s = host_.wall_clock_us() / 1'000'000;
     const std::int64_t before_s = std::exchange(alive_s_, now_s);

@@ -71,6 +71,15 @@ void SavedSetup::update(const std::string& data_dir,
     write_private_file(saved_setup_path(data_dir), indented_json_text(file) + '\n');
 }
 
+void SavedSetup::try_update(const std::string& data_dir,
+                            const std::function<void(SavedSetup&)>& change) {
+    try {
+        update(data_dir, change);
+    } catch (const std::runtime_error& error) {
+        service_logger("gavel")->warn("{}", error.what());
+    }
+}
+
 std::vector<std::string> names_for_backup(const Environment& environment) {
     std::set<std::string> names = SavedSetup::read(environment.data_dir()).to_enter;
     for (const PageSetting& setting : page_settings) {

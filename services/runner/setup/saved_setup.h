@@ -58,6 +58,9 @@ struct SavedSetup {
     static SavedSetup read(const std::string& data_dir);
     // Reads, changes, and writes the file if the change has an effect. Throws std::runtime_error.
     static void update(const std::string& data_dir, const std::function<void(SavedSetup&)>& change);
+    // Only logs a failure, for callers that a full disk must not stop.
+    static void try_update(const std::string& data_dir,
+                           const std::function<void(SavedSetup&)>& change);
 };
 
 // For Backup::setting_names.

@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "common/http/url.h"
 #include "services/accounts/delivery_handler.h"
+#include "services/auction/book/auction_book.h"
 #include "services/contract/input.h"
 #include "services/runner/backups/backup_place.h"
 #include "services/runner/setup/addresses.h"
@@ -42,6 +43,11 @@ nlohmann::json describe_mail(const std::optional<MailServer>& server) {
     return {{"server", authority.substr(0, authority.find('/'))}, {"from", server->from}};
 }
 
+// False for a house that has only its first operator.
+bool may_have_printed_codes(const auction::AuctionBook& book) {
+    return book.accounts().last() > 1 || !book.sales().all().empty() || book.created_count() > 0;
+}
+
 HTTPError cannot_save(const std::runtime_error& error) {
     return {{409, "not_saved"}, std::string("nothing was changed: ") + error.what()};
 }
@@ -66,11 +72,32 @@ SetupService::SetupService(Parts parts)
             "BACKUP_DIR has no effect with SERVICE or AUCTION_LOG=memory:; see docs/backup.md");
         return;
     }
-    outages_ = std::make_unique<OutageWatch>(parts_.host, settings.data_dir, parts_.book);
+    wait_for_book();
     downloads_ = std::make_unique<BackupDownload>(parts_.host, settings.data_dir);
     if (settings.backup_dir.empty()) return;
     backups_ = std::make_unique<BackupSchedule>(
         BackupSchedule::Parts{parts_.host, settings, parts_.accounts, parts_.book});
+}
+
+void SetupService::wait_for_book() {
+    constexpr std::int64_t start_check_ms = 100;
+    parts_.host.loop().call_after_ms(start_check_ms, lifetime_.guard([this] {
+        if (!finish_start()) wait_for_book();
+    }));
+}
+
+bool SetupService::finish_start() {
+    if (outages_ != nullptr || !has_all_data()) return true;
+    const auction::AuctionBook* const book = parts_.book();
+    if (book == nullptr) return false;
+    const Settings& settings = parts_.settings;
+    outages_ = std::make_unique<OutageWatch>(parts_.host, settings.data_dir, parts_.book);
+    SavedSetup::try_update(settings.data_dir, [&](SavedSetup& saved) {
+        const std::string before = std::exchange(saved.url, settings.public_url);
+        if (before == saved.url) return;
+        if (may_have_printed_codes(*book)) saved.former_url = before;
+    });
+    return true;
 }
 
 void SetupService::shut_down() {
@@ -106,6 +133,7 @@ void SetupService::require_changeable() const {
 
 Response SetupService::describe(const JSONRequest&) {
     using nlohmann::json;
+    finish_start();
     const Settings& settings = parts_.settings;
     const SavedSetup saved = has_all_data() ? SavedSetup::read(settings.data_dir) : SavedSetup();
     const char* const read_only = read_only_because();

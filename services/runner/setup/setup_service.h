@@ -45,6 +45,10 @@ class SetupService : public JSONRequestHandler {
   private:
     using Test = std::function<Diagnosis(const std::stop_token& cancelled)>;
 
+    // Does what needs the book, once that is there. Returns whether it has done so.
+    bool finish_start();
+    void wait_for_book();
+
     Response describe(const JSONRequest& request);
     nlohmann::json describe_address(const std::string& former_url) const;
     void change(const JSONRequest& request, const Responder& respond);
@@ -68,8 +72,8 @@ class SetupService : public JSONRequestHandler {
     bool is_testing_ = false;
     bool is_restarting_ = false;
     std::stop_source stop_test_;
-    std::unique_ptr<OutageWatch> outages_;       // null unless has_all_data()
-    std::unique_ptr<BackupDownload> downloads_;  // likewise
+    std::unique_ptr<OutageWatch> outages_;       // null before finish_start()
+    std::unique_ptr<BackupDownload> downloads_;  // null unless has_all_data()
     std::unique_ptr<BackupSchedule> backups_;    // also null without BACKUP_DIR
     Lifetime lifetime_;
     std::unique_ptr<Executor> thread_;  // null before the first test; joined first

@@ -213,6 +213,11 @@ class Rehearsal {
         if (key.ends_with("/checkout")) return with(nothing, 409);  // cards are off
         if (key.ends_with("/refunds")) return with({{"amount", 5}}, 409);
         if (key.ends_with("/give_up")) return with({{"refund", "re_1"}}, 409);  // without force
+        if (key == "PATCH /api/setup" || key == "POST /api/setup/test" ||
+            key == "GET /api/setup/backup") {
+            return with(nothing, 403);  // nobody has a setup link
+        }
+        if (path.starts_with("/api/setup") && !path.ends_with("/phone")) return with(nothing, 404);
         if (key == "POST /api/cards/test") return with(nothing, 409);
         if (key == "POST /api/stripe/webhook") return with(nothing, 400);  // it has no signature
         if (key.ends_with("/payouts")) return with(cash, 409);             // nothing was consigned

@@ -131,7 +131,7 @@ json members_of(const json& document, const Route& route) {
 
 TEST_CASE("audit: a route shows each number and choice of its request, unless there is a reason") {
     const std::set<std::string> secret{"reserve",  "max_amount", "bids", "passkey",
-                                       "passkeys", "keys",       "data"};
+                                       "passkeys", "keys",       "data", "settings"};
     const std::set<std::string> without_effect_on_money{"language", "images", "estimate_low",
                                                         "estimate_high"};
     const json document = Rehearsal(AccessMode::open).openapi();

@@ -21,7 +21,7 @@ def _closed(part: Any) -> Any:
     if not isinstance(part, dict):
         return part
     closed = {name: _closed(value) for name, value in part.items()}
-    if part.get("type") == "object" and "properties" in part:
+    if part.get("type") in ("object", ["object", "null"]) and "properties" in part:
         closed.setdefault("additionalProperties", False)
     return closed
 

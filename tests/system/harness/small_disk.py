@@ -78,3 +78,8 @@ def fill(folder: Path, room_bytes: int) -> Path:
     if room_bytes:
         os.truncate(filler, filler.stat().st_size - room_bytes)
     return filler
+
+
+def unmount(folder: Path) -> None:
+    """Takes a small disk away before the end of its test. Its empty folder stays."""
+    _check(_libc.umount2(bytes(folder), MNT_DETACH))

@@ -71,7 +71,7 @@ export class NextSteps {
       { words: rehearsal === undefined ? texts.staff.stepRehearse : texts.staff.stepDiscard,
         href: pageOf(rehearsal ?? sale),
         isDone: rehearsal === undefined && sale?.id === loadText(REHEARSED) },
-      { words: texts.staff.stepOpen, href: pageOf(sale), isDone: false },
+      { words: texts.staff.stepOpen, href: sale ? `${pageOf(sale)}?open=1` : null, isDone: false },
     ];
     const drawn = JSON.stringify([steps, this.#skipped]);
     if (drawn === this.#drawn) return;

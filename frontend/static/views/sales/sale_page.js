@@ -9,7 +9,7 @@ import { button, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
-import { hashOf } from '../../parts/router.js';
+import { hashOf, replaceHash } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -35,6 +35,7 @@ export class SalePage {
   #setup = new SetupWatch(() => this.#notices.draw(), SETUP_NOTICES_POLL_MS);
   #notices = new SetupNotices(this.#setup);
   #id = '';
+  #asksToOpen = false; // as soon as the sale is drawn
   #missing = element('p', { className: 'empty' });
   #name = element('h3', { className: 'sale-name data' });
   #facts = element('p', { className: 'sale-facts' });
@@ -76,8 +77,9 @@ export class SalePage {
       this.#head.root, this.#notices.root, this.#missing, this.#body);
   }
 
-  /** @param {{path: string[]}} address */
-  open({ path: [, , id] }) {
+  /** @param {{path: string[], query?: URLSearchParams}} address */
+  open({ path: [, , id], query: asked }) {
+    this.#asksToOpen = asked?.has('open') ?? false;
     this.#model.sales.refresh();
     this.#setup.start();
     if (id === this.#id) return;
@@ -135,6 +137,11 @@ export class SalePage {
     this.#lots.draw();
     const { activeElement } = document;
     for (const [node, isPossible] of this.#actions) node.hidden = !isPossible(sale);
+    if (this.#asksToOpen) {
+      this.#asksToOpen = false;
+      replaceHash(hashOf(['operators', 'sales', sale.id]));
+      if (sale.state === 'PREVIEW') this.#ask('open');
+    }
     // "Pause" and "Resume" take each other's place.
     if (this.#actions.some(([node]) => node === activeElement && node.hidden)) {
       this.#actions.find(([node]) => !node.hidden)?.[0].focus();

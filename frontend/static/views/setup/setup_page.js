@@ -39,7 +39,11 @@ export class SetupPage {
   constructor(model, requestDraw) {
     this.#identity = model.identity;
     this.#head = new OperatorsHead('setup', this.title, model.identity);
-    const watch = new SetupWatch(requestDraw, SETUP_POLL_MS);
+    const watch = new SetupWatch(() => {
+      // After a restart the stream would wait some seconds before its next attempt.
+      if (model.stream.state === 'reconnecting') model.stream.reconnect();
+      requestDraw();
+    }, SETUP_POLL_MS);
     this.#watch = watch;
     this.#notices = new SetupNotices(watch);
     this.#parts = [

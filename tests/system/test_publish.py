@@ -1,0 +1,184 @@
+#!/usr/bin/env python3
+"""The package under systemd, on a machine of its own: `gavel publish` with Caddy and the
+certificate authority pebble, and the page Setup within the service's sandbox."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness.booted_system import SHARED, BootedSystem, why_no_systemd
+from harness.gavel_process import EXECUTABLE, ROOT
+from harness.program import main
+from harness.waiting import limit_s, wait_for
+
+NAME = "auctions.example.org"
+LOCAL = "http://localhost:8080"
+SETTINGS = ("/etc/gavel/gavel.conf", "/etc/caddy/Caddyfile")
+OTHER_SITE = 'http://other.example.org {\n\trespond "the other site"\n}\n'
+AUTHORITY = ("--acme-url", "https://localhost:14000/dir", "--acme-root", "/root/pebble.pem")
+PEBBLE = {"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
+                     "certificate": "/root/pebble.pem", "privateKey": "/root/pebble.key",
+                     "httpPort": 80, "tlsPort": 443}}
+
+
+class InstalledPackage(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        reason = why_no_systemd()
+        if reason:
+            raise unittest.SkipTest(f"systemd cannot boot: {reason}")
+        cls.folder = Path(tempfile.mkdtemp(prefix="gavel-test-package-"))
+        cls.addClassCleanup(shutil.rmtree, cls.folder)
+        built = subprocess.run(
+            [ROOT / "scripts/package", "--executable", EXECUTABLE, "--output", cls.folder],
+            stdout=subprocess.PIPE, text=True, check=True)
+        cls.package = Path(built.stdout.strip()).name
+
+    def setUp(self) -> None:
+        self.run_in = BootedSystem(self, self.folder).run
+        self.shell(f"cd {SHARED} && sha256sum --check {self.package}.sha256")
+        told = self.run_in("dpkg", "--no-triggers", "--install", str(SHARED / self.package))
+        self.assertIn("sudo gavel link --setup", told)
+
+    def shell(self, text: str, check: bool = True) -> str:
+        return self.run_in("bash", "-ec", text, check=check)
+
+    def write(self, path: str, text: str, mode: str = ">") -> None:
+        self.run_in("sh", "-c", f'printf %s "$1" {mode}{path}', "sh", text)
+
+    def call(self, who: str, method: str, url: str, body: dict | None = None) -> dict:
+        """The JSON of the answer; {} without one. `who` names the file of cookies."""
+        data = () if body is None else ("--data", json.dumps(body))
+        trust = ("--cacert", "/root/issuer.pem") if url.startswith("https") else ()
+        text = self.run_in("curl", "--silent", "--cookie", f"/root/{who}", "--cookie-jar",
+                           f"/root/{who}", "--request", method, *trust, *data, url, check=False)
+        return json.loads(text or "{}")
+
+    def sign_in(self, who: str, printed: str) -> None:
+        [link] = re.findall(r"\S+/#/in/\S+", printed)
+        answer = self.call(who, "POST", link.partition("/#")[0] + "/api/sign_in", {"link": link})
+        self.assertIn("account", answer)
+
+    def setup_at(self, url: str = LOCAL) -> dict:
+        return wait_for(lambda: (setup := self.call("owner", "GET", f"{url}/api/setup")).get(
+            "settings") and setup, 30, "the server answers")
+
+    def change(self, url: str = LOCAL, **settings: str) -> dict:
+        before = self.setup_at(url)["started_at"]
+        self.assertIs(self.call("owner", "PATCH", f"{url}/api/setup", settings).get("restarts"), True)
+        wait_for(lambda: self.setup_at(url)["started_at"] != before, 30, "the restart")
+        return self.setup_at(url)
+
+    def start_pebble(self) -> None:
+        self.shell("cd /root && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "
+                   "-subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout pebble.key "
+                   "-out pebble.pem")
+        self.write("/root/pebble.json", json.dumps(PEBBLE))
+        self.run_in("systemd-run", "--setenv=PEBBLE_VA_NOSLEEP=1", "--setenv=PEBBLE_WFE_NONCEREJECT=0",
+                    "pebble", "-config", "/root/pebble.json")
+        wait_for(lambda: "END" in self.shell(
+            "curl -s --cacert /root/pebble.pem https://localhost:15000/roots/0 | tee /root/issuer.pem"),
+            20, "pebble has its root")
+
+    def test_publish_explains_failures_gets_a_certificate_and_can_be_undone(self):
+        if not (shutil.which("caddy") and shutil.which("pebble")):
+            self.skipTest("the packages caddy and pebble are not installed")
+        self.shell("rm -rf /var/lib/caddy/.local /var/lib/caddy/.config /etc/hosts /etc/resolv.conf")
+        self.run_in("systemctl", "mask", "systemd-networkd-wait-online")  # there is only loopback
+        self.write("/etc/hosts", f"127.0.0.1 localhost {NAME} other.example.org\n")
+        self.write(SETTINGS[1], OTHER_SITE, ">>")
+        before = self.run_in("cat", *SETTINGS)
+
+        def publish(*arguments: str) -> str:
+            return self.run_in("gavel", "publish", *arguments, check=False)
+
+        self.assertIn("does not lead to any address", publish("misspelt.example.org"))
+        self.assertIn("without a port or a path", publish(f"{NAME} {{"))
+        self.assertIn("needs root", self.shell(f"runuser -u gavel -- gavel publish {NAME}", False))
+        self.run_in("systemd-run", "--unit=web", "python3", "-m", "http.server", "80")
+        wait_for(lambda: self.run_in("ss", "-Hltn", "sport = :80"), 20, "the port is taken")
+        self.assertIn("port 80 is taken by python3", publish(NAME))
+        self.run_in("systemctl", "stop", "web")
+        self.start_pebble()
+        # Nothing listens on the port of this authority.
+        self.assertIn("has got no certificate",
+                      publish(NAME, "--wait", "1", "--acme-url", "https://localhost:14001/dir"))
+        self.assertEqual(self.run_in("cat", *SETTINGS), before)
+
+        site = f"https://{NAME}"
+        printed = publish(NAME, *AUTHORITY)
+        self.assertIn(f"{site}/#/in/", printed)
+        self.sign_in("owner", printed)
+        published = self.run_in("cat", *SETTINGS)
+        self.assertIn(f"{site}/#/in/", publish(f"{site}/", *AUTHORITY))
+        self.assertEqual(self.run_in("cat", *SETTINGS), published)
+        self.assertEqual(self.run_in("stat", "--format=%U %G %a", SETTINGS[0]), "root gavel 640\n")
+        self.assertEqual(self.run_in("curl", "-s", "http://other.example.org"), "the other site")
+
+        lot = self.call("owner", "POST", f"{site}/api/auctions", {"name": "Lamp", "starting_bid": 50})
+        bid = f"{site}/api/auctions/{lot['auction']['id']}/bid"
+        self.assertEqual(self.call("ann", "POST", bid, {"bidder": "ann", "amount": 55})["code"],
+                         "no_credential")
+        slip = self.call("owner", "POST", f"{site}/api/accounts", {"limit": 100})["accounts"][0]
+        self.sign_in("ann", slip["link"])
+        self.run_in("systemd-run", "curl", "-sN", "--cacert", "/root/issuer.pem", "--max-time",
+                    str(limit_s(60)), "--output", "/root/stream", f"{site}/api/updates/stream")
+        wait_for(lambda: "snapshot" in self.shell("cat /root/stream", False), 20, "the stream is open")
+        self.assertEqual(self.call("ann", "POST", bid, {"amount": 77})["auction"]["current_bid"], 77)
+        wait_for(lambda: '"current_bid":77' in self.shell("cat /root/stream"), 20, "the bid's event")
+        self.assertEqual(self.change(site, BACKUP_DIR="/var/backups/gavel")["address"]["kind"],
+                         "internet")
+
+        self.assertIn("no longer on the Internet", publish("--undo"))
+        self.assertEqual(self.run_in("cat", *SETTINGS), before)
+        self.assertEqual(self.run_in("curl", "-s", "http://other.example.org"), "the other site")
+        self.assertEqual(self.call("ann", "GET", f"{site}/api/auctions"), {})
+        self.assertEqual(len(self.call("ann", "GET", f"{LOCAL}/api/auctions")["auctions"]), 1)
+
+    def test_the_page_sets_the_address_and_backups_within_the_sandbox(self):
+        self.shell("ip link add wlan0 type veth peer name other0 && ip link set other0 up && "
+                   "ip address add 192.168.77.5/24 dev wlan0 && ip link set wlan0 up")
+        self.sign_in("owner", self.run_in("gavel", "link", "--setup"))
+        wifi = "http://192.168.77.5:8080"
+        wait_for(lambda: self.setup_at()["address"]["choices"] ==
+                 [{"url": wifi, "interface": "wlan0"}], 20, "the address is listed")
+        self.change(PUBLIC_URL=wifi, FRONTEND_BIND_ADDRESS="0.0.0.0", ACCESS="accounts",
+                    BACKUP_DIR="/var/backups/gavel")
+        self.assertEqual(re.findall(r"0\.0\.0\.0:(\d+)", self.run_in("ss", "-Hltn")), ["8080"])
+        wait_for(lambda: self.setup_at()["backup"]["last_good_at"], 30, "the first backup")
+
+        def cause_for(folder: str) -> str | None:
+            return self.call("owner", "POST", f"{LOCAL}/api/setup/test",
+                             {"part": "backup", "settings": {"BACKUP_DIR": folder}})["cause"]
+
+        self.assertEqual(cause_for("/tmp/saved"), "temporary")
+        self.shell("mkdir '/srv/a drive' && mount -t tmpfs -o mode=755 tmpfs '/srv/a drive'")
+        self.assertIn("has other files", self.shell("gavel allow-backups /etc", False))
+        folder = "/srv/a drive/gavel"
+        self.assertEqual(cause_for(folder), "sandboxed")
+        self.run_in("gavel", "allow-backups", folder)
+        self.change(BACKUP_DIR=folder)
+        wait_for(lambda: self.setup_at()["backup"]["last_good_at"], 30, "a backup on the drive")
+        self.run_in("test", "-f", f"{folder}/backup.json")
+
+        self.call("owner", "POST", f"{LOCAL}/api/auctions", {"name": "Lamp", "starting_bid": 50})
+        manual = (ROOT / "docs/backup.md").read_text().partition("### Restoring the installed")[2]
+        commands = re.search(r"```sh\n(.*?)```", manual, re.DOTALL)[1]
+        file = re.search(r"\S+\.tar", commands)[0].lstrip("<")
+        self.shell(f"cd /root && curl -sf -b owner -o {file} {LOCAL}/api/setup/backup\n" +
+                   commands.replace("sudo -u gavel", "runuser -u gavel --").replace("sudo ", ""))
+        self.assertEqual(self.setup_at()["to_enter"],
+                         ["BACKUP_DIR", "FRONTEND_BIND_ADDRESS", "PUBLIC_URL"])
+        self.assertEqual(len(self.call("ann", "GET", f"{LOCAL}/api/auctions")["auctions"]), 1)
+        self.run_in("dpkg", "--no-triggers", "--purge", "gavel")
+        self.run_in("test", "-f", "/var/backups/gavel/backup.json")
+
+
+if __name__ == "__main__":
+    main()
