@@ -31,11 +31,15 @@ using Answers = std::shared_ptr<std::vector<Answer>>;
 struct Owner {
     testing::ManualScheduler scheduler;
     testing::TestHost host;
-    std::unique_ptr<AuctionHouse> house =
-        std::make_unique<AuctionHouse>(host, AuctionHouse::Options{.log_id = "L"}, std::nullopt);
+    std::unique_ptr<AuctionHouse> house;
     FakeLog log;
 
-    explicit Owner(std::int64_t unix_us = start_us) : host(scheduler, unix_us) {
+    explicit Owner(std::int64_t unix_us = start_us, std::int64_t earlier_outage_end_us = 0)
+        : host(scheduler, unix_us),
+          house(std::make_unique<AuctionHouse>(
+              host,
+              AuctionHouse::Options{.log_id = "L", .earlier_outage_end_us = earlier_outage_end_us},
+              std::nullopt)) {
         house->follow(log);
         log.start(*house);
         apply();
@@ -408,6 +412,13 @@ struct Restarted : Owner {
         log.own(2);
         advance_s(0);
     }
+    // Follows one that has started at `outage_end_us`.
+    Restarted(const Restarted& before, std::int64_t outage_end_us, std::int64_t unix_us)
+        : Owner(unix_us, outage_end_us), id(before.id) {
+        log.restore(before.book().last_index(), before.book().serialize());
+        log.own(3);
+        advance_s(0);
+    }
     void advance_s(std::int64_t seconds) {
         scheduler.advance_ms(seconds * 1'000);
         for (int i = 0; i < 3; ++i) apply();
@@ -432,6 +443,18 @@ TEST_CASE("an auction whose end has passed during an outage waits for the operat
     CHECK(extended.status() == AuctionStatus::open);
     extended.advance_s(1);
     CHECK(extended.status() == AuctionStatus::ended);
+}
+
+TEST_CASE("a restart neither ends nor prolongs the wait after an outage") {
+    constexpr std::int64_t outage_end_us = start_us + 3'600 * second_us;
+    Restarted first(outage_end_us - start_us);
+    const AuctionId later = first.make(10);
+    Restarted second(first, outage_end_us, outage_end_us + 20 * second_us);
+    CHECK(second.book().find(later)->status == AuctionStatus::ended);
+    second.advance_s(limits::hold_after_outage_us / second_us - 21);
+    CHECK(second.status() == AuctionStatus::open);
+    second.advance_s(1);
+    CHECK(second.status() == AuctionStatus::ended);
 }
 
 TEST_CASE("a new owner ends auctions only after it has applied an entry of its own epoch") {

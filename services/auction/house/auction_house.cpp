@@ -393,10 +393,14 @@ void AuctionHouse::note_time_before_start() {
 // start. Another owner has ended all auctions that had to end while it was there, so only those
 // that ended before this start, and without any owner, are held.
 ExpiryWatch::Hold AuctionHouse::hold_after_outage() const {
-    const std::int64_t started_us = clock_.started_us();
+    std::int64_t started_us = clock_.started_us();
+    if (started_us - last_before_start_us_ < limits::short_outage_us) {
+        if (options_.earlier_outage_end_us == 0) return {};
+        const std::int64_t offset_us = live_.book().public_clock().offset_us();
+        started_us = std::min(started_us, options_.earlier_outage_end_us - offset_us);
+    }
     const std::int64_t until_us = started_us + limits::hold_after_outage_us;
-    const bool was_long = started_us - last_before_start_us_ >= limits::short_outage_us;
-    if (!was_long || clock_.now_us() >= until_us) return {};
+    if (clock_.now_us() >= until_us) return {};
     const auto count_due = [this, started_us](std::int64_t held_us) {
         return live_.book().due_auctions(started_us, limits::max_ended_at_once, held_us).size();
     };

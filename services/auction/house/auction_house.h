@@ -67,6 +67,9 @@ class AuctionHouse : public StateMachine {
         // While it returns true, an owner takes no command and ends no auction, because other
         // nodes may still correct clock(). Call owner_changed() when that is over.
         std::function<bool()> waits_for_time = [] { return false; };
+        // Unix time at which an earlier process started after an outage; 0: unknown. The auctions
+        // that it held keep the rest of their waiting time.
+        std::int64_t earlier_outage_end_us = 0;
     };
 
     // Begins with the newest snapshot of the log, if there is one. The entries after it arrive
