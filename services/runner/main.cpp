@@ -43,6 +43,7 @@
 #include "services/contract/account.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/history/history_store.h"
+#include "services/runner/backups/restored_folder.h"
 #include "services/runner/demo.h"
 #include "services/runner/gateway_client.h"
 #include "services/runner/machine.h"
@@ -237,8 +238,7 @@ std::string restore(const std::string& path) {
     const RestoreTarget target = Settings::read(Environment()).restore_target();
     const OpenedBackup opened(path, target.data_dir);
     std::string done = restore_backup(target, opened.folder());
-    note_restored_settings(target.data_dir,
-                           BackupFolder(opened.folder()).read_existing().setting_names);
+    prepare_restored_folder(target.data_dir, BackupFolder(opened.folder()).read_existing());
     return done;
 }
 

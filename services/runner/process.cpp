@@ -18,6 +18,7 @@
 #include "services/gateway/routes/route_table.h"
 #include "services/runner/machine.h"
 #include "services/runner/setup/addresses.h"
+#include "services/runner/setup/saved_setup.h"
 #include "services/runner/setup/setup_service.h"
 
 namespace gavel {
@@ -180,6 +181,11 @@ void Process::make_auction_node() {
         shut_down();
     };
     options.check_record = settings_.check_record;
+    if (setup_parts_ && settings_.service == Service::all && !settings_.raft.log_path.empty()) {
+        // The file has whole seconds.
+        const std::int64_t until_s = SavedSetup::read(settings_.data_dir).outage_until_s;
+        if (until_s != 0) options.earlier_outage_end_us = (until_s + 1) * 1'000'000;
+    }
     options.stripe = settings_.stripe;
     options.access = settings_.access;
     options.ignores_other_clusters = settings_.is_new_house;
@@ -305,12 +311,16 @@ gateway::SetupLinks Process::make_setup_service() {
         const auction::AuctionHouse* const house = auction_node_ ? auction_node_->house() : nullptr;
         return house != nullptr && house->is_current() ? &house->live().book() : nullptr;
     };
+    const auto log_id = [this] {
+        const auction::AuctionHouse* const house = auction_node_ ? auction_node_->house() : nullptr;
+        return house == nullptr ? std::string() : house->log_id();
+    };
     const auto has_other_machines = [this] {
         return !settings_.raft.join_url.empty() || (auction_node_ && !auction_node_->is_alone());
     };
     setup_ = std::make_unique<SetupService>(
         SetupService::Parts{host_, setup_parts_->environment, settings_,
-                            client_for(accounts_.get(), settings_.accounts_url), book,
+                            client_for(accounts_.get(), settings_.accounts_url), book, log_id,
                             has_other_machines, setup_parts_->restart});
     return {&client_for(setup_.get(), {}), settings_.secrets.cluster, is_own_address,
             setup_parts_->announce};

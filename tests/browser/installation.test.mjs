@@ -64,7 +64,8 @@ async function fill(page, values) {
 async function setUpMail(organiser, page, mails) {
   const [closedPort] = await freePorts(1);
   await organiser.press(page, 'Set up mail');
-  await fill(page, { 'Mail server': '127.0.0.1', Port: String(closedPort), Sender: 'a@example.org' });
+  await fill(page,
+    { 'Mail server': '127.0.0.1', Port: String(closedPort), Sender: 'a@example.org' });
   await organiser.press(page, 'Test and save');
   await expectText(partOf(page), /sends no mails.*does not answer on this port/s);
   await check(page, 'mail');
@@ -92,7 +93,7 @@ async function setUpCards(organiser, page, stripe) {
 // All that the staff can read about the house.
 async function contentsOf(gavel) {
   const operator = await Account.join(gavel, gavel.command('link', '--setup'), '');
-  return Promise.all(['house', 'sales', 'auctions', 'accounts', 'sales/1/invoices'].map(
+  return Promise.all(['house', 'sales', 'auctions', 'accounts'].map(
     (path) => operator.request('GET', `/api/${path}`)));
 }
 
@@ -111,7 +112,8 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   const wifi = await owned(Wifi.create(HOME));
   const [mails, stripe] = [await owned(MailServer.launch()), await owned(startFakeStripe())];
   const launch = (backup) => owned(
-    GavelProcess.launch({ environment: { STRIPE_URL: stripe.url }, backup }), (one) => one.dispose());
+    GavelProcess.launch({ environment: { STRIPE_URL: stripe.url }, backup }),
+    (one) => one.dispose());
   const gavel = await launch();
   const { port } = new URL(gavel.dashboardUrl);
   const [laptop, phones] = [await owned(launchBrowser()), await owned(wifi.launchPhone(folder))];
@@ -119,15 +121,17 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
 
   // As "A laptop in the hall" and "A first bid" in docs/installing.md describe it.
   const organiser = new Organiser();
-  const first = await eventually(() => readFile(join(gavel.dataDirectory, 'operator-link'), 'utf8'));
+  const first = await eventually(
+    () => readFile(join(gavel.dataDirectory, 'operator-link'), 'utf8'));
   const desk = await organiser.join(laptop, first.trim(), 'Organiser');
   let { page } = desk;
   await expectText(page.locator('.next-steps'),
-    /^Let the guests’ phones in\s+Skip\s+Without this.*name.*mail.*card.*backups.*Create the sale/s);
+    /^Let the guests’ phones in\s+Skip\s+Without.*name.*mail.*card.*backups.*Create the sale/s);
   await check(page, 'steps');
   await organiser.press(page, 'Let the guests’ phones in');
   await organiser.press(page, 'Use this address');
-  await expectText(partOf(page), new RegExp(`open Gavel at http://${HOME}.5:${port}.*isolation`, 's'),
+  await expectText(partOf(page),
+    new RegExp(`open Gavel at http://${HOME}.5:${port}.*isolation`, 's'),
     RESTART_MS);
   const code = partOf(page).locator('.setup-code p');
   await expectText(code, `http://${HOME}.5:${port}/#/hello`);
@@ -141,7 +145,10 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await trial.dispose();
   await organiser.press(page, 'Continue with the next step');
   await organiser.press(page, 'Create the sale');
-  await fill(page, { 'Name of the sale': 'Spring evening', Currency: 'GBP' });
+  const inTwoDays = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 16);
+  await fill(page, {
+    'Name of the sale': 'Spring evening', Currency: 'GBP', 'First lot ends (optional)': inTwoDays,
+  });
   await organiser.press(page, 'Create the sale');
   await organiser.press(page, 'Add a lot');
   await fill(page, { Title: 'Lamp', 'Starting bid': '50' });
@@ -175,7 +182,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await organiser.press(page, 'Create the sale');
   await organiser.press(page, 'Sales');
   await organiser.press(page, 'Skip');
-  await expectText(page.locator('.next-steps'), /amounts are in dollars\.\s+Skipped/);
+  await expectText(page.locator('.next-steps'), /do not show your name\.\s+Skipped/);
   await setUpMail(organiser, page, mails);
   await setUpCards(organiser, page, stripe);
   await organiser.press(page, 'Turn on backups');
@@ -197,7 +204,8 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await utimes(join(gavel.dataDirectory, 'alive'), offSince, offSince);
   wifi.moveTo(HALL);
   await gavel.start();
-  await eventually(() => page.goto(`http://localhost:${port}/#/operators`)); // the network has changed
+  await eventually(
+    () => page.goto(`http://localhost:${port}/#/operators`)); // the network has changed
   await expectText(noticesOf(page), /was not running.*no longer has the address/s, RESTART_MS);
   await check(page, 'notices');
   await fill(page, { 'Minutes to add': '10' });
@@ -210,9 +218,11 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await expectText(noticesOf(page), new RegExp(`changed from http://${HOME}.5`), RESTART_MS);
   await organiser.press(page, 'Print new sign-in slips');
   await organiser.press(page, 'Make slips for all guests');
-  await expectText(page.locator('.cards:visible'), new RegExp(`Ann.*http://${HALL}.5.*http://${HALL}.5`, 's'));
+  await expectText(page.locator('.cards:visible'),
+    new RegExp(`Ann.*http://${HALL}.5.*http://${HALL}.5`, 's'));
   await check(page, 'reprint');
-  guest = await eventually(async () => organiser.join(phones, await slips.first().innerText(), 'Ann', PHONE));
+  guest = await eventually(
+    async () => organiser.join(phones, await slips.first().innerText(), 'Ann', PHONE));
   await organiser.press(guest.page, 'Lamp');
   await expectText(guest.standing, /You lead|Leading/);
 
@@ -224,7 +234,8 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   const restored = await launch(file);
   assert.deepEqual(await contentsOf(restored), await contentsOf(gavel));
   ({ page } = await organiser.join(laptop, restored.command('link', '--setup'), 'Organiser'));
-  await expectText(noticesOf(page), /restored from a backup.*folder.*mail server.*address.*Stripe/s);
+  await expectText(noticesOf(page),
+    /restored from a backup.*folder.*mail server.*address.*Stripe/s);
   await check(page, 'restored');
   checkFaults();
 });

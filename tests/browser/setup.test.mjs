@@ -20,7 +20,8 @@ async function joinWith(dashboard, link) {
   await dashboard.go('#/operators/setup/mail');
 }
 
-scenario('an ordinary operator sees no form, and the command that helps', async (dashboard, gavel) => {
+scenario('an ordinary operator sees no form, and the command that helps',
+  async (dashboard, gavel) => {
   const { page } = dashboard;
   await joinWith(dashboard, gavel.makeSignInLink());
   await expectText(page.locator('.setup-notice:visible'), /setup link.*gavel link --setup \d+$/s);
@@ -44,7 +45,8 @@ scenario('a setting from the environment is locked, and a slip is named at its f
     await expectCount(part.locator('.setup-form:visible'), 0);
   });
 
-scenario('each link to the manual and within it has its page and section', async (dashboard, gavel) => {
+scenario('each link to the manual and within it has its page and section',
+  async (dashboard, gavel) => {
   const { page } = dashboard;
   await joinWith(dashboard, gavel.makeSignInLink());
   await expectText(page.locator('.help-link:visible'), 'Help');
@@ -52,7 +54,8 @@ scenario('each link to the manual and within it has its page and section', async
   const pages = (await readdir(new URL('../../docs', import.meta.url)))
     .filter((name) => name.endsWith('.md')).map((name) => name.replace(/md$/, 'html'));
   const waiting = new Set([
-    ...await page.locator('a[href^="manual/"]').evaluateAll((links) => links.map(({ href }) => href)),
+    ...await page.locator('a[href^="manual/"]').evaluateAll(
+      (links) => links.map(({ href }) => href)),
     ...[...Object.values(HELP), '', ...pages].map((path) => new URL(path, base).href),
   ]);
   const bodies = new Map();

@@ -22,7 +22,8 @@ LOCAL = "http://localhost:8080"
 SETTINGS = ("/etc/gavel/gavel.conf", "/etc/caddy/Caddyfile")
 OTHER_SITE = 'http://other.example.org {\n\trespond "the other site"\n}\n'
 AUTHORITY = ("--acme-url", "https://localhost:14000/dir", "--acme-root", "/root/pebble.pem")
-PEBBLE = {"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
+PEBBLE = {"pebble": {"listenAddress": "127.0.0.1:14000",
+                     "managementListenAddress": "127.0.0.1:15000",
                      "certificate": "/root/pebble.pem", "privateKey": "/root/pebble.key",
                      "httpPort": 80, "tlsPort": 443}}
 
@@ -71,25 +72,29 @@ class InstalledPackage(unittest.TestCase):
 
     def change(self, url: str = LOCAL, **settings: str) -> dict:
         before = self.setup_at(url)["started_at"]
-        self.assertIs(self.call("owner", "PATCH", f"{url}/api/setup", settings).get("restarts"), True)
+        answer = self.call("owner", "PATCH", f"{url}/api/setup", settings)
+        self.assertIs(answer.get("restarts"), True)
         wait_for(lambda: self.setup_at(url)["started_at"] != before, 30, "the restart")
         return self.setup_at(url)
 
     def start_pebble(self) -> None:
-        self.shell("cd /root && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "
-                   "-subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout pebble.key "
-                   "-out pebble.pem")
+        self.shell("cd /root && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 "
+                   "-nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost "
+                   "-keyout pebble.key -out pebble.pem")
         self.write("/root/pebble.json", json.dumps(PEBBLE))
-        self.run_in("systemd-run", "--setenv=PEBBLE_VA_NOSLEEP=1", "--setenv=PEBBLE_WFE_NONCEREJECT=0",
+        self.run_in("systemd-run", "--setenv=PEBBLE_VA_NOSLEEP=1",
+                    "--setenv=PEBBLE_WFE_NONCEREJECT=0",
                     "pebble", "-config", "/root/pebble.json")
         wait_for(lambda: "END" in self.shell(
-            "curl -s --cacert /root/pebble.pem https://localhost:15000/roots/0 | tee /root/issuer.pem"),
+            "curl -s --cacert /root/pebble.pem https://localhost:15000/roots/0 | "
+            "tee /root/issuer.pem"),
             20, "pebble has its root")
 
     def test_publish_explains_failures_gets_a_certificate_and_can_be_undone(self):
         if not (shutil.which("caddy") and shutil.which("pebble")):
             self.skipTest("the packages caddy and pebble are not installed")
-        self.shell("rm -rf /var/lib/caddy/.local /var/lib/caddy/.config /etc/hosts /etc/resolv.conf")
+        self.shell("rm -rf /var/lib/caddy/.local /var/lib/caddy/.config "
+                   "/etc/hosts /etc/resolv.conf")
         self.run_in("systemctl", "mask", "systemd-networkd-wait-online")  # there is only loopback
         self.write("/etc/hosts", f"127.0.0.1 localhost {NAME} other.example.org\n")
         self.write(SETTINGS[1], OTHER_SITE, ">>")
@@ -121,7 +126,8 @@ class InstalledPackage(unittest.TestCase):
         self.assertEqual(self.run_in("stat", "--format=%U %G %a", SETTINGS[0]), "root gavel 640\n")
         self.assertEqual(self.run_in("curl", "-s", "http://other.example.org"), "the other site")
 
-        lot = self.call("owner", "POST", f"{site}/api/auctions", {"name": "Lamp", "starting_bid": 50})
+        lot = self.call("owner", "POST", f"{site}/api/auctions",
+                        {"name": "Lamp", "starting_bid": 50})
         bid = f"{site}/api/auctions/{lot['auction']['id']}/bid"
         self.assertEqual(self.call("ann", "POST", bid, {"bidder": "ann", "amount": 55})["code"],
                          "no_credential")
@@ -129,9 +135,12 @@ class InstalledPackage(unittest.TestCase):
         self.sign_in("ann", slip["link"])
         self.run_in("systemd-run", "curl", "-sN", "--cacert", "/root/issuer.pem", "--max-time",
                     str(limit_s(60)), "--output", "/root/stream", f"{site}/api/updates/stream")
-        wait_for(lambda: "snapshot" in self.shell("cat /root/stream", False), 20, "the stream is open")
-        self.assertEqual(self.call("ann", "POST", bid, {"amount": 77})["auction"]["current_bid"], 77)
-        wait_for(lambda: '"current_bid":77' in self.shell("cat /root/stream"), 20, "the bid's event")
+        wait_for(lambda: "snapshot" in self.shell("cat /root/stream", False), 20,
+                 "the stream is open")
+        answer = self.call("ann", "POST", bid, {"amount": 77})
+        self.assertEqual(answer["auction"]["current_bid"], 77)
+        wait_for(lambda: '"current_bid":77' in self.shell("cat /root/stream"), 20,
+                 "the bid's event")
         self.assertEqual(self.change(site, BACKUP_DIR="/var/backups/gavel")["address"]["kind"],
                          "internet")
 
@@ -170,9 +179,9 @@ class InstalledPackage(unittest.TestCase):
         self.call("owner", "POST", f"{LOCAL}/api/auctions", {"name": "Lamp", "starting_bid": 50})
         manual = (ROOT / "docs/backup.md").read_text().partition("### Restoring the installed")[2]
         commands = re.search(r"```sh\n(.*?)```", manual, re.DOTALL)[1]
-        file = re.search(r"\S+\.tar", commands)[0].lstrip("<")
+        file = re.search(r"\S+\.tar", commands)[0]
         self.shell(f"cd /root && curl -sf -b owner -o {file} {LOCAL}/api/setup/backup\n" +
-                   commands.replace("sudo -u gavel", "runuser -u gavel --").replace("sudo ", ""))
+                   commands.replace("sudo ", ""))
         self.assertEqual(self.setup_at()["to_enter"],
                          ["BACKUP_DIR", "FRONTEND_BIND_ADDRESS", "PUBLIC_URL"])
         self.assertEqual(len(self.call("ann", "GET", f"{LOCAL}/api/auctions")["auctions"]), 1)

@@ -9,6 +9,7 @@ import json
 import re
 import subprocess
 import tarfile
+from datetime import datetime
 from pathlib import Path
 
 from harness.accounts import Person, people
@@ -21,7 +22,7 @@ from harness.program import main
 from harness.setup import change_settings, read_setup, setup_session
 from harness.small_disk import fill, small_disk, unmount, why_no_mounts
 from harness.system_test import SystemTest
-from harness.waiting import wait_for
+from harness.waiting import wait_for, wait_until
 
 NO_MOUNTS = why_no_mounts()
 
@@ -29,6 +30,11 @@ NO_MOUNTS = why_no_mounts()
 def list_of(folder: Path) -> dict:
     file = folder / "backup.json"
     return json.loads(file.read_text()) if file.exists() else {}
+
+
+def run_backup(gavel: Platform, folder: Path) -> None:
+    ended = run_gavel("backup", str(folder), environment=gavel.one.environment)
+    assert ended.status == 0, ended
 
 
 class BackupTest(SystemTest):
@@ -41,8 +47,10 @@ class BackupTest(SystemTest):
                  not read_setup(gavel, owner)["backup"]["is_running"], 30, "a backup")
 
     def wait_for_failure(self, gavel: Platform, owner: Person, cause: str | None) -> None:
-        wait_for(lambda: (read_setup(gavel, owner)["backup"]["failure"] or {}).get("cause") == cause,
-                 30, f"the cause is {cause}")
+        def failure() -> dict:
+            return read_setup(gavel, owner)["backup"]["failure"] or {}
+
+        wait_for(lambda: failure().get("cause") == cause, 30, f"the cause is {cause}")
         metrics = gavel.call("GET", "/metrics", None, owner.headers).text
         self.assertRegex(metrics, rf"(?m)^gavel_backup_failing {int(cause is not None)}$")
 
@@ -59,9 +67,12 @@ class Schedule(BackupTest):
         self.assertEqual((state["verified_at"], state["failure"]), (state["last_good_at"], None))
         gavel.restart()
         self.assertEqual(read_setup(gavel, owner)["backup"], state)
+        same_disk = self.folder.stat().st_dev == gavel.data_dir.stat().st_dev
+        self.assertEqual(state["is_beside_data"], same_disk)
         gavel.create(headers=owner.headers, sale_id=sale)
         for step in ("open", "close"):
-            self.assert_answer(gavel.call("POST", f"/api/sales/{sale}/{step}", {}, owner.headers), 200)
+            answer = gavel.call("POST", f"/api/sales/{sale}/{step}", {}, owner.headers)
+            self.assert_answer(answer, 200)
         wait_for(lambda: list_of(self.folder)["number"] == 2, 30, "the second backup")
 
     def test_a_missing_folder_is_a_failure_with_one_mail_and_is_not_made_again(self):
@@ -70,7 +81,8 @@ class Schedule(BackupTest):
         self.addCleanup(mails.close)
         gavel = self.platform(environment={"BACKUP_DIR": str(folder), "MAIL_URL": mails.url,
                                            "BACKUP_INTERVAL_SECONDS": "1"})
-        owner, [_without_address] = setup_session(gavel), people(gavel, 1, "operator")
+        owner = setup_session(gavel)
+        people(gavel, 1, "operator")  # without an address
         gavel.call("PATCH", f"/api/accounts/{owner.number}", {"email": "desk@example.org"},
                    owner.headers)
         gavel.call("POST", "/api/sign_in", {"link": link_in(mails.mail_to("desk@example.org"))})
@@ -98,11 +110,13 @@ class Schedule(BackupTest):
         owner = setup_session(gavel)
         filler = fill(drive, 0)
         tested = gavel.call("POST", "/api/setup/test",
-                            {"part": "backup", "settings": {"BACKUP_DIR": str(drive)}}, owner.headers)
+                            {"part": "backup", "settings": {"BACKUP_DIR": str(drive)}},
+                            owner.headers)
         self.assertEqual(tested.json["cause"], "disk_full")
         filler.unlink()
         change_settings(gavel, owner, BACKUP_DIR=str(drive))
         self.wait_for_backup(gavel, owner, drive)
+        self.assertFalse(read_setup(gavel, owner)["backup"]["is_beside_data"])
         filler = fill(drive, 8_192)
         gavel.create()
         self.wait_for_failure(gavel, owner, "disk_full")
@@ -114,6 +128,19 @@ class Schedule(BackupTest):
         self.wait_for_failure(gavel, owner, "drive_missing")
         self.assertEqual(list(drive.iterdir()), [])
 
+    def test_a_new_folder_must_be_empty_or_have_a_backup_of_this_house(self):
+        gavel, other = self.platform(), self.platform()
+        owner = setup_session(gavel)
+        run_backup(gavel, self.folder / "own")
+        run_backup(other, self.folder / "foreign")
+        for folder, cause in (("own", None), ("new", None), ("foreign", "occupied"),
+                              (".", "occupied")):
+            settings = {"BACKUP_DIR": str(self.folder / folder)}
+            tested = gavel.call("POST", "/api/setup/test", {"part": "backup", "settings": settings},
+                                owner.headers)
+            self.assertEqual(tested.json["cause"], cause, folder)
+        self.assert_answer(gavel.call("PATCH", "/api/setup", settings, owner.headers), 400)
+
     def test_damage_to_the_folder_is_reported_with_its_file(self):
         self.allow_fault("the backup has failed", "the test damages the backup")
         gavel = self.platform(environment={"BACKUP_DIR": str(self.folder)})
@@ -123,7 +150,8 @@ class Schedule(BackupTest):
         (self.folder / list_of(self.folder)["log"][0]["name"]).write_text("damaged")
         self.assert_answer(gavel.call("POST", "/api/setup/backup", None, owner.headers), 204)
         self.wait_for_failure(gavel, owner, "other")
-        self.assertIn("is missing or damaged", read_setup(gavel, owner)["backup"]["failure"]["detail"])
+        failure = read_setup(gavel, owner)["backup"]["failure"]
+        self.assertIn("is missing or damaged", failure["detail"])
 
 
 class Archive(BackupTest):
@@ -176,6 +204,15 @@ class Archive(BackupTest):
                                       env=gavel.one.environment, capture_output=True, check=True)
         self.assertIn(b"is complete", verified.stdout)
 
+    def test_the_outage_of_a_restored_house_begins_with_its_backup(self):
+        saved, restored = self.folder / "saved", self.folder / "restored"
+        run_backup(self.platform(), saved)
+        made_s = datetime.fromisoformat(list_of(saved)["time"]).timestamp()
+        wait_until(made_s + 2)
+        ended = run_gavel("restore", str(saved), environment={"DATA_DIR": str(restored)})
+        self.assertEqual(ended.status, 0, ended)
+        self.assertEqual((restored / "alive").stat().st_mtime, made_s)
+
     def test_a_hostile_or_broken_archive_writes_nothing(self):
         gavel = self.platform()
         good = self.download(gavel, setup_session(gavel))
@@ -183,7 +220,8 @@ class Archive(BackupTest):
             files = {member.name: archive.extractfile(member).read() for member in archive}
             last_offset = archive.getmembers()[-1].offset
 
-        def packed(changed: dict[str, bytes], special: bytes | None = None, mode: str = "w") -> bytes:
+        def packed(changed: dict[str, bytes], special: bytes |
+                   None = None, mode: str = "w") -> bytes:
             out = io.BytesIO()
             with tarfile.open(fileobj=out, mode=mode) as archive:
                 if special:

@@ -27,7 +27,7 @@ from harness.openapi import Description
 from harness.program import main
 from harness.setup import change_settings, read_setup, setup_link, setup_session, wait_for_restart
 from harness.system_test import SystemTest
-from harness.waiting import wait_for
+from harness.waiting import wait_for, wait_until
 
 ADMIN_TOKEN = "the token of the administrator"
 PASSWORD = "pa:ss@word/of-the mailbox"
@@ -67,7 +67,8 @@ class Rights(SetupTest):
         tag = setup_link(gavel).rpartition(".")[2]
         links = {"gavel link": operators_link(gavel),
                  "a device link": link_of("/api/me/device_link", {}, owner.headers),
-                 "another operator's link to the owner": link_of("/api/links", to_owner, other.headers),
+                 "another operator's link to the owner":
+                     link_of("/api/links", to_owner, other.headers),
                  "a link by ADMIN_TOKEN": link_of("/api/links", to_owner, admin),
                  "the tag of another link": f"{link_of('/api/links', to_owner, admin)}.{tag}"}
         callers = {name: sign_in(gavel, link).headers for name, link in links.items()}
@@ -87,7 +88,8 @@ class Rights(SetupTest):
 
     def test_the_right_ends_with_the_role(self):
         gavel = self.platform()
-        owner, [_other] = setup_session(gavel), people(gavel, 1, "operator")
+        owner = setup_session(gavel)
+        people(gavel, 1, "operator")
         gavel.call("PATCH", f"/api/accounts/{owner.number}", {"role": "clerk"}, OPERATOR)
         self.assert_refused(gavel.call("PATCH", "/api/setup", {}, owner.headers), 403, "forbidden")
         ended = run_gavel("link", "--setup", str(owner.number), environment=gavel.environment)
@@ -116,7 +118,8 @@ class Rights(SetupTest):
             owner = setup_session(gavel)
             self.assert_answer(patch_from(gavel, owner, HOST, {}), 200)
             for headers in ({}, {"Gavel-Proxied": "1"}):
-                self.assert_refused(patch_from(gavel, owner, "127.0.0.2", headers), 403, "plain_http")
+                answer = patch_from(gavel, owner, "127.0.0.2", headers)
+                self.assert_refused(answer, 403, "plain_http")
             self.assert_answer(patch_from(gavel, owner, "127.0.0.3", forwarded), through_proxy)
             self.assert_refused(
                 patch_from(gavel, owner, "127.0.0.3", {**forwarded, "X-Forwarded-Proto": "http"}),
@@ -158,9 +161,11 @@ class Changes(SetupTest):
         owner = setup_session(gavel)
         settings = change_settings(gavel, owner, PUBLIC_URL=WIFI_URL)["settings"]
         self.assertEqual(
-            [settings[name] for name in ("ACCESS", "STRIPE_WEBHOOK_SECRET", "PUBLIC_URL", "MAIL_URL")],
+            [settings[name]
+                for name in ("ACCESS", "STRIPE_WEBHOOK_SECRET", "PUBLIC_URL", "MAIL_URL")],
             [{"source": "environment", "is_set": True, "value": "accounts"},
-             {"source": "file", "is_set": True}, {"source": "page", "is_set": True, "value": WIFI_URL},
+             {"source": "file", "is_set": True},
+             {"source": "page", "is_set": True, "value": WIFI_URL},
              {"source": "default", "is_set": False}])
         for change in ({"ACCESS": "accounts"}, {"STRIPE_WEBHOOK_SECRET": None}):
             self.assert_refused(gavel.call("PATCH", "/api/setup", change, owner.headers), 409,
@@ -220,7 +225,8 @@ class Changes(SetupTest):
         gavel = self.platform()
         owner = setup_session(gavel)
         with socket.create_server(("127.0.0.2", gavel.ports["frontend"])):
-            setup = change_settings(gavel, owner, FRONTEND_BIND_ADDRESS="0.0.0.0", ACCESS="accounts")
+            setup = change_settings(gavel, owner, FRONTEND_BIND_ADDRESS="0.0.0.0",
+                                    ACCESS="accounts")
         self.assertIn(str(gavel.ports["frontend"]), setup["failure"])
         self.assertEqual({setting["source"] for setting in setup["settings"].values()}, {"default"})
         self.assertIsNone(change_settings(gavel, owner, ACCESS="accounts")["failure"])
@@ -275,7 +281,8 @@ class Changes(SetupTest):
             self.assertEqual(setup["address"]["is_lost"], url == WIFI_URL)
             link = setup_link(gavel)
             self.assertTrue(link.startswith(f"http://localhost:{gavel.ports['frontend']}/"), link)
-            self.assertIsNone(read_setup(gavel, sign_in(gavel, link, service="frontend"))["refusal"])
+            session = sign_in(gavel, link, service="frontend")
+            self.assertIsNone(read_setup(gavel, session)["refusal"])
             self.assertEqual(gavel.call("GET", "/api/me").json["access"], "accounts")
         self.assertEqual(setup["address"]["former_url"], WIFI_URL)
 
@@ -299,10 +306,12 @@ class Changes(SetupTest):
 
     def test_no_secret_is_in_a_response_a_log_or_a_backup(self):
         mails, stripe = self.mail_server(), self.enterContext(fake_stripe())
-        gavel = self.platform(environment={"STRIPE_URL": stripe["STRIPE_URL"], "LOG_LEVEL": "trace"})
+        gavel = self.platform(
+            environment={"STRIPE_URL": stripe["STRIPE_URL"], "LOG_LEVEL": "trace"})
         owner = setup_session(gavel)
         secrets = {"MAIL_URL": with_login(mails, PASSWORD),
-                   **{name: stripe[name] for name in ("STRIPE_SECRET_KEY", "STRIPE_WEBHOOK_SECRET")}}
+                   **{name: stripe[name]
+                      for name in ("STRIPE_SECRET_KEY", "STRIPE_WEBHOOK_SECRET")}}
         seen, before = [], read_setup(gavel, owner)
         seen.append(gavel.call("PATCH", "/api/setup", {**secrets, "BACKUP_DIR": str(self.folder)},
                                owner.headers).body)
@@ -348,7 +357,8 @@ class Tests(SetupTest):
                 (None, with_login(signed, PASSWORD, remote) + "&certificate=any")):
             with self.subTest(url):
                 self.assertEqual(self.cause_of(gavel, owner, "mail", MAIL_URL=url), cause)
-        self.assertEqual(self.cause_of(gavel, owner, "mail", "nobody@example.org", MAIL_URL=plain.url),
+        self.assertEqual(self.cause_of(gavel, owner, "mail", "nobody@example.org",
+                                       MAIL_URL=plain.url),
                          "recipient_refused")
         self.assertEqual(len(plain.mails_to("desk@example.org")), 1)
         self.assertIsNone(read_setup(gavel, owner)["mail"])
@@ -367,7 +377,8 @@ class Tests(SetupTest):
             self.assertIsNone(self.cause_of(gavel, owner, "cards", STRIPE_SECRET_KEY=key))
             self.assertEqual(self.cause_of(gavel, owner, "cards", STRIPE_SECRET_KEY="sk_test_hush"),
                              "key_refused")
-        self.assertEqual(self.cause_of(gavel, owner, "cards", STRIPE_SECRET_KEY=key), "no_connection")
+        self.assertEqual(self.cause_of(gavel, owner, "cards", STRIPE_SECRET_KEY=key),
+                         "no_connection")
 
 
 class Consequences(SetupTest):
@@ -412,6 +423,22 @@ class Consequences(SetupTest):
         self.assertEqual(change_settings(gavel, owner, ACCESS="accounts")["outage"], outage)
         gavel.call("POST", "/api/setup/dismiss", {"notice": "outage"}, owner.headers)
         self.assertIsNone(read_setup(gavel, owner)["outage"])
+
+    def test_lots_that_wait_after_an_outage_still_wait_after_a_saved_setting(self):
+        self.allow_fault("has passed during an outage", "the test stops the server")
+        gavel = self.platform()
+        owner = setup_session(gavel)
+        lot = gavel.create(duration_seconds=8)
+        gavel.stop()
+        wait_until(lot["closing_time"])
+        # What the first start after a long outage saves.
+        file, now = gavel.data_dir / "setup.json", int(time.time())
+        file.write_text(json.dumps({**json.loads(file.read_text()), "outage_from": now - 600,
+                                    "outage_until": now}))
+        gavel.start()
+        change_settings(gavel, owner, ACCESS="accounts")
+        answer = gavel.call("POST", "/api/auctions/extend", {"seconds": 600}, owner.headers)
+        self.assertEqual(answer.json["extended"], 1)
 
 
 if __name__ == "__main__":

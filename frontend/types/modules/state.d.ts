@@ -31,7 +31,8 @@ declare module '*/house.js' {
 declare module '*/identity.js' {
   class Identity {
     readonly account: Required<Pick<Api.Account,
-      'number' | 'name' | 'role' | 'limit' | 'commitments' | 'for_bidding' | 'merged'>> | null;
+      'number' | 'name' | 'role' | 'limit' | 'commitments' | 'for_bidding' | 'merged' | 'email'>>
+      | null;
     readonly name: string;
     readonly isOpenMode: boolean;
     readonly isOperator: boolean;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/runtime/file_descriptor.h"
+#include "services/backup/backup_folder.h"
 #include "services/runner/programs.h"
 #include "services/runner/setup/limits.h"
 
@@ -50,6 +51,23 @@ Diagnosis test_backup_folder(const std::string& folder) {
     const int write_error = errno;
     ::unlink(name.c_str());
     return is_written ? Diagnosis() : diagnosis_of_write(folder, write_error);
+}
+
+Diagnosis test_new_backup_folder(const std::string& folder, const std::string& log_id) {
+    if (Diagnosis found = test_backup_folder(folder); !found.cause.empty()) return found;
+    try {
+        if (const auto backup = BackupFolder(folder).read()) {
+            if (backup->log_id == log_id) return {};
+            return {"occupied", folder + " has a backup of other auctions"};
+        }
+        for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+            const std::string name = entry.path().filename();
+            if (name != "lost+found") return {"occupied", folder + " already contains " + name};
+        }
+    } catch (const std::runtime_error& error) {
+        return {"occupied", error.what()};
+    }
+    return {};
 }
 
 std::string mount_point_of(const std::string& folder) {

@@ -15,6 +15,10 @@ bool is_sandboxed();
 // Creates the folder if necessary, and tries to write to it.
 Diagnosis test_backup_folder(const std::string& folder);
 
+// The same for a folder that the operator has just chosen. It must be empty, or have a backup of
+// the log with this id.
+Diagnosis test_new_backup_folder(const std::string& folder, const std::string& log_id);
+
 // The folder at which the drive of an existing folder is mounted; "" if the folder is missing.
 std::string mount_point_of(const std::string& folder);
 

@@ -56,6 +56,7 @@ BackupRecord attempt_backup(BackupRecord record, const BackupRecord::House& hous
 BackupSchedule::BackupSchedule(Parts parts)
     : parts_(std::move(parts)),
       record_path_(parts_.settings.data_dir + "/backups.json"),
+      data_mount_point_(mount_point_of(parts_.settings.data_dir)),
       record_(BackupRecord::from_text(parts_.host.read_file(record_path_).value_or(""),
                                       parts_.settings.backup_dir)),
       thread_(parts_.host.make_thread("backups", {})) {
@@ -144,6 +145,7 @@ nlohmann::json BackupSchedule::describe() const {
     }
     return {{"last_good_at", time_or_null(record_.good_s)},
             {"verified_at", time_or_null(record_.verified_s)},
+            {"is_beside_data", record_.good_s != 0 && record_.mount_point == data_mount_point_},
             {"is_running", is_running_ || is_requested_},
             {"failure", std::move(failure)}};
 }

@@ -55,6 +55,7 @@ class BackupSchedule {
 
     const Parts parts_;
     const std::string record_path_;
+    const std::string data_mount_point_;
     BackupRecord record_;
     bool is_requested_ = false;
     bool is_running_ = false;

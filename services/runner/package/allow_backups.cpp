@@ -26,10 +26,13 @@ std::string allow_backups(const std::string& folder) {
         throw std::runtime_error(path.parent_path().string() +
                                  " does not exist; connect the drive, or check the path");
     }
+    if ((name + '/').starts_with("/tmp/") || (name + '/').starts_with("/var/tmp/")) {
+        throw std::runtime_error(name + " is for temporary files; choose another folder");
+    }
     // The folder gets another owner, so it must have nobody else's files.
     if (fs::exists(path) && !fs::is_empty(path) && !fs::exists(path / "backup.json")) {
         throw std::runtime_error(name + " has other files; name a new folder, such as " +
-                                 (path / "gavel").string());
+                                 (path / "gavel-backups").string());
     }
     fs::create_directory(path);
     run_program({"chown", "--recursive", "gavel:gavel", name});  // FAT has no owners

@@ -9,12 +9,22 @@
 #include <utility>
 
 #include "common/logging/logging.h"
+#include "common/storage/files.h"
 #include "services/auction/book/auction_book.h"
 #include "services/runner/setup/limits.h"
 #include "services/runner/setup/saved_setup.h"
 
 namespace gavel {
 namespace {
+
+std::string alive_path(const std::string& data_dir) {
+    return data_dir + "/alive";
+}
+
+void set_file_time(const std::string& path, std::int64_t unix_s) {
+    const utimbuf times{unix_s, unix_s};
+    ::utime(path.c_str(), &times);
+}
 
 bool has_running_lots(const auction::AuctionBook& book) {
     constexpr std::size_t first_few = 10'000;  // some of them may be sales, or not open yet
@@ -33,8 +43,13 @@ OutageWatch::OutageWatch(Host& host, std::string data_dir, FindBook book)
       book_(std::move(book)),
       disk_(host.make_thread("outage watch", {.max_queued = 1})) {
     struct stat file {};
-    if (::stat((data_dir_ + "/alive").c_str(), &file) == 0) alive_s_ = file.st_mtime;
+    if (::stat(alive_path(data_dir_).c_str(), &file) == 0) alive_s_ = file.st_mtime;
     mark();
+}
+
+void OutageWatch::begin_outage(const std::string& data_dir, std::int64_t unix_s) {
+    write_private_file(alive_path(data_dir), "");
+    set_file_time(alive_path(data_dir), unix_s);
 }
 
 void OutageWatch::mark() {
@@ -45,7 +60,7 @@ void OutageWatch::mark() {
     const std::int64_t before_s = std::exchange(alive_s_, now_s);
     try {
         if (before_s == 0) {
-            host_.write_private_file(data_dir_ + "/alive", "");
+            host_.write_private_file(alive_path(data_dir_), "");
         } else if (now_s - before_s >= limits::short_outage_us / 1'000'000 &&
                    has_running_lots(*book)) {
             SavedSetup::update(data_dir_, [&](SavedSetup& saved) {
@@ -57,10 +72,7 @@ void OutageWatch::mark() {
         service_logger("gavel")->warn("the dashboard will not show an outage: {}", error.what());
     }
     // While the disk hangs, marks are left out.
-    static_cast<void>(disk_->submit([path = data_dir_ + "/alive", now_s] {
-        const utimbuf times{now_s, now_s};
-        ::utime(path.c_str(), &times);
-    }));
+    static_cast<void>(disk_->submit(std::bind_front(set_file_time, alive_path(data_dir_), now_s)));
 }
 
 }  // namespace gavel

@@ -22,6 +22,9 @@ class OutageWatch {
 
     OutageWatch(Host& host, std::string data_dir, FindBook book);
 
+    // For a restored folder: the outage has begun with its backup. Throws std::runtime_error.
+    static void begin_outage(const std::string& data_dir, std::int64_t unix_s);
+
   private:
     void mark();
 

@@ -91,16 +91,4 @@ std::vector<std::string> names_for_backup(const Environment& environment) {
     return {names.begin(), names.end()};
 }
 
-void note_restored_settings(const std::string& data_dir, const std::vector<std::string>& names) {
-    SavedSetup::update(data_dir, [&names](SavedSetup& saved) {
-        for (const std::string& name : names) {
-            if (name == "ACCESS") {
-                saved.values[name] = "accounts";  // the only value that the page can give it
-            } else if (is_page_setting(name)) {
-                saved.to_enter.insert(name);
-            }
-        }
-    });
-}
-
 }  // namespace gavel

@@ -65,7 +65,5 @@ struct SavedSetup {
 
 // For Backup::setting_names.
 std::vector<std::string> names_for_backup(const Environment& environment);
-// Prepares a restored folder: accounts stay on, and the page asks for the other settings.
-void note_restored_settings(const std::string& data_dir, const std::vector<std::string>& names);
 
 }  // namespace gavel

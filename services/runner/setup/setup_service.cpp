@@ -48,6 +48,15 @@ bool may_have_printed_codes(const auction::AuctionBook& book) {
     return book.accounts().last() > 1 || !book.sales().all().empty() || book.created_count() > 0;
 }
 
+HTTPError still_starting() {
+    return {503, "the server is starting, try again", {{"Retry-After", "1"}}};
+}
+
+// Codes with such an address have never worked on another device.
+bool is_local_url(const std::string& url) {
+    return url.starts_with("http://localhost:") || url.starts_with("http://127.");
+}
+
 HTTPError cannot_save(const std::runtime_error& error) {
     return {{409, "not_saved"}, std::string("nothing was changed: ") + error.what()};
 }
@@ -94,8 +103,11 @@ bool SetupService::finish_start() {
     outages_ = std::make_unique<OutageWatch>(parts_.host, settings.data_dir, parts_.book);
     SavedSetup::try_update(settings.data_dir, [&](SavedSetup& saved) {
         const std::string before = std::exchange(saved.url, settings.public_url);
-        if (before == saved.url) return;
-        if (may_have_printed_codes(*book)) saved.former_url = before;
+        if (saved.former_url == saved.url) {
+            saved.former_url.clear();
+        } else if (before != saved.url && !is_local_url(before) && may_have_printed_codes(*book)) {
+            saved.former_url = before;
+        }
     });
     return true;
 }
@@ -191,11 +203,10 @@ void SetupService::change(const JSONRequest& request, const Responder& respond) 
     const Environment changed = changed_environment(parts_.environment, request.object());
     const auto folder = changed.find("BACKUP_DIR");
     if (!folder || !request.object().contains("BACKUP_DIR")) return save(changed, respond);
-    run_test([folder](const std::stop_token&) { return test_backup_folder(*folder); },
-             [this, changed, respond](const Diagnosis& found) {
-                 if (found.cause.empty()) return save(changed, respond);
-                 respond(JSONResponse::error(400, "BACKUP_DIR: " + found.detail));
-             });
+    run_test(test_of_folder(*folder), [this, changed, respond](const Diagnosis& found) {
+        if (found.cause.empty()) return save(changed, respond);
+        respond(JSONResponse::error(400, "BACKUP_DIR: " + found.detail));
+    });
 }
 
 void SetupService::save(const Environment& changed, const Responder& respond) {
@@ -264,7 +275,7 @@ void SetupService::test(const JSONRequest& request, const Responder& respond) {
         work = std::bind_front(test_stripe_key, tried);
     } else if (part == "backup") {
         if (tried.backup_dir.empty()) throw bad_request("BACKUP_DIR is not set");
-        work = [tried](const std::stop_token&) { return test_backup_folder(tried.backup_dir); };
+        work = test_of_folder(tried.backup_dir);
     } else {
         throw bad_request("part must be mail, cards or backup");
     }
@@ -272,6 +283,16 @@ void SetupService::test(const JSONRequest& request, const Responder& respond) {
         respond(
             JSONResponse(200, {{"cause", text_or_null(found.cause)}, {"detail", found.detail}}));
     });
+}
+
+// The present folder may have the files of an interrupted first backup.
+SetupService::Test SetupService::test_of_folder(const std::string& folder) const {
+    if (folder == parts_.settings.backup_dir || !has_all_data()) {
+        return [folder](const std::stop_token&) { return test_backup_folder(folder); };
+    }
+    const std::string log_id = parts_.log_id();
+    if (log_id.empty()) throw still_starting();
+    return [=](const std::stop_token&) { return test_new_backup_folder(folder, log_id); };
 }
 
 void SetupService::run_test(Test work, std::function<void(const Diagnosis&)> then) {
@@ -305,9 +326,7 @@ void SetupService::download(const JSONRequest&, const Responder& respond) {
         throw HTTPError({409, "setup_read_only"},
                         "with separate services, make a backup with `gavel backup`");
     }
-    if (parts_.book() == nullptr) {
-        throw HTTPError(503, "the server is starting, try again", {{"Retry-After", "1"}});
-    }
+    if (parts_.book() == nullptr) throw still_starting();
     downloads_->send(respond);
 }
 

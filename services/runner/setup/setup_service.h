@@ -28,6 +28,7 @@ class SetupService : public JSONRequestHandler {
         const Settings& settings;
         ServiceClient& accounts;
         std::function<const auction::AuctionBook*()> book;  // see BackupSchedule
+        std::function<std::string()> log_id;                // "" until the log is open
         std::function<bool()> has_other_machines;
         // Finishes the pending requests, and starts the process again.
         std::function<void()> restart;
@@ -63,6 +64,7 @@ class SetupService : public JSONRequestHandler {
     // The code of the reason why the page cannot change settings; null if it can.
     const char* read_only_because() const;
     void require_changeable() const;
+    Test test_of_folder(const std::string& folder) const;
     // Runs it on the thread, and then calls `then` on the loop. Throws HTTPError 503 during
     // another.
     void run_test(Test work, std::function<void(const Diagnosis&)> then);

@@ -55,10 +55,10 @@ export class ClusterPanel {
     const nodes = cluster.nodes.slice(0, CLUSTER_NODES_SHOWN);
     const peers = Array.isArray(cluster.public_peers) ? cluster.public_peers : [];
     const keyless = Array.isArray(cluster.without_stripe_key) ? cluster.without_stripe_key : [];
-    const hostsOf = (list) => ({ hosts: list.slice(0, CLUSTER_NODES_SHOWN).join(', ') });
+    const hostsOf = (list) => list.slice(0, CLUSTER_NODES_SHOWN).join(', ');
     setText(this.#warning, [
-      peers.length === 0 ? '' : texts.operators.publicPeers(hostsOf(peers)),
-      keyless.length === 0 ? '' : texts.operators.withoutStripeKey(hostsOf(keyless)),
+      peers.length === 0 ? '' : texts.operators.publicPeers({ hosts: hostsOf(peers) }),
+      keyless.length === 0 ? '' : texts.operators.withoutStripeKey({ hosts: hostsOf(keyless) }),
     ].join(' ').trim());
     this.root.hidden = nodes.length === 0 && peers.length === 0;
     this.#table.root.hidden = nodes.length === 0;

@@ -25,7 +25,10 @@ export class SalesPage {
   #trouble = element('p', { className: 'headline', hidden: true });
   #mails = new MailHint(() => this.#drawTrouble());
   /** @type {SetupWatch} */
-  #setup = new SetupWatch(() => this.#drawSteps(), SETUP_NOTICES_POLL_MS);
+  #setup = new SetupWatch(() => {
+    this.#model.sales.refresh(); // more time after an outage moves their ends
+    this.#drawSteps();
+  }, SETUP_NOTICES_POLL_MS);
   #notices = new SetupNotices(this.#setup);
   #steps = new NextSteps(() => this.#drawSteps());
   #known = { hasGuests: false, hasRecovery: false };

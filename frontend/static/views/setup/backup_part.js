@@ -21,6 +21,7 @@ export class BackupPart {
   #state = element('p', { className: 'setup-state data', role: 'status' });
   #failure = element('p', { className: 'field-problem data' });
   #alarm = element('p', { className: 'note' });
+  #sameDisk = element('p', { className: 'note', hidden: true, textContent: texts.setup.sameDisk });
   #folder = new Field(texts.setup.folder,
     textInput('folder', { autocapitalize: 'off', spellcheck: false }), texts.setup.folderHint);
   #allow = command('');
@@ -44,11 +45,11 @@ export class BackupPart {
     });
     const copies = element('section', {}, element('h4', { textContent: texts.setup.ownCopy }),
       element('p', {}, texts.setup.downloadHint, ' ',
-        manualLink('backup.html#restore', texts.setup.howToRestore)),
+        manualLink('backup.html#restoring-the-installed-service', texts.setup.howToRestore)),
       actions(this.#download, this.#now), statusLine());
     this.#status = new FormStatus(copies);
-    this.root = element('div', {}, this.#state, this.#failure, this.#alarm, this.#form.root,
-      this.#allow, copies);
+    this.root = element('div', {}, this.#state, this.#failure, this.#sameDisk, this.#alarm,
+      this.#form.root, this.#allow, copies);
   }
 
   /**
@@ -60,8 +61,10 @@ export class BackupPart {
     const folder = setup.settings.BACKUP_DIR.value;
     setText(this.#state, stateOf(setup));
     setText(this.#failure, backup?.failure ? causeWords('backup', backup.failure) : '');
-    const alarm = setup.mail && hasEmail ? texts.setup.failureMailed : texts.setup.failureNotMailed;
+    const withMail = hasEmail ? texts.setup.failureMailed : texts.setup.failureNeedsAddress;
+    const alarm = setup.mail ? withMail : texts.setup.failureNotMailed;
     setText(this.#alarm, backup === null ? '' : alarm);
+    this.#sameDisk.hidden = !backup?.is_beside_data;
     this.#form.draw(setup);
     const shown = folder ?? (setup.is_package ? FOLDER_OF_PACKAGE : '');
     if (shown !== this.#shownFolder) this.#folder.control.value = shown;

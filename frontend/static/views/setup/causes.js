@@ -19,6 +19,7 @@ const CAUSES = {
   not_writable: texts.causes.notWritable,
   sandboxed: texts.causes.sandboxed,
   temporary: texts.causes.temporary,
+  occupied: texts.causes.occupied,
   disk_full: texts.causes.diskFull,
   drive_missing: texts.causes.driveMissing,
   damaged: texts.causes.damaged,

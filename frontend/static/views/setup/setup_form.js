@@ -32,6 +32,7 @@ export class SetupForm {
     this.#status = new FormStatus(this.root);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
+      if (!this.#status.busy) this.#status.show('');
       onSubmit();
       /** @type {HTMLElement | null} */ (this.#form.querySelector('[aria-invalid]'))?.focus();
     });
