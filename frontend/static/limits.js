@@ -194,6 +194,7 @@ export const SCREEN_CONTROLS_MS = 3_000;
 export const LIVE_SILENCE_MS = 1_800;
 export const LIVE_RECONNECT_MS = 4_000;
 export const LIVE_SEEN_MS = 400; // the clerk's time to notice a change
+export const LIVE_WORD_MS = 500; // letters closer than this may be a name instead of keys
 export const LIVE_TAP_MS = 600; // a guest's
 export const LIVE_KEYS_AHEAD = 50;
 export const LIVE_JUMP_STEPS = 5;

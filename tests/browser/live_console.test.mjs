@@ -120,12 +120,67 @@ atConsole('bids, a pass, a hammer and a paddle are undone', async ({ room, clerk
   await clerk.typeAhead('s999\nn');
   await clerk.expect('halt', /Nobody has the paddle 999.*Waiting: Next lot/s);
   await clerk.type('201\n');
-  await clerk.type('210\n');
+  await clerk.type('s210\n');
   await clerk.page.reload();
   await clerk.expect('guide', /^Sold to Sam/);
   await clerk.type('n');
   await room.expectLot(0, 'FINAL', 90, sam);
 });
+
+atConsole('another paddle than the online winner’s needs a Y',
+  async ({ room, clerk, bid, ann }) => {
+    const rita = await room.seat('Rita', '501');
+    await bid({ amount: 100 });
+    await clerk.expect('leader', /^Online/);
+    await clerk.type('s501\n');
+    await clerk.type('\nn');
+    await clerk.expect('halt', /from Ann.*not from paddle 501.*Waiting: Paddle 501, Next lot/s);
+    await room.expectLot(0, 'KNOCKED_DOWN', 100, ann);
+    await clerk.type('u');
+    await clerk.expect('halt', 'Not entered: Paddle 501, Next lot');
+    await clerk.type('rs501\nn');
+    await room.expectLot(0, 'FINAL', 100, rita);
+  });
+
+atConsole('the online winner’s own paddle needs no answer, and Y keeps that winner',
+  async ({ room, clerk, bid, ann }) => {
+    await bid({ amount: 100 });
+    await clerk.expect('leader', /^Online/);
+    await clerk.type(`s${ann}\n`);
+    await clerk.expect('halt', '');
+    await clerk.type('999\n');
+    await clerk.type('ny');
+    await room.expectLot(0, 'FINAL', 100, ann);
+  });
+
+atConsole('a bid after a forgotten N does not replace the winner', async ({ room, clerk }) => {
+  const [rita] = [await room.seat('Rita', '601'), await room.seat('Sam', '650')];
+  await clerk.type(' s601\n');
+  await clerk.type('650\n');
+  await clerk.type('\n');
+  await clerk.expect('halt', /sold to Rita.*Give it to “650” instead\?/);
+  await clerk.type('\x1bn150\n');
+  await room.expectLot(0, 'FINAL', 100, rita);
+  await room.expectLot(1, 'ON_BLOCK', 150, '#room');
+});
+
+atConsole('the letters of a name are not keys', async ({ room, clerk }) => {
+  const [, nadia] = [await room.seat('Rita', '701'), await room.seat('Nadia', '702')];
+  await clerk.type(' s701\n');
+  await clerk.type('Nadia\n');
+  await clerk.expect('halt', /Give it to “Nadia” instead/);
+  await room.expectLot(0, 'KNOCKED_DOWN', 100, '#room');
+  await clerk.type('y');
+  await clerk.type('n');
+  await room.expectLot(0, 'FINAL', 100, nadia);
+});
+
+atConsole('a second question does not hide the keys that were dropped',
+  async ({ clerk, bid }) => {
+    await clerk.typeAhead(' w', () => bid({ amount: 100 }));
+    await clerk.type('9000\n');
+    await clerk.expect('halt', /Really £9,000.*Not entered: Warning.*Waiting: Room bid 9000/s);
+  });
 
 atConsole('a sale below the reserve or above a limit needs a yes', async ({ room, clerk }) => {
   const rita = await room.seat('Rita', '301', 50);

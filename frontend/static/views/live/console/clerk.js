@@ -7,12 +7,15 @@ import { formatMoneyBriefly } from '../../../format/locale.js';
 import { LIVE_JUMP_STEPS } from '../../../limits.js';
 import { askWords, isKnockedDown, priceWords, titleOf } from '../../../parts/live_words.js';
 import { finderByNumber } from '../../../parts/lot_entries.js';
+import { displayName } from '../../../state/account_names.js';
 import { readAuction } from '../../../state/auction.js';
 import { isAfterHammer, isLive, isUnnamed } from '../../../state/live.js';
 import { texts } from '../../../texts/staff_texts.js';
 import { guestWords } from '../../desk/guest_field.js';
 import { askAfter } from './asks.js';
-import { question, refusalHalt, stageHalt, staleHalt, stateWords } from './halts.js';
+import {
+  question, refusalHalt, stageHalt, staleHalt, stateWords, winnerQuestion,
+} from './halts.js';
 import { Halt } from './keys.js';
 
 /** @typedef {import('./keys.js').Command} Command */
@@ -90,7 +93,18 @@ export class Clerk {
    */
   async #name(command, lot) {
     if (lot.live.stage !== 'KNOCKED_DOWN') throw new Halt(texts.clerk.notSold);
-    if (!isUnnamed(lot)) throw new Halt(texts.clerk.otherWinner);
+    const kept = this.#paddles.winnerOf(lot);
+    const paddle = command.text ?? '';
+    const isSure = command.confirmed?.includes('winner');
+    if (!isUnnamed(lot)) {
+      if (isSure || await this.#paddles.belongsTo(paddle, lot.highest_bidder)) return { lot };
+      const name = displayName(lot.highest_bidder);
+      throw winnerQuestion(command, texts.clerk.sureWinner({ name, paddle }), lot, 'undo');
+    }
+    if (kept !== null && command.isUnasked && !isSure) {
+      if (await this.#paddles.belongsTo(paddle, kept.bidder)) return { lot };
+      throw winnerQuestion(command, texts.clerk.sureReplace({ name: kept.name, paddle }), lot);
+    }
     this.#paddles.keep(lot, null);
     this.#paddles.keep(lot, await this.#guestOf(command, lot));
     return { lot };

@@ -6,7 +6,7 @@
 
 import { LIVE_KEYS_AHEAD, LIVE_SEEN_MS } from '../../../limits.js';
 import { texts } from '../../../texts/staff_texts.js';
-import { commandWords, Halt } from './keys.js';
+import { Halt } from './keys.js';
 
 /** @typedef {import('./keys.js').Command} Command */
 /** @typedef {{lot: LiveLot | null, surprise?: string}} Done surprise: what else has happened */
@@ -31,6 +31,8 @@ export class CommandQueue {
   held = [];
   /** @type {Halt | null} */
   halt = null;
+  /** @type {Command[]} they were held, and the clerk's last command has replaced them */
+  dropped = [];
 
   /**
    * @param {(command: Command, lot: LiveLot | null) => Promise<Done>} perform may throw a Halt
@@ -66,22 +68,28 @@ export class CommandQueue {
    */
   add(command, isBlind = false) {
     if (this.running.length + this.held.length >= LIVE_KEYS_AHEAD) {
-      this.#stop(new Halt(texts.clerk.tooManyKeys), this.running.splice(1));
+      const halt = this.halt?.needsYes ? this.halt : new Halt(texts.clerk.tooManyKeys);
+      this.#stop(halt, this.running.splice(1));
     } else if (isBlind || this.#isDeaf) {
       this.held.push(command);
       this.#deafUntil = performance.now() + LIVE_SEEN_MS;
+    } else if (this.halt?.needsYes && command.kind !== this.halt.offer) {
+      this.held.push(command);
     } else {
       // The held keys can still be right after the offered one, but not after another.
-      const dropped = command.kind === this.halt?.offer ? [] : this.held.splice(0);
-      this.halt = dropped.length === 0 ? null
-        : new Halt(texts.clerk.dropped({ keys: dropped.map(commandWords).join(', ') }));
+      const areKept = command.kind === this.halt?.offer && !this.halt.needsYes;
+      const dropped = areKept ? [] : this.held.splice(0);
+      // Keys that are typed ahead must not hide the list before it was read.
+      this.dropped = this.running.length > 0 ? [...this.dropped, ...dropped] : dropped;
+      this.halt = null;
       this.#run([command]);
     }
     this.#onChange();
   }
 
-  resume() {
-    if (this.held.length === 0 || this.#isDeaf) return;
+  /** @param {boolean} isYes the clerk has pressed YES, not Enter */
+  resume(isYes) {
+    if (this.held.length === 0 || this.#isDeaf || isYes !== Boolean(this.halt?.needsYes)) return;
     this.halt = null;
     this.#run(this.held.splice(0));
     this.#onChange();
@@ -91,6 +99,7 @@ export class CommandQueue {
   drop() {
     this.running.splice(1);
     this.held = [];
+    this.dropped = [];
     this.halt = null;
     this.#deafUntil = -Infinity;
     this.#onChange();

@@ -22,7 +22,7 @@ import { StaffFlags } from '../staff_flags.js';
 import { Clerk } from './clerk.js';
 import { CommandQueue } from './command_queue.js';
 import { Keyboard, keyButton } from './keyboard.js';
-import { commandWords } from './keys.js';
+import { commandWords, YES } from './keys.js';
 import { Paddles } from './paddles.js';
 
 export class ConsolePage {
@@ -60,11 +60,12 @@ export class ConsolePage {
     this.#block = new Block(model);
     this.#pulse = new Pulse(model);
     const clerk = new Clerk(this.#block, this.#paddles);
-    this.#queue = new CommandQueue((command, lot) => clerk.perform(command, lot), () => {
+    const onChange = () => {
       setData(this.root, 'ready', 'false');
       requestDraw();
-    });
-    this.#keyboard = new Keyboard(this.#queue, this.#block, this.#paddles);
+    };
+    this.#queue = new CommandQueue((command, lot) => clerk.perform(command, lot), onChange);
+    this.#keyboard = new Keyboard(this.#queue, this.#block, this.#paddles, onChange);
     this.#guide.setAttribute('role', 'status');
     this.#halt.setAttribute('role', 'alert');
     this.#acts.setAttribute('aria-label', texts.clerk.acts);
@@ -125,7 +126,7 @@ export class ConsolePage {
     setText(this.#sending,
       running.length === 0 ? ''
         : texts.clerk.sending({ keys: running.map(commandWords).join(', ') }));
-    setData(this.root, 'ready', String(isReady));
+    setData(this.root, 'ready', String(isReady && !this.#keyboard.isWaiting));
   }
 
   #enterSale() {
@@ -168,9 +169,12 @@ export class ConsolePage {
   }
 
   #drawHalt() {
-    const { halt, held } = this.#queue;
+    const { halt, held, dropped } = this.#queue;
     const { isTyping } = this.#keyboard;
     const lines = halt === null ? [] : [halt.message];
+    if (dropped.length > 0) {
+      lines.push(texts.clerk.dropped({ keys: dropped.map(commandWords).join(', ') }));
+    }
     if (held.length > 0) lines.push(texts.clerk.held({ keys: held.map(commandWords).join(', ') }));
     if (isTyping && (held.length > 0 || halt?.offer)) lines.push(texts.clerk.finishField);
     const drawn = JSON.stringify([lines, halt?.offer]);
@@ -178,7 +182,9 @@ export class ConsolePage {
     this.#drawnHalt = drawn;
     const buttons = halt?.offer ? [this.#keyboard.buttonFor(halt.offer)] : [];
     if (held.length > 0) {
-      buttons.push(keyButton('Enter', texts.clerk.sendHeld, () => this.#queue.resume()),
+      const isYes = Boolean(halt?.needsYes);
+      buttons.push(
+        keyButton(isYes ? YES : 'Enter', texts.clerk.sendHeld, () => this.#queue.resume(isYes)),
         keyButton('Esc', texts.clerk.dropHeld, () => this.#queue.drop()));
     }
     this.#halt.replaceChildren(

@@ -47,6 +47,18 @@ export function question(command, doubt, words, lot) {
   return new Halt(words, { again: { ...command, confirmed, meantFor: lot } });
 }
 
+/**
+ * A question about who gets the lot. Neither Enter nor N may pass over it.
+ * @param {Command} command
+ * @param {string} words
+ * @param {LiveLot} lot
+ * @param {'undo'} [offer]
+ */
+export function winnerQuestion(command, words, lot, offer) {
+  const { again } = question(command, 'winner', words, lot);
+  return new Halt(words, { again, offer, needsYes: true });
+}
+
 /** @param {LiveLot | null} lot that is in the wrong stage for a command */
 export function stageHalt(lot) {
   switch (lot?.live.stage) {

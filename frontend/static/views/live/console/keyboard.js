@@ -9,7 +9,8 @@ import { titleOf } from '../../../parts/live_words.js';
 import { finderByNumber } from '../../../parts/lot_entries.js';
 import { isUnnamed } from '../../../state/live.js';
 import { texts } from '../../../texts/staff_texts.js';
-import { KEYS, KINDS } from './keys.js';
+import { KEYS, kindOf, KINDS, YES } from './keys.js';
+import { Letters } from './letters.js';
 
 /** The label and the hint of the field. */
 const PROMPTS = {
@@ -27,9 +28,12 @@ export class Keyboard {
   #field = new Field('', textInput('entry', { maxLength: BIDDER_BYTES, spellcheck: false }));
   /**
    * Null while letters are commands. halt: the one that the clerk could read before typing.
-   * @type {{kind: keyof typeof PROMPTS, lot?: Lot, halt: Error | null} | null}
+   * isUnasked: no key has opened it.
+   * @type {{kind: keyof typeof PROMPTS, lot?: Lot, halt: Error | null, isUnasked?: true} | null}
    */
   #prompt = null;
+  #onChange;
+  #letters = new Letters((keys) => this.#pressAll(keys), (word) => this.#beginName(word));
   field = this.#field.root;
   keys = element('div', { className: 'live-keys' }, ...KINDS.map((kind) => this.buttonFor(kind)));
 
@@ -37,19 +41,23 @@ export class Keyboard {
    * @param {import('./command_queue.js').CommandQueue} queue
    * @param {import('../block.js').Block} block
    * @param {import('./paddles.js').Paddles} paddles
+   * @param {() => void} onChange
    */
-  constructor(queue, block, paddles) {
+  constructor(queue, block, paddles, onChange) {
+    this.#onChange = onChange;
     this.#queue = queue;
     this.#block = block;
     this.#paddles = paddles;
     this.#field.control.addEventListener('input', () => {
-      this.#prompt ??= { kind: this.#kind, halt: queue.halt };
+      this.#prompt ??= { kind: this.#kind, halt: queue.halt, isUnasked: true };
       if (this.#prompt.kind === 'floor' && this.#field.value === '') this.#prompt = null;
       this.draw();
     });
   }
 
   get isTyping() { return this.#prompt !== null; }
+
+  get isWaiting() { return this.#letters.isWaiting; }
 
   get #kind() {
     const { seen, running, held } = this.#queue;
@@ -62,6 +70,7 @@ export class Keyboard {
   buttonFor(kind) {
     const [key, words] = KEYS[kind];
     return keyButton(key === ' ' ? texts.clerk.space : key, words, () => {
+      this.#letters.finish();
       if (this.#field.value === '') this.prompt(null);
       this.#press(kind);
     });
@@ -72,6 +81,7 @@ export class Keyboard {
    * @param {Lot} [lot] an earlier one
    */
   prompt(kind, lot) {
+    this.#letters.drop();
     this.#prompt = kind && { kind, lot, halt: this.#queue.halt };
     this.#field.control.value = '';
     this.#field.clear();
@@ -90,7 +100,9 @@ export class Keyboard {
     const isPaddle = text !== '' && (kind === 'name' || kind === 'pass_out');
     const { current } = this.#block;
     const isNamed = !this.isTyping && kind === 'name' && current?.live.source !== 'room';
+    const isKept = !this.isTyping && current !== null && this.#paddles.winnerOf(current) !== null;
     if (isNamed) this.#field.setHint(texts.clerk.otherWinner);
+    else if (isKept) this.#field.setHint(texts.clerk.correctHint);
     else this.#field.setHint(isPaddle ? this.#paddles.hintFor(text) : hint);
     setData(this.field, 'paddle', String(isPaddle));
     setData(this.keys, 'typing', String(this.isTyping));
@@ -103,6 +115,18 @@ export class Keyboard {
     const own = key === ' ' || key === 'Enter' ? 'select, dialog, a, button' : 'dialog';
     if (target instanceof Element && target.closest(own) !== null) return;
     if (key.length > 1 && key !== 'Enter' && key !== 'Escape') return;
+    if (this.#mayBeName(key)) {
+      event.preventDefault();
+      if (!event.repeat) this.#letters.add(key);
+      this.#onChange();
+      return;
+    }
+    if (key === 'Escape' && this.isWaiting) {
+      this.#letters.drop();
+      this.#onChange();
+      return;
+    }
+    this.#letters.finish();
     const takesLetters = this.isTyping && this.#kind !== 'floor' && this.#kind !== 'ask';
     if (key.length === 1 && (takesLetters || /[\d.,#]/.test(key))) {
       this.#focus();
@@ -110,11 +134,36 @@ export class Keyboard {
     }
     event.preventDefault();
     if (event.repeat) return;
-    const kind = KINDS.find((name) => KEYS[name][0] === key.toUpperCase());
+    const kind = kindOf(key);
     if (key === 'Enter') this.#enter();
     else if (key === 'Escape' && this.isTyping) this.prompt(null);
     else if (key === 'Escape') this.#queue.drop();
+    else if (key.toUpperCase() === YES) this.#queue.resume(true);
     else if (kind !== undefined) this.#press(kind);
+  }
+
+  /** @param {string} key */
+  #mayBeName(key) {
+    if (!/^\p{L}$/u.test(key)) return false;
+    if (this.isWaiting) return true;
+    const { seen, isReady, halt } = this.#queue;
+    const opensField = ['sell', 'pass_out', 'go'].includes(kindOf(key) ?? '');
+    return !this.isTyping && !opensField && isReady && !halt?.needsYes && seen !== null
+      && isUnnamed(seen) && seen.live.stage === 'KNOCKED_DOWN';
+  }
+
+  /** @param {string} keys */
+  #pressAll(keys) {
+    for (const kind of [...keys].flatMap((key) => kindOf(key) ?? [])) this.#press(kind);
+    this.#onChange();
+  }
+
+  /** @param {string} text */
+  #beginName(text) {
+    this.prompt('name');
+    this.#prompt = { kind: 'name', halt: this.#queue.halt, isUnasked: true };
+    this.#field.control.value = text;
+    this.draw();
   }
 
   #focus() {
@@ -141,17 +190,17 @@ export class Keyboard {
 
   #enter() {
     if (this.#prompt === null) {
-      this.#queue.resume();
+      this.#queue.resume(false);
       return;
     }
-    const { kind, lot, halt } = this.#prompt;
+    const { kind, lot, halt, isUnasked } = this.#prompt;
     const text = this.#field.value.trim();
     const unnamed = kind === 'go' ? finderByNumber(this.#block.unnamed)(text) : undefined;
     this.prompt(unnamed === undefined ? null : 'name', unnamed);
     if (text === '' || unnamed !== undefined) return;
     const isBlind = (this.#queue.halt !== null && this.#queue.halt !== halt)
       || (kind === 'name' && this.#queue.held.at(-1)?.kind === 'sell');
-    this.#queue.add({ kind, text, lotId: lot?.id }, isBlind);
+    this.#queue.add({ kind, text, lotId: lot?.id, isUnasked }, isBlind);
   }
 }
 

@@ -7,6 +7,7 @@ import { texts } from '../../../texts/staff_texts.js';
  * @property {keyof typeof KEYS | 'name'} kind
  * @property {string} [text] an amount, a paddle or the number of a lot
  * @property {string} [lotId] of an earlier lot that gets its winner
+ * @property {boolean} [isUnasked] a paddle that was typed without S before it
  * @property {string[]} [confirmed] the questions that the clerk has answered with yes
  * @property {LiveLot | null} [meantFor] its state, after a question or a lost answer
  */
@@ -29,6 +30,13 @@ export const KEYS = {
   go: ['G', texts.clerk.go],
 };
 export const KINDS = /** @type {(keyof typeof KEYS)[]} */ (Object.keys(KEYS));
+/** No sequence of the evening's usual keys contains it. */
+export const YES = 'Y';
+
+/** @param {string} key the value of KeyboardEvent.key */
+export function kindOf(key) {
+  return KINDS.find((kind) => KEYS[kind][0] === key.toUpperCase());
+}
 
 /** @param {Command} command */
 export function commandWords({ kind, text = '' }) {
@@ -39,12 +47,14 @@ export function commandWords({ kind, text = '' }) {
 export class Halt extends Error {
   /**
    * @param {string} message
-   * @param {{offer?: keyof typeof KEYS, again?: Command}} next offer: the likely next key.
-   *   again: the command that Enter sends
+   * @param {{offer?: keyof typeof KEYS, again?: Command, needsYes?: boolean}} next offer: the
+   *   likely next key. again: the command that Enter sends. needsYes: YES sends it instead, and
+   *   all other commands but the offered one wait for that
    */
-  constructor(message, { offer, again } = {}) {
+  constructor(message, { offer, again, needsYes = false } = {}) {
     super(message);
     this.offer = offer;
     this.again = again;
+    this.needsYes = needsYes;
   }
 }

@@ -51,6 +51,16 @@ export class Paddles {
     return found[0];
   }
 
+  /**
+   * @param {string} text
+   * @param {string} bidder such as "#42"
+   */
+  async belongsTo(text, bidder) {
+    await this.update();
+    const found = findPeople(this.#guests, text);
+    return found.length === 1 && `#${found[0].number}` === bidder;
+  }
+
   /** @param {LiveLot} lot */
   winnerOf(lot) {
     if (!isUnnamed(lot) || this.#winner?.state !== stateOf(lot)) return null;
