@@ -92,7 +92,11 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   const { page, dialog, createForm } = dashboard;
   await signIn(dashboard, 'operator');
   const next = page.locator('[aria-current="step"]');
-  await expectText(next, 'Print a recovery code');
+  for (const step of [/^Let the guests/, /^Set up mail/, /^Set up card/, /^Turn on backups/]) {
+    await expectText(next, step);
+    await press(page, 'Skip');
+  }
+  await expectText(next, /^Print a recovery code/);
   await follow(dashboard, 'Print a recovery code');
   await press(page, 'Make a new code');
   const sheet = page.locator('.recovery-sheet');
@@ -443,3 +447,20 @@ scenario('a correction or an undo does not void a bid that the operator has not 
     await finish(dashboard, 'Void');
     await eventually(async () => assert.equal(await price(), 20));
   });
+
+scenario('Back keeps the text in the forms of the house and of a sale', async (desk) => {
+  const { page } = desk;
+  await signIn(desk, 'operator');
+  for (const hash of ['#/operators/house', '#/operators/sales/new']) {
+    const terms = shown(page.locator('textarea[name="terms"]'));
+    await desk.go('#/operators');
+    await desk.go(hash);
+    await terms.fill('Collect by Friday.');
+    await page.goBack();
+    await terms.waitFor({ state: 'detached' });
+    await page.goForward();
+    assert.equal(await terms.inputValue(), 'Collect by Friday.');
+    await press(page, 'Discard the changes');
+    await eventually(async () => assert.equal(await terms.inputValue(), ''));
+  }
+});

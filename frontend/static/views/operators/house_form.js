@@ -14,6 +14,7 @@ import { ImageField } from '../selling/image_field.js';
 import { HouseBilling } from './house_billing.js';
 import { HouseChoices } from './house_choices.js';
 import { OperatorsHead } from './operators_head.js';
+import { UnsavedChanges } from './unsaved_changes.js';
 
 const USUAL_ACCENT = '#1f4266'; // of tokens.css
 
@@ -37,6 +38,7 @@ export class HouseForm {
   #choices = new HouseChoices();
   #form;
   #status;
+  #unsaved;
   #loading = statusLine();
   #refresh = new Refresh(() => this.#read(), (error) => showError(this.#loading, error));
 
@@ -55,11 +57,14 @@ export class HouseForm {
       event.preventDefault();
       if (this.#check()) this.#save();
     });
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#loading, form);
+    this.#unsaved = new UnsavedChanges(form, () => this.open());
+    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#loading,
+      this.#unsaved.root, form);
   }
 
   // Saving replaces the whole profile, so the form waits for the server's current one.
   open() {
+    if (this.#unsaved.resume()) return;
     this.#form.hidden = true;
     this.#loading.hidden = false;
     showStatus(this.#loading, texts.shell.loading, 'waiting');
@@ -113,6 +118,7 @@ export class HouseForm {
       return write('PUT', 'api/house', this.#profile, onRetry);
     }, ({ answer }) => {
       this.#house.update(answer);
+      this.#unsaved.forget();
       return `${texts.account.saved} ${this.#billing.warning}`.trim();
     });
   }

@@ -17,6 +17,7 @@ import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../operators/house_choices.js';
 import { OperatorsHead } from '../operators/operators_head.js';
+import { UnsavedChanges } from '../operators/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { FeeFields } from './fee_fields.js';
 
@@ -51,6 +52,7 @@ export class SaleForm {
   #button = element('button', { className: 'button button-primary' });
   #form;
   #status;
+  #unsaved;
   #loading = statusLine();
   #refresh = new Refresh(() => this.#read(),
     (error) => showError(this.#loading, error));
@@ -73,8 +75,9 @@ export class SaleForm {
       event.preventDefault();
       this.#submit();
     });
+    this.#unsaved = new UnsavedChanges(this.#form, () => this.#load());
     this.root = element('div', { className: 'view sheet' },
-      this.#head.root, this.#loading, this.#form);
+      this.#head.root, this.#loading, this.#unsaved.root, this.#form);
   }
 
   /** @param {{path: string[]}} address */
@@ -83,6 +86,10 @@ export class SaleForm {
     this.title = this.#id === null ? texts.staff.newSale : texts.staff.editTitle;
     setText(this.#heading, this.title);
     setText(this.#button, this.#id === null ? texts.staff.create : texts.selling.save);
+    if (!this.#unsaved.resume(id)) this.#load();
+  }
+
+  #load() {
     if (this.#id === null) {
       this.#fill(null);
       return;
@@ -208,6 +215,7 @@ export class SaleForm {
           ...Object.fromEntries(given), name, currency, rehearsal: this.#rehearsal.control.checked,
         }, onRetry);
       } else if (Object.keys(fields).length > 0) await editSale(id, fields, onRetry);
+      this.#unsaved.forget();
       await this.#model.sales.refresh();
       location.hash = hashOf(['operators', 'sales', sale.id]);
     }, () => '');
