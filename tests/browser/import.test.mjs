@@ -81,7 +81,7 @@ scenario('the template can be imported, and other files give a message', async (
     form.getByRole('button', { name: 'Download a template' }));
   for (const [file, message] of [
     [sheet('PK\x03\x04', 'lots.xlsx'), /^This file cannot be read\. Save it as \.xlsx/],
-    [sheet('Lamp,5'), /^No column is known to have Title or Starting bid\./],
+    [sheet('Lamp,5'), /^No column is known to have Title\./],
     [sheet([0xd0, 0xcf, 0x11, 0xe0], 'lots.xls'), /^This file cannot be read/],
     [sheet('Title,Price\n'), 'There is nothing below the names of the columns.'],
     [sheet(hugeWorkbook(1_000), 'lots.xlsx'), /^This workbook is too large/],

@@ -251,3 +251,37 @@ scenario('bid sheets award lots, those with a warning only with consent', async 
   assert.equal(kettle.highest_bidder, `#${ann.number}`);
   assert.deepEqual(others.map(({ status }) => status), ['OPEN', 'OPEN', 'OPEN']);
 });
+
+scenario('lots without a starting bid take that of the form', async (dashboard) => {
+  const sale = await createSale('Crafts');
+  const { form, choose, press, expectResults, expectUsable } = await importAt(
+    dashboard, `#/sell/import?sale=${sale.id}`);
+  await choose('Title\tDescription\nMill\tOak\nQuilt\t');
+  await expectText(form.locator('[data-outcome="refused"]'), /^This lot has no starting bid\./);
+  await form.getByLabel('Starting bid of lots that have none').fill('15');
+  await expectUsable();
+  await press('Sell 1 lot', '1 of 2 lots are for sale.');
+  await form.getByLabel('Also sell the lot with a warning').check();
+  await press('Sell 1 lot', '2 of 2 lots are for sale.');
+  assert.deepEqual(await summaries(sale, 'name', 'starting_bid'), ['Mill 15', 'Quilt 15']);
+  await form.getByLabel('Starting bid of lots that have none').fill('');
+  await choose('Title\nMill\nQuilt');
+  await expectResults('Unchanged', 'Unchanged');
+});
+
+scenario('a guest with a companion gets the account and its addresses', async (dashboard) => {
+  const { form, choose, press } = await importAt(dashboard, '#/operators/guests');
+  await choose('Name,Email,Guest First Name,Guest Last Name,Address,City,State,Zip\n'
+    + 'Eva Lind,eva@example.org,Max,Roth,4 Elm Road,Ashby,OR,97000');
+  await form.getByRole('button', { name: 'Name: Eva Lind' }).click();
+  await press('Save 1 guest', '1 of 1 guests are saved.');
+  const { accounts } = await operator.request('GET', '/api/accounts');
+  const { name, number } = accounts.find(({ email }) => email === 'eva@example.org');
+  assert.equal(name, 'Eva Lind');
+
+  const sheet = await importAt(dashboard, `#/operators/results?sale=${spring.id}`);
+  await sheet.choose('Item title,Winner,Winning Price\nRug,Eva Lind,65');
+  await sheet.press('Award 1 lot', '1 of 1 lots are sold as in the file.');
+  const { invoice } = await operator.request('GET', `/api/sales/${spring.id}/invoices/${number}`);
+  assert.deepEqual([invoice.total, invoice.address], [65, '4 Elm Road\nAshby OR 97000']);
+});

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { account, bidsIn, GUESTS, guestsIn } from './sheet_plans.mjs';
+import { account, bidsIn, GUESTS, guestsIn, lotsCalled } from './sheet_plans.mjs';
 
 // Each row is its description if the button would save it, and else its state.
 function outcomesOf({ rows, doubts, grid }, describe) {
@@ -100,6 +100,53 @@ test('guests with one address get a card each, also in a later import', async ()
     { accounts: [account(5, 'Dr Ida Voss', '5', 'v@example.org')] });
 });
 
+test('a second person in a line is a question', async () => {
+  for (const text of [
+    'Name,Email,Guest Name\nIda Voss,i@example.org,Tom Dea',
+    'Name,Email,Guest First Name,Guest Last Name\nIda Voss,i@example.org,Tom,Dea',
+    'Name,Email,Guest First Name\nIda Voss,i@example.org,Tom',
+    'First,Last,Email,Guest Name\nIda,Voss,i@example.org,Tom Dea',
+    'Name,Email,Guest 1 Name,Guest 2 Name\nIda Voss,i@example.org,Tom Dea,Liv Berg',
+    'Name,Email,Guest Name\nIda Voss,i@example.org,Tom Dea\nTom Dea,t@example.org,Ida Voss',
+    'Purchaser,Email,Attendee Name\nIda Voss,i@example.org,Tom Dea',
+    'Vorname;Name;E-Mail;Name des Gastes\nIda;Voss;i@example.org;Tom Dea',
+  ]) {
+    const { doubts, rows: [{ fields }] } = await guestsIn(text);
+    assert.deepEqual([doubts.length, fields.name, fields.email], [1, 'Ida Voss', 'i@example.org'],
+      text);
+  }
+  await expectGuests('Name,Email,Begleitung\nIda,i@example.org,Tom', ['Ida i@example.org']);
+  await expectGuests('Guest Name,First,Last\nIda Voss,Ida,Voss', ['Ida Voss']);
+});
+
+test('years and days in the header do not hide it', async () => {
+  for (const text of [
+    'Last_Name,First_Name,Phone,2031,2030,2029\nVoss,Ida,555-0101,X,,X\nBerg,Liv,555-0102,,X,',
+    'Name,2031,2030\nIda Voss,250,100\nLiv Berg,80,',
+    'Spender 2031\nVorname;Name;2029/30;14.03.2031;15.03.2031\nIda;Voss;20;x;\nLiv;Berg;;;x',
+  ]) await expectGuests(text, ['Ida Voss', 'Liv Berg']);
+  assert.equal((await guestsIn('First,Last,1,2,3\nIda,Voss,5,5,5')).grid.isUnsure, true);
+  assert.equal((await guestsIn('Ida,Guest,2031\nLiv,Host,')).grid.isUnsure, true);
+});
+
+test('the parts of a postal address are joined in the order of their country', async () => {
+  for (const [names, cells, address] of [
+    ['Address,City,State,Zip', '4 Elm Road,Ashby,OR,97000', '4 Elm Road\nAshby OR 97000'],
+    ['Address 1,Address 2,Town,Postcode,Country', '4 Elm Road,Flat 2,Leeds,LS1 4AB,UK',
+      '4 Elm Road\nFlat 2\nLeeds LS1 4AB\nUK'],
+    ['Straße,Nr.,Ort,PLZ', 'Am Bach,4,Jena,07743', 'Am Bach 4\n07743 Jena'],
+    ['Anschrift', '"Am Bach 4\n07743 Jena"', 'Am Bach 4\n07743 Jena'],
+    ['Home Address,Home City,Billing Address,Billing City', '4 Elm Road,Ashby,PO Box 7,Leeds',
+      'PO Box 7\nLeeds'],
+    ['Address', 'ida@example.org', undefined], ['City,State', 'Ashby,confirmed', undefined],
+    ['Address,City', ',Ashby', undefined],
+  ]) {
+    const { doubts, rows: [{ state, fields }] } = await guestsIn(`Name,${names}\nIda,${cells}`);
+    assert.deepEqual([doubts, state, fields.address], [[], 'new', address], names);
+  }
+  await expectGuests(`Name,Address\nIda,${'é'.repeat(251)}`, ['wrong']);
+});
+
 // ---- Bid sheets -------------------------------------------------------------------
 
 test('the highest of all bids on a lot wins, wherever it stands', async () => {
@@ -182,4 +229,24 @@ test('the name of the column says which amounts it has', async () => {
 test('a column of titles is compared under any name', async () => {
   await expectAwards('Lot,Description,Paddle,Bid\n1,Kite,1,90\n2,Oak stool,1,30',
     ['wrong', '2 #2 30']);
+});
+
+test('a title finds its lot, unless several lots have it', async () => {
+  for (const names of ['Item title,Winner,Winning Price', 'Lot,Buyer,Final bid amount',
+    'Artikel,Käufer,Erzielter Preis']) {
+    await expectAwards(`${names}\nharp,Ida Voss,45\nDrum,Ida Voss,30\nOak stool,Liv Berg,28\n`
+      + 'Kite,,\nTotal,,103', ['1 #2 45', 'wrong', '2 #4 28', 'skipped', 'skipped']);
+  }
+  await expectAwards('Lot,Title,Paddle,Bid\n1,Harp,1,30\n,Kite,2,40', ['1 #2 30', '2B #3 40']);
+  await expectAwards('Title,Paddle,Bid\nHarp,1,30\n,2,40', ['wrong', 'wrong']);
+  const { rows } = await bidsIn('Title,Paddle,Bid\nHarp,1,30\nKite,2,40',
+    { lots: lotsCalled(['1', 'Harp'], ['2', 'Kite'], ['3', 'Harp']) });
+  assert.deepEqual(rows.map(({ state, words }) => [state, ...words()]), [
+    ['wrong', 'Title “Harp”: Several lots have this title: 1, 3. Add the lot number.'], ['new']]);
+});
+
+test('the paddle of a sign-in slip that nobody has used is a warning', async () => {
+  const options = { accounts: [...GUESTS, account(9, null)] };
+  await expectAwards('Lot,Paddle,Name,Bid\n1,9,,30\n2,9,Max Roth,30\n2B,1,,30',
+    ['1 #9 30?', '2 #9 30?', '2B #2 30'], options);
 });

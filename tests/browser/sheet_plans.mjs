@@ -14,15 +14,16 @@ export const GUESTS = [
   account(2, 'Ida Voss', '1', 'ida@example.org'), account(3, 'Tom O’Dea', '2'),
   account(4, 'Liv Berg', '3'),
 ];
-const LOTS = [['1', 'Harp'], ['2', 'Oak stool'], ['2B', 'Kite']].map(([number, name], i) => ({
+export const lotsCalled = (...pairs) => pairs.map(([number, name], i) => ({
   id: String(i + 1), lot_number: number, name, sale_id: '1', currency: 'USD', status: 'OPEN',
   state: 'OPEN', starting_bid: 20, current_bid: 20, highest_bidder: '', bids: [],
 }));
+const LOTS = lotsCalled(['1', 'Harp'], ['2', 'Oak stool'], ['2B', 'Kite']);
 const MODEL = { identity: { isOpenMode: false }, house: {}, sales: { all: [] } };
 
-async function planOf(kind, sheet, { accounts, chosen = [], hasNames }) {
+async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], hasNames }) {
   const fetch = mock.method(globalThis, 'fetch', async () => (
-    new Response(JSON.stringify({ accounts, auctions: LOTS, next: null }))));
+    new Response(JSON.stringify({ accounts, auctions: lots, next: null }))));
   await kind.load();
   fetch.mock.restore();
   const read = typeof sheet === 'string' ? readCsv(sheet, Infinity, nameTest(kind.fields)) : sheet;

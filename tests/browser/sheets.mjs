@@ -8,6 +8,7 @@ import { localTimeOf } from '../../frontend/static/format/dates.js';
 import { gridOf, letterOf, nameTest } from '../../frontend/static/format/sheets/columns.js';
 import { readCsv } from '../../frontend/static/format/sheets/csv_lines.js';
 import { LOT_COLUMNS, refineLotColumns } from '../../frontend/static/views/import/lot_columns.js';
+import { planLots } from '../../frontend/static/views/import/lot_plan.js';
 import { readLots } from '../../frontend/static/views/import/lot_rows.js';
 import { People } from '../../frontend/static/views/import/people.js';
 import { PictureFiles } from '../../frontend/static/views/import/picture_files.js';
@@ -94,13 +95,16 @@ export function hugeWorkbook(size = 1024 * MEGABYTE) {
 /**
  * Reads a catalogue on 1 June 2030. Each lot has the fields that are not empty, with a local time
  * and the paths of its pictures, and perhaps `problems` and `notes`. Totals and headings are left
- * out.
+ * out. `plan()` compares the lines with the given lots, and returns the rows of the preview.
  * @param {string | object} sheet or the text of a CSV file
  */
-export function catalogueIn(sheet, { currency = null, pictures = [], answers = {} } = {}) {
+export function catalogueIn(sheet, {
+  currency = null, pictures = [], answers = {}, chosen = [], start = null,
+} = {}) {
   const refine = (columns, isGuessed) => refineLotColumns(columns, isGuessed, () => false);
   const read = typeof sheet === 'string' ? readCsv(sheet, Infinity, isName) : sheet;
-  const { grid, doubts } = gridOf(read, { fields: LOT_COLUMNS, refine });
+  const { grid, doubts } = gridOf(read,
+    { fields: LOT_COLUMNS, required: [['name']], refine }, new Map(chosen.entries()));
   const files = new PictureFiles();
   for (const path of pictures) {
     const name = path.split('/').at(-1);
@@ -108,9 +112,13 @@ export function catalogueIn(sheet, { currency = null, pictures = [], answers = {
       name, path, lastModified: 0, webkitRelativePath: name === path ? '' : path,
     }));
   }
+  const [now, people] = [Date.UTC(2030, 5) / 1_000, new People([])];
   const { lots, question } = readLots(grid, answers, {
-    currency, now: Date.UTC(2030, 5) / 1_000, day: '2030-06-08', timeOfDay: '20:00',
-    pictures: files, people: new People([]),
+    currency, now, day: '2030-06-08', timeOfDay: '20:00', pictures: files, people, start,
+  });
+  const plan = (present = []) => planLots(lots, {
+    lots: present, sale: null, rules: {}, end: null, start, now, people, room: Infinity,
+    isOwn: () => true, isEditable: () => true,
   });
   const written = ({ fields, images, cells }) => Object.fromEntries(Object.entries({
     ...fields, closes_at: fields.closes_at && localTimeOf(fields.closes_at),
@@ -118,5 +126,7 @@ export function catalogueIn(sheet, { currency = null, pictures = [], answers = {
     problems: [...cells.problems, ...images.problems].join(' '),
     notes: [...cells.notes, ...images.notes].join(' '),
   }).filter(([, value]) => value));
-  return { grid, doubts, question, lots: lots.filter(({ skipped }) => !skipped).map(written) };
+  return {
+    grid, doubts, question, plan, lots: lots.filter(({ skipped }) => !skipped).map(written),
+  };
 }

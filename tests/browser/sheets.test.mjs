@@ -102,6 +102,68 @@ test('a lot number keeps its letter, and loses the point that a program gave to 
   assert.deepEqual(numbers('Lot,Title,Price\n1.0,Jug,1\n1.1,Cup,1'), ['1.0', '1.1']);
 });
 
+test('a known name is taken if the rest of its header adds nothing', () => {
+  for (const names of [
+    'Timestamp,Donor Names,Item Title,Item Starting Bid,Bid Increase',
+    'Date,Name of the donor,Title of your item,Suggested starting bid amount,ItemBidIncrement',
+    'Zeitstempel,Name des Spenders,Titel des Artikels,Gewünschter Startpreis,Gebotserhöhung',
+    'Datum,Spendername,Artikeltitel,Artikelstartpreis,Erhöhungsschritt',
+  ]) {
+    expectLots(`${names}\n2031-02-01 09:15,Ida Voss,Harp,20,5`,
+      [lot('Harp', 20, { donor: 'Ida Voss', increments: 5 })]);
+  }
+});
+
+test('a known name within another header is a question', () => {
+  const asked = (text) => catalogueIn(text).doubts.map(({ field, choices }) => (
+    `${choices[0].column.name}: ${field}`));
+  assert.deepEqual(asked('Title,What should the opening bid be?,Approximate value\nHarp,5,60'),
+    ['What should the opening bid be?: starting_bid', 'Approximate value: value']);
+  assert.deepEqual(asked('Name,Donation title,Start\nIda,Harp,5'), ['Donation title: name']);
+  assert.deepEqual(asked('Title,Item price,Shop price\nHarp,5,9'), ['Item price: starting_bid']);
+  assert.deepEqual(asked('Titel;Start;Kurzbeschreibung\nHarfe;5;Alt'),
+    ['Kurzbeschreibung: description']);
+  expectLots('Title,Start,Donor email,Table number,Internal description,Old starting bid\n'
+    + 'Harp,5,ida@example.org,4,Cracked,9', [lot('Harp', 5)]);
+});
+
+test('a short first line hides no column', () => {
+  const chosen = ['name', 'starting_bid', 'description'];
+  const bench = lot('Bench', 120, { description: 'Larch' });
+  for (const sign of '\t;,') {
+    const text = 'Honey,10\nJam,4\nBench,120,Larch'.replaceAll(',', sign);
+    expectLots(text, [lot('Honey', 10), lot('Jam', 4), bench], { chosen });
+    assert.deepEqual(problemsIn(text, { chosen: chosen.slice(0, 2) }), ['', '', '']);
+  }
+  expectLots('Title\tStart\nBench\t120\tLarch', [bench], { chosen });
+  // A comma without quotes still refuses its line.
+  assert.deepEqual(
+    problemsIn('Jam,4,Plum\nTea,3,Mint\nBench,120,Larch, oiled', { chosen }).map(Boolean),
+    [false, false, true]);
+  assert.deepEqual(problemsIn('Jam,4\nOrgan,2,400', { chosen: chosen.slice(0, 2) }).map(Boolean),
+    [false, true]);
+});
+
+test('the starting bid of the form is for new lots that have none', () => {
+  const starts = (text, start, present) => catalogueIn(text, { start }).plan(present).map(
+    ({ state, fields, needsConsent }) => (
+      state === 'new' ? `${fields.starting_bid}${needsConsent ? '?' : ''}` : state));
+  const text = 'Lot,Title,Starting bid\n1,Harp,40\n2,Kite,\n3,Drum,0\n4,Jug,-\n5,Cup,soon';
+  assert.deepEqual(starts(text, 5), ['40', '5', '5', '5', 'wrong']);
+  assert.deepEqual(starts(text, null), ['40', 'wrong', 'wrong', 'wrong', 'wrong']);
+  assert.deepEqual(starts('Los;Titel\nMusik;\n1;Total Recall\n;Summe', 5),
+    ['skipped', '5', 'skipped']);
+  assert.deepEqual(starts('Title\nHarp\nKite', 5), ['5', '5']);
+  assert.deepEqual(starts('Title,Start\nHarp,40\nKite,', 5), ['40', '5?']);
+  const harp = { id: '1', name: 'Harp', starting_bid: 40, current_bid: 40, status: 'OPEN' };
+  for (const start of [5, null]) {
+    assert.deepEqual(starts('Title\nHarp', start, [harp]), ['unchanged']);
+  }
+  const [{ fields }] = catalogueIn('Title,Start,Reserve,Increment\nHarp,,30,10%', { start: 50 })
+    .plan();
+  assert.deepEqual([fields.starting_bid, fields.reserve, fields.increments], [50, undefined, 5]);
+});
+
 // ---- Cells ------------------------------------------------------------------------
 
 test('lots are read as people and spreadsheets write them', () => {
@@ -210,12 +272,13 @@ test('one odd cell is a problem in its line, and changes no other', () => {
 
 test('a secret or a doubtful price becomes the starting bid only after a question', () => {
   const asked = (text) => catalogueIn(text).doubts.flatMap(({ choices }) => (
-    choices.map(({ field, column }) => field && column.name)));
+    choices.map(({ field, column, words }) => words ?? (field && column.name))));
+  const none = 'None: use the starting bid of the form';
   const reserve = 'Title,Low Estimate,Reserve\nHarp,300,250';
-  assert.deepEqual(asked(reserve), ['Low Estimate', 'Reserve']);
+  assert.deepEqual(asked(reserve), ['Low Estimate', 'Reserve', none]);
   assert.equal(catalogueIn(reserve).lots[0].starting_bid, undefined);
-  assert.deepEqual(asked('Titel;Limit\nHarfe;250'), ['Limit']);
-  assert.deepEqual(asked('Title,Price (reserve)\nHarp,250'), ['Price (reserve)']);
+  assert.deepEqual(asked('Titel;Limit\nHarfe;250'), ['Limit', none]);
+  assert.deepEqual(asked('Title,Price (reserve)\nHarp,250'), ['Price (reserve)', none]);
   assert.deepEqual(asked('Title,Start,Details (internal)\nHarp,5,x'), ['Details (internal)', null]);
   assert.deepEqual(asked('Title,Price,Bids from\nHarp,500,90'), ['Price', 'Bids from']);
   assert.deepEqual(asked('Title,Price (shop)\nHarp,500'), ['Price (shop)', null]);
@@ -330,6 +393,17 @@ test('days from 1904, ISO days, CDATA and texts in pieces are read', () => {
   }
 });
 
+test('a value that a cell stores twice counts once', () => {
+  const [value, text] = ['<v>120</v>', '<is><t>120</t></is>'];
+  const [{ lines }] = editedSheets({ Lots: [[
+    ...['inlineStr', 'n', 'str'].flatMap((type) => (
+      [value + text, text + value, value, text].map((xml) => ({ type, xml })))),
+    { type: 'inlineStr', xml: '<v>0</v><is><r><t>1</t></r><r><t>20</t></r></is>' },
+    { type: 'inlineStr', xml: `${value}<is><t/></is>` }, { type: 's', xml: text },
+  ]] });
+  assert.deepEqual(lines[0].cells.map(String), Array(15).fill('120'));
+});
+
 test('shared texts are found by their index', () => {
   const parts = workbookParts({ Lots: [[2, 0].map((i) => ({ type: 's', xml: `<v>${i}</v>` }))] });
   parts['xl/sharedStrings.xml'] = '<sst><si><t>Jug</t></si><si/><si><r><t>Tin</t></r><r><t> </t>'
@@ -425,8 +499,8 @@ test('damaged files give lots or messages, and never an error or an invalid lot'
     const sheets = parts ? readWorkbook(packed({ ...parts, [name]: text })) : [text];
     for (const sheet of typeof sheets === 'string' ? [] : sheets) {
       assert.doesNotThrow(() => {
-        for (const one of catalogueIn(sheet, { pictures: ['b.jpg'] }).lots) {
-          assert.ok(one.problems || (one.name !== '' && one.starting_bid > 0));
+        for (const { state, fields } of catalogueIn(sheet, { pictures: ['b.jpg'] }).plan()) {
+          assert.ok(state !== 'new' || (fields.name !== '' && fields.starting_bid > 0));
         }
       }, text);
     }

@@ -1,5 +1,7 @@
 // Finds the line with the names of the columns, and guesses which field each column has.
 
+import { isGeneral, namesWithin, plainName } from './header_words.js';
+
 /** @typedef {import('./csv_lines.js').Line} Line */
 /** @typedef {Line['cells'][number]} Cell */
 
@@ -10,6 +12,8 @@
  * @property {(values: Cell[]) => boolean} [fits] whether a general name can mean it
  * @property {string} [foreign] its names in French, Spanish, Italian and Dutch
  * @property {boolean} [isMany] several columns can have it
+ * @property {boolean} [isSecret] the public does not see it
+ * @property {boolean} [isUsual] most files have it, although it is not required
  */
 /** @typedef {Record<string, FieldOfSheet>} Fields */
 
@@ -18,15 +22,18 @@
  * @property {number} index
  * @property {string} name '' if it has none
  * @property {Cell[]} values the first ones that are not empty
+ * @property {Cell[]} cells of the first lines, also the empty ones
  * @property {string | null} field
  * @property {boolean} isHidden only the user can give it a field
  */
+
+/** @typedef {{column: Column, field: string | null}} Assignment */
 
 /**
  * Two plausible readings. Each choice gives fields to columns, by their index.
  * @typedef {object} Doubt
  * @property {string} field
- * @property {{column: Column, field: string | null, words?: string}[]} choices
+ * @property {(Assignment & {words?: string, also?: Assignment[]})[]} choices
  * @property {string} [words] the question, unless it asks which column has the field
  */
 
@@ -37,21 +44,29 @@
 
 const LINES_ABOVE_NAMES = 20; // a title and notes, for example
 const VALUES_SEEN = 200;
+const CELLS_SEARCHED = 30; // of a line, for a name among other words
 const NAME_SEEN = 200; // characters
+const YEAR = /^(?:19|20)\d\d(?: ?[-–/] ?(?:19|20)?\d\d)?$/;
 
 /**
  * The columns of a sheet with their fields, and the questions about them.
  * @param {import('./csv_lines.js').Sheet} sheet
- * @param {{fields: Fields, refine?: Refine}} kind
+ * @param {{fields: Fields, required?: string[][], refine?: Refine}} kind
  * @param {Map<number, string | null>} chosen the fields that the user has given to columns
  * @param {boolean} [hasNames] whether a line names the columns, if the user has said so
  */
-export function gridOf(sheet, { fields, refine }, chosen = new Map(), hasNames = undefined) {
+export function gridOf(sheet, kind, chosen = new Map(), hasNames = undefined) {
+  const { fields, required = [], refine } = kind;
   const grid = { ...findColumns(sheet, fields, hasNames), separator: sheet.separator };
   const doubts = assignColumns(grid.columns, fields, chosen);
   const isGuessed = (/** @type {Column} */ { index, isHidden }) => !chosen.has(index) && !isHidden;
-  doubts.push(...refine?.(grid.columns, isGuessed) ?? []);
-  return { grid, doubts };
+  const proposals = proposalsFor(grid.columns, isGuessed, fields, required);
+  const refined = refine?.(grid.columns, isGuessed) ?? [];
+  const open = proposals.filter(({ choices: [{ column }] }) => column.field === null);
+  // The rules of the kind may have a wider question about the same field.
+  const ties = doubts.filter(({ field, choices: [{ column }] }) => (
+    column.field === field || !refined.some((doubt) => doubt.field === field)));
+  return { grid, doubts: [...ties, ...open, ...refined] };
 }
 
 /**
@@ -62,18 +77,6 @@ export function gridOf(sheet, { fields, refine }, chosen = new Map(), hasNames =
 function readingsOf(name) {
   const [, main, note] = /^(.*?)[([](.*?)[)\]]/s.exec(String(name).slice(0, NAME_SEEN)) ?? [];
   return [...note ? [`${note} ${main}`, `${main} ${note}`] : [], name].map(plainName);
-}
-
-/**
- * Without case, accents, blanks, signs, notes in brackets, and the number of one of many.
- * @param {Cell} name
- */
-export function plainName(name) {
-  return String(name).slice(0, NAME_SEEN).replace(/\(.*?\)|\[.*?\]/g, '').toLowerCase()
-    .replace(/[äöü]/g, (letter) => `${letter.normalize('NFD')[0]}e`).replaceAll('ß', 'ss')
-    .replace(/#|№|\bn\.?[°º]/g, 'number').normalize('NFD')
-    .replace(/[\s_](?:in\s+)?(?:eur|euro|usd|gbp|chf|each|en|de)\W*$|\sin\s*\p{Sc}$/u, '')
-    .replace(/\P{L}/gu, '');
 }
 
 /**
@@ -106,6 +109,32 @@ export function filledCells({ cells }) {
   return cells.filter((cell) => cell !== '');
 }
 
+/** @param {Cell} cell */
+function isData(cell) {
+  return /^[^\p{L}\d]*\d\P{L}*$|\w@\w/u.test(String(cell).slice(0, NAME_SEEN));
+}
+
+/**
+ * Counts the cells of a line that speak for a header, and those that speak against it. A number
+ * may be a label, such as a year or a day, if the cells below it are of another kind.
+ * @param {Line} line
+ * @param {Line[]} below
+ * @param {(cell: Cell, index: number) => boolean} isName
+ */
+function signsOf({ cells }, below, isName) {
+  const isYear = (/** @type {Cell} */ cell) => YEAR.test(String(cell));
+  const labels = cells.filter((cell, i) => {
+    if (below.length === 0 || !isData(cell) || String(cell).includes('@')) return false;
+    const others = valuesAt(below, i);
+    return isYear(cell) ? 2 * others.filter(isYear).length <= others.length : !others.some(isData);
+  });
+  return {
+    names: new Set(cells.filter(isName).map(plainName)).size,
+    data: cells.filter(isData).length - labels.length,
+    hasDoubtfulLabel: labels.length > 0 && labels.filter(isYear).length < 2,
+  };
+}
+
 /**
  * The line with the most known names names the columns. Without any, the first one of several
  * cells may do so, unless it has a number or an address.
@@ -116,23 +145,40 @@ export function filledCells({ cells }) {
  */
 function findNames(lines, fields, hasNames) {
   if (hasNames === false || lines.length === 0) return { first: -1, isUnsure: false };
-  const isName = nameTest(fields);
-  const isData = (/** @type {Cell} */ cell) => (
-    /^[^\p{L}\d]*\d\P{L}*$|\w@\w/u.test(String(cell).slice(0, NAME_SEEN)));
+  const [isExact, meanings] = [nameTest(fields), meaningsOf(fields)];
+  /** @type {(cell: Cell, index: number) => boolean} */
+  const isName = (cell, index) => isExact(cell) || (index < CELLS_SEARCHED
+    && namesWithin(String(cell), (name) => meanings.has(name)).some(({ isSure }) => isSure));
   const top = lines.slice(0, LINES_ABOVE_NAMES);
-  const scores = top.map(({ cells }) => (
-    new Set(cells.filter(isName).map(plainName)).size - cells.filter(isData).length));
+  const signs = top.map((line, i) => (
+    signsOf(line, lines.slice(i + 1, i + 1 + LINES_ABOVE_NAMES), isName)));
+  const scores = signs.map(({ names, data }) => names - data);
   const best = Math.max(...scores);
   const wide = Math.max(top.findIndex((line) => filledCells(line).length > 1), 0);
   if (best <= 0) {
-    const mayBeNames = !top[wide].cells.some(isData);
+    const mayBeNames = signs[wide].data === 0 || signs[wide].names > 1;
     return { first: hasNames || mayBeNames ? wide : -1, isUnsure: !hasNames && mayBeNames };
   }
   const first = scores[wide] === best ? wide : scores.indexOf(best);
   // One known word, such as "Guest", can also be a value.
   const mayBeValue = best === 1 && filledCells(top[first]).length > 1
-    && (first > wide || scores.lastIndexOf(best) > first);
+    && (first > wide || scores.lastIndexOf(best) > first || signs[first].hasDoubtfulLabel);
   return { first, isUnsure: !hasNames && mayBeValue };
+}
+
+/**
+ * The number of columns of a CSV file. Some programs leave out the empty cells at the end of a
+ * line, so the first line may be shorter than the others. Below a header, a longer line more
+ * likely has a stray separator, unless such lines are usual and the separator is not a comma.
+ * @param {Line | null} head
+ * @param {Line[]} lines
+ * @param {string} separator
+ */
+function widthOf(head, lines, separator) {
+  const first = (head ?? lines[0])?.cells.length ?? 0;
+  const longer = lines.filter(({ cells }) => cells.slice(first).some(Boolean));
+  if (head !== null && (separator === ',' || 2 * longer.length <= lines.length)) return first;
+  return longer.reduce((most, { cells }) => Math.max(most, cells.length), first);
 }
 
 /**
@@ -151,7 +197,7 @@ function findColumns({ lines: all, separator, hiddenColumns = [] }, fields, hasN
   const full = body.filter((line) => filledCells(line).length > 1);
   const width = separator === undefined
     ? lines.reduce((most, { cells }) => Math.max(most, cells.length), 0)
-    : (head ?? full[0] ?? body[0])?.cells.length ?? 0;
+    : widthOf(head, full.length > 0 ? full : body, separator);
   /** @type {Column[]} */
   const columns = Array.from({ length: width }, (_, index) => {
     // A heading between the lines says nothing about its column.
@@ -159,6 +205,7 @@ function findColumns({ lines: all, separator, hiddenColumns = [] }, fields, hasN
     return {
       index, name: String(head?.cells[index] ?? ''), field: null,
       values: values.length > 0 ? values : valuesAt(body, index),
+      cells: full.slice(0, VALUES_SEEN).map(({ cells }) => cells[index] ?? ''),
       isHidden: hiddenColumns.some(([from, to]) => from <= index && index <= to),
     };
   }).filter(({ name, values }) => name !== '' || values.length > 0);
@@ -181,6 +228,55 @@ function valuesAt(lines, index) {
 }
 
 /**
+ * The fields whose names are within the column's header, and which fit its values.
+ * @param {Column} column
+ * @param {Fields} fields
+ * @param {ReturnType<typeof meaningsOf>} meanings
+ */
+function meaningsWithin({ name: header, values }, fields, meanings) {
+  const finds = namesWithin(header, (name) => meanings.has(name));
+  // "Old starting bid" has "starting bid", and so it does not have "bid".
+  return finds.filter(({ name }) => name === finds[0].name)
+    .flatMap((find) => (meanings.get(find.name) ?? []).map((meaning) => ({ ...find, ...meaning })))
+    .filter(({ field, isSecret }) => (
+      (!isSecret || fields[field].isSecret) && (fields[field].fits?.(values) ?? true)));
+}
+
+/**
+ * Asks about each unused column whose header contains the name of a field that is still missing,
+ * or that another column has only by a general name. A general name within a header counts only if
+ * its field is required or usual.
+ * @param {Column[]} columns
+ * @param {(column: Column) => boolean} isGuessed
+ * @param {Fields} fields
+ * @param {string[][]} required a column must have one field of each list
+ * @returns {Doubt[]}
+ */
+function proposalsFor(columns, isGuessed, fields, required) {
+  const meanings = meaningsOf(fields);
+  const usual = Object.keys(fields).filter((field) => fields[field].isUsual);
+  const lacking = [...required, ...usual.map((field) => [field])]
+    .filter((wanted) => !columns.some(({ field }) => wanted.includes(field ?? ''))).flat();
+  const isWanted = (/** @type {{name: string, field: string, rank: number}} */ meaning) => {
+    if (isGeneral(meaning.name)) return lacking.includes(meaning.field);
+    return columns.filter(({ field }) => field === meaning.field).every((holder) => (
+      meaning.rank === 0 && isGuessed(holder) && plainName(holder.name) === 'name'));
+  };
+  const proposed = columns
+    .filter((column) => column.field === null && isGuessed(column) && column.values.length > 0
+      && !readingsOf(column.name).some((name) => meanings.has(name)))
+    .flatMap((column) => {
+      const field = meaningsWithin(column, fields, meanings).find(isWanted)?.field;
+      return field === undefined ? [] : [{ column, field }];
+    });
+  return [...new Set(proposed.map(({ field }) => field))].map((field) => {
+    const choices = proposed.filter((choice) => choice.field === field);
+    const [none, ...also] = choices.map(({ column }) => ({ column, field: null }));
+    return { field, choices: [...choices, { ...none, also }] };
+  });
+}
+
+/**
  * Gives the columns their fields: a specific name beats a general one, wherever it stands.
  * @param {Column[]} columns
  * @param {Fields} fields
@@ -196,10 +292,13 @@ function assignColumns(columns, fields, chosen) {
   }
   const candidates = columns
     .filter(({ index, isHidden }) => !chosen.has(index) && !isHidden)
-    .flatMap((column) =>
-      (readingsOf(column.name).map((name) => meanings.get(name)).find(Boolean) ?? [])
-        .map((meaning) => ({ column, ...meaning })),
-    )
+    .flatMap((column) => {
+      const exact = readingsOf(column.name).map((name) => meanings.get(name)).find(Boolean);
+      // A name within a header ranks just below the same name alone.
+      const found = exact ?? meaningsWithin(column, fields, meanings)
+        .filter(({ isSure }) => isSure).map(({ field, rank }) => ({ field, rank: rank + 0.5 }));
+      return found.map((meaning) => ({ column, ...meaning }));
+    })
     .filter(
       ({ column, field, rank }) => rank === 0 || (fields[field].fits?.(column.values) ?? true),
     )

@@ -5,7 +5,14 @@ import { shownText, shownTime } from './shown_cells.js';
 import { isTrue, walkXml } from './xml.js';
 
 /** @typedef {import('./csv_lines.js').Line} Line */
-/** @typedef {{type?: string, style?: string, value?: string, formula?: string}} Stored */
+/**
+ * @typedef {object} Stored
+ * @property {string} [type]
+ * @property {string} [style]
+ * @property {string} [value] of the element `v`
+ * @property {string} [text] of the element `is`
+ * @property {string} [formula]
+ */
 
 /**
  * The data that all sheets share.
@@ -54,9 +61,9 @@ export function readWorksheet(xml, book) {
     },
     mergeCell: ({ ref = '' }) => fillMerged(ref, lines, book),
   }, {
-    v: (text) => { if (stored.type !== 'inlineStr' || !stored.value) stored.value = text; },
+    v: (text) => { stored.value = text; },
     f: (text) => { stored.formula = text; },
-    t: (text, parent) => { if (parent !== 'rPh') stored.value = (stored.value ?? '') + text; },
+    t: (text, parent) => { if (parent !== 'rPh') stored.text = (stored.text ?? '') + text; },
     c: () => {
       const shown = shownOf(stored, book);
       if (shown.cell === '') return;
@@ -84,7 +91,10 @@ function placeOf(name) {
  * @param {Book} book
  * @returns {import('./shown_cells.js').Shown}
  */
-function shownOf({ type = 'n', style = '0', value, formula }, book) {
+function shownOf({ type = 'n', style = '0', value: written, text, formula }, book) {
+  // Some writers store a value both in `v` and in `is`. The type says which of them counts.
+  const isText = Boolean(text) && (type === 'inlineStr' || !written);
+  const value = isText ? text : written ?? text;
   // Some writers store 0 for each formula. An empty text is a result.
   const hasNoResult = value === undefined
     || (type === 'n' && (value === '' || (value === '0' && book.isUncalculated)));
@@ -92,7 +102,7 @@ function shownOf({ type = 'n', style = '0', value, formula }, book) {
     return { cell: `=${formula}`, look: { isUncalculated: true } };
   }
   if (!value?.trim()) return { cell: '' };
-  if (type === 's') return { cell: book.strings[Number(value)] ?? '#REF!' };
+  if (type === 's' && !isText) return { cell: book.strings[Number(value)] ?? '#REF!' };
   if (type === 'b') return { cell: isTrue(value) ? 'TRUE' : 'FALSE' };
   if (type === 'd') {
     const time = value.replace(/^T?(?=\d\d:)/, '1899-12-30T').replace(/(T[\d:.]+)$/, '$1Z');

@@ -18,6 +18,7 @@ import { amountNotation, dayNotation, doubtfulSignOf } from './reading/notation.
  * @property {Column[]} columns
  * @property {Line[]} lines below their names
  * @property {number} width the number of cells in the line of names
+ * @property {Line | null} head that line
  * @property {string} [separator]
  */
 
@@ -94,6 +95,8 @@ export class SheetReader {
       && !values.some((cell) => /^\d+\.(?!0$)\d+$/.test(String(cell))))));
     const regular = grid.lines.filter(({ cells }) => cells.length === grid.width).length;
     this.isRegular = 2 * regular >= grid.lines.length;
+    const lengths = grid.lines.map(({ cells }) => cells.length).sort((a, b) => a - b);
+    this.usualWidth = lengths[Math.floor(lengths.length / 2)] ?? 0;
   }
 
   /** @param {string} field */
@@ -169,6 +172,9 @@ export class CellReader {
 
   /** @param {string} field a dash or "none" in it gives '' */
   optionalText(field) { return isNothing(this.cell(field)) ? '' : this.text(field); }
+
+  /** @param {string} field of several columns; empty cells, dashes and "none" are left out */
+  optionalTexts(field) { return this.cells(field).filter((cell) => !isNothing(cell)).map(String); }
 
   /**
    * @param {string} field
@@ -273,7 +279,7 @@ export class CellReader {
 
   // A separator or a quote in the wrong place moves the cells after it.
   #checkShape() {
-    const { grid: { width, separator, columns }, isRegular, amounts } = this.#sheet;
+    const { grid: { width, separator, columns, head }, isRegular, usualWidth, amounts } = this.#sheet;
     if (separator === undefined) return;
     const cells = this.#cells.map(String);
     const isWide = cells.length > width && (isRegular || cells.slice(width).some(Boolean));
@@ -287,9 +293,15 @@ export class CellReader {
       /^\D*\d{1,3}$/.test(cells[price.index]) &&
       /^\d{3}(?:\.\d\d)?$/.test(cells[next.index]) &&
       (next.name === '' || TEXT_FIELDS.some((name) => name === next.field));
-    if (isWide) this.problems.push(
-      texts.importing.moreCells({ cells: cells.length, columns: width }));
-    else if (isSplit) {
+    // Without a header, an unused cell at the end of a long line may be the rest of a text.
+    const [last, extra] = [usualWidth - 1, usualWidth].map((at) => (
+      columns.find(({ index }) => index === at)?.field));
+    const isCut = head === null && separator !== '\t' && extra === null
+      && Boolean(cells[usualWidth]) && TEXT_FIELDS.some((name) => name === last);
+    if (isWide || isCut) {
+      this.problems.push(
+        texts.importing.moreCells({ cells: cells.length, columns: isWide ? width : usualWidth }));
+    } else if (isSplit) {
       this.refuse(amounts[0], texts.importing.splitAmount({ rest: cells[next.index] }));
     }
     const isLine = (/** @type {string[]} */ parts) => parts.length === width && price !== undefined

@@ -10,13 +10,16 @@ import { limitWords } from '../sales/sale_field.js';
 import { nameOf, SheetReader } from './cell_reader.js';
 import { areAmounts, areNumbers } from './lot_columns.js';
 import { People, plainPerson } from './people.js';
+import { companionDoubts } from './reading/companions.js';
 import { either } from './reading/doubts.js';
 import { readGuests } from './reading/guest_lines.js';
 import { skippedRow } from './reading/other_lines.js';
 import { PADDLE_NAMES, PERSON_COLUMNS } from './reading/person_columns.js';
+import { POSTAL_COLUMNS, refinePostalColumns } from './reading/postal_address.js';
 import { patiently } from './server_lots.js';
 import { listed } from './summary.js';
 
+/** @typedef {import('../../format/sheets/columns.js').Column} Column */
 /** @typedef {import('../operators/cards_page.js').GuestCard} GuestCard */
 /** @typedef {import('./reading/guest_lines.js').Guest} Guest */
 /** @typedef {import('./import_form.js').Row} Row */
@@ -39,11 +42,14 @@ export class GuestImport {
       label: texts.account.limit, fits: areAmounts, foreign: 'limite, plafond, limiet',
       names: ['limit, spending limit, bid limit, credit limit, bietlimit, höchstbetrag', 'budget'],
     },
+    ...POSTAL_COLUMNS,
   };
   #model;
   #limit;
   #onCards;
   #people = new People([]);
+  /** @type {Map<number, string>} postal addresses sent by this page, which cannot read them */
+  #addresses = new Map();
 
   /**
    * @param {Model} model
@@ -57,12 +63,20 @@ export class GuestImport {
     this.options = [limit.root];
   }
 
+  /** @type {import('./import_form.js').Kind<GuestRow>['refine']} */
+  refine = (columns, isGuessed) => {
+    refinePostalColumns(columns, isGuessed);
+    const guessed = columns.filter((column) => isGuessed(column) && column.values.length > 0);
+    return [...companionDoubts(guessed), ...this.#numberDoubts(columns, guessed)];
+  };
+
   /**
    * A column of numbers can have paddles, cards that this house has printed, or neither.
-   * @type {import('./import_form.js').Kind<GuestRow>['refine']}
+   * @param {Column[]} columns
+   * @param {Column[]} guessed those with values that the user has not assigned
+   * @returns {import('../../format/sheets/columns.js').Doubt[]}
    */
-  refine = (columns, isGuessed) => {
-    const guessed = columns.filter((column) => isGuessed(column) && column.values.length > 0);
+  #numberDoubts(columns, guessed) {
     const [paddle, number] = ['paddle', 'number'].map((wanted) => (
       guessed.find(({ field }) => field === wanted)));
     const isBlankCard = (/** @type {string | number} */ cell) => (
@@ -77,12 +91,12 @@ export class GuestImport {
       }];
     }
     const other = !columns.some(({ field }) => field === 'paddle') && guessed.find((column) => (
-      column.field === null && column.name !== '' && areNumbers(column.values)
-      && !/table|tisch|seat|platz|zip|plz|post/i.test(column.name)
+      column.field === null && /[\p{L}#№]/u.test(column.name) && areNumbers(column.values)
+      && !/table|tisch|seat|platz|zip|plz|post|phone|mobil|^tel|^cell|handy/i.test(column.name)
       && column.values.every((cell) => !/\d{5}/.test(String(cell)))
       && 2 * new Set(column.values).size > column.values.length));
     return [...either(number, 'number'), ...either(other, 'paddle')];
-  };
+  }
 
   async load() {
     this.#people = new People(await readAccounts());
@@ -106,7 +120,7 @@ export class GuestImport {
     const guest = account ? written : { limit: usualLimit, ...written };
     const limitOf = (/** @type {number | null | undefined} */ limit) => (
       typeof limit === 'number' ? limitWords(this.#model, limit) : '–');
-    const { name, email, limit, paddle } = guest;
+    const { name, email, limit, paddle, address } = guest;
     /** @type {Guest} */
     const fields = account === undefined ? guest : {};
     /** @type {string[]} */
@@ -116,7 +130,14 @@ export class GuestImport {
       Object.assign(fields, { [field]: guest[field] });
       words.push(texts.importing.change({ field: this.fields[field].label, before, after }));
     };
-    if (account !== undefined) {
+    const inOneLine = address?.replaceAll('\n', ', ') ?? '';
+    if (account === undefined) {
+      if (address) words.push(texts.importing.postalAddress({ address: inOneLine }));
+    } else {
+      if (address && address !== this.#addresses.get(account.number)) {
+        fields.address = address;
+        words.push(texts.importing.replacesAddress({ address: inOneLine }));
+      }
       if (name !== account.name) change('name', account.name ?? '–', name);
       if (paddle && paddleKey(paddle) !== paddleKey(account.paddle ?? '')) {
         change('paddle', account.paddle ?? '–', paddle);
@@ -164,12 +185,14 @@ export class GuestImport {
 
   /** @param {GuestRow[]} rows */
   facts(rows) {
+    const postal = rows.filter(({ fields }) => fields.address).length;
     const limits = [...new Set(rows.flatMap(({ fields }) => fields.limit ?? []))];
     const paddles = rows.filter(({ fields }) => fields.paddle).map(({ fields, account }) => (
       `${fields.paddle} ${fields.name ?? account?.name}`));
     return [
       [texts.importing.paddles, listed(paddles)],
       [texts.importing.withAddress, formatWhole(rows.filter(({ fields }) => fields.email).length)],
+      [texts.importing.withPostalAddress, postal === 0 ? '' : formatWhole(postal)],
       [texts.account.limit,
         listed(limits.sort((a, b) => b - a).map((limit) => limitWords(this.#model, limit)))],
     ];
@@ -207,7 +230,7 @@ export class GuestImport {
     try {
       for (const row of ordered) {
         await attempt(row, async () => {
-          const { email, ...fields } = row.fields;
+          const { email, address, ...fields } = row.fields;
           waiting.delete(row.account);
           if (row.releases && waiting.has(row.releases)) {
             await send('PATCH', `/${row.releases.number}`, { paddle: null });
@@ -216,6 +239,10 @@ export class GuestImport {
           if (Object.keys(fields).length > 0) await send('PATCH', `/${card.number}`, fields);
           if (card === spare) spare = undefined;
           if ('link' in card) cards.push({ ...card, ...fields });
+          if (address !== undefined) {
+            await send('PUT', `/${card.number}/address`, { address });
+            this.#addresses.set(card.number, address);
+          }
           if (email !== undefined) await send('PUT', `/${card.number}/email`, { email });
           return { words: texts.account.saved };
         });

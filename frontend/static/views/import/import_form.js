@@ -64,7 +64,7 @@ import { listed, Summary } from './summary.js';
  *   question: import('./cell_reader.js').Question | null, note?: string, isBlocked?: boolean}} plan
  * @property {(rows: Planned[]) => string[][]} facts for the summary, each with its name
  * @property {(created: number, changed: number) => string} actionWords
- * @property {(count: number) => string} [consentWords]
+ * @property {(count: number, rows: Planned[]) => string} [consentWords]
  * @property {(rows: Planned[], progress: Progress) => Promise<void>} apply
  * @property {(rows: Planned[]) => string} resultWords
  */
@@ -126,7 +126,10 @@ export class ImportForm {
   #isHeld = false; // by a question about a column, or a wrong option
   #problem = element('p', { className: 'field-problem data' });
   #sheet = new Field(texts.importing.sheet, select('sheet', {}));
-  #columns = new ColumnPanel((index, field) => this.#assign(index, field));
+  #columns = new ColumnPanel((index, field) => {
+    this.#assign(index, field);
+    this.preview();
+  });
   #question = element('p', { className: 'import-question data', hidden: true });
   #hasNames = check('has_names', texts.importing.hasNames);
   /** @type {import('./summary.js').Grid | null} */
@@ -360,7 +363,6 @@ export class ImportForm {
       }
     }
     this.#chosen.set(index, field);
-    this.preview();
   }
 
   /**
@@ -378,11 +380,16 @@ export class ImportForm {
     if (doubt !== undefined) {
       this.#question.replaceChildren(
         doubt.words ?? texts.importing.whichColumn({ field: this.#kind.fields[doubt.field].label }),
-        ...doubt.choices.flatMap(({ column, field, words }) =>
+        ...doubt.choices.flatMap(({ column, field, words, also = [] }) =>
           choice(
             words ?? (field === null
               ? texts.importing.noColumn : `${nameOf(column)}: ${samplesOf(column)}`),
-            () => this.#assign(column.index, field),
+            () => {
+              for (const one of [{ column, field }, ...also]) {
+                this.#assign(one.column.index, one.field);
+              }
+              this.preview();
+            },
           ),
         ),
       );
@@ -410,10 +417,10 @@ export class ImportForm {
   }
 
   #drawButton() {
-    const doubtful = this.#pending.filter(({ needsConsent }) => needsConsent).length;
-    this.#consent.root.hidden = doubtful === 0;
+    const doubtful = this.#pending.filter(({ needsConsent }) => needsConsent);
+    this.#consent.root.hidden = doubtful.length === 0;
     const label = /** @type {Node} */ (this.#consent.root.lastChild);
-    label.textContent = this.#kind.consentWords?.(doubtful) ?? '';
+    label.textContent = this.#kind.consentWords?.(doubtful.length, doubtful) ?? '';
     const ready = this.#ready;
     const created = ready.filter(({ state }) => state === 'new').length;
     this.#button.hidden = ready.length === 0 || this.#isHeld;

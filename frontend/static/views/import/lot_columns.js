@@ -4,7 +4,7 @@ import { nameTest } from '../../format/sheets/columns.js';
 import { fieldsOfKind, LOT_FIELDS, NOTES } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { isAmount, isNothing, nameOf } from './cell_reader.js';
-import { either, priceDoubts, unitDoubts, whichOf } from './reading/doubts.js';
+import { either, priceDoubts, unitDoubts } from './reading/doubts.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Cell} Cell */
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
@@ -72,7 +72,8 @@ export const LOT_COLUMNS = {
     foreign: 'titre, désignation, título, titolo',
     names: [
       'title, lot title, item title, item name, lot name, listing name, listing title, titel, '
-        + 'product title, package name, donation name, auction item, lostitel, artikelname',
+        + 'product title, package name, donation name, auction item, lostitel, artikelname, '
+        + 'name of item, name of the item, name of your item, name des artikels',
       'item, lead, headline, product name, product, prize, bezeichnung, artikelbezeichnung, '
         + 'objekt, artikel, gegenstand',
       'name', 'lot, los', 'description, item description, lot description, beschreibung',
@@ -80,6 +81,7 @@ export const LOT_COLUMNS = {
   },
   starting_bid: {
     label: texts.selling.start,
+    isUsual: true,
     foreign: 'mise à prix, prix de départ, precio de salida, precio inicial, puja inicial, '
       + 'base d’asta, prezzo di partenza, startbod, startprijs, openingsbod',
     fits: areAmounts,
@@ -95,6 +97,7 @@ export const LOT_COLUMNS = {
   },
   reserve: {
     label: texts.staff.reserve,
+    isSecret: true,
     foreign: 'prix de réserve, precio de reserva, reserva, prezzo di riserva, riserva',
     fits: areAmounts,
     names: [
@@ -108,7 +111,9 @@ export const LOT_COLUMNS = {
     names: [
       'increment, increments, bid increment, minimum increment, min increment, minimum raise, '
         + 'min raise, bid step, auction bid increment, gebotsschritt, bietschritt, steigerung, '
-        + 'mindeststeigerung, erhöhung', 'step, raise, schritt',
+        + 'mindeststeigerung, erhöhung, bid increase, minimum increase, min increase, bid raise, '
+        + 'gebotserhöhung, erhöhungsschritt, mindesterhöhung',
+      'step, raise, increase, schritt',
     ],
   },
   buy_now_price: {
@@ -219,6 +224,21 @@ for (const [field, heading] of Object.entries(texts.headings)) {
 }
 
 /**
+ * Asks what becomes the starting bid of a catalogue that has only reserves.
+ * @param {Column} reserve
+ * @param {Column | undefined} estimate
+ * @returns {Doubt}
+ */
+function startDoubt(reserve, estimate) {
+  const field = 'starting_bid';
+  return {
+    field, words: texts.importing.reserveAsStart({ column: nameOf(reserve) }),
+    choices: [...[estimate ?? [], reserve].flat().map((column) => ({ column, field })),
+      { column: reserve, field: 'reserve', words: texts.importing.startOfForm }],
+  };
+}
+
+/**
  * The rules of a catalogue beyond assignColumns(): a description can serve as the title, some
  * columns have a second meaning, and a secret becomes public only if the user says so.
  * @param {Column[]} columns
@@ -233,9 +253,8 @@ export function refineLotColumns(columns, isGuessed, isAccount) {
   const description = guessed('description');
   if (description && !has('name')) description.field = 'name';
   const reserve = guessed('reserve');
-  const start = reserve === undefined || has('starting_bid') ? [] : whichOf(
-    [guessed('estimate_low') ?? guessed('value') ?? [], reserve].flat(), 'starting_bid',
-    texts.importing.reserveAsStart({ column: nameOf(reserve) }));
+  const start = reserve === undefined || has('starting_bid') ? []
+    : [startDoubt(reserve, guessed('estimate_low') ?? guessed('value'))];
   const secrets = columns.filter(isGuessed).flatMap((column) => (
     column.field !== null && !['reserve', 'seller'].includes(column.field)
       && SECRET.test(column.name)

@@ -9,6 +9,7 @@ import { formatWhole } from '../../format/locale.js';
 import {
   CREATED_KEPT, IMPORT_IMAGES, LOTS_A_REQUEST, LOTS_REQUEST_BYTES, OPEN_LOTS_OF_SELLER, SALE_LOTS,
 } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
 import { button, check } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -16,6 +17,7 @@ import { hashOf } from '../../parts/router.js';
 import { readAuction } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { problemOf } from '../selling/image_field.js';
+import { isEditable } from '../selling/lot_actions.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { shrinkImage } from '../selling/shrink_image.js';
 import { saveTemplate } from './catalogue_export.js';
@@ -37,7 +39,7 @@ const DAYS = 7;
 
 export class LotImport {
   words = texts.importing.lotWords;
-  required = [['name'], ['starting_bid']];
+  required = [['name']];
   columns = [
     { name: texts.selling.name }, { name: texts.selling.start, isNumber: true },
     { name: texts.selling.end }, { name: texts.selling.images, isNumber: true },
@@ -58,6 +60,8 @@ export class LotImport {
     this.#pictures.clear();
     this.#form.preview();
   });
+  #start = new AmountField(
+    texts.importing.start, { name: 'usual_start' }, texts.importing.startHint);
   #end = new Field(
     texts.importing.end,
     element('input', { type: 'datetime-local', name: 'closes_at' }),
@@ -77,7 +81,7 @@ export class LotImport {
       button(texts.importing.template, () => saveTemplate(eveningAfter(model.clock.now(), DAYS))),
     ];
     this.hint = element('p', { className: 'field-hint' }, this.#chosen, ' ', this.#forget);
-    this.options = [this.#end.root, this.#options.root, this.#replace.root];
+    this.options = [this.#start.root, this.#end.root, this.#options.root, this.#replace.root];
     this.#showEnd();
     this.#form = new ImportForm(this);
     this.root = this.#form.root;
@@ -162,18 +166,20 @@ export class LotImport {
     const [day = '', timeOfDay = '20:00'] = usual ? localTimeOf(usual).split('T') : [];
     this.#options.hasEnd = end !== null || sale !== null;
     const rules = this.#options.read();
-    const [now, people] = [clock.now(), this.#people];
+    const { currency } = this.#options;
+    const typed = this.#start.value.trim() === '' ? null : this.#start.read({ currency });
+    const [now, people, start] = [clock.now(), this.#people, typed ?? null];
     const { lots, question, usedPictures } = readLots(grid, answers, {
-      currency: this.#options.currency, now, day, timeOfDay, people, pictures: this.#pictures,
+      currency, start, now, day, timeOfDay, people, pictures: this.#pictures,
       numbers: new Set(this.#lots.map((lot) => lot.lot_number)),
     });
     const owned = this.#lots.filter((lot) => lot.seller && lot.status === 'OPEN').length;
     const rows = planLots(lots, {
-      lots: this.#lots, sale, rules: rules ?? {}, end, now, people,
+      lots: this.#lots, sale, rules: rules ?? {}, start, end, now, people,
       room: Math.min(sale === null ? Infinity : SALE_LOTS - this.#lots.length,
         identity.account?.role === 'seller' ? OPEN_LOTS_OF_SELLER - owned : Infinity),
       replacesPictures: this.#replace.control.checked, mayCorrect: identity.isOperator,
-      mayPlace: this.#mayPlace,
+      mayPlace: this.#mayPlace, isEditable,
       isOwn: (lot) => (sale !== null && identity.isOperator) || this.#isOwn(lot),
     });
     this.#showPictures(usedPictures);
@@ -181,7 +187,7 @@ export class LotImport {
       usedPictures === 0 || !rows.some(({ line, lot }) => line !== null && lot?.images);
     const hasNumbers = grid.columns.some(({ field }) => field === 'lot_number');
     return {
-      rows, question, isBlocked: rules === null,
+      rows, question, isBlocked: rules === null || typed === undefined,
       note: hasNumbers && sale === null ? texts.importing.numbersNeedSale : '',
     };
   };
@@ -213,8 +219,17 @@ export class LotImport {
     ];
   }
 
-  /** @param {number} count */
-  consentWords(count) { return texts.importing.correct({ count }); }
+  /**
+   * @param {number} count
+   * @param {LotRow[]} rows
+   */
+  consentWords(count, rows) {
+    const created = rows.filter(({ state }) => state === 'new').length;
+    const correction = texts.importing.correct({ count: count - created });
+    if (created === 0) return correction;
+    const sell = texts.importing.sellAnyway({ count: created });
+    return created === count ? sell : `${sell} · ${correction}`;
+  }
 
   /** @param {LotRow[]} rows of the file, compared with the server after the import */
   resultWords(rows) {

@@ -8,7 +8,6 @@ import { textProblem } from '../../parts/lot_entries.js';
 import { isOpen, numberKey, readAuction } from '../../state/auction.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
-import { isEditable } from '../selling/lot_actions.js';
 import { LOT_COLUMNS } from './lot_columns.js';
 import { plainPerson } from './people.js';
 import { addTo } from './picture_files.js';
@@ -28,12 +27,14 @@ import { skippedRow } from './reading/other_lines.js';
  * @property {import('../sales/sale_field.js').Sale | null} sale
  * @property {Draft} rules of the form, for new lots
  * @property {number | null} end of the form
+ * @property {number | null} start the starting bid of the form
  * @property {number} now
  * @property {number} room for new lots
  * @property {boolean} replacesPictures
  * @property {boolean} mayCorrect
  * @property {boolean} mayPlace whether the page may number new lots
  * @property {(lot: ServerLot) => boolean} isOwn
+ * @property {(lot: Lot) => boolean} isEditable whether it can change without a correction
  * @property {import('./people.js').People} people
  */
 
@@ -66,6 +67,7 @@ export function planLots(lines, target) {
     if (sale !== null) numbers.check(line);
     if (lot !== undefined) return changedRow(line, lot, target);
     const fields = newFields(line, target);
+    if (!('starting_bid' in line.fields)) addUsualStart(line, fields, target.start);
     line.cells.problems.push(...line.images.problems);
     checkRules(line, { ...sale?.defaults, ...fields }, fields, target);
     if (line.cells.problems.length === 0 && (room -= 1) < 0) {
@@ -74,7 +76,8 @@ export function planLots(lines, target) {
     if (sale !== null && target.mayPlace && line.cells.problems.length === 0) {
       fields.lot_number ??= numbers.next();
     }
-    return rowOf(line, 'new', fields, [], target);
+    const warnings = line.isDoubtful ? [texts.importing.mayBeHeading] : [];
+    return { ...rowOf(line, 'new', fields, warnings, target), needsConsent: line.isDoubtful };
   });
   const found = new Set(matches.values());
   const missing = lots.filter((lot) => !found.has(lot) && !isWithdrawn(lot) && target.isOwn(lot));
@@ -227,6 +230,23 @@ function newFields({ fields, images }, { rules, end, sale }) {
 }
 
 /**
+ * Gives the starting bid of the form to a new lot whose line has none.
+ * @param {ReadLot} line
+ * @param {Draft} fields of the new lot
+ * @param {number | null} start
+ */
+function addUsualStart({ cells }, fields, start) {
+  if (start === null) {
+    cells.refuse('starting_bid', texts.importing.startWanted);
+    return;
+  }
+  fields.starting_bid = start;
+  if (!fields.reserve || fields.reserve > start) return;
+  if (fields.reserve < start) cells.notes.push(texts.importing.reserveTooLow);
+  delete fields.reserve; // every bid reaches it
+}
+
+/**
  * @param {ReadLot} line
  * @param {ServerLot} lot
  * @param {Target} target
@@ -256,7 +276,7 @@ function changedRow(line, lot, target) {
   const names = namesOf(changes);
   for (const name of names) if (FIXED.includes(name)) cells.refuse(name, texts.importing.isFixed);
   const auction = readAuction(lot, undefined);
-  const needsConsent = names.length > 0 && !isEditable(auction);
+  const needsConsent = names.length > 0 && !target.isEditable(auction);
   const amendable = fieldsWhere(({ amend }) => amend === 'always' || (amend && isOpen(auction)));
   for (const name of needsConsent ? names : []) {
     if (!amendable.includes(name) || !target.mayCorrect) {

@@ -18,6 +18,7 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './reading/other_lines.js';
  * @typedef {object} Reading what the form and the house add to the file
  * @property {string | null} currency null: the file may name one
  * @property {number} now
+ * @property {number | null} start the starting bid of new lots that have none
  * @property {string} day for a time without one, like 2026-12-24; '' if there is none
  * @property {string} timeOfDay for a day without one
  * @property {import('./picture_files.js').PictureFiles} pictures
@@ -35,9 +36,10 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './reading/other_lines.js';
  * @typedef {object} ReadLot
  * @property {CellReader} cells with the problems
  * @property {With<Draft, 'name'>} fields those that the file has. null: the lot has none;
- *   undefined: the cell has a problem
+ *   undefined: the cell has a problem. `starting_bid` is absent if the line has none
  * @property {ReturnType<import('./picture_files.js').PictureFinder['find']>} images
  * @property {string} skipped why the line is no lot, or ''
+ * @property {boolean} isDoubtful the line has only a title, and may be a heading
  */
 
 const PERSONAL = NOTES.filter((name) => 'personal' in LOT_FIELDS[name]);
@@ -69,13 +71,15 @@ export function readLots(grid, answers, reading) {
   // If most lines have one sign, the file is in that currency, also where a cell lacks it.
   const isUsual = 2 * signs.length > priced;
   const usual = isUsual && new Set(signs).size === 1 ? signs[0] : null;
+  const isListOfTitles = rows.every(({ filled }) => filled.length === 1);
+  const hasNumbers = rows.some((cells) => /\d/.test(cells.text('lot_number')));
   const lots = rows.map((cells, i) => {
     const currency = readCurrency(cells, named[i] ?? usual, reading.currency);
     if (currency !== reading.currency && !isUsual) {
       cells.refuse('starting_bid', texts.importing.chooseCurrency);
     }
     const fields = {
-      ...readTexts(sheet, cells, reading), ...readAmounts(sheet, cells, currency),
+      ...readTexts(sheet, cells, reading), ...readAmounts(sheet, cells, currency, reading.start),
       ...readLive(cells),
     };
     cells.problems.push(...strikesOf(cells));
@@ -83,7 +87,11 @@ export function readLots(grid, answers, reading) {
     const end = readEnd(cells, reading);
     if (end !== null) fields.closes_at = end;
     const images = finder.find(cells.cells('images').map(String), fields.lot_number ?? '');
-    return { cells, fields, images, skipped: mayBeHeading(cells) ? texts.importing.heading : '' };
+    // With the starting bid of the form, a title alone can be a lot.
+    const isBare = mayBeHeading(cells) && !(isListOfTitles && fields.name !== '');
+    const isDoubtful = isBare && fields.name !== '' && reading.start !== null && !hasNumbers;
+    const skipped = isBare && !isDoubtful ? texts.importing.heading : '';
+    return { cells, fields, images, skipped, isDoubtful };
   });
   findTotals(lots);
   return { lots, question: sheet.question, usedPictures: finder.used.size };
@@ -165,10 +173,12 @@ function readTexts(sheet, cells, { people, numbers }) {
  * @param {SheetReader} sheet
  * @param {CellReader} cells
  * @param {string | null} currency
+ * @param {number | null} usualStart
  */
-function readAmounts(sheet, cells, currency) {
+function readAmounts(sheet, cells, currency, usualStart) {
+  const start = cells.optionalAmount('starting_bid', currency);
   /** @type {Pick<Draft, LotFieldName<'amount'>>} */
-  const fields = { starting_bid: cells.amount('starting_bid', currency) };
+  const fields = start === null ? {} : { starting_bid: start };
   const [, low, high] = RANGE.exec(cells.text('estimate_low')) ?? [];
   for (const field of AMOUNTS) {
     if (field === 'starting_bid' || !sheet.has(field)) continue;
@@ -184,7 +194,8 @@ function readAmounts(sheet, cells, currency) {
       fields.value = isOne ? cells.amount(field, currency, { zero: true }) : null;
     } else if (field === 'increments' && /^[1-9]\d?(?:[.,]\d\d?)?\s*%$/.test(text)) {
       const unit = 10 ** Math.min(decimalsOf(currency), 2);
-      const part = (fields.starting_bid ?? 0) * parseFloat(text.replace(',', '.')) / 100;
+      if (start === null && usualStart === null) cells.refuse(field, texts.importing.startWanted);
+      const part = (start ?? usualStart ?? 0) * parseFloat(text.replace(',', '.')) / 100;
       const step = Math.max(1, Math.round(part * unit)) / unit;
       cells.notes.push(
         texts.importing.percentStep({ percent: text, step: formatMoney(step, currency) }));
@@ -260,8 +271,8 @@ function findTotals(lots) {
   for (const lot of lots) {
     const { name, lot_number: number } = lot.fields;
     const words = name === '' ? lot.cells.filled[0] ?? '' : name;
-    const isSum = () =>
-      starts.includes(sum - cents(lot)) || (hasNumbers && (number === undefined || name === ''));
+    const isSum = () => (cents(lot) > 0 && starts.includes(sum - cents(lot)))
+      || (hasNumbers && (number === undefined || name === ''));
     const isTotal = ONLY_TOTAL.test(words) || ONLY_TOTAL.test(number ?? '')
       || (WITH_TOTAL.test(words) && isSum())
       || (number === undefined && sum > 0 && cents(lot) === sum

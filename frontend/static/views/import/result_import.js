@@ -14,6 +14,7 @@ import { areAmounts, areWords, LOT_COLUMNS } from './lot_columns.js';
 import { nameKey, People } from './people.js';
 import { addTo } from './picture_files.js';
 import { readBids } from './reading/bid_lines.js';
+import { companionDoubts } from './reading/companions.js';
 import { either, priceDoubts, unitDoubts, whichOf } from './reading/doubts.js';
 import { areTicks } from './reading/marks.js';
 import { skippedRow } from './reading/other_lines.js';
@@ -42,7 +43,9 @@ const isOfCatalogue = nameTest(LOT_COLUMNS);
 
 export class ResultImport {
   words = texts.importing.resultWords;
-  required = [['lot_number'], ['bidder', 'name', 'last_name', 'email', 'number'], ['price']];
+  required = [
+    ['lot_number', 'title'], ['bidder', 'name', 'last_name', 'email', 'number'], ['price'],
+  ];
   columns = [
     { name: texts.selling.lot }, { name: texts.staff.bidder },
     { name: texts.settlement.price, isNumber: true },
@@ -51,7 +54,7 @@ export class ResultImport {
   fields = {
     lot_number: LOT_COLUMNS.lot_number,
     lot_suffix: LOT_COLUMNS.lot_suffix,
-    title: { ...LOT_COLUMNS.name, names: LOT_COLUMNS.name.names.slice(0, 2) },
+    title: { ...LOT_COLUMNS.name, names: [...LOT_COLUMNS.name.names.slice(0, 2), 'lot, los'] },
     bidder: {
       label: texts.staff.bidder, fits: (values) => !areTicks(values),
       names: [`${PADDLE_NAMES}, winner number, buyer number, buyer no, winning paddle, käufer nr, `
@@ -68,7 +71,10 @@ export class ResultImport {
         + 'aggiudicazione, hamerprijs',
       names: ['hammer price, hammer, winning bid, winning amount, final bid, final price, '
         + 'sold for, sold price, sale price, high bid, highest bid, top bid, last bid, zuschlag, '
-        + 'zuschlagspreis, hammerpreis, höchstgebot, endpreis, verkaufspreis',
+        + 'zuschlagspreis, hammerpreis, höchstgebot, endpreis, verkaufspreis, winning price, '
+        + 'winning bid amount, final amount, closing bid, closing price, selling price, '
+        + 'purchase price, price realized, price realised, kaufpreis, erzielter preis, endgebot, '
+        + 'schlussgebot, siegergebot, letztes gebot',
       'price, amount, bid, bid amount, current bid, preis, betrag, gebot, prix, precio, prezzo, '
         + 'prijs'],
     },
@@ -82,8 +88,8 @@ export class ResultImport {
   #model;
   #saleOf;
   #findLot = finderByNumber([]);
-  /** @type {Set<string>} */
-  #titles = new Set();
+  /** @type {Map<string, Lot[]>} */
+  #titles = new Map();
   #people = new People([]);
 
   /**
@@ -123,16 +129,18 @@ export class ResultImport {
     const choices = bidder && rival && isGuessed(bidder) ? [bidder, rival] : [];
     return [
       ...priceDoubts(guessed, 'price'), ...either(letters, 'lot_suffix'),
-      ...unitDoubts(guessed, ['price']), ...whichOf(choices, 'bidder'),
+      ...unitDoubts(guessed, ['price']), ...whichOf(choices, 'bidder'), ...companionDoubts(guessed),
     ];
   };
 
   async load() {
     const id = this.#saleOf();
-    const lots = id === null ? [] : await readLotsOf(id);
-    this.#findLot = finderByNumber(lots.map((lot) => readAuction(lot, undefined)));
+    const lots = (id === null ? [] : await readLotsOf(id))
+      .map((lot) => readAuction(lot, undefined));
+    this.#findLot = finderByNumber(lots);
     this.#people = new People(await readAccounts());
-    this.#titles = new Set(lots.map(({ name }) => nameKey(name)));
+    this.#titles = new Map();
+    for (const lot of lots) addTo(this.#titles, nameKey(lot.name), lot);
   }
 
   /** @type {import('./import_form.js').Kind<ResultRow>['plan']} */
@@ -189,6 +197,7 @@ export class ResultImport {
       cells.notes.push(texts.importing.leads({ name: rival, price: money(present) }),
         texts.importing.competes);
     }
+    if (account !== undefined && !account.name) warnings.push(texts.importing.unusedSlip);
     const doubts = [
       isSold(lot)
         && texts.importing.replaces({

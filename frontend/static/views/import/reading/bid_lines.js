@@ -17,7 +17,7 @@ import { readAddress, readName } from './person_columns.js';
 /**
  * @typedef {object} Room
  * @property {(number: string) => Lot | undefined} findLot
- * @property {Set<string>} titles of all lots, see nameKey()
+ * @property {Map<string, Lot[]>} titles the lots by the nameKey() of their titles
  * @property {import('../people.js').People} people
  * @property {boolean} takesFreeNames in open mode, a bidder needs no account
  */
@@ -25,7 +25,7 @@ import { readAddress, readName } from './person_columns.js';
 /**
  * @typedef {object} BidLine
  * @property {CellReader} cells
- * @property {string} number of the lot, as it is written
+ * @property {string} number of the lot as it is written, or the title that stands for it
  * @property {string} skipped why the line awards nothing, or ''
  * @property {string[]} warnings
  * @property {Lot} [lot]
@@ -68,8 +68,7 @@ export function readBids(sheet, room) {
  * @returns {BidLine}
  */
 function readLine(sheet, cells, room) {
-  const number = cells.text('lot_number') + cells.optionalText('lot_suffix');
-  const lot = room.findLot(number) ?? room.findLot(bareNumber(number).replaceAll(' ', ''));
+  const { number, lot, problem } = findLot(sheet, cells, room);
   /** @type {BidLine} */
   const line = { cells, number, lot, skipped: whySkipped(cells, number, lot), warnings: [] };
   const [status] = sheet.columns('status');
@@ -88,18 +87,44 @@ function readLine(sheet, cells, room) {
   line.price = cells.amount('price', lot?.currency ?? null);
   const named = currencyIn(sheet.columns('price')[0]?.name ?? '');
   if (named !== null && lot?.currency) {
-    const { problem } = readAmount(`${named} 1`, { currency: lot.currency });
-    if (problem !== undefined && line.price !== undefined) cells.refuse('price', problem);
+    const { problem: cause } = readAmount(`${named} 1`, { currency: lot.currency });
+    if (cause !== undefined && line.price !== undefined) cells.refuse('price', cause);
   }
   if (cells.look('price').spansFrom) line.warnings.push(texts.importing.sharedPrice);
   const title = cells.optionalText('title');
-  if (lot === undefined) cells.refuse('lot_number', texts.desk.noLot);
+  if (lot === undefined) cells.refuse(problem.field, problem.cause);
   else if (title !== '' && nameKey(title) !== nameKey(lot.name)) {
     const words = texts.importing.otherTitle({ title: lot.name, cell: title });
     if (room.titles.has(nameKey(title))) cells.refuse('lot_number', words);
     else if (!areAlike(lot.name, title)) line.warnings.push(words);
   }
   return line;
+}
+
+/**
+ * Finds the lot by its number, or by its title if the line has no number. `problem` is for a line
+ * whose lot is not found.
+ * @param {import('../cell_reader.js').SheetReader} sheet
+ * @param {CellReader} cells
+ * @param {Room} room
+ * @returns {{number: string, lot?: Lot, problem: {field: string, cause: string}}}
+ */
+function findLot(sheet, cells, room) {
+  const number = cells.text('lot_number') + cells.optionalText('lot_suffix');
+  const title = cells.optionalText('title');
+  const all = cells.text('lot_number') === '' ? room.titles.get(nameKey(title)) ?? [] : [];
+  if (all.length === 0 && sheet.has('lot_number')) {
+    const lot = room.findLot(number) ?? room.findLot(bareNumber(number).replaceAll(' ', ''));
+    return { number, lot, problem: { field: 'lot_number', cause: texts.desk.noLot } };
+  }
+  // A withdrawn lot is often entered again under the same title.
+  const offered = all.filter(({ cancelled }) => !cancelled);
+  const lots = offered.length > 0 ? offered : all;
+  const cause = lots.length === 0 ? texts.importing.noTitle
+    : texts.importing.severalLots({ numbers: listed(lots.map((lot) => lot.lot_number)) });
+  return {
+    number: title, lot: lots.length === 1 ? lots[0] : undefined, problem: { field: 'title', cause },
+  };
 }
 
 /** @type {(one: string, other: string) => boolean} */

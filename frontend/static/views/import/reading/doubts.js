@@ -1,6 +1,6 @@
 // The questions about columns that several kinds of import ask.
 
-import { plainName } from '../../../format/sheets/columns.js';
+import { plainName } from '../../../format/sheets/header_words.js';
 import { texts } from '../../../texts/staff_texts.js';
 import { isAmount, nameOf } from '../cell_reader.js';
 

@@ -7,9 +7,17 @@ import { CellReader } from '../cell_reader.js';
 import { nameKey } from '../people.js';
 import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './other_lines.js';
 import { readAddress, readName } from './person_columns.js';
+import { readPostalAddress } from './postal_address.js';
 
 /** @typedef {import('../people.js').People} People */
-/** @typedef {{name?: string, email?: string, paddle?: string, limit?: number | null}} Guest */
+/**
+ * @typedef {object} Guest
+ * @property {string} [name]
+ * @property {string} [email]
+ * @property {string} [paddle]
+ * @property {number | null} [limit]
+ * @property {string} [address] the postal one
+ */
 
 /**
  * @typedef {object} GuestLine
@@ -34,7 +42,7 @@ const HEADING = /^(?:table|tisch|mesa|tavolo|tafel) (?:\d+|\w)\b|:$|^[-=*#]|^\d+
  * @param {People} people
  */
 export function readGuests(sheet, people) {
-  const all = sheet.grid.lines.map((line) => readLine(new CellReader(sheet, line)));
+  const all = sheet.grid.lines.map((line) => readLine(sheet, new CellReader(sheet, line)));
   const lines = all.filter(({ skipped }) => !skipped);
   const bare = lines.filter(({ cells }) => mayBeHeading(cells));
   if (sheet.has('paddle') && 2 * bare.length < lines.length) {
@@ -53,10 +61,11 @@ export function readGuests(sheet, people) {
 }
 
 /**
+ * @param {import('../cell_reader.js').SheetReader} sheet
  * @param {CellReader} cells
  * @returns {GuestLine}
  */
-function readLine(cells) {
+function readLine(sheet, cells) {
   /** @type {GuestLine['guest']} */
   const guest = { name: readName(cells) };
   const problem = guest.name === '' ? texts.importing.nameWanted : nameProblem(guest.name);
@@ -70,6 +79,8 @@ function readLine(cells) {
   if (ofPaddle !== null) cells.refuse('paddle', ofPaddle);
   if (NO_LIMIT.test(cells.text('limit'))) guest.limit = null;
   else if (cells.optionalText('limit')) guest.limit = cells.amount('limit', null, { zero: true });
+  const address = readPostalAddress(sheet, cells);
+  if (address !== '') guest.address = address;
 
   const [first] = cells.filled;
   const isKnown = guest.email !== undefined || /\d/.test(paddle);

@@ -10,12 +10,17 @@ export const PADDLE_NAMES = 'bidder number, bidder no, bidder id, bid no, bid nu
   + 'bieter nr, karte, kartennummer, bieterkarte, kelle, paddel, paleta, paletta, biednummer, '
   + 'numéro d’enchérisseur';
 
+/** @param {import('../../../format/sheets/columns.js').Cell[]} values */
+export function areEmails(values) {
+  return 2 * values.filter((cell) => String(cell).includes('@')).length >= values.length;
+}
+
 /** @type {import('../../../format/sheets/columns.js').Fields} */
 export const PERSON_COLUMNS = {
   name: {
     label: texts.operators.name,
     names: ['full name, guest full name, guest name, bidder name, winner name, buyer name, '
-      + 'attendee name, display name, vollständiger name',
+      + 'attendee name, display name, vollständiger name, gastname, name des gastes, name gast',
     'name, nom, nombre, nome, naam', 'guest, guests, attendee, bidder, gast, gäste, bieter'],
     fits: areWords,
   },
@@ -34,7 +39,8 @@ export const PERSON_COLUMNS = {
   email: {
     label: texts.account.email, foreign: 'courriel, correo, correo electrónico, emailadres',
     names: ['email, email address, email primary, primary email, mail, guest email, bidder email, '
-      + 'winner email, buyer email, email adresse, mailadresse'],
+      + 'winner email, buyer email, email adresse, mailadresse', 'address, adresse'],
+    fits: (values) => values.length > 0 && areEmails(values),
   },
   number: {
     label: texts.importing.card,
