@@ -276,7 +276,7 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
     await find(other, bob.number);
     for (const clerk of [other, dashboard]) {
       await field(clerk.page, 'Issue and print the invoice').uncheck();
-      await field(clerk.page, 'Amount').fill('50');
+      await field(clerk.page, 'Amount').fill('50.00');
     }
     await press(other.page, 'Take €50.00');
     await expectText(balance(other), 'Owes €81.00');

@@ -6,9 +6,9 @@ import { opened } from '../../parts/confirmation.js';
 import { button, check } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { chargesTable, partyWords } from '../settlement/bill_tables.js';
+import { chargesTable, partyWords, paymentsTable } from '../settlement/bill_tables.js';
 import { giftReceiptsOf, showGiftReceipts } from '../settlement/gift_receipt.js';
-import { invoicePage, invoicePages, printPapers } from '../settlement/papers.js';
+import { invoicePage, invoicePages, letter, printPapers } from '../settlement/papers.js';
 import { codeFigure, readPaymentCodes } from '../settlement/payment_codes.js';
 import { cardButtons } from './card_dialogs.js';
 import { askToReplaceReceipts, issueDue } from './issuing.js';
@@ -34,13 +34,21 @@ export class BuyersPage extends PartyPage {
       options: [collects, prints], notes: buyerNotes,
       doubts: (invoice) => (invoice.balance < 0 && refundablePayments(invoice).length > 0
         ? [texts.paying.recordsOnly] : []),
-      finish: async (invoice, path, onRetry) => {
-        if (collects.control.checked && invoice.balance <= 0) await collect(invoice, onRetry);
-        if (!prints.control.checked) return;
-        const issued = await issueDue(invoice, path, onRetry);
-        await printPapers([invoicePage(issued, issued.documents.at(-1) ?? null, model)]);
+      usesOfExcess: (invoice) => {
+        if (invoice.balance <= 0) return [];
+        return takesGifts(invoice, model) ? ['donation', 'second'] : ['second'];
       },
-      pages: (invoice) => invoicePages(invoice, model),
+      finish: async (paid, onRetry) => {
+        const pages = [];
+        for (const { paper: invoice, path } of paid) {
+          if (collects.control.checked && invoice.balance <= 0) await collect(invoice, onRetry);
+          if (!prints.control.checked) continue;
+          const issued = await issueDue(invoice, path, onRetry);
+          pages.push(invoicePage(issued, issued.documents.at(-1) ?? null, model));
+        }
+        if (pages.length > 0) await printPapers(pages);
+      },
+      pages: (invoice) => pagesOf(invoice, model),
       details: (invoice, path) => this.#details(invoice, path),
       actions: (invoice, path) => this.#actions(invoice, path),
     });
@@ -126,6 +134,31 @@ export class BuyersPage extends PartyPage {
     const fees = this.#model.sales.find(saleId)?.fees ?? {};
     return isExempt || tax !== 0 || Boolean(fees.premium_tax_percent || fees.hammer_tax_percent);
   }
+}
+
+/**
+ * A sale does not say whether it is for a charity. One with a buyer's premium counts as commercial,
+ * unless it has items, the bill has a donation, or the house has a text for gift receipts.
+ * @param {Invoice} invoice
+ * @param {Model} model
+ */
+function takesGifts({ sale_id: saleId, premium, lines }, { sales, house }) {
+  return premium === 0 || Boolean(sales.find(saleId)?.item_count)
+    || lines.some(({ kind }) => kind === 'donation') || Boolean(house.profile.gift_receipt_text);
+}
+
+/**
+ * A guest who has paid a deposit and bought nothing has no invoice, and gets a confirmation.
+ * @param {Invoice} invoice
+ * @param {Model} model
+ */
+function pagesOf(invoice, model) {
+  const pages = invoicePages(invoice, model);
+  if (pages.length > 0 || invoice.payments.length === 0) return pages;
+  return [letter(model, {
+    title: texts.paying.depositPaper, paper: invoice, to: invoice,
+    facts: [[texts.invoice.reference, invoice.reference]],
+  }, paymentsTable(invoice, model))];
 }
 
 /**

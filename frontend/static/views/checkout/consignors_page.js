@@ -24,7 +24,8 @@ export class ConsignorsPage extends PartyPage {
       party: texts.checkout.consignor, none: texts.checkout.noConsignors,
       issueAll: texts.checkout.issueStatements, mayPay: () => model.identity.isOperator,
       options: [prints], pages, notes: consignorNotes, doubts: payoutDoubts,
-      finish: async (statement, path, onRetry) => {
+      usesOfExcess: () => [],
+      finish: async ([{ paper: statement, path }], onRetry) => {
         if (!prints.control.checked) return;
         await printPapers(pages(await issueDue(statement, path, onRetry)));
       },

@@ -123,8 +123,13 @@ async function post(path, onRetry, tag) {
   return invoice ?? statement;
 }
 
-/** @param {{warnings?: Api.PaperWarnings}} paper */
-function lacking({ warnings = [] }) {
-  const missing = warnings.flatMap((warning) => LACKS[warning] ?? []);
+/**
+ * The house's tax number is missed only where tax is charged, or a buyer is exempt from it.
+ * @param {{warnings?: Api.PaperWarnings, taxes: {percent: number}[], tax_exempt?: boolean}} paper
+ */
+function lacking({ warnings = [], taxes, tax_exempt: isExempt }) {
+  const hasTax = isExempt || taxes.some(({ percent }) => percent > 0);
+  const missing = warnings.filter((warning) => hasTax || warning !== 'house_tax_number')
+    .flatMap((warning) => LACKS[warning] ?? []);
   return missing.length === 0 ? [] : [texts.checkout.lacks({ details: missing.join(', ') })];
 }

@@ -51,6 +51,11 @@ export class PartyPage {
     }), texts.checkout.findHint);
     this.panel = new PartyPanel(model, kind, {
       changed: () => this.#frame.refresh(), finished: () => this.#goToSearch(),
+      find: (text) => this.#find(text),
+      open: (text) => {
+        this.#search.control.value = text;
+        this.#open(() => this.#wanted());
+      },
     });
     this.#frame = new CheckoutFrame(model, kind.page, {
       member: kind.list, query: '?lines=0', show: (parties) => this.#take(parties),
@@ -141,12 +146,17 @@ export class PartyPage {
       element('p', { className: 'empty', textContent: note }));
   }
 
+  async #wanted() {
+    const { number, name } = await this.#find(this.#search.value.trim());
+    return number ?? String(name);
+  }
+
   /**
    * Also finds people who are not in the list, because none of their lots has ended.
-   * @returns {Promise<string | number>}
+   * @param {string} text
+   * @returns {Promise<import('../../state/people.js').Person>}
    */
-  async #wanted() {
-    const text = this.#search.value.trim();
+  async #find(text) {
     if (text === '') throw new RequestError(texts.checkout.findHint);
     // Somebody with the same name may have won since the last poll.
     const opened = this.#opened;
@@ -156,10 +166,17 @@ export class PartyPage {
     if (opened === this.#opened) this.#take(parties);
     const people = parties.map(personOf);
     const numbers = new Set(people.map(({ number }) => number));
-    const all = findPeople([...accounts, ...people.filter(({ number }) => number === null)], text);
+    // A bill that was settled in a closed sale stays with its account after a merge.
+    const billed = new Set(parties.filter(({ total }) => total !== 0).map((one) => one.account));
+    const all = findPeople([
+      ...accounts.map((one) => (billed.has(one.number) ? { ...one, merged_into: undefined } : one)),
+      ...people.filter(({ number }) => number === null),
+    ], text);
     const listed = all.filter(({ number }) => numbers.has(number));
-    const found = listed.length > 0 ? listed : all;
-    if (found.length === 1) return found[0].number ?? String(found[0].name);
+    const merged = accounts.filter((one) => billed.has(one.number)
+      && all.length === 1 && one.merged_into === all[0].number);
+    const found = [listed, merged].find((some) => some.length > 0) ?? all;
+    if (found.length === 1) return found[0];
     throw new RequestError(found.length === 0 ? texts.desk.noGuest : texts.desk.severalGuests);
   }
 

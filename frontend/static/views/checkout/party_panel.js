@@ -20,11 +20,26 @@ import { printPapers, textBlock } from '../settlement/papers.js';
 import { askToIssue, askToReplace, documentNotes, isDue } from './issuing.js';
 import { balanceWords } from './party_notes.js';
 import { askToUndo, paymentWords } from './payment_dialogs.js';
+import { askForSecondBill } from './second_bill.js';
+import { amountLess, askAboutAmount } from './unusual_amount.js';
 
 /** @typedef {Pick<PartyPanel<Paper>, 'change'>} Controls */
 /**
  * @template Whole
  * @typedef {{path: string, paper: Whole, tag: string | null}} State
+ */
+/**
+ * `recorded` says what a first step has recorded of the same money, and `others` has the bills that
+ * this step has paid.
+ * @template Whole
+ * @typedef {State<Whole> & {recorded?: string, others?: {path: string, paper: Whole}[]}} FormState
+ */
+/**
+ * @typedef {object} Listener
+ * @property {() => void} changed
+ * @property {() => void} finished
+ * @property {import('./second_bill.js').Find} find rejects unless exactly one person fits
+ * @property {(text: string) => void} open opens the person whom this text finds
  */
 /**
  * @template Whole
@@ -39,7 +54,9 @@ import { askToUndo, paymentWords } from './payment_dialogs.js';
  * @property {(paper: Whole) => string[]} doubts reasons to ask before the balance is paid out
  * @property {() => boolean} mayPay
  * @property {{root: HTMLElement}[]} options of finish()
- * @property {(paper: Whole, path: string, onRetry: OnRetry) => Promise<void>} finish after paying
+ * @property {(paper: Whole) => ('donation' | 'second')[]} usesOfExcess of money above the balance
+ * @property {(paid: {paper: Whole, path: string}[], onRetry: OnRetry) => Promise<void>} finish
+ *   runs after paying
  * @property {(paper: Whole) => HTMLElement[]} pages for printing
  * @property {(paper: Whole, path: string) => (Node | string)[]} details
  * @property {(paper: Whole, path: string) => (Node | string)[]} actions
@@ -55,8 +72,9 @@ export class PartyPanel {
   #path = null;
   /** @type {State<Whole> | null} */
   #shown = null;
-  /** @type {State<Whole> | null} */
+  /** @type {FormState<Whole> | null} */
   #inForm = null;
+  #isAsking = false;
   #reads = 0;
   #actions = 0; // that are under way
   #name = element('h3', { className: 'data' });
@@ -73,7 +91,7 @@ export class PartyPanel {
   /**
    * @param {Model} model
    * @param {Kind<Whole>} kind
-   * @param {{changed: () => void, finished: () => void}} listener
+   * @param {Listener} listener
    */
   constructor(model, kind, listener) {
     this.#model = model;
@@ -249,7 +267,7 @@ export class PartyPanel {
     }
   }
 
-  /** @param {State<Whole>} state */
+  /** @param {FormState<Whole>} state */
   #fillForm(state) {
     const { balance, currency } = state.paper;
     this.#inForm = state;
@@ -294,7 +312,8 @@ export class PartyPanel {
   /** @param {Whole} paper */
   #documentActions(paper) {
     const isIssued = paper.documents.length > 0;
-    const hasPages = this.#isBuyer ? isIssued || paper.needs_issue : !isBlank(paper);
+    const hasPages = this.#isBuyer ? isIssued || paper.needs_issue || Boolean(paper.payments?.length)
+      : !isBlank(paper);
     const print = button(texts.operators.print, () => printPapers(this.#kind.pages(paper)));
     return [
       paper.needs_issue ? this.dialogButton(texts.checkout.issue, 'issue', askToIssue) : '',
@@ -307,33 +326,138 @@ export class PartyPanel {
 
   async #settle() {
     const state = this.#inForm;
-    if (state === null || this.#status.busy) return;
+    if (state === null || this.#status.busy || this.#isAsking) return;
     const { balance, currency } = state.paper;
     const amount = balance === 0 ? 0 : this.#amount.read({ currency });
-    const isAbove = amount !== undefined && amount > Math.abs(balance);
-    if (isAbove) this.#amount.showProblem(texts.checkout.aboveBalance);
-    if (amount === undefined || isAbove) {
+    if (amount === undefined) {
       this.#amount.control.focus();
       return;
     }
-    const paysOut = this.#isBuyer ? balance < 0 : balance > 0;
-    if (paysOut && !await this.#isMeant(state.paper)) return;
-    const payment = { amount: Math.sign(balance) * amount, method: this.#method.value };
-    this.change(async (onRetry) => {
-      const { paper, words } = amount === 0 ? { ...state, words: texts.checkout.finished }
-        : await this.#pay(state, payment, onRetry).catch(async (error) => {
-          throw isOutdated(error) ? await this.#outdated(state) : error;
-        });
-      this.#listener.finished();
-      try {
-        await this.#kind.finish(paper, state.path, onRetry);
-        return words;
-      } catch (error) {
-        if (!(error instanceof RequestError) || amount === 0) throw error;
-        throw new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`,
-          409);
-      }
+    this.#isAsking = true;
+    try {
+      await this.#settleWith(state, amount, this.#method.value);
+    } finally {
+      this.#isAsking = false;
+    }
+  }
+
+  /**
+   * Asks the questions that the amount needs, and starts to record it.
+   * @param {FormState<Whole>} state
+   * @param {number} amount without a sign
+   * @param {Api.PaymentMethod} method
+   */
+  async #settleWith(state, amount, method) {
+    const { paper } = state;
+    const choice = amount === Math.abs(paper.balance) ? 'part' : await this.#choose(state, amount);
+    if (choice === 'part') {
+      const paysOut = this.#isBuyer ? paper.balance < 0 : paper.balance > 0;
+      if (paysOut && !await this.#isMeant(paper)) return;
+      const payment = { amount: Math.sign(paper.balance) * amount, method };
+      this.change((onRetry) => this.#record(state, payment, onRetry));
+    } else if (choice === 'donation') {
+      this.change(async (onRetry) => {
+        const next = await this.#addDonation(state, amount, onRetry);
+        return this.#record(next, { amount, method }, onRetry);
+      });
+    } else if (choice === 'second') {
+      const other = await askForSecondBill(paper, { amount, method }, this.#listener.find);
+      if (other === null) return;
+      const next = this.#continueWith({
+        ...state, recorded: other.words,
+        others: [...state.others ?? [], { ...other, paper: /** @type {Whole} */ (other.paper) }],
+      });
+      this.change((onRetry) => this.#record(next, { amount: paper.balance, method }, onRetry));
+    }
+  }
+
+  /**
+   * Decides what an amount other than the balance means. Resolves with '' if nothing is to be
+   * recorded.
+   * @param {State<Whole>} state
+   * @param {number} amount
+   */
+  async #choose({ paper, path }, amount) {
+    const typed = this.#amount.value.trim();
+    const action = this.#submit.textContent ?? '';
+    const mayBePaddle = /^\d+$/.test(typed);
+    const isAbove = amount > Math.abs(paper.balance);
+    if (!mayBePaddle && !isAbove) return 'part';
+    const holder = !mayBePaddle ? null : await this.#listener.find(typed).catch((error) => {
+      if (!(error instanceof RequestError)) throw error;
+      return null;
     });
+    if (path !== this.#path) return '';
+    const uses = this.#kind.usesOfExcess(paper);
+    const balance = balanceWords(this.#isBuyer ? paper.balance : -paper.balance, paper.currency);
+    const choice = isAbove && uses.length === 0 && holder === null ? ''
+      : await askAboutAmount({ paper, balance, typed, amount, action, holder, uses });
+    if (choice === 'open') this.#listener.open(typed);
+    if (choice === '') {
+      if (isAbove) this.#amount.showProblem(texts.checkout.aboveBalance);
+      this.#amount.control.focus();
+      this.#amount.control.select();
+    }
+    return choice;
+  }
+
+  /**
+   * Raises the balance to this amount, and resolves with the new state. The tag keeps a repeated
+   * attempt from adding a second donation.
+   * @param {FormState<Whole>} state
+   * @param {number} amount
+   * @param {OnRetry} onRetry
+   */
+  async #addDonation(state, amount, onRetry) {
+    const { path, paper } = state;
+    const line = { kind: 'donation', amount: amountLess(amount, paper.balance) };
+    await changePaper('POST', `${path}/lines`, line, onRetry, state.tag).catch(async (error) => {
+      throw isOutdated(error) ? await this.#outdated(state) : error;
+    });
+    const recorded = texts.checkout.donationAdded({ amount: moneyOf(line.amount, paper.currency) });
+    /** @type {Promise<{answer: {invoice: Whole}, tag: string | null}>} */
+    const reading = readTagged(path);
+    const { answer: { invoice }, tag } = await reading
+      .catch((error) => { throw afterRecording(recorded, paper, error); });
+    if (invoice.balance !== amount) {
+      throw afterRecording(recorded, paper, await this.#outdated(state));
+    }
+    return this.#continueWith({ ...state, paper: invoice, tag, recorded });
+  }
+
+  /**
+   * Fills the form with the payment that remains after a first step. If that payment gets no
+   * answer, the form repeats it and not the first step.
+   * @param {FormState<Whole>} state
+   */
+  #continueWith(state) {
+    if (state.path === this.#path) this.#fillForm(state);
+    return state;
+  }
+
+  /**
+   * Records the form's payment, unless its amount is 0, and finishes. Resolves with words.
+   * @param {FormState<Whole>} state
+   * @param {import('./payment_dialogs.js').Payment} payment
+   * @param {OnRetry} onRetry
+   */
+  async #record(state, payment, onRetry) {
+    const { path, recorded = '', others = [] } = state;
+    const paid = payment.amount === 0 ? { ...state, words: texts.checkout.finished }
+      : await this.#pay(state, payment, onRetry).catch(async (error) => {
+        const shown = isOutdated(error) ? await this.#outdated(state) : error;
+        throw afterRecording(recorded, state.paper, shown);
+      });
+    const words = `${paid.words} ${recorded}`.trim();
+    this.#listener.finished();
+    try {
+      await this.#kind.finish([{ paper: paid.paper, path }, ...others], onRetry);
+      return words;
+    } catch (error) {
+      if (!(error instanceof RequestError) || payment.amount === 0) throw error;
+      throw new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`,
+        409);
+    }
   }
 
   /** @param {Whole} paper */
@@ -370,6 +494,18 @@ export class PartyPanel {
     return new RequestError(texts.checkout.outdated({ balance: moneyOf(balance, paper.currency) }),
       412);
   }
+}
+
+/**
+ * Adds to the error of a payment what a first step has recorded already.
+ * @param {string} recorded '' without such a step
+ * @param {Paper} paper
+ * @param {unknown} error
+ */
+function afterRecording(recorded, paper, error) {
+  if (recorded === '' || !(error instanceof RequestError)) return error;
+  const trouble = texts.checkout.paymentTrouble({ name: partyWords(paper), reason: error.message });
+  return new RequestError(`${recorded} ${trouble}`, error.status, error.code);
 }
 
 /**

@@ -1,0 +1,66 @@
+// Asks about an amount that is not the balance. It may be the next guest's paddle, typed into the
+// wrong field, or more money than the bill.
+
+import { AMOUNT_DECIMALS } from '../../limits.js';
+import { confirmationForm, opened } from '../../parts/confirmation.js';
+import { element } from '../../parts/element.js';
+import { labelOf } from '../../state/people.js';
+import { texts } from '../../texts/staff_texts.js';
+import { moneyOf, partyWords } from '../settlement/bill_tables.js';
+
+/** @typedef {import('../../state/people.js').Person} Person */
+/** @typedef {'part' | 'donation' | 'second' | 'open'} Choice */
+/**
+ * @typedef {object} UnusualAmount
+ * @property {Paper} paper
+ * @property {string} balance the paper's balance in words
+ * @property {string} typed
+ * @property {number} amount
+ * @property {string} action the words of the button that records this amount
+ * @property {Person | null} holder who has the typed text as a paddle
+ * @property {('donation' | 'second')[]} uses of money above the balance
+ */
+
+/**
+ * Subtracts without the error of binary fractions, which the server would refuse.
+ * @param {number} amount
+ * @param {number} part
+ */
+export function amountLess(amount, part) {
+  return Number((amount - part).toFixed(AMOUNT_DECIMALS));
+}
+
+/**
+ * Resolves with '' if the user cancels. Cancel has the focus, so an Enter that was typed ahead
+ * records nothing.
+ * @param {UnusualAmount} entry
+ */
+export function askAboutAmount({ paper, balance, typed, amount, action, holder, uses }) {
+  const { checkout } = texts;
+  const excess = amountLess(amount, Math.abs(paper.balance));
+  const difference = { amount: moneyOf(Math.abs(excess), paper.currency) };
+  const name = holder && (holder.number === null ? holder.name : labelOf(holder));
+  const words = {
+    part: action, donation: checkout.donateRest(difference), second: checkout.secondBill,
+    open: checkout.openInstead({ name: name ?? '' }),
+  };
+  /** @type {Choice[]} */
+  const choices = excess < 0 ? ['part'] : [...uses];
+  if (holder) choices.unshift('open');
+  const { form, heading, cancel } = confirmationForm({
+    title: checkout.unusualAmount({ amount: moneyOf(amount, paper.currency) }), action,
+    body: element('div', { className: 'question data' }, ...[
+      `${partyWords(paper)}: ${balance}`,
+      (excess < 0 ? checkout.staysOpen : checkout.tooMuch)(difference),
+      ...(name ? [checkout.alsoPaddle({ typed, name })] : []),
+    ].map((line) => element('p', {}, line))),
+  });
+  // The choices take the place of the form's single action. None of them is the usual one.
+  form.lastElementChild?.replaceWith(element('div', { className: 'question' }, cancel,
+    ...choices.map((value) => (
+      element('button', { className: 'button data', type: 'submit', value }, words[value])))));
+  const dialog = element('dialog', { className: 'dialog' }, form);
+  dialog.setAttribute('aria-labelledby', heading.id);
+  cancel.addEventListener('click', () => dialog.close(''));
+  return /** @type {Promise<Choice | ''>} */ (opened(dialog));
+}
