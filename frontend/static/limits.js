@@ -212,6 +212,8 @@ export const ITEM_NAME_BYTES = 180;
 export const ITEM_LEVELS = 20;
 export const ITEM_UNITS = 1_000_000;
 export const ORDERS_AHEAD = 500;
+// The server remembers an idempotency key for a day, so an older entry might count twice.
+export const ORDER_REPEAT_MS = 23 * 3_600_000;
 export const ORDERS_SHOWN = 100;
 export const RECEIPT_TEXT_BYTES = 2_000;
 export const SCREEN_APPEAL_MS = 120_000;

@@ -13,6 +13,7 @@ import { dataText } from '../../../parts/table.js';
 import { displayName } from '../../../state/account_names.js';
 import { texts } from '../../../texts/staff_texts.js';
 import { GuestField, guestWords } from '../../desk/guest_field.js';
+import { biddersOf, hasOwnGift } from './own_gifts.js';
 
 /**
  * @param {{quantity?: number, amount: number}} order
@@ -149,7 +150,13 @@ function askToAssign(saleId, { id, item_id: itemId, amount }, words) {
     title: texts.orders.assignTitle, action: texts.orders.assign, content: [words, field.root],
     send: async (_, onRetry) => {
       const guest = await field.check();
-      return guest && enterOrder(saleId, itemId, {
+      if (guest === null) return null;
+      if (warnedOf !== guest.number && await hasOwnGift(saleId, itemId, biddersOf(guest), amount)) {
+        warnedOf = guest.number;
+        field.showProblem(`${texts.orders.givenByPhone} ${texts.orders.assignAgain}`);
+        return null;
+      }
+      return enterOrder(saleId, itemId, {
         bidder: `#${guest.number}`, amount, replaces: id, once: warnedOf !== guest.number,
       }, onRetry).catch((/** @type {unknown} */ error) => {
         if (!(error instanceof RequestError) || error.code !== 'duplicate') throw error;

@@ -25,11 +25,12 @@ import { OrderQueue } from './order_queue.js';
 const STATES = {
   waiting: texts.shell.sending, counted: '', kept: texts.orders.kept,
   duplicate: texts.orders.duplicate, refused: texts.orders.refused, unsent: texts.orders.unsent,
-  undone: texts.orders.undone,
+  undone: texts.orders.undone, passed: texts.orders.keptForOthers,
 };
 
 export class OrdersPage {
   title = texts.orders.title;
+  #identity;
   #head;
   #sale;
   #isOpen = false;
@@ -63,6 +64,7 @@ export class OrdersPage {
 
   /** @param {Model} model */
   constructor(model) {
+    this.#identity = model.identity;
     this.#head = new OperatorsHead('orders', this.title, model.identity);
     this.#sale = new SaleField(model, [...RUNNING, 'PREVIEW', 'CLOSED'], () => this.draw());
     this.root = element('div', { className: 'view sheet' }, this.#head.root,
@@ -98,6 +100,7 @@ export class OrdersPage {
   draw() {
     this.#head.draw();
     this.#sale.draw();
+    if (this.#isOpen && this.#identity.isAtDesk) this.#queue.resume(this.#identity.name);
     const sale = this.#isOpen ? this.#sale.sale : null;
     this.#items.follow(sale?.id ?? null);
     const item = this.#item;
@@ -224,7 +227,7 @@ export class OrdersPage {
     const remark = element('p', { hidden: words === '' }, words, ' ');
     /** @type {(label: string, act: () => void) => void} */
     const offer = (label, act) => remark.append(
-      Object.assign(this.#action(label, act, 'link-button'), { name: entry.key }));
+      Object.assign(this.#action(label, act, 'link-button'), { name: entry.id }));
     if (state === 'duplicate') offer(texts.orders.insist, () => this.#queue.insist(entry));
     if (state === 'unsent') offer(texts.orders.sendAgain, () => this.#queue.sendAgain());
     const row = element('li', {},
