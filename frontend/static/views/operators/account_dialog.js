@@ -9,7 +9,7 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { nameProblem } from '../../state/identity.js';
-import { ownPaddleOf, paddleProblem } from '../../state/people.js';
+import { ownPaddleOf, paddleProblem, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { offerToVoidBids } from '../corrections/open_bids.js';
 import { askToMerge, mayMerge } from '../desk/merge_dialog.js';
@@ -22,6 +22,7 @@ export function changeAccount(account, identity, accounts) {
 
 class AccountDialog {
   #identity;
+  #others;
   #path;
   #name;
   #savedName;
@@ -39,6 +40,7 @@ class AccountDialog {
     const { number, name, role, state, limit } = account;
     this.#isMerged = account.merged_into !== undefined;
     this.#identity = identity;
+    this.#others = accounts.filter((one) => one.number !== number && one.state !== 'deleted');
     this.#path = `api/accounts/${number}`;
     this.#savedName = name ?? '';
     this.#name = new Field(texts.operators.name, element('input', {
@@ -117,7 +119,15 @@ class AccountDialog {
     this.#change(fields, () => {
       this.#savedName = name;
       this.#savedPaddle = paddle;
+      return isRenamed ? this.#namesakeNote(name) : '';
     });
+  }
+
+  #namesakeNote(name) {
+    const words = wordsOf(name).join(' ');
+    const other = this.#others.find((one) => one.name && wordsOf(one.name).join(' ') === words);
+    return other === undefined || words === '' ? ''
+      : texts.operators.sameName({ name: other.name, paddle: other.paddle ?? `#${other.number}` });
   }
 
   #setState(state) {
@@ -127,10 +137,8 @@ class AccountDialog {
   }
 
   #change(fields, onDone) {
-    this.#status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry), () => {
-      onDone();
-      return texts.account.saved;
-    }, this.#limit);
+    this.#status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry),
+      () => `${texts.account.saved} ${onDone()}`.trim(), this.#limit);
   }
 
   #makeLink(account) {
