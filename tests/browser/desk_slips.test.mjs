@@ -1,0 +1,296 @@
+// Unusual entries at the checkout and in a paddle raise, and requests that fail half way.
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { launchBrowser } from './dashboard_page.mjs';
+import { eventually, expectCount, SLOWNESS } from './expect.mjs';
+import { GalaRoom } from './gala_room.mjs';
+
+const timeout = 90_000 * SLOWNESS;
+const ENTRIES = 'ol.order-rows';
+const STATUS = '.party-panel > .form-status';
+
+let browser;
+before(async () => { browser = await launchBrowser(); });
+after(() => browser?.close());
+
+function scenario(name, run, locale = 'en-GB') {
+  test(name, { timeout }, async (t) => {
+    const room = await GalaRoom.open(t, browser, locale);
+    await room.api('POST', 'open', {});
+    await run(room, room.texts);
+  });
+}
+
+async function debtor(room, name, paddle, amount) {
+  const guest = await room.seat(name, paddle);
+  await room.api('POST', `invoices/${guest.number}/lines`, { kind: 'charge', amount });
+  return guest;
+}
+
+async function billOf(room, { number }) {
+  const { invoice } = await room.api('GET', `invoices/${number}`);
+  return {
+    lines: invoice.lines.map(({ kind, amount }) => `${kind} ${amount}`),
+    payments: invoice.payments.map(({ amount }) => amount), documents: invoice.documents.length,
+  };
+}
+
+async function atCheckout(room, role = 'clerk', page = 'checkout') {
+  const desk = await room.visit('Cleo', role, `#/operators/${page}?sale=${room.sale.id}`);
+  await desk.part('.party-list tbody tr').first().waitFor();
+  return Object.assign(desk, {
+    async find(paddle, name) {
+      await desk.fill({ party: paddle });
+      await desk.type('\n');
+      await desk.shows('.party-panel h3', name);
+    },
+    async handOver(paddle, name, amount) {
+      await desk.find(paddle, name);
+      await desk.part('[name="amount"]:focus').waitFor();
+      await desk.type(`${amount}\n`);
+      await desk.dialog.waitFor();
+    },
+  });
+}
+
+// The server gets these requests, but the page gets no answers.
+function loseAnswers({ page }, url) {
+  return page.route(url, async (route) => {
+    if (route.request().method() !== 'POST') return route.fallback();
+    await route.fetch();
+    return route.abort();
+  });
+}
+
+async function atPaddleRaise(room) {
+  const desk = await room.visit('Cleo', 'clerk', '#/operators/orders');
+  await desk.part('[name="bidder"]:focus').waitFor();
+  return desk;
+}
+
+const expectRaised = (room, total) => eventually(async () => {
+  assert.equal((await room.api('GET', 'items/1')).item.total, total);
+});
+
+scenario('a paddle in the amount field is not booked', async (room, { checkout }) => {
+  const ann = await debtor(room, 'Ann', '103', 300);
+  const bob = await debtor(room, 'Bob', '104', 40);
+  const desk = await atCheckout(room);
+  await desk.handOver('103', 'Ann', 104);
+  await desk.inspect('paddle-as-amount');
+  await desk.type('\n');
+  await expectCount(desk.dialog, 0);
+  await desk.part('[name="amount"]:focus').waitFor();
+  await desk.type('\n');
+  await desk.confirm(checkout.openInstead({ name: 'Bob (Paddle 104)' }));
+  await desk.shows('.party-panel h3', 'Bob');
+  await desk.part('[name="amount"]:focus').waitFor();
+  await desk.type('\n');
+  await desk.shows(STATUS, '€40.00 taken from Bob');
+  assert.deepEqual(await billOf(room, ann), { lines: ['charge 300'], payments: [], documents: 0 });
+  assert.deepEqual((await billOf(room, bob)).payments, [40]);
+
+  await desk.handOver('103', 'Ann', 104);
+  await desk.confirm('Take €104.00');
+  await desk.shows(STATUS, '€104.00 taken from Ann');
+  await desk.fill({ amount: '50.00' });
+  await desk.type('\n');
+  await desk.shows('.bill-balance', '€146.00');
+});
+
+scenario('a paddle in the amount field is not paid out', async (room, { checkout }) => {
+  const [cora, bob] = [await room.seat('Cora', '103'), await room.seat('Bob', '104')];
+  const lot = await room.operator.createAuction(
+    { name: 'Vase', starting_bid: 20, sale_id: room.sale.id, seller: `#${cora.number}` });
+  await bob.placeBid(lot.id, 300);
+  await room.api('POST', 'close', {});
+  await room.api('POST', `invoices/${bob.number}/payments`, { amount: 300, method: 'cash' });
+  const desk = await atCheckout(room, 'operator', 'consignors');
+  await desk.handOver('103', 'Cora', 104);
+  await desk.shows('dialog', 'Gets €300.00', 'Pay out €104.00');
+  await desk.confirm(checkout.openInstead({ name: 'Bob (Paddle 104)' }));
+  await desk.shows('.party-panel h3', 'Bob');
+  assert.deepEqual((await room.api('GET', `statements/${cora.number}`)).statement.payouts, []);
+});
+
+scenario('a rounded amount is one donation and one payment', async (room, { checkout }) => {
+  const ann = await debtor(room, 'Ann', '71', 92.1);
+  const donate = checkout.donateRest({ amount: room.money(7.9) });
+  const desk = await atCheckout(room);
+  await loseAnswers(desk, '**/lines');
+  await desk.handOver('71', 'Ann', 100);
+  await desk.inspect('round-up');
+  await desk.confirm(donate);
+  await desk.part(`${STATUS}[data-outcome="refused"]`).waitFor();
+  await desk.page.unrouteAll();
+
+  await loseAnswers(desk, '**/payments');
+  await desk.press(checkout.take({ amount: room.money(100) }));
+  await desk.confirm(donate);
+  await desk.page.waitForEvent('requestfailed', (request) => request.url().endsWith('/payments'));
+  await expectCount(desk.part('.party-panel[aria-busy="true"]'), 0);
+  await desk.page.unrouteAll();
+  await desk.press(checkout.take({ amount: room.money(100) }));
+  await desk.page.locator('.papers').waitFor({ state: 'attached' });
+  assert.deepEqual(await billOf(room, ann),
+    { lines: ['charge 92.1', 'donation 7.9'], payments: [100], documents: 1 });
+}, 'de-DE');
+
+scenario('a commercial sale offers no donation', async (room, { checkout }) => {
+  await room.operator.request('PATCH', `/api/sales/${room.sale.id}`,
+    { fees: { premium: [{ percent: 15 }] } });
+  const lot = await room.operator.createAuction(
+    { name: 'Vase', starting_bid: 20, sale_id: room.sale.id });
+  await (await room.seat('Ann', '71')).placeBid(lot.id, 80);
+  await room.api('POST', 'close', {});
+  const desk = await atCheckout(room);
+  await desk.handOver('71', 'Ann', 100);
+  assert.deepEqual(await desk.dialog.getByRole('button').allInnerTexts(),
+    ['Cancel', checkout.secondBill]);
+});
+
+scenario('one payment settles two bills, each once', async (room, { checkout }) => {
+  const [ann, bob] = [await debtor(room, 'Ann', '71', 60), await debtor(room, 'Bob', '72', 90)];
+  const desk = await atCheckout(room);
+  await desk.handOver('71', 'Ann', 160);
+  await desk.press(checkout.secondBill);
+  await desk.part('[name="second"]:focus').waitFor();
+  await desk.type('71\n');
+  await desk.shows('dialog', checkout.sameGuest);
+  await desk.inspect('second-guest');
+  await desk.type('72\n');
+  await desk.shows('dialog', 'Ann', '€60.00', 'Bob', '€90.00', '€10.00 is left over');
+  await desk.shows('dialog :focus', 'Cancel');
+  await desk.inspect('two-bills');
+  await loseAnswers(desk, `**/${bob.number}/payments`);
+  await desk.press('Take €150.00', desk.dialog);
+  await desk.part('dialog [data-outcome="refused"]').waitFor();
+  await desk.page.unrouteAll();
+  await loseAnswers(desk, `**/${ann.number}/payments`);
+  await desk.confirm('Take €150.00');
+  await desk.shows(STATUS, '€90.00 taken from Bob', 'About the payment of Ann');
+  await desk.page.unrouteAll();
+  await desk.press('Take €60.00');
+  await desk.shows(STATUS, '€60.00 taken from Ann', '€90.00 taken from Bob');
+  await expectCount(desk.page.locator('.papers .letter'), 2);
+  assert.deepEqual([await billOf(room, ann), await billOf(room, bob)], [
+    { lines: ['charge 60'], payments: [60], documents: 1 },
+    { lines: ['charge 90'], payments: [90], documents: 1 },
+  ]);
+});
+
+scenario('a pledge that was given by phone is a duplicate', async (room, { orders }) => {
+  await room.api('POST', 'items', { name: 'Roof' });
+  const ann = await room.seat('Ann', '71');
+  for (const amount of [250, 50]) {
+    await ann.request('POST', `/api/sales/${room.sale.id}/items/1/orders`, { amount });
+  }
+  const desk = await atPaddleRaise(room);
+  await desk.type('*100\n71\n*250\n71\n');
+  await desk.shows(ENTRIES, orders.duplicate, orders.givenByPhone);
+  await expectRaised(room, 400);
+  await desk.type('+\n*50\n17\n');
+  await expectRaised(room, 650);
+  await desk.press(`${orders.assign}: Paddle 17, €50.00`);
+  await desk.type('71\n');
+  await desk.shows('dialog', orders.givenByPhone);
+  await desk.confirm(orders.assign);
+  await expectRaised(room, 700);
+});
+
+scenario('a pledge that a clerk may not enter is kept', async (room, { orders }) => {
+  await room.api('POST', 'items', { name: 'Roof' });
+  await room.operator.request('PATCH', `/api/accounts/${room.operator.number}`, { paddle: '70' });
+  const desk = await atPaddleRaise(room);
+  await desk.type('*250\n70\n70\ncleo\n');
+  await desk.shows(ENTRIES, 'Cleo', orders.keptForOthers, 'Olga', orders.duplicate, 'Olga',
+    orders.keptForOthers);
+  await desk.inspect('kept-pledge');
+  const otto = await room.visit('Otto', 'operator', '#/operators/orders');
+  await otto.press(`${orders.assign}: Paddle 70, €250.00`);
+  await otto.type('70\n');
+  await expectRaised(room, 250);
+});
+
+scenario('unconfirmed pledges survive a reload and count once', async (room, { orders }) => {
+  await room.api('POST', 'items', { name: 'Roof' });
+  for (const paddle of ['71', '72', '73']) await room.seat(`Guest ${paddle}`, paddle);
+  const desk = await atPaddleRaise(room);
+  desk.page.removeAllListeners('dialog');
+  desk.page.on('dialog', (question) => question.accept()); // whether to leave the page
+  // The first pledge arrives without an answer, and the others wait behind it.
+  await desk.page.route('**/orders', (route) => (
+    route.request().method() === 'POST' ? route.fetch() : route.fallback()));
+  await desk.type('*100\n71\n72\n72\n+\n73\n-\n');
+  await expectRaised(room, 100);
+  await desk.page.route('**/orders', (route) => route.abort());
+  await desk.page.reload();
+  await desk.shows(ENTRIES, '73', 'Not undone');
+  await desk.page.unrouteAll({ behavior: 'ignoreErrors' });
+  await desk.page.reload();
+  await desk.shows(ENTRIES, 'Guest 73', orders.undone);
+  await expectCount(desk.part('[data-entry="counted"]'), 3);
+  await expectRaised(room, 300);
+  await desk.page.reload();
+  await desk.part('[name="bidder"]').waitFor();
+  await expectCount(desk.part('[data-entry]'), 0);
+});
+
+scenario('a deposit without a purchase can be printed', async (room, { paying, checkout }) => {
+  await debtor(room, 'Bob', '72', 10);
+  await room.seat('Ann', '71');
+  const desk = await atCheckout(room);
+  await desk.find('71', 'Ann');
+  await desk.press(paying.deposit);
+  await desk.fill({ amount: '500' });
+  await desk.confirm(checkout.record);
+  await desk.part('[name="print"]').click();
+  await desk.page.emulateMedia({ media: 'print' });
+  await desk.shows('.papers', 'Hill School', 'Ann', paying.depositPaper, 'Cash', '€500.00');
+});
+
+scenario('the paddle of a merged account finds its bill', async (room) => {
+  const [ann, twin] = [await room.seat('Ann', '71'), await debtor(room, 'Annie', '72', 200)];
+  const [bob, second] = [await room.seat('Bob', '73'), await debtor(room, 'Bobby', '74', 30)];
+  await room.api('POST', `invoices/${twin.number}/payments`, { amount: 200, method: 'cash' });
+  await room.api('POST', 'invoices/issue', {});
+  await room.api('POST', 'close', {});
+  for (const [from, { number: into }] of [[twin, ann], [second, bob]]) {
+    await room.operator.request('POST', `/api/accounts/${from.number}/merge`, { into });
+  }
+  const desk = await atCheckout(room);
+  for (const paddle of ['72', '71']) {
+    await desk.find(paddle, 'Ann');
+    await desk.shows('.party-details', '€200.00');
+    await desk.find('74', 'Bob (Paddle 73)'); // an unpaid bill moves with the merge
+    await desk.shows('.bill-balance', 'Owes €30.00');
+  }
+});
+
+scenario('a slip that gets another guest’s name has a note', async (room, { account }) => {
+  await room.seat('Ann Lee', '71');
+  const [{ number }] = await room.operator.makeCards(1);
+  const desk = await room.visit('Cleo', 'clerk', '#/operators/people');
+  await desk.part(`[name="account-${number}"]`).click();
+  await desk.fill({ name: 'lee, ann' });
+  await desk.press(account.save);
+  await desk.shows('dialog .form-status', account.saved, 'Ann Lee', '71');
+});
+
+scenario('a missing tax number matters only with tax', async (room, { checkout }) => {
+  await room.operator.request('PUT', '/api/house', { name: 'Hill School', currency: 'EUR' });
+  const ann = await debtor(room, 'Ann', '71', 60);
+  const desk = await atCheckout(room);
+  await desk.find('71', 'Ann');
+  await desk.press(checkout.issueAll);
+  for (const part of ['.party-notes', 'dialog']) {
+    await desk.shows(part, checkout.lacksHouseAddress);
+    assert.doesNotMatch(await desk.part(part).innerText(), /tax number/);
+  }
+  await desk.confirm('Cancel');
+  await room.api('POST', `invoices/${ann.number}/lines`,
+    { kind: 'shipping', amount: 10, tax_percent: 20 });
+  await desk.shows('.party-notes', checkout.lacksTaxNumber);
+});
