@@ -36,23 +36,22 @@ export function amountLess(amount, part) {
  * @param {UnusualAmount} entry
  */
 export function askAboutAmount({ paper, balance, typed, amount, action, holder, uses }) {
-  const { checkout } = texts;
   const excess = amountLess(amount, Math.abs(paper.balance));
-  const difference = { amount: moneyOf(Math.abs(excess), paper.currency) };
+  const difference = moneyOf(Math.abs(excess), paper.currency);
   const name = holder && (holder.number === null ? holder.name : labelOf(holder));
   const words = {
-    part: action, donation: checkout.donateRest(difference), second: checkout.secondBill,
-    open: checkout.openInstead({ name: name ?? '' }),
+    part: action, donation: texts.checkout.donateRest({ amount: difference }),
+    second: texts.checkout.secondBill, open: texts.checkout.openInstead({ name: name ?? '' }),
   };
   /** @type {Choice[]} */
   const choices = excess < 0 ? ['part'] : [...uses];
   if (holder) choices.unshift('open');
   const { form, heading, cancel } = confirmationForm({
-    title: checkout.unusualAmount({ amount: moneyOf(amount, paper.currency) }), action,
+    title: texts.checkout.unusualAmount({ amount: moneyOf(amount, paper.currency) }), action,
     body: element('div', { className: 'question data' }, ...[
       `${partyWords(paper)}: ${balance}`,
-      (excess < 0 ? checkout.staysOpen : checkout.tooMuch)(difference),
-      ...(name ? [checkout.alsoPaddle({ typed, name })] : []),
+      (excess < 0 ? texts.checkout.staysOpen : texts.checkout.tooMuch)({ amount: difference }),
+      ...(name ? [texts.checkout.alsoPaddle({ typed, name })] : []),
     ].map((line) => element('p', {}, line))),
   });
   // The choices take the place of the form's single action. None of them is the usual one.
