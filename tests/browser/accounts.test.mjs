@@ -209,7 +209,7 @@ scenario('strangers see numbers and a way to sign in, accounts see names', async
   assert.deepEqual(await sections(dashboard), ['auctions', 'history']);
   assert.deepEqual(await faultsOn(dashboard.page), []);
   await dashboard.sale.getByRole('link', { name: 'Sign in to bid' }).click();
-  await expectText(dashboard.page.getByRole('main'), /Scan the code on your card\./);
+  await expectText(dashboard.page.getByRole('main'), /Scan the code on your sign-in slip\./);
   assert.deepEqual(await faultsOn(dashboard.page), []);
 
   await joinAs(dashboard, 'bidder', 'Ben');
@@ -471,14 +471,14 @@ scenario('cards are printed alone, ten on a page, and their codes lead to the li
     const { page } = dashboard;
     await joinAs(dashboard, 'operator', 'Oskar');
     await dashboard.go('#/operators/cards');
-    await page.getByLabel('Number of cards').fill('0');
-    await button(page, 'Make cards').click();
+    await page.getByLabel('Number of slips').fill('0');
+    await button(page, 'Make slips').click();
     await expectText(page.locator('.cards-form .field-problem').first(),
       'Write a number from 1 to 500.');
-    await page.getByLabel('Number of cards').fill('12');
+    await page.getByLabel('Number of slips').fill('12');
     await page.getByLabel('Limit').fill('250');
-    await button(page, 'Make cards').click();
-    const cards = page.getByRole('list', { name: 'Cards' }).getByRole('listitem');
+    await button(page, 'Make slips').click();
+    const cards = page.getByRole('list', { name: 'Sign-in slips' }).getByRole('listitem');
     await expectCount(cards, 12);
     assert.deepEqual(await faultsOn(page), []);
     await expectText(cards.first(),

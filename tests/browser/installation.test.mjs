@@ -162,9 +162,9 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await organiser.press(page, 'Open the sale');
   await organiser.press(desk.dialog, 'Open the sale');
   await desk.dialog.waitFor({ state: 'detached' });
-  await organiser.press(page, 'Cards');
-  await fill(page, { 'Number of cards': '2' });
-  await organiser.press(page, 'Make cards');
+  await organiser.press(page, 'Sign-in slips');
+  await fill(page, { 'Number of slips': '2' });
+  await organiser.press(page, 'Make slips');
   const slips = page.locator('.guest-card-link:visible');
   await expectText(slips.first(), new RegExp(`^http://${HOME}.5:${port}/#/in/`));
   const slip = await slips.first().innerText();

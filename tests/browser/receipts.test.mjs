@@ -18,9 +18,9 @@ async function check(dashboard, proof, receipt) {
     { name: 'file', mimeType: 'application/octet-stream', buffer: Buffer.from(text) });
   await dashboard.go('#/verify');
   await page.getByLabel('Proof', { exact: true }).setInputFiles(file(proof));
-  await page.getByLabel('Receipt file').setInputFiles(file(receipt));
+  await page.getByLabel('Bid receipt file').setInputFiles(file(receipt));
   await eventually(async () => assert.match(
-    await page.getByLabel('Receipt (optional)').inputValue(), /^index=\d+/));
+    await page.getByLabel('Bid receipt (optional)').inputValue(), /^index=\d+/));
   await page.getByRole('button', { name: 'Check' }).click();
 }
 
@@ -33,12 +33,12 @@ scenario('a downloaded receipt and proof pass the check, and an altered act is s
     await expectText(dashboard.standing, 'You lead at $7.50.');
     await gavel.placeBid(id, 'cy', 9);
     await dashboard.go(`#/auctions/${id}`);
-    await page.getByRole('link', { name: 'My receipts' }).click();
+    await page.getByRole('link', { name: 'My bid receipts' }).click();
     const row = dashboard.ownBids.filter({ hasText: 'Bid $7.50' });
     await expectText(row, /^Receipted\s+Outbid\s+Bid \$7\.50/);
     // The browser stores the receipt.
     await page.reload();
-    const receipt = await dashboard.download(row.getByRole('button', { name: 'Receipt' }));
+    const receipt = await dashboard.download(row.getByRole('button', { name: 'Bid receipt' }));
     assert.match(receipt.name, new RegExp(`^receipt-${id}-\\d+\\.txt$`));
     assert.match(receipt.text, /^Gavel-Receipt: index=\d+, time_us=\d+, hash="[0-9a-f]{64}"\n/);
     assert.match(receipt.text, /\nBidder: ann\nBid: Bid \$7\.50\n$/);
@@ -56,9 +56,9 @@ scenario('a downloaded receipt and proof pass the check, and an altered act is s
     const acts = page.getByRole('list', { name: 'Entries' }).getByRole('listitem');
     await check(dashboard, proof.text, receipt.text);
     await expectText(status,
-      /^The proof is intact: lot \d+, 5 entries, head \w{64}\. It contains your receipt\.$/);
+      /^The proof is intact: lot \d+, 5 entries, head \w{64}\. It contains your bid receipt\.$/);
     await expectCount(acts, 5);
-    await expectText(acts.nth(2), /^3\s+ann bid \$7\.50\s+[\s\S]*Your receipt$/);
+    await expectText(acts.nth(2), /^3\s+ann bid \$7\.50\s+[\s\S]*Your bid receipt$/);
     await expectCount(page.getByText('Broken here'), 0);
 
     await check(dashboard, proof.text.replace('"amount":7.5', '"amount":6.5'), receipt.text);
@@ -71,11 +71,11 @@ scenario('a downloaded receipt and proof pass the check, and an altered act is s
 
     await check(dashboard, proof.text, receipt.text.replace(/hash="./, (found) => (
       found.endsWith('0') ? 'hash="1' : 'hash="0')));
-    await expectText(status, 'This proof does not contain the receipt.');
-    await page.getByLabel('Receipt file').setInputFiles(
+    await expectText(status, 'This proof does not contain the bid receipt.');
+    await page.getByLabel('Bid receipt file').setInputFiles(
       { name: 'file', mimeType: 'text/plain', buffer: Buffer.from('thanks') });
     await expectText(page.locator('#verify-form .field-problem'),
-      'There is no receipt in that file.');
+      'There is no bid receipt in that file.');
   });
 
 scenario('maximum bids have receipts, and a sealed auction has a proof only after its end',
@@ -98,7 +98,7 @@ scenario('maximum bids have receipts, and a sealed auction has a proof only afte
     await gavel.closeAuction(id);
     await expectText(dashboard.ownBids.last(), /^Hidden\s+Won/);
     await expectCount(dashboard.ownBids.last().getByRole('link', { name: 'Proof' }), 1);
-    await expectCount(dashboard.ownBids.getByRole('button', { name: 'Receipt' }), 2);
+    await expectCount(dashboard.ownBids.getByRole('button', { name: 'Bid receipt' }), 2);
   });
 
 // ---- The check ----------------------------------------------------------------------
@@ -142,18 +142,21 @@ test('the check finds the act that was altered, dropped or moved', async () => {
   assert.deepEqual(await check(lines), { auctionId: '9', acts: 4, head });
   assert.equal((await check(lines, receiptOf(2))).acts, 4);
   await assert.rejects(check(lines, { index: '6', hash: hashOf('other') }),
-    /does not contain the receipt/);
+    /does not contain the bid receipt/);
   const altered = replaced(2, lines[2].replace('"amount":60', '"amount":61'));
-  await assert.rejects(check(altered), { message: 'Entry 2 was altered, or its fingerprint in entry 3.',
+  await assert.rejects(check(altered),
+    { message: 'Entry 2 was altered, or its fingerprint in entry 3.',
     act: 2 });
   // A receipt shows which of the two was altered.
-  await assert.rejects(check(altered, receiptOf(2)), /^Error: Entry 2 was altered: it does not match/);
+  await assert.rejects(check(altered, receiptOf(2)),
+    /^Error: Entry 2 was altered: it does not match/);
   const says = replaced(3, lines[3].replace(/"before":".{8}/, '"before":"00000000'));
   await assert.rejects(check(says, receiptOf(2)),
     { message: 'Entry 3 was altered: entry 2 matches the receipt.', act: 3 });
   const last = replaced(4, lines[4].replace('close', 'clos'));
   await assert.rejects(check(last), /Entry 4 was altered: it does not match the head/);
-  await assert.rejects(check(last, receiptOf(4)), /Entry 4 was altered: it does not match the receipt/);
+  await assert.rejects(check(last, receiptOf(4)),
+    /Entry 4 was altered: it does not match the receipt/);
   await assert.rejects(check(without(2)), /Entry 2 was dropped or moved/);
   await assert.rejects(check(without(4)), /The proof ends before entry 4/);
   await assert.rejects(check(replaced(2, lines[3], lines[2])), /Entry 2 was dropped or/);

@@ -226,9 +226,9 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await press(page, 'Prepare');
     await expectText(page.locator('.bid-sheet header'),
       /^Hill School\s+Lot 2\s+Qiult.*Raise by at least £2\.00\s+Hill School\s+Lot 2A\s/s);
-    await follow(dashboard, 'Cards');
-    await field(page, 'Number of cards').fill('1');
-    await press(page, 'Make cards');
+    await follow(dashboard, 'Sign-in slips');
+    await field(page, 'Number of slips').fill('1');
+    await press(page, 'Make slips');
     await expectText(shown(page.locator('.guest-card')),
       /^Hill School.*up to £100\.00\. Scan it by \w/s);
   });
@@ -255,7 +255,7 @@ scenario('the desk enters exact bids and paper sheets by keyboard, and can undo 
     await expectText(form, /Hamper\. No bids/);
     await setTimeout(Math.max(0, editedAt + EDITED_MS - Date.now()));
     await type(paper, 75);
-    await expectText(dialog, /Nobody has used card/);
+    await expectText(dialog, /Nobody has used sign-in slip/);
     await type('Pat');
     await expectText(status, `Lot 1: Accepted. Pat #${paper} leads at £75.00.`);
 

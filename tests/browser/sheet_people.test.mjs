@@ -92,7 +92,7 @@ test('guests with one address get a card each, also in a later import', async ()
   const text = 'Name,Email\nJon Voss,ida@example.org\nIda Voss,IDA@example.org';
   await expectGuests(text, ['Jon Voss ida@example.org', 'Ida Voss']);
   assert.deepEqual((await guestsIn(text)).rows[1].words(),
-    ['Line 2 has this address, so this guest gets a card without it.']);
+    ['Line 2 has this address, so this guest gets a sign-in slip without it.']);
   await expectGuests('Name,Email\nJon Voss,ida@example.org', ['Jon Voss'], { accounts: GUESTS });
   await expectGuests(text, ['unchanged', 'unchanged'],
     { accounts: [...GUESTS, account(5, 'Jon Voss')] });

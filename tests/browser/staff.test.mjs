@@ -303,7 +303,7 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   const refused = refusalsOf(dashboard);
   await page.getByRole('link', { name: 'Desk' }).click();
   await expectText(page.getByRole('navigation', { name: 'Operators' }).getByRole('link'),
-    'People\nCards\nPoster\nBid entry\nLive console\nGifts\nCheckout');
+    'People\nSign-in slips\nPoster\nBid entry\nLive console\nGifts\nCheckout');
   await page.getByRole('link', { name: 'People' }).click();
   const people = rowsOf(dashboard, 'People');
   await expectText(people.filter({ hasText: 'Carl' }), /Clerk/);
@@ -329,9 +329,9 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   await expectText(people, /^Gustav #.*\$40\.00/s);
 
   await dashboard.go('#/operators/cards');
-  await page.getByLabel('Number of cards').fill('2');
+  await page.getByLabel('Number of slips').fill('2');
   await expectCount(page.getByRole('combobox', { name: 'Role' }), 0);
-  await button(page, 'Make cards').click();
+  await button(page, 'Make slips').click();
   await expectCount(page.locator('.guest-card'), 2);
   await dashboard.go('#/operators/poster');
   await button(page, 'Make a poster').click();
