@@ -241,7 +241,7 @@ class Help(unittest.TestCase):
         section = self.help.partition("Commands:\n")[2].partition("\n\n")[0]
         listed = set(re.findall(r"^  ([a-z-]+) ", section, re.MULTILINE))
         self.assertIn("backup", listed)
-        self.assertEqual(set(re.findall(r"`gavel ([a-z-]+)", self.first_column)), listed)
+        self.assertEqual(set(re.findall(r"`gavel ([a-z][a-z-]*)", self.first_column)), listed)
 
 
 if __name__ == "__main__":
