@@ -162,7 +162,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await organiser.press(page, 'Open the sale');
   await organiser.press(desk.dialog, 'Open the sale');
   await desk.dialog.waitFor({ state: 'detached' });
-  await organiser.press(page, 'Sign-in slips');
+  await organiser.press(page, 'Slips');
   await fill(page, { 'Number of slips': '2' });
   await organiser.press(page, 'Make slips');
   const slips = page.locator('.guest-card-link:visible');

@@ -226,7 +226,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await press(page, 'Prepare');
     await expectText(page.locator('.bid-sheet header'),
       /^Hill School\s+Lot 2\s+Qiult.*Raise by at least £2\.00\s+Hill School\s+Lot 2A\s/s);
-    await follow(dashboard, 'Sign-in slips');
+    await follow(dashboard, 'Slips');
     await field(page, 'Number of slips').fill('1');
     await press(page, 'Make slips');
     await expectText(shown(page.locator('.guest-card')),

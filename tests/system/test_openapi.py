@@ -36,7 +36,7 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "Passkey", "Status.bidder_tokens", "HistoryEvent.id", "SettlementPage.winners.email",
               "Cluster.public_peers", "Cluster.without_stripe_key"}
-# test_setup.py checks these against the document.
+# test_setup.py has an outage, and test_publish.py an address in a Wi-Fi.
 UNANSWERED |= {"Setup.outage.from", "Setup.outage.until", "SetupAddress.choices.url",
                "SetupAddress.choices.interface"}
 # The fake of Stripe has no faults and no disputes here; tests/clients/cards.test.mjs has them.

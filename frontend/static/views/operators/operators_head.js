@@ -12,7 +12,7 @@ const STEPS = [
     setup: texts.setup.title,
   }],
   [texts.operators.toInvite, {
-    people: texts.operators.people, cards: texts.operators.cards, poster: texts.operators.poster,
+    people: texts.operators.people, cards: texts.operators.slips, poster: texts.operators.poster,
   }],
   [texts.operators.toSell,
     { desk: texts.desk.title, live: texts.clerk.title, orders: texts.orders.tab }],
