@@ -198,7 +198,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
     require_port_for_caddy(80);
     require_port_for_caddy(443);
     if (!run_program({"caddy", "version"}).has_succeeded) {
-        progress << "Installing Caddy, which provides HTTPS" << std::endl;
+        progress << "Installing Caddy, which provides HTTPS" << '\n' << std::flush;
         run_program({"apt-get", "update"});  // a source that fails need not be Caddy's
         require_program(
             {"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "--yes", "caddy"});
@@ -219,7 +219,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
         require_program({"systemctl", "start", "gavel"});
         caddy.apply();
         require_program({"systemctl", "enable", "caddy"});
-        progress << "Waiting for the certificate of " << name << std::endl;
+        progress << "Waiting for the certificate of " << name << '\n' << std::flush;
         wait_for_certificate(name, addresses, options.wait_seconds);
     } catch (const std::runtime_error& error) {
         caddy.revert();
