@@ -231,11 +231,12 @@ scenario('five keyboard actions take a payment, hand over the lots and print', a
   await expectText(balance(dashboard), 'Owes €1,601.33');
   await expectUsable(dashboard, 'checkout');
   for (const key of ['Tab', 'ArrowDown', 'Enter']) await keyboard.press(key);
-  await expectText(status(dashboard), `€1,601.33 taken from Ann Lee #${ann.number} (Card).`);
+  await expectText(status(dashboard),
+    `€1,601.33 taken from Ann Lee #${ann.number} (Payment card).`);
   await expectFocus(dashboard, 'party');
   await expectPrinted(dashboard, new RegExp('^Hill & Vale 1 Mill Lane Hilltown Tax number DE 123 '
     + 'Ann Lee 2 High Street <b>Valeton</b> Date .* Invoice 1 .* 2\\. Clock 0% €1,250\\.00 '
-    + 'Buyer’s premium, lot 2 20% €237\\.50 .* \\(Card\\) -€1,601\\.33 Balance €0\\.00$'));
+    + 'Buyer’s premium, lot 2 20% €237\\.50 .* \\(Payment card\\) -€1,601\\.33 Balance €0\\.00$'));
   assert.deepEqual(await paymentsOf(ann), ['1601.33 card']);
   assert.equal((await invoiceOf(ann)).lines.filter((line) => line.collected_at).length, 2);
 

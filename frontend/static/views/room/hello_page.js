@@ -9,7 +9,7 @@ export class HelloPage {
   title = texts.room.connectionTest;
   root = element('div', { className: 'view narrow-view welcome' },
     element('h2', { className: 'page-title', textContent: this.title }), statusLine(),
-    element('p', {}, element('a', { href: '#/auctions', textContent: texts.lot.back })));
+    element('a', { className: 'button', href: '#/auctions', textContent: texts.lot.back }));
   #status = new FormStatus(this.root);
 
   open() {
