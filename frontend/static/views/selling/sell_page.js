@@ -38,8 +38,8 @@ export class SellPage {
     const tabs = element('nav', { className: 'tabs' }, ...Object.values(this.#tabs));
     tabs.setAttribute('aria-label', texts.shell.sell);
     this.root = element('div', { className: 'view' },
-      element('div', { className: 'title-row' }, this.#title, helpLink('sell')), tabs, this.#choice,
-      ...Object.values(this.#parts).map(({ root }) => root));
+      this.#title, tabs, this.#choice, ...Object.values(this.#parts).map(({ root }) => root),
+      element('p', { className: 'help-row' }, helpLink('sell')));
   }
 
   get title() { return this.#title.textContent; }
