@@ -150,9 +150,4 @@ nlohmann::json BackupSchedule::describe() const {
             {"failure", std::move(failure)}};
 }
 
-void BackupSchedule::append_to(MetricsPage& page) const {
-    page.gauge("gavel_backup_failing", "1 if the last scheduled backup has failed, else 0.", {},
-               record_.failed_s == 0 ? 0 : 1);
-}
-
 }  // namespace gavel

@@ -9,7 +9,6 @@
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
-#include "common/metrics/metrics_page.h"
 #include "common/runtime/lifetime.h"
 #include "services/runner/backups/backup_record.h"
 #include "services/runner/settings.h"
@@ -43,7 +42,7 @@ class BackupSchedule {
 
     // The member `backup` of GET /api/setup.
     nlohmann::json describe() const;
-    void append_to(MetricsPage& page) const;
+    bool is_failing() const { return record_.failed_s != 0; }
 
   private:
     void check();

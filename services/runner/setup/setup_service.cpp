@@ -6,6 +6,7 @@
 
 #include "common/base/json.h"
 #include "common/http/url.h"
+#include "common/metrics/metrics_page.h"
 #include "services/accounts/delivery_handler.h"
 #include "services/auction/book/auction_book.h"
 #include "services/contract/input.h"
@@ -119,7 +120,8 @@ void SetupService::shut_down() {
 }
 
 void SetupService::append_to(MetricsPage& page) const {
-    if (backups_) backups_->append_to(page);
+    page.gauge("gavel_backup_failing", "1 if the last scheduled backup has failed, else 0.", {},
+               backups_ && backups_->is_failing() ? 1 : 0);
 }
 
 bool SetupService::has_all_data() const {
