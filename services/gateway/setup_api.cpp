@@ -34,7 +34,9 @@ void SetupAPI::read(const JSONRequest& request, const Responder& respond) {
 }
 
 void SetupAPI::relay(const JSONRequest& request, const Responder& respond) {
-    if (parts_.links.service == nullptr) throw HTTPError(404, "this server has no setup");
+    if (parts_.links.service == nullptr) {
+        return respond(JSONResponse::error(404, "this server has no setup"));
+    }
     ServiceRequest outgoing =
         following(request, request.method(), path_after_api(request), request.body());
     outgoing.timeout_ms = limits::gateway_timeout_ms;

@@ -184,7 +184,8 @@ class GatewayAt : private ServiceClient {
                            .history = *this,
                            .notifier = this,
                            .accounts = this,
-                           .access = AccessMode::accounts}) {
+                           .access = AccessMode::accounts,
+                           .setup = {.service = this}}) {
         gateway_.start();
         tier.run_until([&] { return ask("GET", "/readyz", "", {})->status() == 200; });
     }
@@ -249,7 +250,8 @@ TEST_CASE("no public route accepts a revoked credential at a node that has not h
         const Recorded answer = call(row);
         cluster.run_until([&] { return answer->arrived; });
         INFO("before the revocation: " << std::string(row.pattern));
-        CHECK(answer->status() == 200);
+        // The download also needs a setup link.
+        CHECK(answer->status() == (row.pattern == "/api/setup/backup" ? 403 : 200));
     }
 
     REQUIRE(cluster.send(cluster.cut_it_off(), "DELETE", "/accounts/1/credentials")->status() <

@@ -165,11 +165,11 @@ TEST_CASE("route table: no write is for anybody, unless it has a check of its ow
         if (route.method != "GET" && route.callers.guests == Guests::always)
             open_writes.insert(key_of(route));
     }
-    CHECK(open_writes == std::set<std::string>{"POST /api/sign_in", "POST /api/sign_in/check",
-                                               "POST /api/sign_in/provider/callback",
-                                               "POST /api/sign_out", "POST /api/unsubscribe/<key>",
-                                               "POST /api/stripe/webhook", execute_route,
-                                               "POST /auction.AuctionGateway/GetHistory"});
+    CHECK(open_writes ==
+          std::set<std::string>{
+              "POST /api/sign_in", "POST /api/sign_in/check", "POST /api/sign_in/provider/callback",
+              "POST /api/sign_out", "POST /api/unsubscribe/<key>", "POST /api/stripe/webhook",
+              "POST /api/setup/phone", execute_route, "POST /auction.AuctionGateway/GetHistory"});
 }
 
 TEST_CASE("route table: a malformed request is refused before its caller, where it always was") {
