@@ -226,7 +226,7 @@ export const SETUP_POLL_MS = 2_000;
 export const SETUP_NOTICES_POLL_MS = 15_000;
 // A test of settings, and one attempt at a download, take less than this time.
 export const SETUP_TIMEOUT_MS = 40_000;
-// After a change of its settings, the page asks this often and this long whether the server is back.
+// After a change of the settings, the page asks this often and this long if the server is back.
 export const RESTART_POLL_MS = 250;
 export const RESTART_WAIT_MS = 120_000;
 export const DOWNLOAD_ATTEMPTS = 60;

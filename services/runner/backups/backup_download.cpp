@@ -63,8 +63,9 @@ void BackupDownload::finish(const Diagnosis& failure, std::shared_ptr<BackupPack
         clean_up();
         const bool is_full = failure.cause == "disk_full";
         if (respond) {
-            (*respond)(JSONResponse::error({409, is_full ? "no_room" : "backup_failed"},
-                                           "the backup has failed: " + failure.detail));
+            (*respond)(JSONResponse::error(
+                is_full ? ErrorStatus{409, "no_room"} : ErrorStatus{409, "backup_failed"},
+                "the backup has failed: " + failure.detail));
         }
         return;
     }

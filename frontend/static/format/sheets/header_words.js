@@ -15,7 +15,7 @@ const LETTERS_IN_COMPOUND = 5;
 
 const NEUTRAL = new RegExp('^(?:items?|lot|auction|your|the|of|for|please|enter|suggested|desired'
   + '|amount|names?|artikels?|los(?:es)?|auktions?|ihre?|de[rs]|fuer|gewuenschte[rs]?|betrag)?$');
-// "Donor email" is not the donor, and "Spouse first name" is not the name of the guest.
+// "Seller email" is not the seller, and "Spouse first name" is not the name of the guest.
 const OTHER_SUBJECT = new RegExp('mail$|phone|telefon|address|adresse|anschrift|website|^code$'
   + '|^type$|consent|^opt|spouse|partner|companion|begleit|emergency|notfall');
 const SECRET = /^intern|^priva|secret|confidential|geheim|vertraulich|anonym/;

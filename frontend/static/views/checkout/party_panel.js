@@ -312,8 +312,8 @@ export class PartyPanel {
   /** @param {Whole} paper */
   #documentActions(paper) {
     const isIssued = paper.documents.length > 0;
-    const hasPages = this.#isBuyer ? isIssued || paper.needs_issue || Boolean(paper.payments?.length)
-      : !isBlank(paper);
+    const hasPages = this.#isBuyer
+      ? isIssued || paper.needs_issue || Boolean(paper.payments?.length) : !isBlank(paper);
     const print = button(texts.operators.print, () => printPapers(this.#kind.pages(paper)));
     return [
       paper.needs_issue ? this.dialogButton(texts.checkout.issue, 'issue', askToIssue) : '',

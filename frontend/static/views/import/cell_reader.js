@@ -279,7 +279,8 @@ export class CellReader {
 
   // A separator or a quote in the wrong place moves the cells after it.
   #checkShape() {
-    const { grid: { width, separator, columns, head }, isRegular, usualWidth, amounts } = this.#sheet;
+    const { grid, isRegular, usualWidth, amounts } = this.#sheet;
+    const { width, separator, columns, head } = grid;
     if (separator === undefined) return;
     const cells = this.#cells.map(String);
     const isWide = cells.length > width && (isRegular || cells.slice(width).some(Boolean));
