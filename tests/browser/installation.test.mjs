@@ -180,6 +180,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await desk.go('#/operators/sales/new');
   await fill(page, { 'Name of the sale': 'Autumn evening', Currency: 'GBP' });
   await organiser.press(page, 'Create the sale');
+  await page.getByRole('heading', { name: 'Autumn evening' }).waitFor();
   await organiser.press(page, 'Sales');
   await organiser.press(page, 'Skip');
   await expectText(page.locator('.next-steps'), /do not show your name\.\s+Skipped/);
