@@ -9,7 +9,7 @@ block()
   gavel_library(gavel_auction_book NORMAL
     FOLDER auction/book auction/book/decisions auction/book/format auction/book/items auction/book/keys
            auction/book/ledger auction/book/cards auction/book/merging auction/book/tables
-           auction/book/invariants
+           auction/book/invariants auction/book/guests
     LINKS gavel_auction_rules gavel_contract)
 endblock()
 gavel_library(gavel_auction_json NORMAL FOLDER auction/json LINKS gavel_auction_book)
@@ -19,7 +19,7 @@ gavel_library(gavel_auction_house NORMAL FOLDER auction/house
 gavel_library(gavel_auction_attachments LIGHT FOLDER auction/attachments LINKS gavel_auction_house)
 gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards LINKS gavel_auction_house gavel_web)
 gavel_library(gavel_auction NORMAL FOLDER auction/api auction/api/invoices auction/api/resources
-  LINKS gavel_auction_attachments gavel_auction_cards gavel_zones)
+  auction/api/guests LINKS gavel_auction_attachments gavel_auction_cards gavel_zones)
 
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/release_0_2
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)

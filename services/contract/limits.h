@@ -298,12 +298,17 @@ inline constexpr std::size_t max_accounts = 1'000'000;     // a new account: 503
 inline constexpr std::size_t max_credentials = 1'000'000;  // a new credential: 503
 // Of an account. A further link or token: 409. A further session ends the one that expires first.
 inline constexpr std::size_t max_account_credentials = 100;
-inline constexpr std::size_t max_invitations = 10'000;  // links that create accounts; more: 409
-inline constexpr std::size_t max_paddle_bytes = 20;     // longer: 400
-inline constexpr std::size_t max_merged_accounts = 20;  // into one; more: 409
-inline constexpr std::size_t max_new_accounts = 500;    // more in a request: 400
-inline constexpr std::size_t max_account_page = 1'000;  // a higher ?limit=: 400
-inline constexpr std::uint32_t max_link_uses = 10'000;  // more: 400
+inline constexpr std::size_t max_invitations = 10'000;     // links that create accounts; more: 409
+inline constexpr std::size_t max_paddle_bytes = 20;        // longer: 400
+inline constexpr std::size_t max_merged_accounts = 20;     // into one; more: 409
+inline constexpr std::size_t max_new_accounts = 500;       // more in a request: 400
+inline constexpr std::size_t max_guests = 50'000;          // entries of a sale's list; then 409
+inline constexpr std::size_t max_changed_guests = 1'000;   // in one request; more: 400
+inline constexpr std::size_t max_table_bytes = 40;         // of a guest; longer: 400
+inline constexpr std::size_t max_guest_query_bytes = 200;  // longer: 400
+inline constexpr std::size_t open_work_examples = 20;      // of each kind; `count` has all
+inline constexpr std::size_t max_account_page = 1'000;     // a higher ?limit=: 400
+inline constexpr std::uint32_t max_link_uses = 10'000;     // more: 400
 inline constexpr std::int64_t max_link_seconds = 30 * 24 * 3'600;    // a longer lifetime: 400
 inline constexpr std::int64_t max_token_seconds = 366 * 24 * 3'600;  // likewise
 inline constexpr std::int64_t cookie_seconds = 30 * 24 * 3'600;

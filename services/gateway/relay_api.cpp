@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "services/gateway/routes/answer_links.h"
 #include "services/gateway/routes/request_parts.h"
@@ -31,6 +32,23 @@ ServiceRequest linearizable(const JSONRequest& request) {
         request, with_query(path_after_api(request) + "?level=linearizable", request), {});
     outgoing.headers.set(client_header, client_digest(request));
     return outgoing;
+}
+
+// A mail that belongs to no sale, such as one about a lot outside sales, counts in each.
+std::string with_failed_mails(const std::string& open_work, const Response& outbox,
+                              const JSONRequest& request) {
+    nlohmann::json work = parse_json(open_work);
+    if (outbox.status >= 500) work["incomplete"] = true;
+    if (outbox.status != 200) return json_text(work);
+    const auto account = request.query_number("account", ~0ULL);
+    const nlohmann::json mails = parse_json(outbox.body).at("mails");
+    const auto count = std::count_if(mails.begin(), mails.end(), [&](const nlohmann::json& mail) {
+        const std::string sale = text_member(mail, "sale_id");
+        return mail.at("status") == "failed" && (!account || mail.at("account") == *account) &&
+               (sale.empty() || sale == request.path_parameter("sale_id"));
+    });
+    if (count > 0) work["open_work"].push_back({{"kind", "failed_mail"}, {"count", count}});
+    return json_text(work);
 }
 
 }  // namespace
@@ -78,6 +96,20 @@ void RelayAPI::read_secret(const JSONRequest& request, const Responder& respond)
         answer.headers.set("Cache-Control", "no-store");
         respond(std::move(answer));
     });
+}
+
+// The notifier knows the mails, and the auction service all other work.
+void RelayAPI::read_open_work(const JSONRequest& request, const Responder& respond) {
+    const auto add_mails = [notifier = parts_.notifier, request, respond](Response work) {
+        if (work.status != 200 || notifier == nullptr) return respond(std::move(work));
+        const auto answer = std::make_shared<Response>(std::move(work));
+        pass_on(*notifier, "notifier service", forwarded(request, "/outbox", {}),
+                [request, respond, answer](const Response& outbox) {
+                    answer->body = with_failed_mails(answer->body, outbox, request);
+                    respond(std::move(*answer));
+                });
+    };
+    read_secret(request, Responder(add_mails));
 }
 
 void RelayAPI::read_page(const JSONRequest& request, const Responder& respond) {

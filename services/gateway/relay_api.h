@@ -36,6 +36,8 @@ class RelayAPI {
 
     // read_linearizable() for a secret, which no cache may keep.
     void read_secret(const JSONRequest& request, const Responder& respond);
+    // read_secret() for the open work of a sale, to which it adds the failed mails.
+    void read_open_work(const JSONRequest& request, const Responder& respond);
     // read_linearizable() for a page of a list.
     void read_page(const JSONRequest& request, const Responder& respond);
 

@@ -190,6 +190,8 @@ nlohmann::json MailOutbox::describe() {
              {"auction_id", notice.auction_id == 0
                                 ? nlohmann::json()
                                 : nlohmann::json(std::to_string(notice.auction_id))},
+             {"sale_id", notice.sale_id == 0 ? nlohmann::json()
+                                             : nlohmann::json(std::to_string(notice.sale_id))},
              {"time", static_cast<double>(notice.time_us) / 1e6},
              {"status", to_string(static_cast<DeliveryState>(rows.column_int(0)))},
              {"attempts", rows.column_int(1)},

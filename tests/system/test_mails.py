@@ -226,10 +226,20 @@ class Server(MailsTest):
         [mail] = self.wait_outbox(gavel, waiting=0, failed=1)["mails"]
         self.assertEqual((mail["account"], mail["status"], mail["reason"]),
                          (ann.number, "failed", "550 5.1.1 <recipient> has no mailbox"))
+        sale = gavel.call("POST", "/api/sales", {"name": "Gala", "currency": "GBP"}, OPERATOR)
+
+        def open_mails(query=""):
+            path = f"/api/sales/{sale.json['sale']['id']}/open_work{query}"
+            work = gavel.call("GET", path, None, OPERATOR).json["open_work"]
+            return [entry["count"] for entry in work if entry["kind"] == "failed_mail"]
+
+        self.assertEqual([open_mails(), open_mails(f"?account={ann.number}"),
+                          open_mails(f"?account={bob.number}")], [[1], [1], []])
         self.server.set_rules()
         self.assert_answer(gavel.call("POST", "/api/outbox/retry", {}, OPERATOR), 200,
                            {"queued": 1})
         self.about(ANN, "Won: Vase")
+        self.assertEqual(open_mails(), [])
 
     def test_a_local_relay_with_a_self_signed_certificate_gets_the_test_mail(self):
         self.server.close()

@@ -233,6 +233,12 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::no_such_line: return {{404, "the invoice has no such line"}};
         case OutcomeCode::paddle_taken:
             return {{{409, "paddle_taken"}, "paddle belongs to another account"}};
+        case OutcomeCode::no_such_guest:
+            return {{{404, "no_such_guest"}, "there is no such account, or no such entry"}};
+        case OutcomeCode::guests_full:
+            return {{{409, "guests_full"}, "the guest list of this sale is full"}};
+        case OutcomeCode::needs_price:
+            return {{400, "price is required, since this bidder has not bid on the lot"}};
         case OutcomeCode::account_merged:
             return {{{409, "account_merged"}, merged_account_message}};
         case OutcomeCode::not_mergeable:

@@ -21,6 +21,8 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(live_handler(submitter_));
     add(sales_handler(submitter_));
     add(items_handler(submitter_));
+    add(guests_handler(submitter_, people_));
+    add(open_work_handler(submitter_.house()));
     add(settlement_handler(submitter_));
     add(transactions_handler(submitter_));
     add(settings_handler(submitter_));

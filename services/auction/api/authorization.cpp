@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/house/live_book.h"
 #include "services/contract/limits.h"
 #include "services/contract/names.h"
@@ -46,9 +47,13 @@ bool is_reserved(const std::string& name) {
 
 class Authorization {
   public:
-    Authorization(const CallingAccount& caller, AccessMode mode, const AccountTable& accounts,
+    Authorization(const CallingAccount& caller, AccessMode mode, const AuctionBook& book,
                   const Auction* auction)
-        : caller_(caller), mode_(mode), accounts_(accounts), auction_(auction) {}
+        : caller_(caller),
+          mode_(mode),
+          accounts_(book.accounts()),
+          sales_(book.sales()),
+          auction_(auction) {}
 
     void operator()(PlaceBid& bid) const { check_bidder(Right::bid, bid.bidder); }
     void operator()(PlaceBids& bids) const {
@@ -102,6 +107,14 @@ class Authorization {
         std::string& bidder = act.move.bidder;
         if (!bidder.empty()) check_buyer(bidder, relation_to(bidder, "bidder"));
     }
+    void operator()(CopyLot& copy) const {
+        check(Right::desk, Relation::nobody);
+        check_buyer(copy.bidder, relation_to(copy.bidder, "bidder"));
+    }
+    void operator()(const ChangeGuests& guests) const {
+        check(Right::desk, Relation::nobody);
+        for (const auto& change : guests.changes) check_desk(change.account);
+    }
     void operator()(const CreateSale&) const { check(Right::operate, Relation::nobody); }
     void operator()(const EditSale&) const { check(Right::operate, Relation::nobody); }
     void operator()(const SteerSale&) const { check(Right::operate, Relation::nobody); }
@@ -122,7 +135,7 @@ class Authorization {
                             add.kind == LineKind::donation && add.tax == 0 && add.text.empty();
         check(is_own ? Right::bid : Right::desk, is_own ? Relation::self : Relation::other);
         if (!is_own || caller_.role == Role::manager) return;
-        if (accounts_.find(caller_.number)->rights.limit_units != 0) return;
+        if (limit_in(sales_.find(add.sale_id), accounts_, caller_.number) != 0) return;
         throw HTTPError({403, "not_approved"}, "the house must approve your account first",
                         account_headers(caller_));
     }
@@ -304,6 +317,7 @@ class Authorization {
     const CallingAccount& caller_;
     const AccessMode mode_;
     const AccountTable& accounts_;
+    const SaleTable& sales_;
     const Auction* const auction_;
 };
 
@@ -391,8 +405,8 @@ void require(AccessMode mode, Right right, const CallingAccount& caller, Relatio
 }
 
 void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
-               const AccountTable& accounts, const Auction* auction) {
-    std::visit(Authorization(caller, mode, accounts, auction), action);
+               const AuctionBook& book, const Auction* auction) {
+    std::visit(Authorization(caller, mode, book, auction), action);
 }
 
 void use_known_spelling(Action& action, const Auction& auction, const LiveBook& live) {
@@ -410,7 +424,7 @@ void use_known_spelling(Action& action, const Auction& auction, const LiveBook& 
                 if (is_new) respell_bidder(entry->second);
                 offer.bidder = entry->second;
             }
-        } else if constexpr (std::is_same_v<T, CorrectAuction>) {
+        } else if constexpr (std::is_same_v<T, CorrectAuction> || std::is_same_v<T, CopyLot>) {
             respell_earlier(known.bidder, auction);
         } else if constexpr (std::is_same_v<T, ActLive>) {
             respell_earlier(known.move.bidder, auction);

@@ -46,7 +46,7 @@ void require(AccessMode mode, Right right, const CallingAccount& caller, Relatio
 // bidder or the owner of a new auction, and normalises names. `auction` is the one that the action
 // names; null when there is none. Throws HTTPError.
 void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
-               const AccountTable& accounts, const Auction* auction);
+               const AuctionBook& book, const Auction* auction);
 
 // A check of free names before authorize(), in open mode; it can throw HTTPError. Returns true if
 // the request proves that the caller is the action's seller or retracts the own bids, which

@@ -135,8 +135,7 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     const bool is_proved = name_check_ && !changes_sale(action, auction) &&
                            mode == AccessMode::open &&
                            name_check_(request, caller, action, auction);
-    authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book.accounts(),
-              auction);
+    authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book, auction);
     const Sale* const sale = sale_of_written_lot(action, auction, book);
     if (sale != nullptr && request != nullptr && caller.role != Role::manager) {
         require_consignor_fields(request->object(), auction == nullptr, *sale, caller);

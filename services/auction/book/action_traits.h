@@ -76,6 +76,8 @@ GAVEL_ACTION(CreateSale,         always,             nullptr,      client,      
 GAVEL_ACTION(EditSale,           always,             nullptr,      client,      none)
 GAVEL_ACTION(SteerSale,          always,             nullptr,      client,      none)
 GAVEL_ACTION(AcceptTerms,        always,             nullptr,      bidder,      none)
+GAVEL_ACTION(ChangeGuests,       always,             nullptr,      client,      none)
+GAVEL_ACTION(CopyLot,            always,             nullptr,      client,      none)
 GAVEL_ACTION(AddInvoiceLine,     always,             nullptr,      client,      none)
 GAVEL_ACTION(RemoveInvoiceLine,  always,             nullptr,      client,      none)
 GAVEL_ACTION(SetItem,            always,             nullptr,      client,      none)

@@ -180,6 +180,7 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
     const bool created = !applied.events.empty() &&
                          applied.events.front().type == Event::Type::created &&
                          applied.events.front().auction_id == auction->id;
+    if (std::holds_alternative<CopyLot>(command.action)) return std::nullopt;  // it adds its acts
     if (created) {
         // Secrets cannot be hidden without a seed, so such an auction has no journal.
         if (auction->rule_state != nullptr && auction->journal.seed.empty()) return std::nullopt;

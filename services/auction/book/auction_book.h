@@ -241,16 +241,18 @@ class AuctionBook {
     Outcome decide(Auction& auction, const CancelAuction&, const Command&);
     Outcome decide(Auction& auction, const CloseAuction&, const Command&);
     Outcome decide(Auction& auction, const ExpireAuction&, const Command&);
-    Outcome decide(Auction& auction, const OfferLot& offer, const Command&);
+    Outcome decide(Auction& auction, const OfferLot& offer, const Command& command);
     Outcome decide(Auction& auction, const AnswerLotOffer& answer, const Command& command);
     Outcome decide(Auction& auction, const CorrectAuction& correct, const Command& command);
     Outcome decide(Auction& auction, const SteerLot& act, const Command&);
     Outcome decide(Auction& auction, const ActLive& act, const Command& command);
+    Outcome decide(Auction& auction, const CopyLot& copy, const Command& command);
     Outcome decide(const CreateAuction& create, const Command&);
     Outcome decide(const CreateSale& create, const Command&);
     Outcome decide(const EditSale& edit, const Command& command);
     Outcome decide(const SteerSale& change, const Command& command);
     Outcome decide(const SetItem& change, const Command&);
+    Outcome decide(const ChangeGuests& wanted, const Command&);
     Outcome decide(const AcceptTerms& accept, const Command&);
     Outcome decide(const PrepareTransaction& prepare, const Command& command);
     Outcome decide(const CommitTransaction& commit, const Command&);
@@ -294,6 +296,9 @@ class AuctionBook {
     void void_bids_of_deleted(AccountNumber account, const Command& command);
     void void_bids_on_block(AccountNumber account, const Command& command);
     void void_all_bids(const Auction& lot, const std::string& bidder, const Command& command);
+    // The guest lists follow a merge, before the accounts do, and a deletion (guests/).
+    void join_guests(const MergeAccounts& both);
+    void remove_guest(AccountNumber deleted);
     // The first command of Command::rules_with_people has come.
     void begin_people();
     // The event shows an account to everybody, as a bidder or a seller.
@@ -334,6 +339,9 @@ class AuctionBook {
     // Live lots (decisions/live.cpp). The acts have been checked.
     void apply_live(Auction& auction, const LiveMove& move);
     void finish_called_lots(const Sale& sale, const std::string& clerk);
+
+    // Copies of sold lots (decisions/copies.cpp).
+    Auction& make_copy(Sale& sale, const Auction& original, Money price);
     void pass_out(Sale& sale, Auction& original, const LiveMove& move, const std::string& clerk);
     void void_last_copy(Sale& sale, Auction& original, const Command& command);
     void correct_copy(Auction& copy, const CorrectAuction& correct, const std::string& clerk);

@@ -268,6 +268,16 @@ struct ActLive {
     bool operator==(const ActLive&) const = default;
 };
 
+// Adds a copy of a sold lot to its sale, and sells or offers it to another bidder.
+struct CopyLot {
+    AuctionId auction_id = 0;
+    std::string bidder;
+    std::optional<Money> price = {};  // no value: the bidder's own highest bid
+    std::int64_t offer_seconds = 0;   // 0: it is sold at once
+    bool force = false;               // also above the bidder's limit
+    bool operator==(const CopyLot&) const = default;
+};
+
 struct AcceptTerms {
     SaleId sale_id = 0;
     std::string bidder;
@@ -434,17 +444,16 @@ struct SessionKey {
     bool operator==(const SessionKey&) const = default;
 };
 
-using ActionVariant =
-    std::variant<CreateAuction, PlaceBid, PlaceBids, CloseAuction, ExpireAuction,
-                 PrepareTransaction, CommitTransaction, AbortTransaction, BuyNow, RetractBids,
-                 CancelAuction, SetClockOffset, FinishTransaction, SetSetting, CreateAccounts,
-                 SetAccount, AddCredential, RevokeCredentials, RedeemLink, ExtendAuctions,
-                 EditAuction, RemoveImage, MarkSettlement, OfferLot, AnswerLotOffer, RecallAuction,
-                 UseMailedLink, RequireAccounts, ChangePeople, QueueMessages, BeginGeneration,
-                 CorrectAuction, CreateSale, EditSale, SteerSale, SteerLot, AcceptTerms,
-                 AddInvoiceLine, RemoveInvoiceLine, IssueInvoices, RecordPayment, SetPartyTerms,
-                 SkipInvoiceNumbers, RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder,
-                 MergeAccounts, StartCheckout, RefundCard, CardFact, GiveUpRefund>;
+using ActionVariant = std::variant<
+    CreateAuction, PlaceBid, PlaceBids, CloseAuction, ExpireAuction, PrepareTransaction,
+    CommitTransaction, AbortTransaction, BuyNow, RetractBids, CancelAuction, SetClockOffset,
+    FinishTransaction, SetSetting, CreateAccounts, SetAccount, AddCredential, RevokeCredentials,
+    RedeemLink, ExtendAuctions, EditAuction, RemoveImage, MarkSettlement, OfferLot, AnswerLotOffer,
+    RecallAuction, UseMailedLink, RequireAccounts, ChangePeople, QueueMessages, BeginGeneration,
+    CorrectAuction, CreateSale, EditSale, SteerSale, SteerLot, AcceptTerms, AddInvoiceLine,
+    RemoveInvoiceLine, IssueInvoices, RecordPayment, SetPartyTerms, SkipInvoiceNumbers,
+    RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
+    CardFact, GiveUpRefund, ChangeGuests, CopyLot>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -496,6 +505,8 @@ struct Command {
     static constexpr std::uint8_t rules_with_gift_receipts = 22;
     static constexpr std::uint8_t rules_with_strict_live_acts = 22;
     static constexpr std::uint8_t rules_with_dated_cards = 22;
+    static constexpr std::uint8_t rules_with_guests = 23;
+    static constexpr std::uint8_t rules_with_copies = 23;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

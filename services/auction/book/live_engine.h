@@ -20,6 +20,9 @@ inline LiveMove move_of(const Offer& offer) {
     return {.bidder = offer.bidder, .amount = offer.amount.units, .is_maximum = offer.is_maximum};
 }
 
+// The price for which the lot is or was sold.
+Money hammer_price(const Auction& auction);
+
 // The refusal of the rules in the lot's present state. An undo can end it.
 std::optional<OutcomeCode> live_refusal(const Auction& auction, const LiveMove& move,
                                         Hammer::Edition edition = Hammer::Edition::strict);

@@ -163,8 +163,13 @@ enum class OutcomeCode : std::uint8_t {
     above_quantity,
 
     copy_changed,  // an undo of a `pass_out` whose copy is paid, collected or has another result
+
+    // Of guest lists and copies.
+    no_such_guest,
+    guests_full,
+    needs_price,  // the buyer of a copy has not bid on the original
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::copy_changed;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::needs_price;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -192,6 +197,9 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::accounts_changed:
         case OutcomeCode::link_used:
         case OutcomeCode::paddle_taken:
+        case OutcomeCode::no_such_guest:
+        case OutcomeCode::guests_full:
+        case OutcomeCode::needs_price:
         case OutcomeCode::account_merged:
         case OutcomeCode::not_mergeable:
         case OutcomeCode::leads_own_lot:

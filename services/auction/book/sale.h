@@ -10,6 +10,7 @@
 #include "common/base/crypto.h"
 #include "common/base/currency.h"
 #include "services/auction/book/auction.h"
+#include "services/auction/book/guests/guest_list.h"
 #include "services/auction/book/ledger/ledger.h"
 
 namespace gavel::auction {
@@ -87,6 +88,7 @@ struct Sale {
     AuctionId on_block = 0;  // the live lot that was opened last, until it is parked or over
     std::map<ItemId, Item> items = {};  // with any, the sale does not close with its last lot
     ItemId last_item = 0;
+    GuestList guests = {};
 
     bool has_archived_ledger() const { return archived_ledger.left_at != 0; }
     // The account is a buyer or consignor, wherever the ledger is.

@@ -3,6 +3,7 @@
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
 
@@ -109,6 +110,7 @@ std::optional<Outcome> refusal_without_limit(const T& action, const AuctionBook&
     Outcome refused{.index = book.last_index()};
     if constexpr (std::is_same_v<T, PlaceOrder>) {
         const Sale* const sale = book.sales().find(action.sale_id);
+        if (limit_in(sale, book.accounts(), account_named(*caller)) != 0) return std::nullopt;
         const auto code = sale == nullptr
                               ? OutcomeCode::no_such_sale
                               : Billing::refusal_of_order(*sale, action, *caller, book.accounts());
@@ -165,6 +167,7 @@ std::optional<Outcome> present_refusal(const AuctionBook& book, const Auction& a
 std::optional<Outcome> outcome_in_archive(const std::string& state, const AuctionBook& book,
                                           Command command) {
     const bool is_recalled = std::holds_alternative<OfferLot>(command.action) ||
+                             std::holds_alternative<CopyLot>(command.action) ||
                              std::holds_alternative<CorrectAuction>(command.action);
     if (is_recalled) return std::nullopt;
     Command recall;

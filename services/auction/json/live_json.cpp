@@ -20,6 +20,7 @@ std::vector<std::string_view> fields_of_act(LiveAct act) {
         case LiveAct::overrule: return {"act", "sequence", "bidder"};
         case LiveAct::call: return {"act", "sequence", "level"};
         case LiveAct::sell:
+        case LiveAct::name:
         case LiveAct::finish:
         case LiveAct::pass_out: return {"act", "sequence", "bidder", "force"};
         default: return {"act", "sequence"};
@@ -41,7 +42,7 @@ ActLive read_fields_of(LiveAct act, const nlohmann::json& object) {
     }
     move.amount = units_of(act == LiveAct::open ? "ask" : "amount");
     move.step = units_of("step");
-    if (act == LiveAct::pass_out || fields.find("bidder")) move.bidder = read_bidder(object);
+    if (needs_bidder(act) || fields.find("bidder")) move.bidder = read_bidder(object);
     if (act == LiveAct::call) move.call = read_code<LiveCall>(fields.at("level"), live_calls, 1);
     if (const auto force = fields.find("force")) move.force = force->flag();
     if (act == LiveAct::floor && move.amount == 0) throw bad_request("amount is required");

@@ -54,6 +54,14 @@ using Place = std::tuple<std::uint64_t, std::string, std::uint64_t>;
     fail(act.n, act.index, std::move(what));
 }
 
+// One entry of the log creates the copy of a lot, and awards it, or closes and offers it.
+bool makes_copy(const Act& before, const Act& act) {
+    const std::string name = text_member(act.object, "act");
+    if (act.n == 3) return name == "offer_lot" && text_member(before.object, "act") == "close";
+    return act.n == 2 && before.object.contains("lot_number") &&
+           (name == "close" || text_member(act.object, "kind") == "award");
+}
+
 std::string act_name(std::uint64_t n) {
     return "act " + std::to_string(n);
 }
@@ -170,10 +178,9 @@ class Chain {
                 fail(*before, act_name(before->n) + " was altered, or what " + act_name(act.n) +
                                   " says of it");
             }
-            // The copy that a live lot passes out is created and awarded by one entry.
-            const bool is_copy = act.n == 2 && before->object.contains("live") &&
-                                 text_member(act.object, "kind") == "award";
-            if (act.index < before->index + (is_copy ? 0 : 1) || act.time_us < before->time_us) {
+            const bool is_same_entry = makes_copy(*before, act);
+            if (act.index < before->index + (is_same_entry ? 0 : 1) ||
+                act.time_us < before->time_us) {
                 fail(act, "its index or time is not above the one before it");
             }
             if (act.time_us > limits::max_opens_at_us) {

@@ -15,19 +15,21 @@ struct CallerAccount {
     AccountNumber number = house_account;
     Role role = Role::manager;
     AccountState state = AccountState::active;
-    bool has_token = false;       // the credential is an API token
-    bool is_for_bidding = false;  // the account has more rights than this credential gives
-    bool is_consignor = false;    // in a sale
+    bool has_token = false;          // the credential is an API token
+    bool is_for_bidding = false;     // the account has more rights than this credential gives
+    bool has_limit_in_sale = false;  // by a guest list, and above 0
+    bool is_consignor = false;       // in a sale
     // Numbers for clients, as the auction service renders them.
     nlohmann::json limit = nullptr;  // null: any amount
     nlohmann::json committed = 0.0;
-    // Those of `commitments`, `paddle` and `merged` that the account has.
+    // Those of `commitments`, `paddle`, `merged` and `guest_of` that the account has.
     nlohmann::json details = nlohmann::json::object();
 
     // Strangers can make accounts, whose limit is 0 until an operator admits them. Consignors do
     // not learn who buys.
     bool knows_others() const {
-        return state == AccountState::active && (role != Role::bidder || limit != 0) &&
+        return state == AccountState::active &&
+               (role != Role::bidder || limit != 0 || has_limit_in_sale) &&
                (is_staff(role) || !is_consignor);
     }
     bool is_at_desk() const { return works_at_desk(role) && state == AccountState::active; }

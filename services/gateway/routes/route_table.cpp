@@ -147,6 +147,13 @@ std::vector<Route> rest_routes() {
          &RelayAPI::write},
         {"DELETE", "/api/sales/<sale_id>/items/<item_id>/orders/<order_id>", by_log(desk),
          audited(), &RelayAPI::write},
+        {"GET", "/api/sales/<sale_id>/guests", by_log(desk), unaudited, &RelayAPI::read_secret},
+        {"PATCH", "/api/sales/<sale_id>/guests", by_log(desk), audited("guests"), &RelayAPI::write},
+        {"DELETE", "/api/sales/<sale_id>/guests/<account>", by_log(desk), audited(),
+         &RelayAPI::write},
+        {"GET", "/api/sales/<sale_id>/paddles", anybody, unaudited, &RelayAPI::read_secret},
+        {"GET", "/api/sales/<sale_id>/open_work", by_log(staff), unaudited,
+         &RelayAPI::read_open_work},
         {"POST", "/api/sales/<sale_id>/terms/accept", by_log(bidders), audited("bidder"),
          &RelayAPI::write},
 
@@ -217,6 +224,8 @@ std::vector<Route> rest_routes() {
         // After the end of an auction
         {"POST", "/api/auctions/<auction_id>/offer", first(operators),
          audited("bidder seconds price"), &RelayAPI::write},
+        {"POST", "/api/auctions/<auction_id>/copies", by_log(desk),
+         audited("bidder price offer seconds force"), &RelayAPI::write},
         {"POST", "/api/auctions/<auction_id>/offer/accept", first(by_log(bidders)),
          audited_for_others, &AuctionsAPI::send_action},
         {"POST", "/api/auctions/<auction_id>/offer/decline", first(by_log(bidders)),

@@ -43,7 +43,7 @@ void add_sale_and_buyer(SaleObject& out, const Sale& sale, const Party& buyer,
     out.text("currency", sale.details.currency.code);
     if (sale.details.is_rehearsal) out.flag("rehearsal", true);
     out.party(buyer);
-    out.text_or_null("paddle", around.paddle_of(buyer));
+    out.text_or_null("paddle", around.paddle_of(sale, buyer));
     out.text_or_null("name", text_member(around.person_behind(buyer), "name"));
 }
 
@@ -78,6 +78,10 @@ std::vector<PaymentOf> card_payments_in(const Sale& sale) {
 
 }  // namespace
 
+bool needs_attention(const CardCase& one, const CardTable& cards) {
+    return one.status == CardCase::Status::open || awaits_desk(one, cards);
+}
+
 void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
                     const Surroundings& around) {
     const CardTable& cards = around.book().billing().cards();
@@ -106,7 +110,7 @@ bool is_disputed(const Sale& sale, AuctionId lot, const Surroundings& around) {
     const std::vector<CardCase>& cases = cards.cases_of(sale.id);
     return std::any_of(cases.begin(), cases.end(), [&](const CardCase& one) {
         if (one.kind != CardCase::Kind::dispute || one.is_inquiry) return false;
-        if (one.status != CardCase::Status::open && !awaits_desk(one, cards)) return false;
+        if (!needs_attention(one, cards)) return false;
         const std::string payer = payer_of(sale, one.party, around.book().accounts());
         return PartyId::of(payer) == sale.ledger.lots.at(lot).buyer;
     });
@@ -158,7 +162,7 @@ std::string card_payments_json(const Sale& sale, const Surroundings& around) {
             if (source != sources.end()) row.text("payment", source->second);
             if (cards.is_test(id)) row.flag("test", true);
             row.party(buyer);
-            row.text_or_null("paddle", around.paddle_of(buyer));
+            row.text_or_null("paddle", around.paddle_of(sale, buyer));
             row.text_or_null("name", text_member(around.person_behind(buyer), "name"));
         });
     }
@@ -180,8 +184,7 @@ std::string credits_json(const Surroundings& around, std::int64_t since_us) {
     out += R"(],"card_cases":[)";
     for (const auto& [id, sale] : book.sales().all()) {
         for (const CardCase& one : book.billing().cards().cases_of(id)) {
-            const bool is_open =
-                one.status == CardCase::Status::open || awaits_desk(one, book.billing().cards());
+            const bool is_open = needs_attention(one, book.billing().cards());
             if (!is_open && one.changed_us < since_us) continue;
             SaleObject row(out, sale);
             add_sale_and_buyer(row, sale, {payer_of(sale, one.party, book.accounts())}, around);

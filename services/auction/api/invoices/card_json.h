@@ -26,4 +26,7 @@ std::string card_payments_json(const Sale& sale, const Surroundings& around);
 // time. A ledger with such a balance is never in the archive.
 std::string credits_json(const Surroundings& around, std::int64_t since_us);
 
+// The case is pending, or the desk must still do something about it.
+bool needs_attention(const CardCase& one, const CardTable& cards);
+
 }  // namespace gavel::auction

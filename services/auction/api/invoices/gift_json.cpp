@@ -218,7 +218,7 @@ void append_giver(std::string& out, const Sale& sale, const Party& buyer,
     }
     SaleObject giver(out, sale);
     giver.party(buyer);
-    giver.text_or_null("paddle", around.paddle_of(named));
+    giver.text_or_null("paddle", around.paddle_of(sale, named));
     giver.addressee(person);
     giver.text_or_null("email", text_member(person, "email"));
     giver.units("gift", gifts.gift());

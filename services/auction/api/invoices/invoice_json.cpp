@@ -30,7 +30,7 @@ void add_head(SaleObject& out, const Sale& sale, const Party& party, Side side,
     out.addressee(holder == 0 || documents.empty()
                       ? person
                       : addressee_at(person, documents.back().people_version));
-    out.text_or_null("paddle", around.paddle_of(party));
+    out.text_or_null("paddle", around.paddle_of(sale, party));
     const std::size_t first = first_in_force(documents);
     if (first == documents.size()) return out.text_or_null("number", "");
     out.document_number(documents[first], side);
@@ -137,7 +137,7 @@ void add_sold_lots(SaleObject& out, const Sale& sale, const Surroundings& around
         const Party& consignor = sale.ledger.party(lot.consignor);
         row.text("buyer", buyer.bidder);
         row.text_or_null("buyer_name", present_name(buyer, around));
-        row.text_or_null("buyer_paddle", around.paddle_of(buyer));
+        row.text_or_null("buyer_paddle", around.paddle_of(sale, buyer));
         row.text_or_null("consignor", consignor.bidder);
         row.text_or_null("consignor_name", present_name(consignor, around));
     });
@@ -238,15 +238,14 @@ void append_report(std::string& out, const Sale& sale, const Surroundings& aroun
     });
     add_card_channels(report, sale);
     report.units("cash", sums.methods[static_cast<std::size_t>(PaymentMethod::cash)].net());
-    report.list("open_balances", sums.open_balances,
-                [&around](SaleObject& row, const SaleReport::Balance& open) {
-                    row.party(*open.party);
-                    row.text_or_null("paddle", around.paddle_of(*open.party));
-                    row.text_or_null("name",
-                                     text_member(around.person_behind(*open.party), "name"));
-                    row.text("as", open.is_consignor ? "consignor" : "buyer");
-                    row.units("balance", open.units);
-                });
+    report.list(
+        "open_balances", sums.open_balances, [&](SaleObject& row, const SaleReport::Balance& open) {
+            row.party(*open.party);
+            row.text_or_null("paddle", around.paddle_of(sale, *open.party));
+            row.text_or_null("name", text_member(around.person_behind(*open.party), "name"));
+            row.text("as", open.is_consignor ? "consignor" : "buyer");
+            row.units("balance", open.units);
+        });
 }
 
 }  // namespace gavel::auction

@@ -4,6 +4,7 @@
 
 #include "common/base/json.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/ledger/folded_name.h"
 #include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
@@ -16,8 +17,10 @@ nlohmann::json Surroundings::person_behind(const Party& party) const {
     return account == 0 || !person_of_ ? nlohmann::json::object() : person_of_(account);
 }
 
-std::string Surroundings::paddle_of(const Party& party) const {
-    return is_known() ? book_->accounts().paddle_of(account_named(party.bidder)) : "";
+std::string Surroundings::paddle_of(const Sale& sale, const Party& party) const {
+    if (!is_known()) return "";
+    // The copy of a sale whose ledger is in the archive has no guest list.
+    return paddle_in(book_->sales().find(sale.id), book_->accounts(), account_named(party.bidder));
 }
 
 AccountNumber Surroundings::merged_into(const Party& party) const {

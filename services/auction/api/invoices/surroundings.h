@@ -43,7 +43,7 @@ class Surroundings {
     const AuctionBook& book() const { return *book_; }
     CardMode card_mode() const { return card_mode_; }
     nlohmann::json person_behind(const Party& party) const;
-    std::string paddle_of(const Party& party) const;
+    std::string paddle_of(const Sale& sale, const Party& party) const;
     // 0: the party is not a merged account.
     AccountNumber merged_into(const Party& party) const;
     const OpenLots& open_lots(const Sale& sale, const std::string& bidder) const;

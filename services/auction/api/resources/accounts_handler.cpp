@@ -12,6 +12,8 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/bound_accounts.h"
+#include "services/auction/api/guests/account_fields.h"
+#include "services/auction/api/guests/guest_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/json/house_profile.h"
@@ -72,30 +74,10 @@ Role read_role(const json& value) {
                       "role must be bidder, seller, clerk, auditor or operator");
 }
 
-// Null: any amount.
-std::int64_t read_limit_units(const json& value) {
-    if (value.is_null()) return any_amount;
-    return value == 0 ? 0 : read_money(value, "limit").units;
-}
-
 AccountRights read_rights(const json& object) {
     const json* const role = find_member(object, "role");
     return {role == nullptr ? Role::bidder : read_role(*role),
             read_limit_units(object.value("limit", json()))};
-}
-
-// "" for null, the default. Only the number of an account is written with #.
-std::string read_paddle(const json& value) {
-    if (value.is_null()) return "";
-    std::string paddle = value.is_number_unsigned()
-                             ? std::to_string(value.get<std::uint64_t>())
-                             : normalize_name(value.is_string() ? value.get<std::string>() : "");
-    if (paddle.empty() || paddle.size() > limits::max_paddle_bytes ||
-        comparable_name(paddle).find('#') != std::string::npos) {
-        throw bad_request("paddle must be null, or a text of 1 to " +
-                          std::to_string(limits::max_paddle_bytes) + " bytes without #");
-    }
-    return paddle;
 }
 
 // `paddle` for one account, or `paddles`.
@@ -127,14 +109,6 @@ std::string text_of(CredentialId id) {
     std::string bytes;
     for (int shift = 56; shift >= 0; shift -= 8) bytes += static_cast<char>(id >> shift & 0xff);
     return to_hex(bytes);
-}
-
-void append_amount(JSONMembers& members, const char* name, std::int64_t units) {
-    if (units == any_amount) {
-        members.begin(name) += "null";
-    } else {
-        members.money(name, {units});
-    }
 }
 
 // Answers with `render` if the command has succeeded.
@@ -229,7 +203,7 @@ class AccountsHandler : public JSONRequestHandler {
         JSONMembers members(out);
         members.text("role", to_string(role));
         members.text("state", to_string(account.state));
-        append_amount(members, "limit", account.rights.limit_units);
+        append_limit(members, account.rights.limit_units);
         members.money("committed", {sums.without_sales()});
         const std::string paddle = accounts().paddle_of(number);
         members.begin("paddle") += paddle.empty() ? "null" : json_text(json(paddle));
@@ -280,6 +254,7 @@ class AccountsHandler : public JSONRequestHandler {
             body += std::to_string(caller.number) + ',';
             append_members(body, caller.number, *caller.role,
                            accounts().commitments(caller.number));
+            append_own_entries(body, book(), caller.number);
             if (caller.has_token) body += R"(,"has_token":true)";
             if (accounts().find(caller.number)->is_consignor) body += R"(,"is_consignor":true)";
             if (caller.role != accounts().find(caller.number)->rights.role) {
@@ -380,7 +355,7 @@ class AccountsHandler : public JSONRequestHandler {
         const bool creates_accounts = credential.account == house_account;
         const AccountRights& rights = creates_accounts ? credential.rights : holder.rights;
         members.text("role", to_string(rights.role));
-        append_amount(members, "limit", rights.limit_units);
+        append_limit(members, rights.limit_units);
         members.begin("maker") +=
             credential.maker == house_account ? "null" : std::to_string(credential.maker);
         if (!creates_accounts) members.begin("account") += std::to_string(credential.account);

@@ -33,6 +33,12 @@ std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter);
 // The items of a sale, and their orders.
 std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter);
 
+// The guest list of a sale, and the paddles of its bidders.
+std::unique_ptr<JSONRequestHandler> guests_handler(Submitter& submitter, People& people);
+
+// What the staff must still do in a sale.
+std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house);
+
 // The invoices, statements and the report of a sale, for their accounts and the staff.
 std::unique_ptr<JSONRequestHandler> invoices_handler(Submitter& submitter, Attachments& attachments,
                                                      People& people, CardCourier& courier);

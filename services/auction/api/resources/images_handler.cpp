@@ -47,7 +47,7 @@ class ImagesHandler : public JSONRequestHandler {
         const CallingAccount caller =
             find_account(request.caller(), book.accounts(), house_.clock().now_us());
         Action create = CreateAuction();
-        authorize(create, caller, submitter_.mode(), book.accounts(), nullptr);
+        authorize(create, caller, submitter_.mode(), book, nullptr);
         const std::string client = client_of(request);
         auto place = uploads_.take(client);
         if (place == nullptr)

@@ -7,6 +7,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/invoices/item_json.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
@@ -163,10 +164,10 @@ class ItemsHandler : public JSONRequestHandler {
 
     // At public prices, so that the desk learns no maximum. They are never above the secret ones.
     bool is_over_limit(AccountNumber number, SaleId sale) const {
-        const Account* const account = number == 0 ? nullptr : book().accounts().find(number);
-        return account != nullptr &&
-               book().accounts().commitments(number).in(sale) > account->rights.limit_units &&
-               book().public_commitments({number}).front().in(sale) > account->rights.limit_units;
+        if (number == 0) return false;
+        const std::int64_t limit = limit_in(book().sales().find(sale), book().accounts(), number);
+        return book().accounts().commitments(number).in(sale) > limit &&
+               book().public_commitments({number}).front().in(sale) > limit;
     }
 
     void void_order(const JSONRequest& request, const Responder& respond) {

@@ -45,6 +45,7 @@ void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, boo
     text_or_null("video_url", details.video_url);
     Units items_total = 0;
     for (const auto& [id, item] : sale.items) items_total += item.total;
+    members.flag("has_paddles", sale.guests.has_paddles());
     members.number("item_count", static_cast<std::int64_t>(sale.items.size()));
     append_units(members.begin("items_total"), items_total, details.currency);
 }

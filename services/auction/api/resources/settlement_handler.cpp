@@ -24,6 +24,8 @@ class SettlementHandler : public JSONRequestHandler {
               &SettlementHandler::answer_lot_offer<false>);
         route("POST", "/auctions/<auction_id>/corrections", internal(AnsweredBy::leader),
               &SettlementHandler::correct);
+        route("POST", "/auctions/<auction_id>/copies", internal(AnsweredBy::leader),
+              &SettlementHandler::copy_lot);
         route("POST", "/settlement", internal(AnsweredBy::leader),
               &SettlementHandler::mark_settlement);
         route("GET", "/settlement", internal(AnsweredBy::any_node),
@@ -40,6 +42,22 @@ class SettlementHandler : public JSONRequestHandler {
         if (const auto price = Fields(request.object()).find("price")) offer.price = price->money();
         if (recall({id}, request, offer, respond)) return;
         submitter_.submit(request, offer, submitter_.render_auction(request, 200), respond);
+    }
+
+    void copy_lot(const JSONRequest& request, const Responder& respond) {
+        const Fields fields(request.object());
+        fields.allow_only({"bidder", "price", "offer", "seconds", "force"});
+        CopyLot copy{auction_id_of(request), read_bidder(request.object())};
+        if (const auto price = fields.find("price")) copy.price = price->money();
+        if (const auto force = fields.find("force")) copy.force = force->flag();
+        if (const auto offer = fields.find("offer"); offer && offer->flag()) {
+            copy.offer_seconds = read_seconds(request.object(), limits::max_lot_offer_seconds,
+                                              limits::lot_offer_seconds);
+        } else if (fields.find("seconds")) {
+            throw bad_request("seconds is allowed only with offer: true");
+        }
+        if (recall({copy.auction_id}, request, copy, respond)) return;
+        submitter_.submit(request, copy, submitter_.render_auction(request, 201), respond);
     }
 
     template <bool accepts>
@@ -81,7 +99,7 @@ class SettlementHandler : public JSONRequestHandler {
         }
         const auto caller =
             find_account(request.caller(), book.accounts(), house_.clock().now_us());
-        authorize(action, caller, submitter_.mode(), book.accounts(), nullptr);
+        authorize(action, caller, submitter_.mode(), book, nullptr);
         recall_next(std::move(left), request, respond);
         return true;
     }

@@ -57,6 +57,7 @@ Outcome AuctionBook::decide(const SetAccount& change, const Command& command) {
     if (change.state == AccountState::deleted &&
         command.rules_version >= Command::rules_with_strict_corrections) {
         void_bids_of_deleted(change.account, command);
+        remove_guest(change.account);
     }
     if (change.state == AccountState::suspended &&
         command.rules_version >= Command::rules_with_strict_live_acts) {

@@ -20,11 +20,6 @@ bool is_stopped_by_pause(LiveAct act) {
            act == LiveAct::sell;
 }
 
-// The price for which the lot is or was sold.
-Money hammer_price(const Auction& auction) {
-    return is_over(auction.status) ? current_result(auction).price : auction.current_bid();
-}
-
 bool has_strict_acts(const Command& command) {
     return command.rules_version >= Command::rules_with_strict_live_acts;
 }
@@ -77,7 +72,8 @@ std::optional<Outcome> refusal_by_bidder(const AuctionBook& book, const Auction&
                                          const LiveMove& move) {
     const bool sells_to_leader = move.act == LiveAct::sell && move.bidder.empty();
     const std::string& bidder = sells_to_leader ? auction.live()->now.leader : move.bidder;
-    const bool was_checked = move.act == LiveAct::finish && bidder == auction.live()->now.leader;
+    const bool follows_hammer = move.act == LiveAct::finish || move.act == LiveAct::name;
+    const bool was_checked = follows_hammer && bidder == auction.live()->now.leader;
     if (bidder.empty() || was_checked) return std::nullopt;
     if (const auto code = refusal_of_buyer(book, auction, bidder)) {
         return outcome_for(auction, *code);
@@ -111,15 +107,6 @@ LiveMove with_voids(const AuctionBook& book, const Auction& auction, LiveMove mo
         }
     }
     return move;
-}
-
-// 12A to 12Z, then numbers at the end of the catalogue.
-std::string number_of_copy(const Sale& sale, const std::string& original) {
-    for (char letter = 'A'; letter <= 'Z' && original.size() < limits::max_lot_number_bytes;
-         ++letter) {
-        if (!sale.has_lot(original + letter)) return original + letter;
-    }
-    return sale.next_lot_number();
 }
 
 }  // namespace
@@ -182,67 +169,6 @@ void AuctionBook::finish_called_lots(const Sale& sale, const std::string& clerk)
         apply_live(auction, finish);
         add_act(auction, act, clerk);
     }
-}
-
-// The copy is created and awarded by one entry of the log. It has none of the original's secrets.
-void AuctionBook::pass_out(Sale& sale, Auction& original, const LiveMove& move,
-                           const std::string& clerk) {
-    AuctionRules rules = original.rule_state->rules;
-    rules.reserve.reset();
-    const Digest seed = sha256_of({original.journal.seed, "copy", std::to_string(last_index_)});
-    const CreateAuction create{.name = original.name,
-                               .description = original.description,
-                               .starting_bid = hammer_price(original),
-                               .rules = std::move(rules),
-                               .seed = std::string(bytes_of(seed)),
-                               .details = original.details_or_empty(),
-                               .needs_account = original.needs_account,
-                               .sale_id = sale.id,
-                               .lot_number = number_of_copy(sale, original.place->lot_number)};
-    const Sale as_if_open{.id = sale.id, .details = {}, .state = SaleState::open};
-    Auction& copy =
-        *auctions_.find_mutable(make_auction(next_id(), create, &as_if_open, true).auction_id);
-    sale.add_lot({create.lot_number, copy.id, true});
-    append_act(copy, {last_index_, time_us_}, rules_version_);
-    daily_heads_.add(copy, Journal().last_us);
-    correct_copy(copy,
-                 {copy.id, CorrectionKind::award, CorrectionReason::other, move.bidder, false,
-                  create.starting_bid, move.force},
-                 clerk);
-    original.rule_state->live->passed_out.push_back(copy.id);
-    if (is_over(original.status)) settlement_of(original);  // it keeps the time of the end
-}
-
-// The copy leaves the catalogue. Its page and its proof stay, and show the voided result.
-void AuctionBook::void_last_copy(Sale& sale, Auction& original, const Command& command) {
-    auto& copies = original.rule_state->live->passed_out;
-    Auction* const copy = auctions_.find_mutable(copies.back());
-    copies.pop_back();
-    if (copy == nullptr) return;
-    const bool is_sold = !current_result(*copy).winner.empty();
-    if (is_sold) {
-        correct_copy(*copy, {copy->id, CorrectionKind::void_result, CorrectionReason::typing_error},
-                     command.caller.value_or(""));
-    }
-    if (!has_strict_acts(command)) return;
-    const Change change(*this, *copy);
-    copy->place->is_discarded = true;
-    std::erase_if(sale.lots, [copy](const Sale::Lot& lot) { return lot.id == copy->id; });
-    if (!is_sold) add_event(Event::Type::corrected, *copy);
-    events_.back().is_undone = true;
-    events_.back().was_sold = is_sold;
-}
-
-void AuctionBook::correct_copy(Auction& copy, const CorrectAuction& correct,
-                               const std::string& clerk) {
-    Correction made{.kind = correct.kind,
-                    .reason = correct.reason,
-                    .by = clerk,
-                    .time_us = time_us_,
-                    .bidder = correct.bidder,
-                    .price = correct.price};
-    replace_result(copy, made);
-    add_act(copy, correct, clerk);
 }
 
 }  // namespace gavel::auction

@@ -37,7 +37,8 @@ bool favours_clerk(const AuctionBook& book, const ActLive& act, const Command& c
     if (undoes_copy(live, move.act))
         return is_consignor || is_clerks(next_to_undo(live)->move.bidder);
     const bool names_winner = !move.bidder.empty() && move.bidder != live.now.leader;
-    const bool sells = move.act == LiveAct::sell || (move.act == LiveAct::finish && names_winner);
+    const bool follows_hammer = move.act == LiveAct::finish || move.act == LiveAct::name;
+    const bool sells = move.act == LiveAct::sell || (follows_hammer && names_winner);
     return sells && is_clerks(names_winner ? move.bidder : live.now.leader) &&
            is_favoured_price(*lot, move);
 }
@@ -74,6 +75,8 @@ bool changes_own_papers(const AuctionBook& book, const Command& command) {
         } else if constexpr (std::is_same_v<T, CorrectAuction> ||
                              std::is_same_v<T, AnswerLotOffer> || std::is_same_v<T, BuyNow>) {
             return has_won(action.auction_id) || has_consigned(action.auction_id);
+        } else if constexpr (std::is_same_v<T, CopyLot>) {
+            return is_caller(action.bidder) || has_consigned(action.auction_id);
         } else if constexpr (std::is_same_v<T, ActLive>) {
             return favours_clerk(book, action, command);
         }

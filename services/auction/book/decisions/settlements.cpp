@@ -21,6 +21,13 @@ bool is_taken_in_sale(const SaleTable& sales, const Auction& auction) {
     return sale != nullptr && is_taken(*sale, auction.id);
 }
 
+// A lot of a sale that has ended without any bid or buyer, such as a new copy. The house can offer
+// it to anybody.
+bool has_no_bidders(const Auction& auction) {
+    return auction.place && auction.bids.empty() &&
+           current_result(auction).kind == AuctionResult::Kind::unsold;
+}
+
 }  // namespace
 
 Billing::Context AuctionBook::billing_context(const Command& command) {
@@ -86,7 +93,7 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
     return outcome;
 }
 
-Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Command&) {
+Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Command& command) {
     if (is_taken_in_sale(sales_, auction)) return outcome_for(auction, OutcomeCode::settled);
     if (auction.settlement) {
         Settlement& settlement = *auction.settlement;
@@ -96,6 +103,10 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
         }
     }
     auto next = next_lot_offer(auction);
+    if (offer.price && command.rules_version >= Command::rules_with_copies &&
+        has_no_bidders(auction) && !refusal_of_buyer(*this, auction, offer.bidder)) {
+        next = LotOffer{.bidder = offer.bidder, .price = *offer.price};
+    }
     if (!next || next->bidder != offer.bidder) {
         return outcome_for(auction, OutcomeCode::not_next_bidder);
     }

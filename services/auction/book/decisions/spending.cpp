@@ -3,10 +3,15 @@
 #include <algorithm>
 
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
 namespace {
+
+const Sale* sale_of(const AuctionBook& book, const Auction& auction) {
+    return auction.place ? book.sales().find(auction.place->sale_id) : nullptr;
+}
 
 // The sum that counts against the limit for this auction.
 std::int64_t counted_units(const Commitments& sums, const Auction& auction,
@@ -25,7 +30,7 @@ std::int64_t publicly_affordable_units(const AuctionBook& book, const Auction& a
                                        std::int64_t wanted_units, std::uint8_t rules_version) {
     const AccountNumber holder = book.accounts().holder_of(number);
     const auto left_beside = [&](const Commitments& sums) {
-        return book.accounts().find(number)->rights.limit_units -
+        return limit_in(sale_of(book, auction), book.accounts(), number) -
                counted_units(sums, auction, rules_version) +
                (book.accounts().holder_of(shown.account) == holder ? shown.units : 0);
     };
@@ -46,8 +51,8 @@ std::optional<std::int64_t> affordable_in_all(const AuctionBook& book, const Auc
     const Cost own = cost_changed_by(bidder, auction);
     const std::int64_t all_units =
         counted_units(book.accounts().commitments(number), auction, command.rules_version);
-    const auto affordable = book.accounts().affordable_units(
-        number, all_units - (own.account == number ? own.units : 0));
+    const auto affordable = left_of_limit(sale_of(book, auction), book.accounts(), number,
+                                          all_units - (own.account == number ? own.units : 0));
     if (!affordable || *affordable >= wanted_units) return affordable;
     const bool is_entered = command.rules_version >= Command::rules_with_people &&
                             book.operator_of(command) != nullptr &&
@@ -94,7 +99,8 @@ std::optional<Outcome> refusal_by_limit(const AuctionBook& book, const Auction& 
     const AccountNumber number = account_named(bidder);
     const Account* const account = number == house_account ? nullptr : book.accounts().find(number);
     if (account == nullptr) return std::nullopt;
-    const std::int64_t lift = force ? any_amount - account->rights.limit_units : 0;
+    const std::int64_t lift =
+        force ? any_amount - limit_in(sale_of(book, auction), book.accounts(), number) : 0;
     const std::int64_t left_units =
         lift + publicly_affordable_units(book, auction, number, shown, cost_units - lift,
                                          book.rules_version());

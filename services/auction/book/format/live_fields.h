@@ -17,7 +17,7 @@ void fields(Is<LiveMove> auto& move, auto& codec) {
                    field<5, 21>(move.is_maximum),  //
                    field<6, 21>(move.force),       //
                    field<7, 22>(move.voids));
-    codec.require(move.act <= LiveAct::undo && move.call <= LiveCall::last_call &&
+    codec.require(move.act <= LiveAct::name && move.call <= LiveCall::last_call &&
                       move.bidder.size() <= limits::max_bidder_bytes,
                   "a live act has an unknown value");
     require_units(move.amount, 0, codec);

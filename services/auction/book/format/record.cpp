@@ -5,6 +5,7 @@
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/format/encoding.h"
+#include "services/auction/book/format/guest_fields.h"
 #include "services/auction/book/public_clock.h"
 
 namespace gavel::auction {
@@ -100,7 +101,8 @@ const std::vector<Kind>& kinds() {
         kind(20, SkipInvoiceNumbers{}), kind(21, RecallLedger{}), kind(21, ActLive{}),
         kind(21, SetItem{}), kind(21, PlaceOrder{}), kind(21, VoidOrder{}),
         kind(21, MergeAccounts{}), kind(21, StartCheckout{}), kind(21, RefundCard{}),
-        kind(21, CardFact{}), kind(22, GiveUpRefund{}));
+        kind(21, CardFact{}), kind(22, GiveUpRefund{}), kind(23, ChangeGuests{}),
+        kind(23, CopyLot{}));
     return all;
 }
 
@@ -278,11 +280,27 @@ void fields(Is<SteerSale> auto& steer, auto& codec) {
     codec.require(steer.step <= SaleStep::discard, "a sale has an unknown step");
 }
 
-void fields(Is<ActLive> auto& act, auto& codec) {
+template <class Codec>
+void fields(Is<ActLive> auto& act, Codec& codec) {
     codec(act.auction_id, act.sequence, act.move);
+    if (act.move.act == LiveAct::name) {
+        if constexpr (!Codec::reads) codec.need(Command::rules_with_guests);
+        codec.require(codec.version >= Command::rules_with_guests, "a live act is too new");
+    }
     codec.require(act.move.act != LiveAct::bid && !act.move.is_maximum &&
-                      (act.move.act != LiveAct::pass_out || !act.move.bidder.empty()),
+                      (!needs_bidder(act.move.act) || !act.move.bidder.empty()),
                   "a live act is not one of the clerk");
+}
+
+void fields(Is<CopyLot> auto& copy, auto& codec) {
+    codec(copy.auction_id, copy.bidder);
+    codec.numbered(field<1, 23>(copy.price),          //
+                   field<2, 23>(copy.offer_seconds),  //
+                   field<3, 23>(copy.force));
+    require_length(copy.bidder, limits::max_bidder_bytes, codec);
+    codec.require(!copy.bidder.empty() && copy.offer_seconds >= 0 &&
+                      copy.offer_seconds <= limits::max_lot_offer_seconds,
+                  "a copy has no buyer, or its offer is too long");
 }
 
 void fields(Is<SteerLot> auto& steer, auto& codec) {

@@ -5,6 +5,7 @@
 #include "common/base/mutant.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/format/encoding.h"
+#include "services/auction/book/format/guest_fields.h"
 #include "services/auction/book/rules_engine.h"
 
 // The whole book as bytes (codec.h): AuctionBook::serialize() and deserialize().
@@ -255,7 +256,8 @@ void fields(Is<Sale> auto& sale, auto& codec) {
                    field<10, 21>(sale.archived_ledger),    //
                    field<11, 21>(sale.on_block),           //
                    field<12, 21>(sale.items),              //
-                   field<13, 21>(sale.last_item));
+                   field<13, 21>(sale.last_item),          //
+                   field<14, 23>(sale.guests));
     require_time(sale.burst.ends_at_us, codec);
     codec.require(sale.state <= SaleState::closed, "a sale has an unknown state");
     require_time(sale.paused_us, codec);

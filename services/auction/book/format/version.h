@@ -20,9 +20,9 @@ namespace gavel::auction {
 // 21: complete documents; paddles, merged accounts; stricter corrections; stored ledgers; live
 //     lots; items, orders and values
 // 22: issued gift receipts; discounts and refunds of a line; stricter live acts; cards with the
-// time
-//     of the charge
-inline constexpr std::uint8_t format_version = 22;
+//     time of the charge
+// 23: guest lists; the live act `name`; copies of any sold lot
+inline constexpr std::uint8_t format_version = 23;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

@@ -29,7 +29,7 @@ void check_live_entries(const LiveLot& lot) {
     for (const LiveLot::Entry& entry : lot.entries) {
         const LiveMove& move = entry.move;
         check_live_state(entry.before);
-        assert(move.act != LiveAct::undo && move.voids.empty());
+        assert(move.act != LiveAct::undo && move.act != LiveAct::name && move.voids.empty());
         assert(!entry.is_hidden || move.act == LiveAct::bid);
         assert(entry.before.stage != LiveStage::upcoming || move.act == LiveAct::open ||
                move.act == LiveAct::pass_out || move.is_maximum);

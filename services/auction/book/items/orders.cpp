@@ -3,6 +3,7 @@
 
 #include "common/base/mutant.h"
 #include "services/auction/book/decisions/own_papers.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/ledger/billing.h"
 #include "services/auction/book/ledger/changes.h"
 #include "services/auction/book/ledger/reductions.h"
@@ -75,7 +76,8 @@ std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const Order& ord
     }
     const AccountNumber account = account_named(order.bidder);
     if (account == 0) return std::nullopt;
-    const auto left = accounts.affordable_units(account, accounts.commitments(account).in(sale.id));
+    const auto left =
+        left_of_limit(&sale, accounts, account, accounts.commitments(account).in(sale.id));
     if (!left) return OutcomeCode::suspended;
     return is_own && order.amount > *left ? std::optional(OutcomeCode::order_over_limit)
                                           : std::nullopt;

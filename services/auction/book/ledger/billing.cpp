@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/mutant.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/ledger/changes.h"
 #include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/ledger/reductions.h"
@@ -14,7 +15,7 @@ namespace gavel::auction {
 namespace {
 
 // Donations that the desk has entered count too, but the desk has no limit.
-bool is_over_own_limit(const Party& donor, const AddInvoiceLine& add,
+bool is_over_own_limit(const Sale& sale, const Party& donor, const AddInvoiceLine& add,
                        const Billing::Context& context) {
     if (!context.has_complete_documents() || context.caller != add.party) return false;
     const Account* const account = context.accounts.find(account_named(add.party));
@@ -23,7 +24,7 @@ bool is_over_own_limit(const Party& donor, const AddInvoiceLine& add,
     for (const InvoiceLine& line : donor.free_lines) {
         if (line.kind == LineKind::donation) sum += line.units - reduction_of(donor, line);
     }
-    return sum > account->rights.limit_units;
+    return sum > limit_in(&sale, context.accounts, account_named(add.party));
 }
 
 // The payment takes back money that went the other way, so it may exceed the balance.
@@ -54,7 +55,8 @@ Outcome Billing::decide(Sale& sale, const AddInvoiceLine& add, const Context& co
     const std::uint64_t count =
         context.has_complete_documents() ? known.lines(add.side).size() : known.last_free_line;
     if (count >= limits::max_free_lines) return {.code = OutcomeCode::invoice_full};
-    if (is_over_own_limit(known, add, context)) return {.code = OutcomeCode::donation_over_limit};
+    if (is_over_own_limit(sale, known, add, context))
+        return {.code = OutcomeCode::donation_over_limit};
     std::vector<InvoiceLine> lines{{add.kind, 0, add.amount.units, add.tax, add.text}};
     if (add.kind == LineKind::discount) {
         Discounts discounts = discounts_for_line(sale, known, add);

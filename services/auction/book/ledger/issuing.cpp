@@ -7,6 +7,7 @@
 
 #include "common/base/mutant.h"
 #include "services/auction/book/decisions/own_papers.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/items/gifts.h"
 #include "services/auction/book/ledger/positions.h"
 
@@ -71,7 +72,7 @@ void complete_document(Document& next, Sale& sale, const Party& party, Side side
     next.people_version = keep_name(sale, party, context);
     if (!context.has_complete_documents()) return;
     const std::vector<Document>& earlier = party.issued(side);
-    next.paddle = context.accounts.paddle_of(account);
+    next.paddle = paddle_in(&sale, context.accounts, account);
     next.sale_name = sale.details.name;
     next.time_zone = sale.details.time_zone;
     next.amends = amended_by(next, earlier);

@@ -40,6 +40,7 @@ Outcome AuctionBook::decide(const MergeAccounts& both, const Command& command) {
     for (const auto& [id, sale] : sales_.all()) {
         if (!Billing::has_room_to_merge(sale, both)) return {.code = OutcomeCode::invoice_full};
     }
+    join_guests(both);
     accounts_.merge(both);
     const Billing::Context context = billing_context(command);
     for (const auto& [id, sale] : sales_.all()) {

@@ -437,16 +437,6 @@ void AccountTable::replace_cost(const Cost& before, const Cost& after) {
     }
 }
 
-std::optional<std::int64_t> AccountTable::affordable_units(AccountNumber number,
-                                                           std::int64_t other_units) const {
-    const Account* const account = find(number);
-    if (account == nullptr) return any_amount;
-    if (account->state != AccountState::active && !mutated("suspensions_come_late")) {
-        return std::nullopt;
-    }
-    return account->rights.limit_units - other_units;
-}
-
 void AccountTable::add_open_auction(AccountNumber owner, int sign) {
     change_ledger(owner, [sign](Ledger& ledger) {
         ledger.open_auctions += static_cast<std::uint32_t>(sign);

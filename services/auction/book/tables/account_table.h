@@ -82,6 +82,9 @@ class AccountTable {
 
     // "": it has none, or is no account.
     std::string paddle_of(AccountNumber number) const;
+    bool has_chosen_paddle(AccountNumber number) const {
+        return paddles_.chosen_for(paddle_of(number)) == number;
+    }
     // 0: no account has it.
     AccountNumber with_paddle(std::string_view paddle) const;
 
@@ -167,10 +170,6 @@ class AccountTable {
     void remove_archived_cost(const Cost& cost);
     // The latest win among the archived costs of the account; 0: there is none.
     std::int64_t last_archived_win_us(AccountNumber number) const;
-    // The most that the account can pay for an auction, if its other costs are these. Nothing if
-    // the account is not active.
-    std::optional<std::int64_t> affordable_units(AccountNumber number,
-                                                 std::int64_t other_units) const;
     // The number of auctions that the account owns and that are not over.
     std::uint32_t open_auctions(AccountNumber owner) const { return ledger(owner).open_auctions; }
     void add_open_auction(AccountNumber owner, int sign);

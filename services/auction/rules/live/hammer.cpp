@@ -46,6 +46,16 @@ std::vector<LiveBid> name_winner(LiveState& state, const std::string& bidder) {
     return {{bidder, state.price}};
 }
 
+// The name becomes a part of the hammer's entry, as if the clerk had sent it with `sell`. So an
+// undo or a voided bid takes back both. Only copies can have been passed out since.
+std::vector<LiveBid> add_name_to_hammer(LiveLot& lot, const std::string& bidder) {
+    if (bidder == lot.now.leader) return {};
+    auto entry = lot.entries.rbegin();
+    for (; entry->move.act != LiveAct::sell; ++entry) name_winner(entry->before, bidder);
+    entry->move.bidder = bidder;
+    return name_winner(lot.now, bidder);
+}
+
 }  // namespace
 
 std::int64_t Hammer::step_at(const LiveState& state, std::int64_t amount) const {
@@ -78,6 +88,9 @@ std::optional<LiveRefusal> Hammer::refusal_of(const LiveLot& lot, const LiveMove
                 return refusal_if(!move.bidder.empty(), wrong_stage);
             if (names_other_winner(lot, move)) return other_winner;
             return refusal_if(move.bidder.empty() && state.leader == room_bidder, winner_unnamed);
+        case LiveAct::name:
+            if (state.stage != LiveStage::knocked_down) return wrong_stage;
+            return refusal_if(names_other_winner(lot, move), other_winner);
         case LiveAct::pass_out:
             return refusal_if(state.stage != LiveStage::knocked_down, wrong_stage);
         case LiveAct::undo: return refusal_if(!can_undo(lot), nothing_to_undo);
@@ -133,7 +146,9 @@ std::vector<LiveBid> Hammer::apply(LiveLot& lot, LiveMove move) const {
     for (const std::string& bidder : std::exchange(move.voids, {})) {
         if (remove_offers(lot, bidder, true)) shown.push_back(lead_without(lot.now, bidder));
     }
-    if (move.act != LiveAct::undo) {
+    if (move.act == LiveAct::name) {
+        shown = add_name_to_hammer(lot, move.bidder);
+    } else if (move.act != LiveAct::undo) {
         for (LiveBid& bid : record(lot, move)) shown.push_back(std::move(bid));
     }
     if (move.act != LiveAct::bid || !shown.empty()) ++lot.sequence;
@@ -171,7 +186,8 @@ std::vector<LiveBid> Hammer::change(LiveState& state, const LiveMove& move) cons
             state.ask = state.step = 0;
             break;
         case LiveAct::pass_out:
-        case LiveAct::undo: break;
+        case LiveAct::undo:
+        case LiveAct::name: break;
     }
     return {};
 }

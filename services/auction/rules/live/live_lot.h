@@ -34,9 +34,15 @@ enum class LiveAct : std::uint8_t {
     finish,
     pass_out,
     undo,
+    name,
 };
-inline constexpr std::array live_acts = {"bid",  "open", "ask",  "floor",  "overrule", "call",
-                                         "sell", "pass", "park", "finish", "pass_out", "undo"};
+inline constexpr std::array live_acts = {"bid",      "open", "ask",  "floor", "overrule",
+                                         "call",     "sell", "pass", "park",  "finish",
+                                         "pass_out", "undo", "name"};
+
+inline bool needs_bidder(LiveAct act) {
+    return act == LiveAct::pass_out || act == LiveAct::name;
+}
 
 inline const char* to_string(LiveAct act) {
     return live_acts.at(static_cast<std::size_t>(act));

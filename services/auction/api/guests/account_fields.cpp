@@ -1,0 +1,39 @@
+#include "services/auction/api/guests/account_fields.h"
+
+#include <nlohmann/json.hpp>
+
+#include "services/auction/book/command.h"
+#include "services/auction/json/input_fields.h"
+#include "services/contract/names.h"
+
+namespace gavel::auction {
+
+using nlohmann::json;
+
+std::int64_t read_limit_units(const json& value) {
+    if (value.is_null()) return any_amount;
+    return value == 0 ? 0 : read_money(value, "limit").units;
+}
+
+void append_limit(JSONMembers& members, std::int64_t units) {
+    if (units == any_amount) {
+        members.begin("limit") += "null";
+    } else {
+        members.money("limit", {units});
+    }
+}
+
+std::string read_paddle(const json& value) {
+    if (value.is_null()) return "";
+    std::string paddle = value.is_number_unsigned()
+                             ? std::to_string(value.get<std::uint64_t>())
+                             : normalize_name(value.is_string() ? value.get<std::string>() : "");
+    if (paddle.empty() || paddle.size() > limits::max_paddle_bytes ||
+        comparable_name(paddle).find('#') != std::string::npos) {
+        throw bad_request("paddle must be null, or a text of 1 to " +
+                          std::to_string(limits::max_paddle_bytes) + " bytes without #");
+    }
+    return paddle;
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "common/base/json_writer.h"
+
+// The fields that an account and an entry of a guest list have in common. The readers throw
+// HTTPError 400.
+namespace gavel::auction {
+
+// Null is any amount.
+std::int64_t read_limit_units(const nlohmann::json& value);
+void append_limit(JSONMembers& members, std::int64_t units);
+
+// "" for null. Only the number of an account is written with #.
+std::string read_paddle(const nlohmann::json& value);
+
+}  // namespace gavel::auction

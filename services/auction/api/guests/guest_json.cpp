@@ -1,0 +1,112 @@
+#include "services/auction/api/guests/guest_json.h"
+
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "common/base/json.h"
+#include "services/auction/api/guests/account_fields.h"
+#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/book/guests/in_sale.h"
+#include "services/auction/json/input_fields.h"
+#include "services/contract/names.h"
+
+namespace gavel::auction {
+namespace {
+
+using nlohmann::json;
+
+std::string read_table(const json& value) {
+    if (value.is_null()) return "";
+    const json line = value.is_number_unsigned() ? json_text(value)
+                                                 : normalize_name(Field{value, "table"}.text());
+    return Field{line, "table"}.text(limits::max_table_bytes);
+}
+
+ChangeGuests::Change read_guest_change(const json& entry) {
+    if (!entry.is_object()) throw bad_request("it must be an object");
+    const Fields fields(entry);
+    fields.allow_only({"account", "paddle", "limit", "table", "checked_in"});
+    const json& account = fields.at("account").value;
+    if (!account.is_number_unsigned() || account == house_account) {
+        throw bad_request("account must be the number of an account");
+    }
+    ChangeGuests::Change change{account.get<AccountNumber>()};
+    if (entry.contains("paddle")) change.paddle = read_paddle(entry["paddle"]);
+    if (entry.contains("limit")) {
+        change.limit_units.emplace();
+        if (entry["limit"] != "account") *change.limit_units = read_limit_units(entry["limit"]);
+    }
+    if (entry.contains("table")) change.table = read_table(entry["table"]);
+    if (const auto checked_in = fields.find("checked_in"))
+        change.is_checked_in = checked_in->flag();
+    return change;
+}
+
+void add_entry(SaleObject& out, const Sale& sale, const AccountTable& accounts,
+               AccountNumber number) {
+    const Guest* const guest = sale.guests.find(number);
+    out.text_or_null("paddle", paddle_in(&sale, accounts, number));
+    append_limit(out, limit_in(&sale, accounts, number));
+    out.text_or_null("table", guest == nullptr ? "" : guest->table);
+}
+
+}  // namespace
+
+std::vector<ChangeGuests::Change> read_guest_changes(const json& object) {
+    const Fields fields(object);
+    fields.allow_only({"guests"});
+    const json& list = fields.at("guests").value;
+    if (!list.is_array() || list.empty() || list.size() > limits::max_changed_guests) {
+        throw bad_request("guests must be a list of 1 to " +
+                          std::to_string(limits::max_changed_guests) + " entries");
+    }
+    std::vector<ChangeGuests::Change> changes;
+    std::set<AccountNumber> accounts;
+    for (const json& entry : list) {
+        try {
+            ChangeGuests::Change change = read_guest_change(entry);
+            if (!accounts.insert(change.account).second) {
+                throw bad_request("an earlier entry has the same account");
+            }
+            changes.push_back(std::move(change));
+        } catch (const HTTPError& error) {
+            throw bad_request("guests[" + std::to_string(changes.size()) + "]: " + error.what());
+        }
+    }
+    return changes;
+}
+
+void append_guest(std::string& out, const Sale& sale, const AccountTable& accounts,
+                  AccountNumber number, const json& person, bool has_bid) {
+    const Account& account = *accounts.find(number);
+    const Guest* const guest = sale.guests.find(number);
+    SaleObject row(out, sale);
+    row.number("account", static_cast<std::int64_t>(number));
+    for (const char* name : {"name", "email", "address"}) {
+        row.text_or_null(name, text_member(person, name));
+    }
+    row.text("role", to_string(account.rights.role));
+    row.text("state", to_string(account.state));
+    add_entry(row, sale, accounts, number);
+    if (guest != nullptr && guest->paddles.size() > 1) {
+        row.begin("other_paddles") +=
+            json_text(json(std::vector(guest->paddles.begin() + 1, guest->paddles.end())));
+    }
+    row.flag("has_sale_limit", guest != nullptr && guest->limit_units);
+    row.flag("checked_in", guest != nullptr && guest->is_checked_in);
+    row.flag("listed", guest != nullptr);
+    row.flag("has_bid", has_bid);
+}
+
+void append_own_entries(std::string& out, const AuctionBook& book, AccountNumber number) {
+    std::string entries;
+    for (const auto& [id, sale] : book.sales().all()) {
+        if (sale.guests.find(number) == nullptr) continue;
+        SaleObject entry(entries, sale);
+        entry.text("sale_id", std::to_string(id));
+        add_entry(entry, sale, book.accounts(), number);
+    }
+    if (!entries.empty()) out += R"(,"guest_of":[)" + entries + ']';
+}
+
+}  // namespace gavel::auction

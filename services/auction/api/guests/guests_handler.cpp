@@ -1,0 +1,283 @@
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "common/base/json.h"
+#include "common/runtime/lifetime.h"
+#include "services/auction/api/answers.h"
+#include "services/auction/api/guests/guest_json.h"
+#include "services/auction/api/guests/people_search.h"
+#include "services/auction/api/guests/sale_bidders.h"
+#include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/guests/in_sale.h"
+#include "services/contract/input.h"
+#include "services/contract/names.h"
+
+namespace gavel::auction {
+namespace {
+
+// One turn of the loop does this much of a search, so that bids wait for about a millisecond.
+constexpr std::size_t compared_in_turn = 5'000;
+constexpr std::size_t read_in_turn = 200;
+
+class GuestsHandler : public JSONRequestHandler {
+  public:
+    GuestsHandler(Submitter& submitter, People& people)
+        : JSONRequestHandler("auction_service"),
+          house_(submitter.house()),
+          submitter_(submitter),
+          people_(people),
+          texts_(people) {
+        const std::string all = "/sales/<sale_id>/guests";
+        route("GET", all, internal(AnsweredBy::any_node), &GuestsHandler::list_guests);
+        route("PATCH", all, internal(AnsweredBy::leader), &GuestsHandler::change_guests);
+        route("DELETE", all + "/<account>", internal(AnsweredBy::leader),
+              &GuestsHandler::remove_guest);
+        route("GET", "/sales/<sale_id>/paddles", internal(AnsweredBy::any_node),
+              &GuestsHandler::list_paddles);
+    }
+
+  private:
+    // A page of the list, while it is searched.
+    struct Page {
+        SaleId sale_id = 0;
+        std::set<AccountNumber> bidders;
+        std::size_t size = 0;
+        AccountNumber last = 0;  // that was looked at
+        std::optional<GuestQuery> query = {};
+        bool has_all_accounts = false;
+        bool has_only_waiting = false;
+        std::vector<AccountNumber> found = {};
+    };
+    using WithLedger = std::function<void(const Sale&)>;
+
+    const AuctionBook& book() const { return house_.live().book(); }
+    const AccountTable& accounts() const { return book().accounts(); }
+    CallingAccount caller_of(const JSONRequest& request) const {
+        return find_account(request.caller(), accounts(), house_.clock().now_us());
+    }
+    static SaleId sale_named(const JSONRequest& request) {
+        return parse_id(request.path_parameter("sale_id")).value_or(0);
+    }
+
+    // ---- Reading --------------------------------------------------------------------------------
+
+    void with_ledger(SaleId id, const Responder& respond, const WithLedger& then) {
+        house_.ledgers().read(id, [id, respond, then](const SalesWithLedgers* sales) {
+            if (sales == nullptr) return respond(archive_unavailable());
+            const Sale* const sale = sales->find(id);
+            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
+            then(*sale);
+        });
+    }
+
+    // Calls `then` when this node knows all people, with the bidders of the sale.
+    void with_bidders(SaleId id, const Responder& respond,
+                      const std::function<void(std::set<AccountNumber>)>& then) {
+        people_.when_complete(lifetime_.guard([=, this](bool is_complete) {
+            if (!is_complete) return respond(JSONResponse::error(people_are_missing()));
+            with_ledger(id, respond,
+                        [=, this](const Sale& sale) { then(bidders_.all(book(), sale)); });
+        }));
+    }
+
+    void list_guests(const JSONRequest& request, const Responder& respond) {
+        require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
+        const auto page = std::make_shared<Page>(read_page(request));
+        const auto paddle = request.query("paddle");
+        const std::optional<std::string> exact =
+            paddle ? std::optional(normalize_name(std::string(*paddle))) : std::nullopt;
+        with_bidders(page->sale_id, respond, [=, this](std::set<AccountNumber> bidders) {
+            page->bidders = std::move(bidders);
+            if (exact) return respond(with_paddle(*page, *exact));
+            texts_.forget_deleted(accounts());
+            search(page, respond);
+        });
+    }
+
+    static Page read_page(const JSONRequest& request) {
+        const auto size =
+            request.query_number("limit", limits::max_account_page).value_or(limits::account_page);
+        Page page{.sale_id = sale_named(request),
+                  .bidders = {},
+                  .size = std::max<std::size_t>(size, 1),
+                  .last = request.query_number("after", limits::max_accounts).value_or(0),
+                  .has_only_waiting = request.query_number("waiting", 1) == 1U};
+        page.has_all_accounts = page.has_only_waiting || request.query_number("all", 1) == 1U;
+        const std::string typed = normalize_name(std::string(request.query("q").value_or("")));
+        if (typed.size() > limits::max_guest_query_bytes) {
+            throw bad_request("q is longer than " + std::to_string(limits::max_guest_query_bytes) +
+                              " bytes");
+        }
+        if (!typed.empty()) page.query.emplace(typed);
+        return page;
+    }
+
+    // `off_list` has the account whose own paddle this is, if that does not count in the sale.
+    Response with_paddle(Page& page, const std::string& paddle) const {
+        const Sale& sale = *book().sales().find(page.sale_id);
+        const AccountNumber holder = holder_of_paddle(sale, accounts(), paddle);
+        const AccountNumber owner = accounts().holder_of(accounts().with_paddle(paddle));
+        if (holder != house_account) page.found = {holder};
+        std::string body = page_members(sale, page, false);
+        if (holder == house_account && owner != house_account) {
+            body += R"(,"off_list":)" + guests_json(sale, {owner}, page.bidders);
+        }
+        return JSONResponse::rendered(200, body + '}');
+    }
+
+    // The account after this one that the page may have; 0: there is none.
+    AccountNumber next_candidate(const Sale& sale, const Page& page) const {
+        if (page.has_all_accounts) return page.last < accounts().last() ? page.last + 1 : 0;
+        const auto listed = sale.guests.entries().upper_bound(page.last);
+        const auto bidder = page.bidders.upper_bound(page.last);
+        if (listed == sale.guests.entries().end())
+            return bidder == page.bidders.end() ? 0 : *bidder;
+        return bidder == page.bidders.end() ? listed->first : std::min(listed->first, *bidder);
+    }
+
+    bool belongs_on(const Page& page, const Sale& sale, AccountNumber number, std::size_t& reads) {
+        const Account& account = *accounts().find(number);
+        const bool is_gone =
+            account.state == AccountState::deleted && !page.bidders.contains(number);
+        if (is_gone || accounts().is_merged(number)) return false;
+        if (page.has_only_waiting && !awaits_approval(sale, accounts(), number)) return false;
+        if (!page.query) return true;
+        const GuestQuery& query = *page.query;
+        if (query.account() != 0) return accounts().holder_of(query.account()) == number;
+        if (query.asks_for_person() && query.is_in(texts_.text_of(number, account, reads))) {
+            return true;
+        }
+        const Guest* const guest = sale.guests.find(number);
+        if (guest == nullptr || guest->paddles.empty()) {
+            return query.begins_paddle(paddle_in(&sale, accounts(), number));
+        }
+        return std::any_of(guest->paddles.begin(), guest->paddles.end(),
+                           [&query](const std::string& one) { return query.begins_paddle(one); });
+    }
+
+    void search(const std::shared_ptr<Page>& page, const Responder& respond) {
+        const Sale* const sale = book().sales().find(page->sale_id);
+        if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
+        std::size_t reads = 0;
+        for (std::size_t count = 0; count < compared_in_turn && reads < read_in_turn; ++count) {
+            const AccountNumber number = next_candidate(*sale, *page);
+            const bool fits = number != 0 && belongs_on(*page, *sale, number, reads);
+            if (number == 0 || (fits && page->found.size() == page->size)) {
+                return respond(JSONResponse::rendered(200, page_members(*sale, *page, fits) + '}'));
+            }
+            if (fits) page->found.push_back(number);
+            page->last = number;
+        }
+        house_.scheduler().post(lifetime_.guard([this, page, respond] { search(page, respond); }));
+    }
+
+    std::string guests_json(const Sale& sale, const std::vector<AccountNumber>& numbers,
+                            const std::set<AccountNumber>& bidders) const {
+        std::string list;
+        for (const AccountNumber number : numbers) {
+            const bool is_deleted = accounts().find(number)->state == AccountState::deleted;
+            append_guest(list, sale, accounts(), number,
+                         is_deleted ? nlohmann::json::object() : people_.of(number),
+                         bidders.contains(number));
+        }
+        return list;
+    }
+
+    // The JSON object without its closing brace.
+    std::string page_members(const Sale& sale, const Page& page, bool has_more) const {
+        std::size_t guests = page.bidders.size();
+        std::size_t checked_in = 0;
+        for (const auto& [number, guest] : sale.guests.entries()) {
+            guests += page.bidders.contains(number) ? 0 : 1;
+            checked_in += guest.is_checked_in ? 1 : 0;
+        }
+        const nlohmann::json counts{
+            {"guests", guests}, {"checked_in", checked_in}, {"with_bids", page.bidders.size()}};
+        return R"({"guests":[)" + guests_json(sale, page.found, page.bidders) + R"(],"next":)" +
+               (has_more ? std::to_string(page.found.back()) : "null") + R"(,"counts":)" +
+               json_text(counts);
+    }
+
+    // Guests get their own paddle, and those of the bidders whom everybody can see.
+    void list_paddles(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller = caller_of(request);
+        const std::vector<AccountNumber> wanted = read_account_numbers(
+            request.query("accounts").value_or(""), "accounts must be numbers, as in 42,57");
+        with_ledger(sale_named(request), respond, [=, this](const Sale& with_parties) {
+            const std::set<AccountNumber> shown = bidders_.in_public(book(), with_parties);
+            const Sale* const sale = book().sales().find(with_parties.id);
+            nlohmann::json paddles = nlohmann::json::object();
+            for (const AccountNumber number : wanted) {
+                const AccountNumber holder = accounts().holder_of(number);
+                const bool may_see =
+                    is_active_staff(caller) || holder == caller.number || shown.contains(holder);
+                const std::string paddle = may_see ? paddle_in(sale, accounts(), number) : "";
+                if (!paddle.empty()) paddles[std::to_string(number)] = paddle;
+            }
+            respond(JSONResponse(200, {{"paddles", std::move(paddles)}}));
+        });
+    }
+
+    // ---- Writing --------------------------------------------------------------------------------
+
+    // Names the paddle that is taken, so that the desk finds it in a long list.
+    Response refusal(const Outcome& outcome, const ChangeGuests& wanted) const {
+        const Sale* const sale = book().sales().find(wanted.sale_id);
+        const auto* const clash = sale != nullptr && outcome.code == OutcomeCode::paddle_taken
+                                      ? sale->guests.first_clash(wanted.changes)
+                                      : nullptr;
+        if (clash == nullptr || !clash->paddle) return answer_for(outcome, nullptr, 200, true);
+        return JSONResponse::error({409, "paddle_taken"},
+                                   "paddle " + *clash->paddle + " belongs to another guest");
+    }
+
+    void change_guests(const JSONRequest& request, const Responder& respond) {
+        require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
+        const ChangeGuests wanted{sale_named(request), read_guest_changes(request.object())};
+        const auto render = [this, wanted](const Outcome& outcome) -> Response {
+            if (outcome.code != OutcomeCode::accepted) return refusal(outcome, wanted);
+            const Sale* const sale = book().sales().find(wanted.sale_id);
+            if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
+            std::vector<AccountNumber> numbers;
+            for (const auto& change : wanted.changes) numbers.push_back(change.account);
+            Response response = JSONResponse::rendered(
+                200,
+                R"({"guests":[)" + guests_json(*sale, numbers, bidders_.all(book(), *sale)) + "]}");
+            response.headers.set("Gavel-Index", std::to_string(outcome.index));
+            return response;
+        };
+        submitter_.submit(request, wanted, render, respond);
+    }
+
+    void remove_guest(const JSONRequest& request, const Responder& respond) {
+        const AccountNumber number = parse_id(request.path_parameter("account")).value_or(0);
+        const auto render = [](const Outcome& outcome) {
+            if (outcome.code != OutcomeCode::accepted)
+                return answer_for(outcome, nullptr, 200, true);
+            Response response = no_content();
+            response.headers.set("Gavel-Index", std::to_string(outcome.index));
+            return response;
+        };
+        submitter_.submit(request,
+                          ChangeGuests{sale_named(request), {{.account = number, .removes = true}}},
+                          render, respond);
+    }
+
+    AuctionHouse& house_;
+    Submitter& submitter_;
+    People& people_;
+    PeopleSearch texts_;
+    SaleBidders bidders_;
+    Lifetime lifetime_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> guests_handler(Submitter& submitter, People& people) {
+    return std::make_unique<GuestsHandler>(submitter, people);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,162 @@
+#include "services/auction/api/guests/open_work.h"
+
+#include <cstddef>
+#include <span>
+#include <vector>
+
+#include "services/auction/api/invoices/card_json.h"
+#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/ledger/positions.h"
+#include "services/contract/names.h"
+
+namespace gavel::auction {
+namespace {
+
+constexpr std::size_t parties_in_step = 250;
+
+void add_count(SaleObject& entry, const char* kind, std::int64_t count) {
+    entry.text("kind", kind);
+    entry.number("count", count);
+}
+
+template <class T>
+std::span<const T> examples_of(const std::vector<T>& all) {
+    return std::span(all).first(std::min(all.size(), limits::open_work_examples));
+}
+
+}  // namespace
+
+bool OpenWork::read_more_parties(const Sale& sale) {
+    const auto& parties = sale.ledger.parties;
+    if (only_ != 0) {
+        read_party(sale, sale.ledger.party({only_}));
+        return false;
+    }
+    auto next = parties.upper_bound(last_read_);
+    for (std::size_t count = 0; next != parties.end() && count < parties_in_step; ++next, ++count) {
+        read_party(sale, next->second);
+        last_read_ = next->first;
+    }
+    return next != parties.end();
+}
+
+void OpenWork::read_party(const Sale& sale, const Party& party) {
+    const Units balance = party.has_invoice() ? balance_of(sale, party) : 0;
+    if (balance > 0) unpaid_.add(balance);
+    if (balance < 0) credit_.add(-balance);
+    for (const AuctionId id : party.bought) {
+        if (sale.ledger.lots.at(id).collected_us == 0) uncollected_.add(0);
+    }
+    if (!party.has_statement()) return;
+    const Units due = proceeds_of(sale, party).total() - sum_of(party.payouts);
+    if (due > 0) unpaid_consignors_.add(due);
+}
+
+bool OpenWork::concerns(const AccountTable& accounts, const std::string& bidder) const {
+    return only_ == 0 || accounts.holder_of(account_named(bidder)) == only_;
+}
+
+void OpenWork::add_knocked_down(std::string& out, const AuctionBook& book, const Sale& sale) const {
+    if (book.sales().live_lots(sale.id) == 0) return;
+    std::vector<const Auction*> lots;
+    Units units = 0;
+    for (const Sale::Lot& lot : sale.lots) {
+        const Auction* const auction = lot.is_skipped ? book.find(lot.id) : nullptr;
+        if (auction == nullptr || auction->live() == nullptr || is_over(auction->status)) continue;
+        const LiveState& state = auction->live()->now;
+        if (state.stage != LiveStage::knocked_down || !concerns(book.accounts(), state.leader)) {
+            continue;
+        }
+        lots.push_back(auction);
+        units += auction->amount_due({state.price}).units;
+    }
+    if (lots.empty()) return;
+    SaleObject entry(out, sale);
+    add_count(entry, "knocked_down", std::ssize(lots));
+    entry.units("amount", units);
+    entry.list("lots", examples_of(lots), [&](SaleObject& row, const Auction* lot) {
+        const LiveState& state = lot->live()->now;
+        row.lot(lot->id, {lot->place->lot_number, lot->name});
+        row.units("amount", lot->amount_due({state.price}).units);
+        row.text_or_null("bidder", state.leader == room_bidder ? "" : state.leader);
+        row.text_or_null("paddle", paddle_in(&sale, book.accounts(), account_named(state.leader)));
+        row.number("sequence", static_cast<std::int64_t>(lot->live()->sequence));
+    });
+}
+
+// A pledge concerns the guest who has got its paddle since.
+void OpenWork::add_unknown_paddles(std::string& out, const AuctionBook& book,
+                                   const Sale& sale) const {
+    const Sale& with_list = *book.sales().find(sale.id);
+    std::vector<OrderId> kept;
+    Units units = 0;
+    for (OrderId id = 1; id <= sale.ledger.orders.size(); ++id) {
+        const Order& order = sale.ledger.order(id);
+        if (order.is_void || !order.bidder.empty()) continue;
+        if (only_ != 0 && holder_of_paddle(with_list, book.accounts(), order.paddle) != only_)
+            continue;
+        kept.push_back(id);
+        units += order.amount;
+    }
+    if (kept.empty()) return;
+    SaleObject entry(out, sale);
+    add_count(entry, "unknown_paddle", std::ssize(kept));
+    entry.units("amount", units);
+    entry.list("orders", examples_of(kept), [&sale](SaleObject& row, OrderId id) {
+        const Order& order = sale.ledger.order(id);
+        row.number("item_id", order.item);
+        row.number("order_id", id);
+        row.text("paddle", order.paddle);
+        row.units("amount", order.amount);
+    });
+}
+
+void OpenWork::add_waiting_guests(std::string& out, const AuctionBook& book,
+                                  const Sale& sale) const {
+    if (sale.state == SaleState::closed) return;
+    const AccountNumber last = only_ == 0 ? book.accounts().last() : only_;
+    std::int64_t count = 0;
+    for (AccountNumber number = std::max<AccountNumber>(only_, 1); number <= last; ++number) {
+        count += awaits_approval(sale, book.accounts(), number) ? 1 : 0;
+    }
+    if (count == 0) return;
+    SaleObject entry(out, sale);
+    add_count(entry, "waiting_guest", count);
+}
+
+void OpenWork::add_card_cases(std::string& out, const AuctionBook& book, const Sale& sale) const {
+    const CardTable& cards = book.billing().cards();
+    std::int64_t count = 0;
+    for (const CardCase& one : cards.cases_of(sale.id)) {
+        const std::string payer = payer_of(sale, one.party, book.accounts());
+        const bool is_owed = one.kind == CardCase::Kind::refund &&
+                             one.status == CardCase::Status::failed && !one.is_given_up &&
+                             balance_of(sale, sale.ledger.party(PartyId::of(payer))) < 0;
+        if ((is_owed || needs_attention(one, cards)) && concerns(book.accounts(), payer)) ++count;
+    }
+    if (count == 0) return;
+    SaleObject entry(out, sale);
+    add_count(entry, "card_case", count);
+}
+
+std::string OpenWork::finish(const AuctionBook& book, const Sale& sale) const {
+    std::string out = R"({"open_work":[)";
+    const auto add_sum = [&](const char* kind, const Sum& sum) {
+        if (sum.count == 0) return;
+        SaleObject entry(out, sale);
+        add_count(entry, kind, sum.count);
+        if (sum.units != 0) entry.units("amount", sum.units);
+    };
+    add_knocked_down(out, book, sale);
+    add_unknown_paddles(out, book, sale);
+    add_waiting_guests(out, book, sale);
+    add_sum("unpaid", unpaid_);
+    add_sum("uncollected", uncollected_);
+    add_sum("unpaid_consignor", unpaid_consignors_);
+    add_sum("credit", credit_);
+    add_card_cases(out, book, sale);
+    return out + "]}";
+}
+
+}  // namespace gavel::auction

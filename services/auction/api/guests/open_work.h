@@ -1,0 +1,47 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "services/auction/book/auction_book.h"
+
+namespace gavel::auction {
+
+// Collects what the staff must still do in a sale. Each balance is computed from its lines, so the
+// parties of a large sale are read in several steps, between which the book can change.
+class OpenWork {
+  public:
+    // `only`: the holder whom the work must concern; 0: anybody.
+    explicit OpenWork(AccountNumber only) : only_(only) {}
+
+    // Returns false when it has read all parties. The sale must have its ledger.
+    bool read_more_parties(const Sale& sale);
+    // The JSON body, with the parties that were read.
+    std::string finish(const AuctionBook& book, const Sale& sale) const;
+
+  private:
+    struct Sum {
+        std::int64_t count = 0;
+        Units units = 0;
+        void add(Units more) {
+            ++count;
+            units += more;
+        }
+    };
+
+    void read_party(const Sale& sale, const Party& party);
+    bool concerns(const AccountTable& accounts, const std::string& bidder) const;
+    void add_knocked_down(std::string& out, const AuctionBook& book, const Sale& sale) const;
+    void add_unknown_paddles(std::string& out, const AuctionBook& book, const Sale& sale) const;
+    void add_waiting_guests(std::string& out, const AuctionBook& book, const Sale& sale) const;
+    void add_card_cases(std::string& out, const AuctionBook& book, const Sale& sale) const;
+
+    AccountNumber only_;
+    PartyId last_read_;
+    Sum unpaid_;
+    Sum credit_;
+    Sum uncollected_;
+    Sum unpaid_consignors_;
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "services/auction/attachments/people.h"
+#include "services/auction/book/tables/account_table.h"
+
+namespace gavel::auction {
+
+// What the desk has typed to find a guest.
+class GuestQuery {
+  public:
+    explicit GuestQuery(const std::string& typed);
+
+    // The account of "#42"; 0 for any other text.
+    AccountNumber account() const { return account_; }
+    // Digits alone mean a paddle, and no part of a name or an address.
+    bool asks_for_person() const { return !words_.empty(); }
+    bool begins_paddle(std::string_view paddle) const;
+    // Each word is a part of the text, which comes from PeopleSearch.
+    bool is_in(std::string_view text) const;
+
+  private:
+    AccountNumber account_;
+    std::string paddle_;  // paddle_key()
+    std::vector<std::string> words_;
+};
+
+// Keeps the names and e-mail addresses of accounts in the form that a search compares, because
+// reading a record takes a hundred times as long as comparing its text. It has only the accounts
+// that were searched. Loop thread only. Borrows the people.
+class PeopleSearch {
+  public:
+    explicit PeopleSearch(const People& people) : people_(people) {}
+
+    // `reads` counts the records that had to be read. REQUIRES: this node knows all people
+    std::string_view text_of(AccountNumber number, const Account& account, std::size_t& reads);
+    // Erases the texts of deleted accounts, if anybody's record has changed since the last call.
+    void forget_deleted(const AccountTable& accounts);
+
+  private:
+    struct Text {
+        Digest record{};
+        std::string searchable;
+    };
+
+    const People& people_;
+    std::unordered_map<AccountNumber, Text> texts_;
+    std::uint64_t people_version_ = 0;
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,60 @@
+#include "services/auction/api/guests/sale_bidders.h"
+
+#include <algorithm>
+
+namespace gavel::auction {
+namespace {
+
+constexpr std::size_t remembered_sales = 16;
+
+void add_holder(std::set<AccountNumber>& holders, const AccountTable& accounts,
+                AccountNumber number) {
+    if (number == house_account || accounts.find(number) == nullptr) return;
+    holders.insert(holders.end(), accounts.holder_of(number));
+}
+
+}  // namespace
+
+const SaleBidders::Known& SaleBidders::read_new_bids(const AuctionBook& book, SaleId id) {
+    if (sales_.size() >= remembered_sales && !sales_.contains(id)) {
+        sales_.erase(std::min_element(sales_.begin(), sales_.end(), [](auto& one, auto& other) {
+            return one.second.last_use < other.second.last_use;
+        }));
+    }
+    Known& known = sales_[id];
+    known.last_use = ++uses_;
+    for (const Sale::Lot& lot : book.sales().find(id)->lots) {
+        const Auction* const auction = book.find(lot.id);
+        if (auction == nullptr || auction->bids.empty()) continue;
+        for (std::size_t& next = known.read_bids[lot.id]; next < auction->bids.size(); ++next) {
+            known.bidders.insert(account_named(auction->bids[next].bidder));
+        }
+    }
+    return known;
+}
+
+std::set<AccountNumber> SaleBidders::in_public(const AuctionBook& book, const Sale& sale) {
+    std::set<AccountNumber> holders;
+    for (const AccountNumber number : read_new_bids(book, sale.id).bidders) {
+        add_holder(holders, book.accounts(), number);
+    }
+    for (const auto& [id, party] : sale.ledger.parties) {
+        if (!party.bought.empty()) add_holder(holders, book.accounts(), id.account);
+    }
+    for (const auto& [id, item] : book.sales().find(sale.id)->items) {
+        for (const auto& [order, giver] : item.givers) {
+            add_holder(holders, book.accounts(), account_named(giver));
+        }
+    }
+    return holders;
+}
+
+std::set<AccountNumber> SaleBidders::all(const AuctionBook& book, const Sale& sale) {
+    std::set<AccountNumber> holders = in_public(book, sale);
+    for (const auto& [id, party] : sale.ledger.parties) {
+        if (party.has_invoice()) add_holder(holders, book.accounts(), id.account);
+    }
+    return holders;
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <set>
+
+#include "services/auction/book/format/encoding.h"
+#include "services/auction/book/guests/guest_list.h"
+
+// The guest list and its changes as bytes (codec.h).
+namespace gavel::auction {
+
+void fields(Is<Guest> auto& guest, auto& codec) {
+    codec.numbered(field<1, 23>(guest.paddles),      //
+                   field<2, 23>(guest.limit_units),  //
+                   field<3, 23>(guest.table),        //
+                   field<4, 23>(guest.is_checked_in));
+    require_limit(guest.limit_units.value_or(0), codec);
+}
+
+template <class Codec>
+void fields(Is<GuestList> auto& list, Codec& codec) {
+    if constexpr (Codec::reads) {
+        codec.require(list.restore(codec.template next<std::map<AccountNumber, Guest>>()),
+                      "two guests have one paddle");
+    } else {
+        codec(list.entries());
+    }
+}
+
+void fields(Is<ChangeGuests::Change> auto& change, auto& codec) {
+    codec(change.account);
+    codec.numbered(field<1, 23>(change.paddle),         //
+                   field<2, 23>(change.limit_units),    //
+                   field<3, 23>(change.table),          //
+                   field<4, 23>(change.is_checked_in),  //
+                   field<5, 23>(change.removes));
+    if (change.limit_units) require_limit(change.limit_units->value_or(0), codec);
+    codec.require(change.paddle.value_or("").size() <= limits::max_paddle_bytes &&
+                      change.table.value_or("").size() <= limits::max_table_bytes,
+                  "a guest's paddle or table is too long");
+}
+
+template <class Codec>
+void fields(Is<ChangeGuests> auto& guests, Codec& codec) {
+    codec(guests.sale_id, guests.changes);
+    if constexpr (Codec::reads) {
+        std::set<AccountNumber> accounts;
+        for (const auto& change : guests.changes) accounts.insert(change.account);
+        codec.require(accounts.size() == guests.changes.size() &&
+                          accounts.size() <= limits::max_changed_guests,
+                      "too many guests are changed at once, or one of them twice");
+    }
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,49 @@
+#include <algorithm>
+#include <cstddef>
+
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/guests/in_sale.h"
+
+// The part of AuctionBook that keeps the guest lists of sales.
+namespace gavel::auction {
+
+// The list of a closed sale can still change, since bills show its paddles.
+Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
+    const auto outcome = [&wanted](OutcomeCode code) {
+        return Outcome{.code = code, .sale_id = wanted.sale_id};
+    };
+    Sale* const sale = sales_.find_mutable(wanted.sale_id);
+    if (sale == nullptr) return outcome(OutcomeCode::no_such_sale);
+    std::size_t entries = sale->guests.entries().size();
+    for (const auto& change : wanted.changes) {
+        const Account* const account = accounts_.find(change.account);
+        const bool is_listed = sale->guests.find(change.account) != nullptr;
+        if (accounts_.is_merged(change.account)) return outcome(OutcomeCode::account_merged);
+        if (account == nullptr || change.account == house_account ||
+            account->state == AccountState::deleted || (change.removes && !is_listed)) {
+            return outcome(OutcomeCode::no_such_guest);
+        }
+        entries += is_listed ? 0 : 1;
+    }
+    if (entries > limits::max_guests) return outcome(OutcomeCode::guests_full);
+    if (sale->guests.first_clash(wanted.changes) != nullptr) {
+        return outcome(OutcomeCode::paddle_taken);
+    }
+    sale->guests.apply(wanted.changes);
+    return outcome(OutcomeCode::accepted);
+}
+
+// As for the accounts' own limits, the higher one stays.
+void AuctionBook::join_guests(const MergeAccounts& both) {
+    for (const auto& [id, sale] : sales_.all()) {
+        const std::int64_t limit_units = std::max(limit_in(&sale, accounts_, both.account),
+                                                  limit_in(&sale, accounts_, both.into));
+        sales_.find_mutable(id)->guests.join(both.account, both.into, limit_units);
+    }
+}
+
+void AuctionBook::remove_guest(AccountNumber deleted) {
+    for (const auto& [id, sale] : sales_.all()) sales_.find_mutable(id)->guests.remove(deleted);
+}
+
+}  // namespace gavel::auction

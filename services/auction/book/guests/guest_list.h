@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "services/auction/book/auction.h"
+#include "services/contract/account.h"
+
+namespace gavel::auction {
+
+// What an account has in one sale.
+struct Guest {
+    // People see the first one. The others are from entries that a merge has joined with this one.
+    std::vector<std::string> paddles = {};
+    std::optional<std::int64_t> limit_units = {};  // no value: the account's own
+    std::string table = {};
+    bool is_checked_in = false;
+    bool operator==(const Guest&) const = default;
+};
+
+// Adds or changes entries, all or none. Values that are absent stay.
+struct ChangeGuests {
+    struct Change {
+        AccountNumber account = 0;
+        std::optional<std::string> paddle = {};  // "": none
+        std::optional<std::optional<std::int64_t>> limit_units = {};
+        std::optional<std::string> table = {};
+        std::optional<bool> is_checked_in = {};
+        bool removes = false;  // the entry; the other members do not count
+        bool operator==(const Change&) const = default;
+    };
+    SaleId sale_id = 0;
+    std::vector<Change> changes = {};  // at most limits::max_changed_guests, one for each account
+    bool operator==(const ChangeGuests&) const = default;
+};
+
+// The guest list of a sale. No merged or deleted account has an entry, and no two entries have the
+// same paddle_key(). Part of the book.
+class GuestList {
+  public:
+    const std::map<AccountNumber, Guest>& entries() const { return entries_; }
+    // Null if the account has no entry.
+    const Guest* find(AccountNumber account) const;
+    bool has_paddles() const { return !by_paddle_.empty(); }
+    // 0: no entry has it.
+    AccountNumber with_paddle(std::string_view paddle) const;
+
+    // The first of the changes whose paddle another entry would have, too; null if there is none.
+    const ChangeGuests::Change* first_clash(const std::vector<ChangeGuests::Change>& changes) const;
+    // REQUIRES: there is no first_clash()
+    void apply(const std::vector<ChangeGuests::Change>& changes);
+    void remove(AccountNumber account);
+    // `into` takes over the entry of `account`. If either entry has a limit, the joined one gets
+    // `limit_units`.
+    void join(AccountNumber account, AccountNumber into, std::int64_t limit_units);
+
+    bool operator==(const GuestList&) const = default;
+    // For snapshots. restore() returns false if a paddle occurs twice.
+    bool restore(std::map<AccountNumber, Guest> entries);
+
+  private:
+    // False if another entry has one of its paddles.
+    bool add(AccountNumber account, Guest guest);
+    Guest after(const ChangeGuests::Change& change) const;
+
+    std::map<AccountNumber, Guest> entries_;
+    std::map<std::string, AccountNumber> by_paddle_;  // by paddle_key()
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,57 @@
+#include "services/auction/book/guests/in_sale.h"
+
+#include "common/base/mutant.h"
+#include "services/auction/book/tables/account_table.h"
+
+namespace gavel::auction {
+
+std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {
+    const Account* const account = accounts.find(number);
+    if (account == nullptr) return any_amount;
+    const Guest* const guest =
+        sale == nullptr ? nullptr : sale->guests.find(accounts.holder_of(number));
+    return guest != nullptr && guest->limit_units ? *guest->limit_units
+                                                  : account->rights.limit_units;
+}
+
+std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& accounts,
+                                          AccountNumber number, std::int64_t other_units) {
+    const Account* const account = accounts.find(number);
+    if (account == nullptr) return any_amount;
+    if (account->state != AccountState::active && !mutated("suspensions_come_late")) {
+        return std::nullopt;
+    }
+    return limit_in(sale, accounts, number) - other_units;
+}
+
+bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
+    const Account& account = *accounts.find(number);
+    if (account.rights.limit_units != 0 || account.rights.role != Role::bidder ||
+        account.state != AccountState::active || !account.has_record() ||
+        accounts.is_merged(number)) {
+        return false;
+    }
+    const Guest* const guest = sale.guests.find(number);
+    return guest == nullptr || !guest->limit_units;
+}
+
+std::string paddle_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {
+    if (sale == nullptr || !sale->guests.has_paddles()) return accounts.paddle_of(number);
+    const AccountNumber holder = accounts.holder_of(number);
+    const Guest* const guest = sale->guests.find(holder);
+    if (guest == nullptr) return "";
+    if (!guest->paddles.empty()) return guest->paddles.front();
+    std::string own = accounts.paddle_of(holder);
+    return accounts.has_chosen_paddle(holder) && sale->guests.with_paddle(own) == 0 ? own : "";
+}
+
+AccountNumber holder_of_paddle(const Sale& sale, const AccountTable& accounts,
+                               std::string_view paddle) {
+    if (const AccountNumber listed = sale.guests.with_paddle(paddle)) return listed;
+    const AccountNumber owner = accounts.with_paddle(paddle);
+    const bool counts = !sale.guests.has_paddles() ||
+                        paddle_key(paddle_in(&sale, accounts, owner)) == paddle_key(paddle);
+    return counts ? accounts.holder_of(owner) : 0;
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,171 @@
+#!/usr/bin/env python3
+"""Paddles and limits belong to a sale."""
+
+from __future__ import annotations
+
+from urllib.parse import quote
+
+from harness.accounts import cards, people
+from harness.gala import GalaTest
+from harness.invoices import invoice_path
+from harness.program import main
+
+
+class Guests(GalaTest):
+    def page(self, query="", sale=""):
+        return self.ask("GET", f"/sales/{sale or self.gala}/guests?{query}")
+
+    def found(self, query="", sale=""):
+        return [guest["account"] for guest in self.page(query, sale)["guests"]]
+
+    def paddles(self, headers=None):
+        path = f"/sales/{self.gala}/paddles?accounts=1,2,3"
+        return self.ask("GET", path, headers=headers or {})["paddles"]
+
+    def test_the_same_paddle_bills_another_guest_a_year_later(self):
+        later = self.sale(fees={})
+        self.enter({"account": 1, "paddle": 104})
+        self.enter({"account": 2, "paddle": "0104"}, {"account": 1}, sale=later)
+        self.gavel.restart()
+        self.assertEqual([self.found("paddle=104"), self.found("paddle=104", later)], [[1], [2]])
+        for sale in self.gala, later:
+            self.sold(sale, self.ann, 10)
+        self.assertEqual(self.issue(invoice_path(self.gala, self.ann))["documents"][0]["paddle"],
+                         "104")
+        self.assertIsNone(self.invoice(invoice_path(later, self.ann))["paddle"])
+
+    def test_a_change_takes_effect_whole_or_not_at_all(self):
+        self.enter({"account": 1, "paddle": "A1"}, {"account": 2, "paddle": "A2"})
+        self.enter({"account": 1, "paddle": "A2"}, {"account": 2, "paddle": "A1"})
+        before = self.page()
+        refused = self.enter({"account": 1, "table": 6}, {"account": 3, "paddle": "a01"},
+                             status=409)
+        self.assertEqual(refused["error"], "paddle a01 belongs to another guest")
+        self.enter({"account": 1, "paddle": "9"}, {"account": 3, "paddle": "9"}, status=409)
+        self.enter({"account": 1, "table": 6}, {"account": 99}, status=404)
+        self.assertEqual(self.page(), before)
+        self.assertEqual([guest["paddle"] for guest in before["guests"]], ["A2", "A1"])
+
+    def test_a_wrong_entry_is_named_by_its_position(self):
+        for wrong in ({"account": 1}, {"account": "#2"}, {"account": 2, "paddle": "#7"},
+                      {"account": 2, "limit": -1}, {"account": 2, "table": "x" * 41},
+                      {"account": 2, "checked_in": 1}, {"account": 2, "name": "Bob"}, 2):
+            self.assertRegex(self.enter({"account": 1}, wrong, status=400)["error"],
+                             r"^guests\[1\]: ")
+        self.enter(status=400)
+        self.enter(*({"account": number} for number in range(1, 1002)), status=400)
+
+    def test_an_entrys_limit_replaces_the_accounts_in_its_sale_only(self):
+        [stranger] = people(self.gavel, 1, limit=0)
+        lot, elsewhere = self.open_lot(self.gala), self.open_lot(self.sale())
+        appeal = self.item()
+        self.enter({"account": stranger.number, "limit": 300}, {"account": 1, "limit": 20})
+        self.bid(lot, self.ann, 21, 409)
+        self.bid(elsewhere, self.ann, 21)
+        self.bid(elsewhere, stranger, 30, 409)
+        self.bid(lot, stranger, 50)
+        self.order(appeal, stranger, 409, amount=251)
+        self.order(appeal, stranger, amount=250)
+        self.assertEqual(self.ask("GET", "/me", headers=stranger.headers)["account"]["guest_of"],
+                         [{"sale_id": self.gala, "paddle": "5", "limit": 300, "table": None}])
+        self.enter({"account": 1, "limit": "account"}, {"account": 2, "limit": None})
+        self.bid(lot, self.ann, 1001, 409)
+        self.bid(lot, self.ann, 1000)
+        self.bid(lot, self.bob, 5000)
+
+    def test_an_own_paddle_counts_until_the_list_has_paddles(self):
+        self.ask("PATCH", "/accounts/3", {"paddle": "77"})
+        self.assertEqual([self.found("paddle=2"), self.found("paddle=77")], [[2], [3]])
+        self.enter({"account": 1, "paddle": "101"}, {"account": 2})
+        for paddle, owner in ("2", 2), ("77", 3):
+            page = self.page(f"paddle={paddle}")
+            self.assertEqual((page["guests"], page["off_list"]["account"]), ([], owner))
+        self.enter({"account": 3})
+        self.assertEqual(self.found("paddle=77"), [3])
+        self.enter({"account": 2, "paddle": "77"})
+        self.assertEqual([guest["paddle"] for guest in self.page()["guests"]], ["101", "77", None])
+
+    def test_a_search_finds_paddles_names_and_addresses(self):
+        self.ask("PATCH", "/accounts/1", {"name": "Zoë O’Hart"})
+        self.ask("PATCH", "/accounts/1", {"email": "zoe12@example.org"})
+        self.ask("PATCH", "/accounts/2", {"name": "Bob Hartley"})
+        self.ask("PATCH", "/accounts/3", {"name": "Cy Hart"})
+        self.enter({"account": 1, "paddle": "T5"}, {"account": 2, "paddle": "120"})
+        for typed, guests in (("hart", [1, 2]), ("O'Hart, zoe", [1]), ("12@EXAMPLE", [1]),
+                              ("12", [2]), ("t05", [1]), ("#2", [2]), ("nobody", [])):
+            self.assertEqual(self.found(f"q={quote(typed)}"), guests, typed)
+        self.assertEqual(self.found("q=hart&all=1"), [1, 2, 3])
+        self.ask("PATCH", "/accounts/2", {"name": "Bob Stone"})
+        self.ask("DELETE", "/accounts/1", status=204)
+        self.assertEqual(self.found("q=hart&all=1"), [3])
+        self.enter({"account": 3, "paddle": "T5"})
+
+    def test_pages_have_each_guest_once(self):
+        numbers = [card["number"] for card in cards(self.gavel, 250)]
+        self.enter(*({"account": number, "checked_in": number % 2 == 0} for number in numbers))
+        self.bid(self.open_lot(self.gala), self.bob, 5)
+        seen, after = [], 0
+        while after is not None:
+            page = self.page(f"after={after}")
+            seen += [guest["account"] for guest in page["guests"]]
+            after = page["next"]
+        self.assertEqual(seen, [2, *numbers])
+        self.assertEqual(page["counts"], {"guests": 251, "checked_in": 125, "with_bids": 1})
+
+    def test_nothing_reveals_a_sealed_bid_on_an_open_lot(self):
+        self.enter({"account": 1, "paddle": "101"})
+        lot = self.open_lot(self.gala, format="vickrey")
+
+        def known():
+            return [self.page(), self.paddles(), self.ask("GET", f"/sales/{self.gala}/open_work")]
+
+        before = known()
+        self.bid(lot, self.ann, 50)
+        self.bid(lot, self.bob, 40)
+        self.assertEqual(known(), before)
+        self.ask("POST", f"/auctions/{lot}/close")
+        self.assertEqual((self.found(), self.paddles()), ([1, 2], {"1": "101"}))
+
+    def test_only_the_paddles_of_public_bids_are_public(self):
+        self.enter(*({"account": number, "paddle": 100 + number} for number in (1, 2, 3)))
+        self.bid(self.open_lot(self.gala), self.ann, 5)
+        self.order(self.item(), self.bob, amount=10)
+        self.assertEqual(self.paddles(), {"1": "101"})
+        self.assertEqual(self.paddles(self.cy.headers), {"1": "101", "3": "103"})
+        self.assertEqual(len(self.paddles(self.clerk.headers)), 3)
+
+    def test_a_merge_joins_two_entries_and_both_paddles_find_the_guest(self):
+        self.enter({"account": 1, "paddle": "101", "limit": 50},
+                   {"account": 2, "paddle": "102", "limit": 80, "table": "6", "checked_in": True})
+        self.ask("POST", "/accounts/2/merge", {"into": 1})
+        self.enter({"account": 1, "paddle": "101"})
+        [guest] = self.page("paddle=102")["guests"]
+        self.assert_has(guest, account=1, paddle="101", other_paddles=["102"], limit=80, table="6",
+                        checked_in=True)
+        self.assertEqual(self.found(), [1])
+        self.enter({"account": 2}, status=409)
+        self.enter({"account": 3, "paddle": "102"}, status=409)
+
+    def test_a_removed_guest_keeps_her_bill(self):
+        self.enter({"account": 1, "paddle": "101"})
+        self.sold(self.gala, self.ann, 10)
+        self.ask("DELETE", f"/sales/{self.gala}/guests/1", status=204)
+        self.ask("DELETE", f"/sales/{self.gala}/guests/1", status=404)
+        self.assert_has(self.page()["guests"][0], account=1, listed=False, has_bid=True)
+        self.assertEqual(self.invoice(invoice_path(self.gala, self.ann))["balance"], 10)
+
+    def test_the_list_is_the_desks_and_clerks_change_only_guests(self):
+        path = f"/sales/{self.gala}/guests"
+        [auditor] = people(self.gavel, 1, "auditor")
+        for caller in self.ann, auditor:
+            self.ask("GET", path, None, 403, caller.headers)
+            self.ask("PATCH", path, {"guests": [{"account": 1}]}, 403, caller.headers)
+        self.ask("GET", path, None, 401, {})
+        self.enter({"account": self.clerk.number, "limit": None}, status=403)
+        self.ask("PATCH", path, {"guests": [{"account": self.clerk.number}]})
+        self.ask("DELETE", f"{path}/{self.clerk.number}", None, 403, self.clerk.headers)
+        self.ask("GET", "/sales/1/guests", status=404)
+
+
+if __name__ == "__main__":
+    main()
