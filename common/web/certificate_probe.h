@@ -5,7 +5,7 @@
 namespace gavel {
 
 // True if the HTTPS server on this machine has a certificate for the name, and answers the path
-// with status 200. It does not check who has signed the certificate. Blocks for at most five
+// with status 200. The certificate's issuer is not checked. Blocks for at most five
 // seconds.
 bool serves_here_over_tls(const std::string& name, const std::string& path);
 

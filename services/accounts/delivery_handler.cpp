@@ -444,7 +444,7 @@ void DeliveryHandler::send_test(const JSONRequest& request, const Responder& res
     parts_.directory.ask("GET", "/house", nullptr, respond, write);
 }
 
-// Also to an operator who has turned the mails about lots off.
+// Operators get this mail even if they have turned off the mails about lots.
 void DeliveryHandler::report_backup(const JSONRequest& request, const Responder& respond) {
     require_from_service(request);
     mailer();

@@ -96,12 +96,21 @@ std::string digits_in(const json& object, const char* name) {
     return object.contains(name) ? json_text(object[name]) : "";
 }
 
+// The guest list of the lot's sale decides, then the account. The default is its number.
+std::string paddle_of_winner(const json& row, const json& lot) {
+    if (lot.contains("paddle")) return text_member(lot, "paddle");
+    if (row.contains("paddle")) return text_member(row, "paddle");
+    const auto account = parse_account_name(text_member(row, "bidder"));
+    return account ? std::to_string(*account) : "";
+}
+
 }  // namespace
 
 struct SettlementAPI::Table {
     // Spreadsheets need the byte order mark to recognise UTF-8.
     std::string text =
-        "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email\r\n";
+        "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email,"
+        "paddle\r\n";
     std::size_t lots = 0;
 
     void add(const json& row) {
@@ -119,7 +128,8 @@ struct SettlementAPI::Table {
                 time_in(settlement, "collected_at"),
                 text_member(lot, "lot_number").empty() ? digits_in(lot, "lot")
                                                        : text_member(lot, "lot_number"),
-                text_member(row, "email")};
+                text_member(row, "email"),
+                paddle_of_winner(row, lot)};
             for (const auto& one : cells) (text += cell(one)) += ',';
             text.pop_back();
             text += "\r\n";

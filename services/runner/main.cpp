@@ -107,9 +107,8 @@ std::string fill_stopped_installation(Settings settings, const demo::Options& op
 
 void fill_with_demo(const demo::Options& options) {
     Settings settings = Settings::read(Environment());
-    const bool has_all_data = settings.service == Service::all && settings.raft.join_url.empty() &&
-                              !settings.raft.log_path.empty();
-    if (has_all_data && !GatewayClient(settings).answers()) {
+    if (settings.has_all_data() && settings.raft.join_url.empty() &&
+        !GatewayClient(settings).answers()) {
         std::cout << fill_stopped_installation(settings, options) << " in " << settings.data_dir
                   << "; start the server to see them\n";
     } else {

@@ -181,7 +181,7 @@ void Process::make_auction_node() {
         shut_down();
     };
     options.check_record = settings_.check_record;
-    if (setup_parts_ && settings_.service == Service::all && !settings_.raft.log_path.empty()) {
+    if (setup_parts_ && settings_.has_all_data()) {
         // The file has whole seconds.
         const std::int64_t until_s = SavedSetup::read(settings_.data_dir).outage_until_s;
         if (until_s != 0) options.earlier_outage_end_us = (until_s + 1) * 1'000'000;

@@ -66,7 +66,7 @@ void print_next_steps(const Environment& environment, const Settings& settings,
 
 // The services have started with these settings, so a trial of them has succeeded.
 void note_start(const Environment& environment, const Settings& settings) {
-    if (settings.service != Service::all || settings.raft.log_path.empty()) return;
+    if (!settings.has_all_data()) return;
     SavedSetup::try_update(environment.data_dir(), [&](SavedSetup& saved) {
         if (saved.trial == environment.page_values()) saved.failure.clear();
         saved.values = environment.page_values();

@@ -180,6 +180,8 @@ struct Settings {
     }
     // PUBLIC_URL has a public name or address.
     bool is_on_internet() const;
+    // This process runs all services, and keeps the log in a file.
+    bool has_all_data() const { return service == Service::all && !raft.log_path.empty(); }
     // The URL of the dashboard for a browser on this machine, without a slash at its end.
     std::string local_dashboard_url() const;
     // The URL of a port that this process listens on, for other processes on this machine.

@@ -289,6 +289,11 @@ struct TroubledLot : LiveSale {
             case 8:
             case 9:
             case 10: return set_to(AccountState::active);
+            case 11:
+            case 12:
+                if (rules_version < Command::rules_with_guests)
+                    return steer(sale_id, SaleStep::resume);
+                return act({LiveAct::name, name_of_account(any_guest())});
             default: return steer(sale_id, SaleStep::resume);
         }
     }

@@ -65,9 +65,10 @@ TEST_CASE("the table has the lots of all pages, and no cell is a formula") {
     CHECK(answer->status == 200);
     CHECK(answer->headers.find("Content-Type") == "text/csv; charset=utf-8");
     CHECK(answer->body ==
-          "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email\r\n"
-          "1,'=A1,#7,\"Ann \"\"the\"\" Hat\",60.5,EUR,2023-11-14 22:13:20,,7A,'-a@b.org\r\n"
-          "2,\"Lamp;'=1+1\n'-2, old\",bob,,,,,,,\r\n");
+          "\xef\xbb\xbflot,title,winner,name,amount,currency,paid,collected,lot_number,email,"
+          "paddle\r\n"
+          "1,'=A1,#7,\"Ann \"\"the\"\" Hat\",60.5,EUR,2023-11-14 22:13:20,,7A,'-a@b.org,7\r\n"
+          "2,\"Lamp;'=1+1\n'-2, old\",bob,,,,,,,,\r\n");
 }
 
 TEST_CASE("without a mail server the answer does not say that people were reminded") {

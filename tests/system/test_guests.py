@@ -7,6 +7,7 @@ from urllib.parse import quote
 
 from harness.accounts import cards, people
 from harness.gala import GalaTest
+from .gavel_process import OPERATOR
 from harness.invoices import invoice_path
 from harness.program import main
 
@@ -33,6 +34,9 @@ class Guests(GalaTest):
         self.assertEqual(self.issue(invoice_path(self.gala, self.ann))["documents"][0]["paddle"],
                          "104")
         self.assertIsNone(self.invoice(invoice_path(later, self.ann))["paddle"])
+        table = self.gavel.call("GET", "/api/settlement?format=csv", None, OPERATOR).text
+        self.assertEqual([line.split(",")[-1] for line in table.splitlines()],
+                         ["paddle", "104", ""])
 
     def test_a_change_takes_effect_whole_or_not_at_all(self):
         self.enter({"account": 1, "paddle": "A1"}, {"account": 2, "paddle": "A2"})
@@ -87,7 +91,7 @@ class Guests(GalaTest):
 
     def test_a_search_finds_paddles_names_and_addresses(self):
         self.ask("PATCH", "/accounts/1", {"name": "Zoë O’Hart"})
-        self.ask("PATCH", "/accounts/1", {"email": "zoe12@example.org"})
+        self.ask("PUT", "/accounts/1/email", {"email": "zoe12@example.org"}, 204)
         self.ask("PATCH", "/accounts/2", {"name": "Bob Hartley"})
         self.ask("PATCH", "/accounts/3", {"name": "Cy Hart"})
         self.enter({"account": 1, "paddle": "T5"}, {"account": 2, "paddle": "120"})

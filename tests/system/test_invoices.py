@@ -270,8 +270,8 @@ class Desk(OneHouseTest):
         table = self.gavel.call("GET", f"/api{query}&format=csv", None, OPERATOR).body
         head, *rows = csv.reader(table.decode("utf-8-sig").splitlines())
         self.assertEqual(head, ["lot", "title", "winner", "name", "amount", "currency", "paid",
-                                "collected", "lot_number", "email"])
-        self.assertEqual([(row[0], bool(row[6]), *row[8:]) for row in rows],
+                                "collected", "lot_number", "email", "paddle"])
+        self.assertEqual([(row[0], bool(row[6]), *row[8:10]) for row in rows],
                          [(lamp, False, "7", "ann@example.org"),
                           (vase, True, "12A", "ann@example.org")])
         self.ask("POST", "/settlement", {**mark, "paid": False})

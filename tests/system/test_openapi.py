@@ -378,8 +378,23 @@ class OpenAPI(SystemTest):
         act("sell", bidder=guest.name)
         self.walk("POST", lot + "/bid", 409, {"bidder": "cy", "amount": 20}, **wine)
         self.walk("GET", lot + "/live", 200, **wine)
+        act("name", bidder=guest.name)
+        self.walk("GET", "/api/sales/{sale_id}/open_work", 200, **sale)
         act("finish")
         act("pass_out", bidder="cy")
+        self.walk("POST", lot + "/copies", 201, {"bidder": "dee", "price": 5, "offer": True},
+                  **wine)
+        self.walk_guests(sale, guest)
+
+    def walk_guests(self, sale: dict[str, str], guest: Person) -> None:
+        guests = "/api/sales/{sale_id}/guests"
+        entry = {"account": guest.number, "paddle": "A7", "limit": None, "checked_in": True}
+        self.walk("PATCH", guests, 200, {"guests": [entry]}, **sale)
+        for query in ("", "?q=a", "?paddle=1"):
+            self.walk("GET", guests + query, 200, **sale)
+        self.walk("GET", f"/api/sales/{{sale_id}}/paddles?accounts={guest.number}", 200, **sale)
+        self.walk("GET", "/api/settlement", 200)
+        self.walk("DELETE", guests + "/{account}", 204, account=guest.number, **sale)
 
     def walk_items(self, sale: dict[str, str], guest: Person) -> None:
         one = "/api/sales/{sale_id}"

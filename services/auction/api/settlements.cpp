@@ -7,6 +7,7 @@
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/journal.h"
 #include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/rules_engine.h"
@@ -104,6 +105,11 @@ class Page {
             members.text("lot_number", auction.place->lot_number);
             const Sale* const sale = live_.book().sales().find(auction.place->sale_id);
             if (sale != nullptr && sale->details.is_rehearsal) members.flag("rehearsal", true);
+            if (invoiced && sale != nullptr && sale->guests.has_paddles()) {
+                const std::string paddle =
+                    paddle_in(sale, live_.book().accounts(), row_->place.account);
+                members.begin("paddle") += paddle.empty() ? "null" : json_text(json(paddle));
+            }
         }
         const std::string currency = currency_of(auction);
         if (!currency.empty()) members.text("currency", currency);

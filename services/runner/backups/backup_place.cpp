@@ -33,10 +33,14 @@ bool is_sandboxed() {
     return std::getenv("STATE_DIRECTORY") != nullptr;
 }
 
-Diagnosis test_backup_folder(const std::string& folder) {
+bool is_temporary_folder(const std::string& folder) {
     const std::string path = std::filesystem::path(folder).lexically_normal().string() + '/';
+    return path.starts_with("/tmp/") || path.starts_with("/var/tmp/");
+}
+
+Diagnosis test_backup_folder(const std::string& folder) {
     // The unit has its own /tmp, which a restart deletes.
-    if (is_sandboxed() && (path.starts_with("/tmp/") || path.starts_with("/var/tmp/"))) {
+    if (is_sandboxed() && is_temporary_folder(folder)) {
         return {"temporary", "the files in " + folder + " are deleted when Gavel stops"};
     }
     std::error_code error;

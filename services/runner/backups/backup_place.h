@@ -12,6 +12,8 @@ namespace gavel {
 // The process runs under the package's systemd unit, which makes most folders read-only.
 bool is_sandboxed();
 
+bool is_temporary_folder(const std::string& folder);
+
 // Creates the folder if necessary, and tries to write to it.
 Diagnosis test_backup_folder(const std::string& folder);
 

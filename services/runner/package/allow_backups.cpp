@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "common/base/crypto.h"
+#include "services/runner/backups/backup_place.h"
 #include "services/runner/package/system_files.h"
 #include "services/runner/programs.h"
 
@@ -26,7 +27,7 @@ std::string allow_backups(const std::string& folder) {
         throw std::runtime_error(path.parent_path().string() +
                                  " does not exist; connect the drive, or check the path");
     }
-    if ((name + '/').starts_with("/tmp/") || (name + '/').starts_with("/var/tmp/")) {
+    if (is_temporary_folder(name)) {
         throw std::runtime_error(name + " is for temporary files; choose another folder");
     }
     // The folder gets another owner, so it must have nobody else's files.

@@ -76,7 +76,7 @@ SetupService::SetupService(Parts parts)
     route("GET", "/setup/backup", here, &SetupService::download);
     route("POST", "/setup/dismiss", here, &SetupService::dismiss);
     const Settings& settings = parts_.settings;
-    if (!has_all_data()) {
+    if (!parts_.settings.has_all_data()) {
         if (settings.backup_dir.empty()) return;
         service_logger("gavel")->warn(
             "BACKUP_DIR has no effect with SERVICE or AUCTION_LOG=memory:; see docs/backup.md");
@@ -97,7 +97,7 @@ void SetupService::wait_for_book() {
 }
 
 bool SetupService::finish_start() {
-    if (outages_ != nullptr || !has_all_data()) return true;
+    if (outages_ != nullptr || !parts_.settings.has_all_data()) return true;
     const auction::AuctionBook* const book = parts_.book();
     if (book == nullptr) return false;
     const Settings& settings = parts_.settings;
@@ -124,15 +124,11 @@ void SetupService::append_to(MetricsPage& page) const {
                backups_ && backups_->is_failing() ? 1 : 0);
 }
 
-bool SetupService::has_all_data() const {
-    return parts_.settings.service == Service::all && !parts_.settings.raft.log_path.empty();
-}
-
 const char* SetupService::read_only_because() const {
     if (parts_.settings.service != Service::all || parts_.has_other_machines()) {
         return "several_processes";
     }
-    return has_all_data() ? nullptr : "in_memory";
+    return parts_.settings.has_all_data() ? nullptr : "in_memory";
 }
 
 void SetupService::require_changeable() const {
@@ -149,7 +145,8 @@ Response SetupService::describe(const JSONRequest&) {
     using nlohmann::json;
     finish_start();
     const Settings& settings = parts_.settings;
-    const SavedSetup saved = has_all_data() ? SavedSetup::read(settings.data_dir) : SavedSetup();
+    const SavedSetup saved =
+        parts_.settings.has_all_data() ? SavedSetup::read(settings.data_dir) : SavedSetup();
     const char* const read_only = read_only_because();
     json setup{{"settings", describe_settings(parts_.environment)},
                {"read_only", read_only == nullptr ? json() : json(read_only)},
@@ -248,7 +245,7 @@ Response SetupService::dismiss(const JSONRequest& request) {
     SavedSetup unsaved;
     forget(unsaved);
     try {
-        if (has_all_data()) SavedSetup::update(parts_.settings.data_dir, forget);
+        if (parts_.settings.has_all_data()) SavedSetup::update(parts_.settings.data_dir, forget);
     } catch (const std::runtime_error& error) {
         throw cannot_save(error);
     }
@@ -289,7 +286,7 @@ void SetupService::test(const JSONRequest& request, const Responder& respond) {
 
 // The present folder may have the files of an interrupted first backup.
 SetupService::Test SetupService::test_of_folder(const std::string& folder) const {
-    if (folder == parts_.settings.backup_dir || !has_all_data()) {
+    if (folder == parts_.settings.backup_dir || !parts_.settings.has_all_data()) {
         return [folder](const std::stop_token&) { return test_backup_folder(folder); };
     }
     const std::string log_id = parts_.log_id();

@@ -59,8 +59,6 @@ class SetupService : public JSONRequestHandler {
     void download(const JSONRequest& request, const Responder& respond);
     Response dismiss(const JSONRequest& request);
 
-    // One process runs all services, and stores their data.
-    bool has_all_data() const;
     // The code of the reason why the page cannot change settings; null if it can.
     const char* read_only_because() const;
     void require_changeable() const;
@@ -75,7 +73,7 @@ class SetupService : public JSONRequestHandler {
     bool is_restarting_ = false;
     std::stop_source stop_test_;
     std::unique_ptr<OutageWatch> outages_;       // null before finish_start()
-    std::unique_ptr<BackupDownload> downloads_;  // null unless has_all_data()
+    std::unique_ptr<BackupDownload> downloads_;  // null unless Settings::has_all_data()
     std::unique_ptr<BackupSchedule> backups_;    // also null without BACKUP_DIR
     Lifetime lifetime_;
     std::unique_ptr<Executor> thread_;  // null before the first test; joined first

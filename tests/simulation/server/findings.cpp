@@ -29,6 +29,7 @@ const char* name_of(Check check) {
                                      "erased_are_gone",
                                      "wins_are_mailed",
                                      "sales_add_up",
+                                     "guests_are_kept",
                                      "invoices_add_up",
                                      "numbers_have_no_gaps",
                                      "payments_are_kept",

@@ -33,6 +33,7 @@ enum class Check : std::uint8_t {
     erased_are_gone,          // no disk has a former name, or anything about a deleted person
     wins_are_mailed,          // a winner with an address gets a mail about each lot
     sales_add_up,             // sales have their lots, corrections and totals, and proofs that hold
+    guests_are_kept,          // a guest list has its acknowledged entries, and no paddle twice
     invoices_add_up,          // buyers' totals = consignors' totals + income + tax + free lines
     numbers_have_no_gaps,     // of invoices and credit notes
     payments_are_kept,        // each acknowledged payment is there once, and no other

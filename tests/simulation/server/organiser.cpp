@@ -72,7 +72,8 @@ void Organiser::change_lot() {
     const std::string id = lots_[static_cast<std::size_t>(queue.random(std::ssize(lots_)))];
     const std::string bidder = "p" + std::to_string(queue.random(2));
     const std::size_t amount = writer_.writes() + 5;
-    const std::int64_t choice = queue.random(14);
+    const std::int64_t choice = queue.random(16);
+    if (choice >= 14) return copy_lot(id, bidder);
     if (choice >= 12)
         return writer_.write("POST", "/auctions/" + id + "/retract", {{"bidder", bidder}});
     if (choice < 6) {
@@ -91,12 +92,24 @@ void Organiser::change_lot() {
     });
 }
 
+void Organiser::copy_lot(const std::string& id, const std::string& bidder) {
+    const bool offers = world_.queue().happens(0.5);
+    writer_.write("POST", "/auctions/" + id + "/copies",
+                  {{"bidder", bidder}, {"price", 7}, {"offer", offers}},
+                  [this, offers](const json& answer) {
+                      ++world_.statistics().workload["copies of lots"];
+                      ++lot_counts_[sales_.back()];
+                      if (!offers) ++corrections_[answer["auction"]["id"]];  // its award
+                  });
+}
+
 void Organiser::check() const {
     if (!is_idle()) return world_.report(Check::progress, "the organiser waits for an outcome");
     auto all = world_.read("g1:8000", "/api/sales");
     if (!all) return;
-    std::erase_if((*all)["sales"].get_ref<json::array_t&>(),
-                  [](const json& sale) { return sale["name"] == Saleroom::sale_name; });
+    std::erase_if((*all)["sales"].get_ref<json::array_t&>(), [](const json& sale) {
+        return sale["name"] == Saleroom::sale_name || sale["name"] == Doorkeeper::sale_name;
+    });
     if ((*all)["sales"].size() != sales_.size()) {
         return world_.report(Check::sales_add_up, "these are not the sales: " + json_text(*all));
     }

@@ -34,6 +34,7 @@ class Restoration {
         log_id_ = body_of(nodes.front(), {"GET", "/feed?limit=1"}).at("log_id");
         node_ = nodes.front();
         if (world_.stripe().is_in_use()) make_card_bill();
+        make_guest_list();
         // Each node may have replaced its first entries by another node's snapshot.
         if (std::none_of(nodes.begin(), nodes.end(),
                          [this](const auto& at) { return back_up(at); })) {
@@ -49,6 +50,11 @@ class Restoration {
     }
 
   private:
+    struct Backup {
+        std::string entries;
+        json guests;
+    };
+
     // A settled sale's ledger leaves for the archive, and the power fails while it returns.
     void refund_from_archive(Node& node) {
         answer_warning();
@@ -88,11 +94,38 @@ class Restoration {
             if (queue_.happens(0.3)) machine.lose_power();
             use(machine);
             if (queue_.happens(0.3)) back_up(node_);
+            swap_paddles();
             sell();
         }
         note_views();
         lose_all();
         for (const Node* const machine : machines) note_messages(machine->name());
+    }
+
+    // Every backup has this list.
+    void make_guest_list() {
+        const json sale = write("POST", "/sales", {{"name", "Guests"}, {"currency", "EUR"}});
+        guest_list_ = "/sales/" + sale.at("sale").at("id").get<std::string>() + "/guests";
+        const json made = write("POST", "/accounts", {{"count", 2}, {"lifetime_s", 60}});
+        for (const json& account : made.at("accounts")) {
+            guests_.push_back(
+                {{"account", account.at("number")}, {"paddle", 101 + guests_.size()}});
+        }
+        swap_paddles();
+    }
+
+    void swap_paddles() {
+        std::swap(guests_[0]["paddle"], guests_[1]["paddle"]);
+        guests_[0]["table"] = writes_;
+        acknowledged_guests_ = write("PATCH", guest_list_, {{"guests", guests_}}).at("guests");
+    }
+
+    void check_guest_list(const json& backed_up) {
+        acknowledged_guests_ =
+            body_of(node_, {"GET", guest_list_ + "?level=linearizable"}).at("guests");
+        if (acknowledged_guests_ == backed_up) return;
+        world_.report(Check::guests_are_kept, "the backup had " + json_text(backed_up) +
+                                                  ", and not " + json_text(acknowledged_guests_));
     }
 
     // Every backup has this invoice.
@@ -160,7 +193,7 @@ class Restoration {
             read_entries(page.body, [&after](const BackupEntry& entry) { after = entry.index; });
             entries += page.body;
         }
-        backups_.push_back(std::move(entries));
+        backups_.push_back({std::move(entries), acknowledged_guests_});
         return true;
     }
 
@@ -170,12 +203,13 @@ class Restoration {
         queue_.run_until(queue_.now_us() + queue_.between(1, 5) * World::second_us);
         Node& node = add_machine({});
         SimHost host(queue_, world_.network(), node.machine());
-        const std::string& entries = any_of(backups_);
-        write_restored_log(host,
-                           {log_id_, [&](const auto& visit) { read_entries(entries, visit); }},
-                           "/" + node.name() + "/auction.db", {});
+        const Backup& backup = any_of(backups_);
+        write_restored_log(
+            host, {log_id_, [&](const auto& visit) { read_entries(backup.entries, visit); }},
+            "/" + node.name() + "/auction.db", {});
         if (queue_.happens(0.5)) node.lose_power();
         use(node);
+        check_guest_list(backup.guests);
         return node;
     }
 
@@ -295,8 +329,11 @@ class Restoration {
     World& world_;
     EventQueue& queue_;
     std::string log_id_;
-    std::vector<std::string> backups_;  // in the form of read_entries()
-    std::string node_;                  // host:port
+    std::vector<Backup> backups_;
+    std::string guest_list_;    // its path
+    std::vector<json> guests_;  // the last change of it
+    json acknowledged_guests_;  // in the form of read_entries()
+    std::string node_;          // host:port
     std::string gateway_;
     std::map<std::string, std::string> things_;  // by their ids
     std::string card_bill_;                      // the path of an invoice; "": there are no cards

@@ -65,7 +65,11 @@ std::vector<json> acts_for(const json& lot, const std::string& paddle) {
     json finish{{"act", "finish"}};
     if (live.at("stage") != "PASSED" && lot.at("highest_bidder") == "#room")
         finish["bidder"] = paddle;
-    return {finish, finish, undo, {{"act", "pass_out"}, {"bidder", paddle}}};
+    return {finish,
+            finish,
+            undo,
+            {{"act", "pass_out"}, {"bidder", paddle}},
+            {{"act", "name"}, {"bidder", paddle}}};
 }
 
 }  // namespace

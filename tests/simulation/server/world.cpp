@@ -344,6 +344,7 @@ std::optional<Finding> World::run() {
         if (needs_saleroom(bug_) || (bug_ == PlantedBug::none && queue_.happens(0.6))) {
             saleroom_.begin();
         }
+        if (bug_ == PlantedBug::none) doorkeeper_.begin();
     }
     if (bug_ == PlantedBug::keys_on_disk_are_new ||
         (bug_ == PlantedBug::none && queue_.random(4) > 0)) {
@@ -367,7 +368,7 @@ std::optional<Finding> World::run() {
             if (!client->is_idle()) return false;
         }
         return organiser_.is_idle() && treasurer_.is_idle() && saleroom_.is_idle() &&
-               (!guests_ || guests_->are_idle());
+               doorkeeper_.is_idle() && (!guests_ || guests_->are_idle());
     };
     while (!finding_ && !is_idle() && queue_.now_us() < over_us + 20 * second_us) {
         queue_.run_until(queue_.now_us() + 100'000);
@@ -378,6 +379,7 @@ std::optional<Finding> World::run() {
     if (!finding_ && has_sales) treasurer_.check();
     if (!finding_ && stripe_.is_in_use()) card_payers_.check();
     if (!finding_) saleroom_.check();
+    if (!finding_) doorkeeper_.check();
     if (!finding_) lot_watcher_->check();
     if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {
         // The other services know only the first members.

@@ -13,6 +13,7 @@
 #include "services/runner/process.h"
 #include "tests/simulation/server/accounts.h"
 #include "tests/simulation/server/card_payers.h"
+#include "tests/simulation/server/doorkeeper.h"
 #include "tests/simulation/server/event_queue.h"
 #include "tests/simulation/server/findings.h"
 #include "tests/simulation/server/lot_watcher.h"
@@ -238,6 +239,7 @@ class World {
     Treasurer treasurer_{*this, organiser_};
     CardPayers card_payers_{*this, organiser_};
     Saleroom saleroom_{*this};
+    Doorkeeper doorkeeper_{*this};
 };
 
 }  // namespace gavel::server_simulation
