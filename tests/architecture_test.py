@@ -23,7 +23,8 @@ Allowed includes:
     other tests       everything
 
 A folder of services/auction includes no later one of AUCTION_LAYERS, and the rules and the book
-include nothing of HTTP.
+include nothing of HTTP. A folder of the dashboard's views imports no later one of the table in
+frontend/README.md.
 
 A file of consensus/NAME is a driver file when it lies in a folder `driver` or when its name has one
 of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIBRARY_HOMES.
@@ -31,6 +32,7 @@ of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIB
 
 from __future__ import annotations
 
+import posixpath
 import re
 import subprocess
 import sys
@@ -44,6 +46,7 @@ OUR_FOLDERS = ("common", "services", "frontend", "consensus", "evaluation", "tes
 SKIPPED_FOLDERS = {"node_modules", "__pycache__", "build", "data"}
 RECORDINGS = re.compile(r"tests/releases/\d")  # as a release wrote them
 VENDOR = "frontend/static/vendor/"  # as npm has them
+VIEWS = "frontend/static/views/"
 CPP_SUFFIXES = {".h", ".cpp"}
 TEXT_SUFFIXES = CPP_SUFFIXES | {".cmake", ".css", ".html", ".js", ".json", ".md", ".mjs", ".py",
                                 ".sh", ".svg", ".toml", ".txt", ".yaml", ".yml"}
@@ -229,6 +232,30 @@ def include_law(path: str, text: str) -> Iterator[Offence]:
             yield Offence(path, line, f"a consensus core includes the standard library, not {name}")
 
 
+def view_folders(readme: str) -> list[str]:
+    """The folders of the dashboard's views, lowest first, from the text of frontend/README.md."""
+    table = readme.partition("| folder of `views` |")[2].partition("\n\n")[0]
+    return re.findall(r"^\| `(\w+)` \|", table, re.MULTILINE)
+
+
+def view_order(folders: list[str]) -> Rule:
+    """Imports of types in JSDoc count, too."""
+    def rule(path: str, text: str) -> Iterator[Offence]:
+        folder = posixpath.dirname(path)
+        if not folder.startswith(VIEWS):
+            return
+        own = folder.removeprefix(VIEWS)
+        if own not in folders:
+            yield Offence(path, 1, f"frontend/README.md does not list the folder {own}")
+            return
+        allowed = [VIEWS + name for name in folders[:folders.index(own) + 1]]
+        for found in re.finditer(r"""(?:from |import ?\(?)['"](\.[^'"]+)['"]""", text):
+            target = posixpath.normpath(posixpath.join(folder, found.group(1)))
+            if target.startswith(VIEWS) and posixpath.dirname(target) not in allowed:
+                yield Offence(path, line_of(text, found.start()), f"{target} is above {own}")
+    return rule
+
+
 def library_homes(path: str, text: str) -> Iterator[Offence]:
     if not is_cpp(path):
         return
@@ -384,6 +411,9 @@ class TheTree(unittest.TestCase):
     def test_include_law(self) -> None:
         self.obeys(include_law)
 
+    def test_no_folder_of_views_imports_a_higher_one(self) -> None:
+        self.obeys(view_order(view_folders(dict(self.files)["frontend/README.md"])))
+
     def test_libraries_stay_in_their_homes(self) -> None:
         self.obeys(library_homes)
 
@@ -501,6 +531,24 @@ class TheRules(unittest.TestCase):
                 expected = [] if allowed else [2]
                 self.assertEqual(self.lines(include_law, path, f"\n#include {name}\n"), expected)
                 self.assertEqual(self.lines(include_law, path, f"// #include {name}\n"), [])
+
+    def test_view_order(self) -> None:
+        folders = view_folders("| `x` |\n\n| folder of `views` |\n| `low` | a |\n| `high` | b |\n")
+        self.assertEqual(folders, ["low", "high"])
+        rows = (
+            ("high/x.js", "import { y } from '../low/y.js';", True),
+            ("low/x.js", "import { y } from './y.js';", True),
+            ("low/x.js", "import { y } from '../../parts/y.js';", True),
+            ("views.js", "import { y } from './high/y.js';", True),
+            ("low/x.js", "import { y } from '../high/y.js';", False),
+            ("low/x.js", "/** @type {import('../high/y.js').Y} */", False),
+            ("high/x.js", "import '../views.js';", False),
+            ("high/inner/x.js", "", False),
+        )
+        for path, text, allowed in rows:
+            with self.subTest(path=path, text=text):
+                self.assertEqual(self.lines(view_order(folders), VIEWS + path, text),
+                                 [] if allowed else [1])
 
     def test_links_are_relative_and_outside_of_code(self) -> None:
         text = "[a](b.md#c)\n```\n[a](b)\n```\n`[a](b)` [a](#c) [a](http://b) ![a](../b.png)\n"

@@ -16,7 +16,7 @@ import { chooseLanguage, language, LANGUAGES } from './texts/texts.js';
 import { LiveAlerts } from './views/live/live_alerts.js';
 import { Notices, NotificationSwitch } from './views/notices/notices.js';
 import { OwnNotices } from './views/notices/own_notices.js';
-import { LotActions } from './views/selling/lot_actions.js';
+import { LotActions } from './views/auction/lot_actions.js';
 import { PriceAnnouncements } from './views/notices/price_announcements.js';
 
 export class DeferredFeatures {

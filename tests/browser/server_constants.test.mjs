@@ -11,7 +11,7 @@ import { FIELD_WORDS, REASON_WORDS } from '../../frontend/static/parts/correctio
 import {
   fieldsWhere, LOT_FIELDS, NOTES, TEXT_FIELDS,
 } from '../../frontend/static/state/lot_fields.js';
-import { LOT_COLUMNS } from '../../frontend/static/views/import/lot_columns.js';
+import { LOT_COLUMNS } from '../../frontend/static/views/sheets/lot_columns.js';
 import { FREE_LINES, METHODS } from '../../frontend/static/views/settlement/bill_tables.js';
 
 const ROOT = new URL('../../', import.meta.url);

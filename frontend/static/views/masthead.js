@@ -8,8 +8,8 @@ import { setData, setText } from '../parts/element.js';
 import { pathOf } from '../parts/lot_image.js';
 import { listHashOf } from '../parts/sale_words.js';
 import { isDarkEnough } from '../state/house.js';
+import { mayOpen } from '../state/pages.js';
 import { texts } from '../texts/texts.js';
-import { mayOpen } from './views.js';
 
 const NAME_SHOWN = 24;
 // Longer names of a house are set in smaller type.

@@ -2,9 +2,9 @@
 // the list are loaded when they are first needed.
 
 import { importEntry, retryLater } from '../connection/modules.js';
-import { element } from '../parts/element.js';
+import { loadStyle } from '../parts/load_style.js';
 import { ScrollMemory } from '../parts/scroll_memory.js';
-import { pathOfFile } from '../texts/page_files.js';
+import { mayOpen } from '../state/pages.js';
 import { texts } from '../texts/texts.js';
 
 const WITH_SALES = ['tables.css', 'sales.css', 'items.css'];
@@ -66,46 +66,6 @@ const OPERATORS_VIEWS = [
   'recovery', 'guests', 'results', 'checkout', 'consignors', 'report', 'live', 'auctioneer',
   'orders', 'items', 'credits', 'setup', 'reprint',
 ];
-
-// Everybody may open the views and sections that are missing here.
-const RIGHTS = {
-  mine: (identity) => identity.mayBid,
-  bids: (identity) => identity.mayBid,
-  purchases: (identity) => identity.mayBid,
-  settlement: (identity) => identity.isAtDesk,
-  checkout: (identity) => identity.isAtDesk,
-  credits: (identity) => identity.isAtDesk,
-  consignors: (identity) => identity.isAtDesk,
-  report: (identity) => identity.isAtDesk || identity.mayAudit,
-  sell: (identity) => identity.maySell,
-  operators: (identity) => mayOpen('status', identity) || identity.isAtDesk,
-  status: (identity) => identity.isOpenMode || identity.mayAudit,
-  sales: (identity) => identity.isOperator,
-  sale: (identity) => identity.isOperator,
-  saleForm: (identity) => identity.isOperator,
-  desk: (identity) => identity.isAtDesk,
-  orders: (identity) => identity.isAtDesk,
-  items: (identity) => identity.isOperator,
-  live: (identity) => identity.isAtDesk,
-  auctioneer: (identity) => identity.isAtDesk,
-  people: (identity) => identity.isAtDesk,
-  guests: (identity) => identity.isAtDesk,
-  results: (identity) => identity.isAtDesk,
-  cards: (identity) => identity.isAtDesk,
-  poster: (identity) => identity.isAtDesk,
-  labels: (identity) => identity.isOperator || identity.isOpenMode,
-  house: (identity) => identity.isOperator,
-  setup: (identity) => identity.isOperator,
-  reprint: (identity) => identity.isOperator,
-  mails: (identity) => identity.isOperator,
-  recovery: (identity) => identity.isOperator,
-  audit: (identity) => identity.mayAudit,
-  account: (identity) => identity.account !== null,
-};
-
-export function mayOpen(name, identity) {
-  return RIGHTS[name]?.(identity) ?? true;
-}
 
 export class Views {
   #model;
@@ -241,24 +201,4 @@ function placeOf({ path: [first, second, third, fourth] }, identity) {
   if (SECTIONS.includes(first)) return { section: first, name: first };
   if (first === 'in') return { section: 'in', name: 'signIn' };
   return { section: first === 'mine' ? 'mine' : 'auctions', name: 'list' };
-}
-
-const styles = new Map();
-
-export function loadStyle(file) {
-  if (!styles.has(file)) {
-    styles.set(file, new Promise((resolve) => {
-      const link = element('link', { rel: 'stylesheet', href: pathOfFile(`styles/${file}`) });
-      link.addEventListener('load', resolve, { once: true });
-      // The view is usable without its style sheet.
-      link.addEventListener('error', () => {
-        styles.delete(file);
-        link.remove();
-        retryLater(() => loadStyle(file));
-        resolve();
-      }, { once: true });
-      document.head.append(link);
-    }));
-  }
-  return styles.get(file);
 }

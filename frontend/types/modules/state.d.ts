@@ -37,6 +37,7 @@ declare module '*/identity.js' {
     readonly isOpenMode: boolean;
     readonly isOperator: boolean;
     readonly isAtDesk: boolean;
+    readonly mayAudit: boolean;
     readonly mayBid: boolean;
     readonly maySell: boolean;
     is(bidder: string): boolean;

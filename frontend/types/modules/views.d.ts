@@ -122,8 +122,3 @@ declare module '*/shrink_image.js' {
   function shrinkImage(file: Blob, onDecoded?: (canvas: HTMLCanvasElement) => void):
     Promise<{ large: Blob; small: Blob }>;
 }
-
-declare module '*/views.js' {
-  function mayOpen(name: string, identity: Model['identity']): boolean;
-  function loadStyle(file: string): Promise<unknown>;
-}

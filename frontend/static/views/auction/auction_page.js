@@ -18,7 +18,7 @@ import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
 import { NO_SALE } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
-import { LotActions } from '../selling/lot_actions.js';
+import { LotActions } from './lot_actions.js';
 import { AuctionActions, ShareLink } from './auction_actions.js';
 import { numberOf } from './auction_card.js';
 import { AuctionPrice, AuctionTime } from './auction_facts.js';

@@ -10,14 +10,14 @@ import { chargesTable, partyWords, paymentsTable } from '../settlement/bill_tabl
 import { giftReceiptsOf, showGiftReceipts } from '../settlement/gift_receipt.js';
 import { invoicePage, invoicePages, letter, printPapers } from '../settlement/papers.js';
 import { codeFigure, readPaymentCodes } from '../settlement/payment_codes.js';
-import { cardButtons } from './card_dialogs.js';
-import { askToReplaceReceipts, issueDue } from './issuing.js';
-import { askForExemption, askForLine, removeButton } from './line_dialogs.js';
-import { buyerNotes } from './party_notes.js';
+import { cardButtons } from '../bill/card_dialogs.js';
+import { askToReplaceReceipts, issueDue } from '../bill/issuing.js';
+import { askForExemption, askForLine, removeButton } from '../bill/line_dialogs.js';
+import { buyerNotes } from '../bill/party_notes.js';
 import { PartyPage } from './party_page.js';
 import {
   askForCardRefund, askForDeposit, askForRefund, refundablePayments,
-} from './payment_dialogs.js';
+} from '../bill/payment_dialogs.js';
 import { reminderButton } from './reminders.js';
 
 /** @extends {PartyPage<Invoice>} */

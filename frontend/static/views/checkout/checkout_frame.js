@@ -6,11 +6,11 @@ import { salePath } from '../../connection/writes.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
+import { mayOpen } from '../../state/pages.js';
 import { texts } from '../../texts/staff_texts.js';
-import { OperatorsHead } from '../operators/operators_head.js';
-import { RUNNING, SaleField } from '../sales/sale_field.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { RUNNING, SaleField } from '../frame/sale_field.js';
 import { clearPapers } from '../settlement/papers.js';
-import { mayOpen } from '../views.js';
 
 /** @type {Record<string, string>} */
 const PAGES = {

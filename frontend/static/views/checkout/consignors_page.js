@@ -7,11 +7,11 @@ import { TiersField } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { partyWords, proceedsTable } from '../settlement/bill_tables.js';
 import { printPapers, statementPage } from '../settlement/papers.js';
-import { issueDue } from './issuing.js';
-import { askForLine, removeButton } from './line_dialogs.js';
-import { consignorNotes, payoutDoubts } from './party_notes.js';
+import { issueDue } from '../bill/issuing.js';
+import { askForLine, removeButton } from '../bill/line_dialogs.js';
+import { consignorNotes, payoutDoubts } from '../bill/party_notes.js';
 import { PartyPage } from './party_page.js';
-import { askForAdvance, askToTakeBack } from './payment_dialogs.js';
+import { askForAdvance, askToTakeBack } from '../bill/payment_dialogs.js';
 
 /** @extends {PartyPage<Statement>} */
 export class ConsignorsPage extends PartyPage {

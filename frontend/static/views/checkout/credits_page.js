@@ -8,7 +8,7 @@ import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { saleWords } from '../settlement/papers.js';
-import { caseWords, isTrouble } from './card_cases.js';
+import { caseWords, isTrouble } from '../bill/card_cases.js';
 import { CardStatusPanel } from './card_status.js';
 import { CheckoutFrame } from './checkout_frame.js';
 

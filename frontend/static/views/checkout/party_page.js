@@ -16,8 +16,8 @@ import { texts } from '../../texts/staff_texts.js';
 import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
-import { askToIssueAll } from './issuing.js';
-import { PartyPanel } from './party_panel.js';
+import { askToIssueAll } from '../bill/issuing.js';
+import { PartyPanel } from '../bill/party_panel.js';
 
 /** @param {Party} party */
 function personOf({ account, name, bidder, paddle }) {
@@ -41,7 +41,7 @@ export class PartyPage {
 
   /**
    * @param {Model} model
-   * @param {import('./party_panel.js').Kind<Whole>} kind
+   * @param {import('../bill/party_panel.js').Kind<Whole>} kind
    */
   constructor(model, kind) {
     this.#kind = kind;

@@ -6,7 +6,7 @@ import { write } from '../../connection/writes.js';
 import { button } from '../../parts/controls.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { guestWords } from '../desk/guest_field.js';
+import { guestWords } from '../guest_fields/guest_field.js';
 
 /** @param {(words: string) => void} show gets the result */
 export function reminderButton(show) {

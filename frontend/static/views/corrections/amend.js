@@ -9,11 +9,11 @@ import { textInput, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { loadStyle } from '../../parts/load_style.js';
 import { textProblem } from '../../parts/lot_entries.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { ImageField } from '../selling/image_field.js';
-import { loadStyle } from '../views.js';
 import { reasonField } from './reason_field.js';
 
 /** @type {import('./lot_corrections.js').Ask} */

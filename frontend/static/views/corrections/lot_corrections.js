@@ -20,7 +20,7 @@ import { hasBids, isOpen, isSold, readAuction } from '../../state/auction.js';
 import { isScheduled, isSealed } from '../../state/rules.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
-import { isEditable } from '../selling/lot_actions.js';
+import { isEditable } from '../auction/lot_actions.js';
 import { askToAmend } from './amend.js';
 import { award, nextBid } from './award.js';
 import { lotWords } from './lot_words.js';

@@ -16,11 +16,11 @@ import { isOpen, lotNumberOf } from '../../state/auction.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { standingWords } from '../corrections/lot_words.js';
-import { OperatorsHead } from '../operators/operators_head.js';
-import { lotsOf, RUNNING, SaleField } from '../sales/sale_field.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { lotsOf, RUNNING, SaleField } from '../frame/sale_field.js';
 import { enter } from './entries.js';
-import { GuestField, guestWords } from './guest_field.js';
-import { WaitingGuests } from './waiting_guests.js';
+import { GuestField, guestWords } from '../guest_fields/guest_field.js';
+import { WaitingGuests } from '../guest_fields/waiting_guests.js';
 
 /** @type {Record<string, string>} */
 const HINTS = {

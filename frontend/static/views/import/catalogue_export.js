@@ -5,8 +5,8 @@ import { localTimeOf } from '../../format/dates.js';
 import { saveFile } from '../../parts/save_file.js';
 import { fieldsOfKind } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
-import { addressOf } from './picture_files.js';
-import { addReserves, readLotsOf } from './server_lots.js';
+import { addressOf } from '../sheets/picture_files.js';
+import { addReserves, readLotsOf } from '../sheets/server_lots.js';
 
 const FIELDS = fieldsOfKind('text', 'note', 'amount', 'cell');
 
@@ -44,7 +44,7 @@ export function saveTemplate(end) {
 /**
  * With the secret reserves, and without withdrawn lots. Ends and increments that follow from the
  * sale stay empty.
- * @param {import('../sales/sale_field.js').Sale} sale
+ * @param {import('../frame/sale_field.js').Sale} sale
  * @param {Model['identity']} identity
  */
 export async function saveCatalogue(sale, identity) {

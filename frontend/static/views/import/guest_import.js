@@ -6,23 +6,23 @@ import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { paddleKey } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
-import { limitWords } from '../sales/sale_field.js';
-import { nameOf, SheetReader } from './cell_reader.js';
-import { areAmounts, areNumbers } from './lot_columns.js';
-import { People, plainPerson } from './people.js';
-import { companionDoubts } from './reading/companions.js';
-import { either } from './reading/doubts.js';
-import { readGuests } from './reading/guest_lines.js';
-import { skippedRow } from './reading/other_lines.js';
-import { PADDLE_NAMES, PERSON_COLUMNS } from './reading/person_columns.js';
-import { POSTAL_COLUMNS, refinePostalColumns } from './reading/postal_address.js';
-import { patiently } from './server_lots.js';
-import { listed } from './summary.js';
+import { limitWords } from '../frame/sale_field.js';
+import { nameOf, SheetReader } from '../sheets/cell_reader.js';
+import { areAmounts, areNumbers } from '../sheets/lot_columns.js';
+import { People, plainPerson } from '../sheets/people.js';
+import { companionDoubts } from '../reading/companions.js';
+import { either } from '../sheets/doubts.js';
+import { readGuests } from '../reading/guest_lines.js';
+import { skippedRow } from '../reading/other_lines.js';
+import { PADDLE_NAMES, PERSON_COLUMNS } from '../reading/person_columns.js';
+import { POSTAL_COLUMNS, refinePostalColumns } from '../reading/postal_address.js';
+import { patiently } from '../sheets/server_lots.js';
+import { listed } from '../sheets/summary.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
-/** @typedef {import('../operators/cards_page.js').GuestCard} GuestCard */
-/** @typedef {import('./reading/guest_lines.js').Guest} Guest */
-/** @typedef {import('./import_form.js').Row} Row */
+/** @typedef {import('../printing/cards_page.js').GuestCard} GuestCard */
+/** @typedef {import('../reading/guest_lines.js').Guest} Guest */
+/** @typedef {import('../sheets/import_form.js').Row} Row */
 /** @typedef {Row & {account?: Account, releases?: Account, fields: Guest}} GuestRow */
 
 export class GuestImport {
@@ -53,7 +53,7 @@ export class GuestImport {
 
   /**
    * @param {Model} model
-   * @param {import('../operators/account_fields.js').LimitField} limit for guests without one
+   * @param {import('../guest_fields/account_fields.js').LimitField} limit for guests without one
    * @param {(cards: GuestCard[]) => void} onCards
    */
   constructor(model, limit, onCards) {
@@ -63,7 +63,7 @@ export class GuestImport {
     this.options = [limit.root];
   }
 
-  /** @type {import('./import_form.js').Kind<GuestRow>['refine']} */
+  /** @type {import('../sheets/import_form.js').Kind<GuestRow>['refine']} */
   refine = (columns, isGuessed) => {
     refinePostalColumns(columns, isGuessed);
     const guessed = columns.filter((column) => isGuessed(column) && column.values.length > 0);
@@ -102,7 +102,7 @@ export class GuestImport {
     this.#people = new People(await readAccounts());
   }
 
-  /** @type {import('./import_form.js').Kind<GuestRow>['plan']} */
+  /** @type {import('../sheets/import_form.js').Kind<GuestRow>['plan']} */
   plan = (grid, answers) => {
     const sheet = new SheetReader(grid, answers, ['limit']);
     const usualLimit = this.#limit.read();
@@ -112,7 +112,7 @@ export class GuestImport {
   };
 
   /**
-   * @param {import('./reading/guest_lines.js').GuestLine} line
+   * @param {import('../reading/guest_lines.js').GuestLine} line
    * @param {Guest['limit']} usualLimit
    * @returns {GuestRow}
    */
@@ -209,7 +209,7 @@ export class GuestImport {
   /**
    * An interruption between an account and its name leaves an unused card.
    * @param {GuestRow[]} rows
-   * @param {import('./import_form.js').Progress} progress
+   * @param {import('../sheets/import_form.js').Progress} progress
    */
   async apply(rows, { attempt, onRetry }) {
     /**

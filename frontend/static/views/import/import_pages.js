@@ -2,14 +2,14 @@
 
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { ItemImport } from '../items/staff/item_import.js';
-import { LimitField } from '../operators/account_fields.js';
-import { cardsOf } from '../operators/cards_page.js';
-import { OperatorsHead } from '../operators/operators_head.js';
-import { PrintPanel } from '../operators/print_panel.js';
-import { RUNNING, SaleField } from '../sales/sale_field.js';
+import { ItemImport } from './item_import.js';
+import { LimitField } from '../guest_fields/account_fields.js';
+import { cardsOf } from '../printing/cards_page.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { PrintPanel } from '../printing/print_panel.js';
+import { RUNNING, SaleField } from '../frame/sale_field.js';
 import { GuestImport } from './guest_import.js';
-import { ImportForm } from './import_form.js';
+import { ImportForm } from '../sheets/import_form.js';
 import { ResultImport } from './result_import.js';
 
 export class GuestImportPage {
@@ -22,7 +22,7 @@ export class GuestImportPage {
     this.#head = new OperatorsHead('people', this.title, model.identity);
     const panel = new PrintPanel();
     // Of all imports, since their codes are not shown again.
-    /** @type {import('../operators/cards_page.js').GuestCard[]} */
+    /** @type {import('../printing/cards_page.js').GuestCard[]} */
     const cards = [];
     const limit = new LimitField('100');
     limit.setHint(texts.importing.limitHint);
@@ -45,7 +45,7 @@ export class GuestImportPage {
   draw() { this.#head.draw(); }
 }
 
-/** @template {import('./import_form.js').Row} Planned */
+/** @template {import('../sheets/import_form.js').Row} Planned */
 class SaleImportPage {
   #head;
   #sale;
@@ -90,7 +90,7 @@ export class ResultImportPage extends SaleImportPage {
   }
 }
 
-/** @extends {SaleImportPage<import('../items/staff/item_import.js').ItemRow>} */
+/** @extends {SaleImportPage<import('./item_import.js').ItemRow>} */
 export class ItemImportPage extends SaleImportPage {
   /** @param {Model} model */
   constructor(model) {

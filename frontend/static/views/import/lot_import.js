@@ -17,22 +17,22 @@ import { hashOf } from '../../parts/router.js';
 import { readAuction } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { problemOf } from '../selling/image_field.js';
-import { isEditable } from '../selling/lot_actions.js';
+import { isEditable } from '../auction/lot_actions.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { shrinkImage } from '../selling/shrink_image.js';
 import { saveTemplate } from './catalogue_export.js';
-import { fileButton, ImportForm } from './import_form.js';
-import { LOT_COLUMNS, refineLotColumns } from './lot_columns.js';
+import { fileButton, ImportForm } from '../sheets/import_form.js';
+import { LOT_COLUMNS, refineLotColumns } from '../sheets/lot_columns.js';
 import { planLots } from './lot_plan.js';
 import { readLots } from './lot_rows.js';
-import { People } from './people.js';
-import { addTo, PictureFiles } from './picture_files.js';
-import { addReserves, patiently, readLotsOf, stopsImport } from './server_lots.js';
-import { listed, pricesOf } from './summary.js';
+import { People } from '../sheets/people.js';
+import { addTo, PictureFiles } from '../sheets/picture_files.js';
+import { addReserves, patiently, readLotsOf, stopsImport } from '../sheets/server_lots.js';
+import { listed, pricesOf } from '../sheets/summary.js';
 
 /** @typedef {import('./lot_plan.js').LotRow} LotRow */
-/** @typedef {import('./server_lots.js').ServerLot} ServerLot */
-/** @typedef {import('./import_form.js').Progress} Progress */
+/** @typedef {import('../sheets/server_lots.js').ServerLot} ServerLot */
+/** @typedef {import('../sheets/import_form.js').Progress} Progress */
 
 const OF_PLACE = ['lot_number', 'lot_suffix', 'closes_at', 'end_time', 'value', 'live', 'units'];
 const DAYS = 7;
@@ -45,13 +45,15 @@ export class LotImport {
     { name: texts.selling.end }, { name: texts.selling.images, isNumber: true },
   ];
   #model;
-  /** @type {import('../sales/sale_field.js').Sale | null} */
+  /** @type {import('../frame/sale_field.js').Sale | null} */
   #sale = null;
   /** @type {ServerLot[]} */
   #lots = [];
   #people = new People([]);
   #pictures = new PictureFiles();
-  /** @type {Map<Blob, import('./picture_files.js').Hashes>} for lines with the same picture */
+  /**
+   * @type {Map<Blob, import('../sheets/picture_files.js').Hashes>} for lines with the same picture
+   */
   #uploaded = new Map();
   /** @type {Map<string, number>} sent by this page, which may be unable to read them */
   #reserves = new Map();
@@ -94,7 +96,7 @@ export class LotImport {
     this.#form.preview();
   }
 
-  /** @param {import('../sales/sale_field.js').Sale | null} sale it stays during an import */
+  /** @param {import('../frame/sale_field.js').Sale | null} sale it stays during an import */
   set sale(sale) {
     if (this.#form.busy) return;
     const summaryOf = (/** @type {Api.Sale | null} */ one) =>
@@ -125,7 +127,7 @@ export class LotImport {
   /** The house gives a consignor's lots their numbers, ends and values, and calls them. */
   get #mayPlace() { return this.#sale === null || this.#model.identity.isOperator; }
 
-  /** @type {import('./import_form.js').Kind<LotRow>['refine']} */
+  /** @type {import('../sheets/import_form.js').Kind<LotRow>['refine']} */
   refine = (columns, isGuessed) => (
     refineLotColumns(columns, isGuessed, (cell) => this.#people.find(cell).length === 1));
 
@@ -157,7 +159,7 @@ export class LotImport {
       || (identity.isOpenMode && !lot.seller));
   }
 
-  /** @type {import('./import_form.js').Kind<LotRow>['plan']} */
+  /** @type {import('../sheets/import_form.js').Kind<LotRow>['plan']} */
   plan = (grid, answers) => {
     const { identity, clock } = this.#model;
     const sale = this.#sale;

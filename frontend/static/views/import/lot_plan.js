@@ -8,14 +8,14 @@ import { textProblem } from '../../parts/lot_entries.js';
 import { isOpen, numberKey, readAuction } from '../../state/auction.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
-import { LOT_COLUMNS } from './lot_columns.js';
-import { plainPerson } from './people.js';
-import { addTo } from './picture_files.js';
-import { skippedRow } from './reading/other_lines.js';
+import { LOT_COLUMNS } from '../sheets/lot_columns.js';
+import { plainPerson } from '../sheets/people.js';
+import { addTo } from '../sheets/picture_files.js';
+import { skippedRow } from '../reading/other_lines.js';
 
 /** @typedef {import('./lot_rows.js').ReadLot} ReadLot */
 /** @typedef {import('./lot_rows.js').Draft} Draft */
-/** @typedef {import('./server_lots.js').ServerLot} ServerLot */
+/** @typedef {import('../sheets/server_lots.js').ServerLot} ServerLot */
 /**
  * @typedef {Omit<Draft, 'live'> & Partial<Omit<ServerLot, keyof Draft>>
  *   & {live?: boolean | Api.Live}} Merged a lot, a line, or both
@@ -24,7 +24,7 @@ import { skippedRow } from './reading/other_lines.js';
 /**
  * @typedef {object} Target
  * @property {ServerLot[]} lots that a line can mean, also withdrawn ones
- * @property {import('../sales/sale_field.js').Sale | null} sale
+ * @property {import('../frame/sale_field.js').Sale | null} sale
  * @property {Draft} rules of the form, for new lots
  * @property {number | null} end of the form
  * @property {number | null} start the starting bid of the form
@@ -35,11 +35,11 @@ import { skippedRow } from './reading/other_lines.js';
  * @property {boolean} mayPlace whether the page may number new lots
  * @property {(lot: ServerLot) => boolean} isOwn
  * @property {(lot: Lot) => boolean} isEditable whether it can change without a correction
- * @property {import('./people.js').People} people
+ * @property {import('../sheets/people.js').People} people
  */
 
 /**
- * @typedef {import('./import_form.js').Row & {lot?: ServerLot, fields: Draft}} LotRow
+ * @typedef {import('../sheets/import_form.js').Row & {lot?: ServerLot, fields: Draft}} LotRow
  *   fields: of the create, or those that change
  */
 
@@ -266,7 +266,7 @@ function changedRow(line, lot, target) {
     }
   }
   const present = lot.images ?? [];
-  /** @type {(picture: import('./picture_files.js').Picture, i: number) => boolean} */
+  /** @type {(picture: import('../sheets/picture_files.js').Picture, i: number) => boolean} */
   const isOther = (picture, i) => (
     picture instanceof Blob ? target.replacesPictures : picture.large !== present[i].large);
   if (images.count > 0 && (images.count !== present.length || images.pictures.some(isOther))) {

@@ -6,13 +6,13 @@ import { bytesOf } from '../../format/text.js';
 import { unitsProblem } from '../../parts/lot_entries.js';
 import { fieldsOfKind, LOT_FIELDS, NOTES, TEXT_FIELDS } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
-import { CellReader, isNothing, isZero, SheetReader } from './cell_reader.js';
-import { bareNumber, LIVE, RANGE, TIMED } from './lot_columns.js';
-import { PERCENT } from './reading/doubts.js';
-import { withoutHtml } from './reading/html_text.js';
-import { isAnonymous, strikesOf } from './reading/marks.js';
-import { currencyIn } from './reading/notation.js';
-import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './reading/other_lines.js';
+import { CellReader, isNothing, isZero, SheetReader } from '../sheets/cell_reader.js';
+import { bareNumber, LIVE, RANGE, TIMED } from '../sheets/lot_columns.js';
+import { PERCENT } from '../sheets/doubts.js';
+import { withoutHtml } from '../reading/html_text.js';
+import { isAnonymous, strikesOf } from '../reading/marks.js';
+import { currencyIn } from '../sheets/notation.js';
+import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from '../reading/other_lines.js';
 
 /**
  * @typedef {object} Reading what the form and the house add to the file
@@ -21,15 +21,16 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './reading/other_lines.js';
  * @property {number | null} start the starting bid of new lots that have none
  * @property {string} day for a time without one, like 2026-12-24; '' if there is none
  * @property {string} timeOfDay for a day without one
- * @property {import('./picture_files.js').PictureFiles} pictures
- * @property {import('./people.js').People} people
+ * @property {import('../sheets/picture_files.js').PictureFiles} pictures
+ * @property {import('../sheets/people.js').People} people
  * @property {Set<string | undefined>} [numbers] of the sale's lots, which are read as written
  */
 
 /**
  * The fields of a create or an edit, with pictures that may still be files.
  * @typedef {Omit<Partial<Api.NewAuction>, keyof Api.AuctionChange>
- *   & Omit<Api.AuctionChange, 'images'> & {images?: import('./picture_files.js').Picture[]}} Draft
+ *   & Omit<Api.AuctionChange, 'images'>
+ *   & {images?: import('../sheets/picture_files.js').Picture[]}} Draft
  */
 
 /**
@@ -37,7 +38,7 @@ import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './reading/other_lines.js';
  * @property {CellReader} cells with the problems
  * @property {With<Draft, 'name'>} fields those that the file has. null: the lot has none;
  *   undefined: the cell has a problem. `starting_bid` is absent if the line has none
- * @property {ReturnType<import('./picture_files.js').PictureFinder['find']>} images
+ * @property {ReturnType<import('../sheets/picture_files.js').PictureFinder['find']>} images
  * @property {string} skipped why the line is no lot, or ''
  * @property {boolean} isDoubtful the line has only a title, and may be a heading
  */
@@ -55,8 +56,8 @@ function currencyAt(cells, field) {
 }
 
 /**
- * @param {import('./cell_reader.js').Grid} grid
- * @param {import('./cell_reader.js').Answers} answers
+ * @param {import('../sheets/cell_reader.js').Grid} grid
+ * @param {import('../sheets/cell_reader.js').Answers} answers
  * @param {Reading} reading
  */
 export function readLots(grid, answers, reading) {

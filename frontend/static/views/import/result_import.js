@@ -9,21 +9,21 @@ import { finderByNumber } from '../../parts/lot_entries.js';
 import { isOpen, isSold, readAuction } from '../../state/auction.js';
 import { isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
-import { SheetReader } from './cell_reader.js';
-import { areAmounts, areWords, LOT_COLUMNS } from './lot_columns.js';
-import { nameKey, People } from './people.js';
-import { addTo } from './picture_files.js';
-import { readBids } from './reading/bid_lines.js';
-import { companionDoubts } from './reading/companions.js';
-import { either, priceDoubts, unitDoubts, whichOf } from './reading/doubts.js';
-import { areTicks } from './reading/marks.js';
-import { skippedRow } from './reading/other_lines.js';
-import { PADDLE_NAMES, PERSON_COLUMNS } from './reading/person_columns.js';
-import { patiently, readLotsOf } from './server_lots.js';
-import { listed, pricesOf } from './summary.js';
+import { SheetReader } from '../sheets/cell_reader.js';
+import { areAmounts, areWords, LOT_COLUMNS } from '../sheets/lot_columns.js';
+import { nameKey, People } from '../sheets/people.js';
+import { addTo } from '../sheets/picture_files.js';
+import { readBids } from '../reading/bid_lines.js';
+import { companionDoubts } from '../reading/companions.js';
+import { either, priceDoubts, unitDoubts, whichOf } from '../sheets/doubts.js';
+import { areTicks } from '../reading/marks.js';
+import { skippedRow } from '../reading/other_lines.js';
+import { PADDLE_NAMES, PERSON_COLUMNS } from '../reading/person_columns.js';
+import { patiently, readLotsOf } from '../sheets/server_lots.js';
+import { listed, pricesOf } from '../sheets/summary.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
-/** @typedef {import('./import_form.js').Row} Row */
+/** @typedef {import('../sheets/import_form.js').Row} Row */
 /**
  * @typedef {object} Award
  * @property {string} id of the lot
@@ -101,7 +101,7 @@ export class ResultImport {
     this.#saleOf = saleOf;
   }
 
-  /** @type {import('./import_form.js').Kind<ResultRow>['refine']} */
+  /** @type {import('../sheets/import_form.js').Kind<ResultRow>['refine']} */
   refine = (columns, isGuessed) => {
     const guessed = columns.filter(isGuessed);
     const has = (/** @type {string} */ wanted) => columns.some(({ field }) => field === wanted);
@@ -143,7 +143,7 @@ export class ResultImport {
     for (const lot of lots) addTo(this.#titles, nameKey(lot.name), lot);
   }
 
-  /** @type {import('./import_form.js').Kind<ResultRow>['plan']} */
+  /** @type {import('../sheets/import_form.js').Kind<ResultRow>['plan']} */
   plan = (grid, answers) => {
     const sheet = new SheetReader(grid, answers, ['price']);
     const rows = readBids(sheet, {
@@ -158,7 +158,7 @@ export class ResultImport {
   };
 
   /**
-   * @param {import('./reading/bid_lines.js').BidLine} line
+   * @param {import('../reading/bid_lines.js').BidLine} line
    * @returns {ResultRow}
    */
   #rowOf({ cells, number, lot, bidder, price, skipped, warnings }) {
@@ -254,7 +254,7 @@ export class ResultImport {
 
   /**
    * @param {ResultRow[]} rows
-   * @param {import('./import_form.js').Progress} progress
+   * @param {import('../sheets/import_form.js').Progress} progress
    */
   async apply(rows, { attempt, onRetry }) {
     for (const row of rows) {

@@ -7,7 +7,7 @@ import { hashOf } from '../../parts/router.js';
 import { WakeLock } from '../../parts/wake_lock.js';
 import { defaultSale } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
-import { RUNNING } from '../sales/sale_field.js';
+import { RUNNING } from '../frame/sale_field.js';
 import { Block } from './block.js';
 import { LotBoard } from './lot_board.js';
 import { Pulse } from './pulse.js';

@@ -2,10 +2,10 @@
 
 import { LIVE_NOTICE_LOTS, TICK_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
+import { loadStyle } from '../../parts/load_style.js';
 import { addressIn, hashOf } from '../../parts/router.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
-import { loadStyle } from '../views.js';
 import { Block } from './block.js';
 
 const WITH_BANNER = [undefined, 'auctions', 'sales', 'mine'];

@@ -25,10 +25,10 @@ import { raisedBy } from '../../state/raised.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { numberOf, priceOf, stateOf, timeOf } from '../auction/auction_card.js';
-import { AppealBoard } from '../items/staff/appeal_board.js';
+import { AppealBoard } from './appeal_board.js';
 import { Projector } from '../live/projector.js';
-import { isOfThisComputer } from '../operators/print_panel.js';
-import { lotsOf } from '../sales/sale_field.js';
+import { isOfThisComputer } from '../printing/print_panel.js';
+import { lotsOf } from '../frame/sale_field.js';
 
 export class ScreenPage {
   title = texts.room.screen;

@@ -16,11 +16,11 @@ import { isOpen, isSold, readAuction } from '../../state/auction.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
-import { changesOf } from '../items/staff/item_fields.js';
+import { changesOf } from '../orders/item_fields.js';
 import { RULES_OFF } from '../selling/rule_options.js';
 import { noteRehearsal } from './next_steps.js';
 
-/** @typedef {import('./sale_field.js').Sale} Sale */
+/** @typedef {import('../frame/sale_field.js').Sale} Sale */
 /**
  * @typedef {{name: string, which: 'all' | 'unsold', end: string, rehearsal: boolean,
  *   items?: boolean}} Entries

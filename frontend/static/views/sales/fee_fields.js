@@ -25,7 +25,7 @@ export class FeeFields {
       this.#commission.root,
       element('div', { className: 'field-row' }, this.#lotFee.root, this.#commissionTax.root)));
 
-  /** @param {import('./sale_field.js').Sale | null} sale */
+  /** @param {import('../frame/sale_field.js').Sale | null} sale */
   show(sale) {
     const fees = sale?.fees ?? {};
     const currency = sale?.currency ?? null;

@@ -15,7 +15,7 @@ import { fieldsWhere } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { lotLines } from '../corrections/lot_words.js';
 import { reasonField } from '../corrections/reason_field.js';
-import { isEditable } from '../selling/lot_actions.js';
+import { isEditable } from '../auction/lot_actions.js';
 
 /** @typedef {{words: string, refused: string[]}} Result with the ids of the unchanged lots */
 

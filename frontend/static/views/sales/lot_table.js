@@ -17,7 +17,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { language } from '../../texts/texts.js';
 import { stageOf, stateOf } from '../auction/auction_card.js';
 import { askToChange, askToWithdraw } from './lot_changes.js';
-import { lotsOf } from './sale_field.js';
+import { lotsOf } from '../frame/sale_field.js';
 
 const collator = new Intl.Collator(language, { numeric: true });
 

@@ -6,9 +6,9 @@ import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
-import { RUNNING } from './sale_field.js';
+import { RUNNING } from '../frame/sale_field.js';
 
-/** @typedef {import('./sale_field.js').Sale} Sale */
+/** @typedef {import('../frame/sale_field.js').Sale} Sale */
 /**
  * @typedef {object} Step
  * @property {string} words

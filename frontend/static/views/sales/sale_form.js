@@ -15,13 +15,13 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
-import { timeZones } from '../operators/house_choices.js';
-import { OperatorsHead } from '../operators/operators_head.js';
-import { UnsavedChanges } from '../operators/unsaved_changes.js';
+import { timeZones } from '../house/house_choices.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { FeeFields } from './fee_fields.js';
 
-/** @typedef {import('./sale_field.js').Sale} Sale */
+/** @typedef {import('../frame/sale_field.js').Sale} Sale */
 
 export class SaleForm {
   title = texts.staff.newSale;

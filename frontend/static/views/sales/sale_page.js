@@ -15,15 +15,15 @@ import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
 import { lotLines } from '../corrections/lot_words.js';
 import { saveCatalogue } from '../import/catalogue_export.js';
-import { ItemTable } from '../items/staff/item_table.js';
-import { OperatorsHead } from '../operators/operators_head.js';
+import { ItemTable } from '../orders/item_table.js';
+import { OperatorsHead } from '../frame/operators_head.js';
 import { SetupNotices } from '../setup/setup_notices.js';
 import { askToCopy } from './copy_sale.js';
 import { LotTable } from './lot_table.js';
-import { lotsOf, RUNNING } from './sale_field.js';
+import { lotsOf, RUNNING } from '../frame/sale_field.js';
 import { stateWords } from './state_words.js';
 
-/** @typedef {import('./sale_field.js').Sale} Sale */
+/** @typedef {import('../frame/sale_field.js').Sale} Sale */
 
 const PRIMARY = 'button button-primary';
 

@@ -10,13 +10,13 @@ import { hashOf } from '../../parts/router.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
-import { MailHint } from '../operators/mail_hint.js';
-import { OperatorsHead } from '../operators/operators_head.js';
+import { MailHint } from '../house/mail_hint.js';
+import { OperatorsHead } from '../frame/operators_head.js';
 import { SetupNotices } from '../setup/setup_notices.js';
 import { NextSteps } from './next_steps.js';
 import { stateWords } from './state_words.js';
 
-/** @typedef {import('./sale_field.js').Sale} Sale */
+/** @typedef {import('../frame/sale_field.js').Sale} Sale */
 
 export class SalesPage {
   title = texts.operators.title;

@@ -9,7 +9,7 @@ const STATES = {
   CLOSED: texts.staff.closed,
 };
 
-/** @param {import('./sale_field.js').Sale} sale */
+/** @param {import('../frame/sale_field.js').Sale} sale */
 export function stateWords({ state, opens_at: opens, closes_at: closes }) {
   const words = [STATES[state] ?? state];
   if (state === 'PREVIEW' && opens) words.push(texts.staff.opensAt({ time: formatTime(opens) }));

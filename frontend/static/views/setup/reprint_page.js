@@ -8,9 +8,9 @@ import { formatWhole } from '../../format/locale.js';
 import { CARD_DAYS, REQUEST_RETRY_MAX_MS, UNAVAILABLE_ATTEMPTS } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { cardsOf } from '../operators/cards_page.js';
-import { OperatorsHead } from '../operators/operators_head.js';
-import { PrintForm, PrintPanel } from '../operators/print_panel.js';
+import { cardsOf } from '../printing/cards_page.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { PrintForm, PrintPanel } from '../printing/print_panel.js';
 
 // The server allows 30 days, and its clock may differ a little.
 const MARGIN_SECONDS = 60;

@@ -6,7 +6,7 @@ import { element, setText } from '../../parts/element.js';
 import { manualLink } from '../../parts/manual_link.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
-import { OperatorsHead } from '../operators/operators_head.js';
+import { OperatorsHead } from '../frame/operators_head.js';
 import { AddressPart } from './address_part.js';
 import { BackupPart } from './backup_part.js';
 import { CardsPart } from './cards_part.js';

@@ -1,0 +1,204 @@
+// Turns a command of the console into acts of the server.
+
+import { RequestError } from '../../connection/requests.js';
+import { sendLiveAct } from '../../connection/staff_requests.js';
+import { readAmount } from '../../format/amounts.js';
+import { formatMoneyBriefly } from '../../format/locale.js';
+import { LIVE_JUMP_STEPS } from '../../limits.js';
+import { askWords, isKnockedDown, priceWords, titleOf } from '../../parts/live_words.js';
+import { finderByNumber } from '../../parts/lot_entries.js';
+import { displayName } from '../../state/account_names.js';
+import { readAuction } from '../../state/auction.js';
+import { isAfterHammer, isLive, isUnnamed } from '../../state/live.js';
+import { texts } from '../../texts/staff_texts.js';
+import { guestWords } from '../guest_fields/guest_field.js';
+import { askAfter } from './asks.js';
+import {
+  question, refusalHalt, stageHalt, staleHalt, stateWords, winnerQuestion,
+} from './halts.js';
+import { Halt } from './keys.js';
+
+/** @typedef {import('./keys.js').Command} Command */
+/** @typedef {import('./command_queue.js').Done} Done */
+
+export class Clerk {
+  #block;
+  #paddles;
+
+  /**
+   * @param {import('../live/block.js').Block} block
+   * @param {import('./paddles.js').Paddles} paddles
+   */
+  constructor(block, paddles) {
+    this.#block = block;
+    this.#paddles = paddles;
+  }
+
+  /**
+   * Throws a Halt if the command has had no effect.
+   * @param {Command} command
+   * @param {LiveLot | null} seen
+   * @returns {Promise<Done>}
+   */
+  async perform(command, seen) {
+    const { kind, lotId, meantFor: lot = seen } = command;
+    if (lotId !== undefined) return this.#nameEarlier(command).then(() => ({ lot: seen }));
+    if (kind === 'next' || kind === 'go') return this.#open(command, seen);
+    if (lot === null) throw stageHalt(lot);
+    if (kind === 'name') return this.#name(command, lot);
+    if (kind === 'pass_out') {
+      if (!isKnockedDown(lot)) throw new Halt(texts.clerk.notSold);
+      const { number } = await this.#guestOf(command, lot);
+      return this.#send(command, lot, { act: kind, bidder: `#${number}` });
+    }
+    if (kind === 'undo') {
+      if (this.#paddles.winnerOf(lot) === null || lot.live.passed_out?.length) {
+        return this.#send(command, lot, { act: kind });
+      }
+      this.#paddles.keep(lot, null);
+      return { lot };
+    }
+    if (lot.live.stage !== 'ON_BLOCK') throw stageHalt(lot);
+    if (kind === 'sell') this.#paddles.keep(lot, null);
+    return this.#send(command, lot, actOf(kind, command, lot));
+  }
+
+  /**
+   * @param {Command} command
+   * @param {LiveLot | null} lot
+   */
+  async #open(command, lot) {
+    if (lot?.live.stage === 'ON_BLOCK') throw stageHalt(lot);
+    if (this.#block.isLoading) throw new Halt(texts.shell.loading, { again: command });
+    const { text } = command;
+    const { coming } = this.#block;
+    const next = text === undefined ? coming[0] : finderByNumber(coming)(text);
+    if (text !== undefined
+      && next === undefined) {
+      throw new Halt(texts.clerk.notComing({ number: text }));
+    }
+    const bidder = lot === null ? undefined : this.#paddles.winnerOf(lot)?.bidder;
+    if (next !== undefined && isLive(next)) {
+      if (lot !== null && bidder) await this.#send(command, lot, { act: 'finish', bidder });
+      return this.#send(command, next, { act: 'open' });
+    }
+    if (lot === null || !isAfterHammer(lot)) throw new Halt(texts.clerk.noMoreLots);
+    if (isUnnamed(lot) && !bidder) throw new Halt(texts.clerk.paddleWanted);
+    return this.#send(command, lot, { act: 'finish', bidder });
+  }
+
+  /**
+   * @param {Command} command
+   * @param {LiveLot} lot
+   */
+  async #name(command, lot) {
+    if (lot.live.stage !== 'KNOCKED_DOWN') throw new Halt(texts.clerk.notSold);
+    const kept = this.#paddles.winnerOf(lot);
+    const paddle = command.text ?? '';
+    const isSure = command.confirmed?.includes('winner');
+    if (!isUnnamed(lot)) {
+      if (isSure || await this.#paddles.belongsTo(paddle, lot.highest_bidder)) return { lot };
+      const name = displayName(lot.highest_bidder);
+      throw winnerQuestion(command, texts.clerk.sureWinner({ name, paddle }), lot, 'undo');
+    }
+    if (kept !== null && command.isUnasked && !isSure) {
+      if (await this.#paddles.belongsTo(paddle, kept.bidder)) return { lot };
+      throw winnerQuestion(command, texts.clerk.sureReplace({ name: kept.name, paddle }), lot);
+    }
+    this.#paddles.keep(lot, null);
+    this.#paddles.keep(lot, await this.#guestOf(command, lot));
+    return { lot };
+  }
+
+  /** @param {Command} command */
+  async #nameEarlier(command) {
+    const lot = this.#block.lots.find(({ id }) => id === command.lotId);
+    if (lot === undefined || !isUnnamed(lot)) throw new Halt(texts.clerk.otherWinner);
+    const guest = await this.#paddles.find(command.text ?? '');
+    if (!command.confirmed?.includes('final')) {
+      throw question(command, 'final',
+        texts.clerk.sureFinal(
+          { lot: titleOf(lot), name: guestWords(guest), price: priceWords(lot) }), lot);
+    }
+    await this.#send(command, lot, { act: 'finish', bidder: `#${guest.number}` });
+  }
+
+  /**
+   * The number of a card that nobody has used is likely a slip.
+   * @param {Command} command
+   * @param {LiveLot} lot
+   */
+  async #guestOf(command, lot) {
+    const guest = await this.#paddles.find(command.text ?? '');
+    if (guest.name || command.confirmed?.includes('unused')) return guest;
+    throw question(command, 'unused', texts.clerk.sureUnused({ paddle: command.text ?? '' }), lot);
+  }
+
+  /**
+   * @param {Command} command
+   * @param {LiveLot} lot
+   * @param {Api.LiveAct} act
+   * @returns {Promise<Done>}
+   */
+  async #send(command, lot, act) {
+    const { sequence } = lot.live;
+    const force = (act.act !== 'open' && command.confirmed?.includes('force')) || undefined;
+    try {
+      const after = liveLotOf(await sendLiveAct(lot.id, { ...act, sequence, force }));
+      const isAnswered = ['floor', 'overrule'].includes(act.act) && after.live.source !== 'room';
+      return after.live.sequence === sequence + 1 && !isAnswered ? { lot: after }
+        : { lot: after, surprise: texts.clerk.meanwhile({ state: stateWords(after) }) };
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (error.isTemporary || error.answer === null) {
+        // The same request gets the same idempotency key.
+        throw new Halt(texts.clerk.unanswered, { again: { ...command, meantFor: lot } });
+      }
+      const { auction } = /** @type {Partial<Api.OneAuction>} */ (error.answer);
+      const present = auction === undefined ? lot : liveLotOf(auction);
+      if (error.code === 'stale') throw staleHalt(command, present, act.amount);
+      if (error.code === 'reserve_not_met') {
+        throw question(command, 'force', texts.clerk.sureReserve({ price: priceWords(lot) }), lot);
+      }
+      if (error.code === 'over_limit') throw question(command, 'force', texts.clerk.sureLimit, lot);
+      throw refusalHalt(error, present);
+    }
+  }
+}
+
+/** @param {Api.Auction} auction */
+function liveLotOf(auction) {
+  return /** @type {LiveLot} */ (readAuction(auction));
+}
+
+/**
+ * @param {Exclude<Command['kind'], 'next' | 'go' | 'name'>} kind
+ * @param {Command} command
+ * @param {LiveLot} lot on the block
+ * @returns {Api.LiveAct}
+ */
+function actOf(kind, command, lot) {
+  if (kind === 'floor' || kind === 'ask') return { act: kind, amount: amountOf(command, lot) };
+  if (kind === 'call') return { act: kind, level: lot.live.call ? 'last_call' : 'fair_warning' };
+  if (kind !== 'up' && kind !== 'down' && kind !== 'half') return { act: kind };
+  const act = askAfter(kind, lot);
+  if (act === null) throw new Halt(texts.clerk.noSuchStep);
+  return act;
+}
+
+/**
+ * Asks before a large jump, which would expose a maximum for good.
+ * @param {Command} command
+ * @param {LiveLot} lot
+ */
+function amountOf(command, lot) {
+  const { currency, live: { ask, step } } = lot;
+  if (command.text === undefined) return ask;
+  const { amount, problem = '', choices } = readAmount(command.text, { currency });
+  if (amount === undefined) throw new Halt(choices ? texts.clerk.digitsOnly : problem);
+  const isJump = amount > ask + Math.min(ask, LIVE_JUMP_STEPS * step);
+  if (!isJump || command.confirmed?.includes('jump')) return amount;
+  throw question(command, 'jump',
+    texts.clerk.sureJump({ amount: formatMoneyBriefly(amount, currency), ask: askWords(lot) }),
+    lot);
+}

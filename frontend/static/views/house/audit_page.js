@@ -1,0 +1,191 @@
+// The audit log: sign-ins, refusals and what operators did. The address contains the filter.
+
+import { readAudit } from '../../connection/reads.js';
+import { RequestError } from '../../connection/requests.js';
+import { onceReconnected } from '../../connection/stream.js';
+import { formatWhole } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
+import { AUDIT_ROWS, AUDIT_ROWS_SEARCHED, TEXT_SHOWN } from '../../limits.js';
+import { element, setText, timeElement } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { hashOf } from '../../parts/router.js';
+import { dataText, Table } from '../../parts/table.js';
+import { displayName } from '../../state/account_names.js';
+import { texts } from '../../texts/staff_texts.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+
+const KINDS = { '': texts.operators.everything, refused: texts.operators.refusals };
+const REFUSED_FROM = 400;
+
+// Methods and paths of the API in words. The first group is the text's `id`, the second its `item`.
+const ACTIONS = [
+  [/^new_address $/, texts.operators.didUseAddress],
+  [/^(POST \/api\/sign_in|GET \/api\/sign_in\/provider\/callback)$/, texts.operators.didSignIn],
+  [/^POST \/api\/sign_out$/, texts.operators.didSignOut],
+  [/^POST \/api\/accounts\/(\d+)\/sign_out$/, texts.operators.didSignAccountOut],
+  [/^DELETE \/api\/sessions\/.*$/, texts.operators.didEndSession],
+  [/^POST \/api\/accounts$/, texts.operators.didMakeAccounts],
+  [/^PATCH \/api\/accounts\/(\d+)$/, texts.operators.didChangeAccount],
+  [/^DELETE \/api\/accounts\/(\d+)$/, texts.operators.didDeleteAccount],
+  [/^POST \/api\/links$/, texts.operators.didMakeLink],
+  [/^DELETE \/api\/links\/.*$/, texts.operators.didRevokeLink],
+  [/^POST \/api\/tokens$/, texts.operators.didMakeToken],
+  [/^DELETE \/api\/tokens\/.*$/, texts.operators.didRevokeToken],
+  [/^POST \/api\/auctions$/, texts.operators.didCreate],
+  [/^PATCH \/api\/auctions\/(\d+)$/, texts.operators.didChange],
+  [/^POST \/api\/auctions\/(\d+)\/(?:bid|bids\/bulk)$/, texts.operators.didBid],
+  [/^POST \/api\/auctions\/(\d+)\/buy_now$/, texts.operators.didBuy],
+  [/^POST \/api\/auctions\/(\d+)\/close$/, texts.operators.didClose],
+  [/^POST \/api\/auctions\/(\d+)\/cancel$/, texts.operators.didCancel],
+  [/^POST \/api\/auctions\/(\d+)\/retract$/, texts.operators.didRetract],
+  [/^POST \/api\/auctions\/(\d+)\/offer$/, texts.operators.didOffer],
+  [/^POST \/api\/auctions\/(\d+)\/corrections$/, texts.operators.didCorrect],
+  [/^POST \/api\/sales$/, texts.operators.didCreateSale],
+  [/^PATCH \/api\/sales\/(\d+)$/, texts.operators.didChangeSale],
+  [/^DELETE \/api\/sales\/(\d+)$/, texts.operators.didDiscardSale],
+  [/^POST \/api\/sales\/(\d+)\/(?:open|resume)$/, texts.operators.didOpenSale],
+  [/^POST \/api\/sales\/(\d+)\/pause$/, texts.operators.didPauseSale],
+  [/^POST \/api\/sales\/(\d+)\/close$/, texts.operators.didCloseSale],
+  [/^POST \/api\/sales\/(\d+)\/items$/, texts.operators.didCreateItem],
+  [/^PATCH \/api\/sales\/(\d+)\/items\/(\d+)$/, texts.operators.didChangeItem],
+  [/^DELETE \/api\/sales\/(\d+)\/items\/(\d+)$/, texts.operators.didDeleteItem],
+  [/^POST \/api\/sales\/(\d+)\/items\/\d+\/orders$/, texts.operators.didOrder],
+  [/^DELETE \/api\/sales\/(\d+)\/items\/\d+\/orders\/\d+$/, texts.operators.didVoidOrder],
+  [/^POST \/api\/sales\/(\d+)\/invoices\/(?:.*\/)?issue$/, texts.operators.didIssue],
+  [/^POST \/api\/sales\/(\d+)\/.*\/(?:payments|payouts)$/, texts.operators.didRecordPayment],
+  [/^POST \/api\/sales\/(\d+)\/.*\/checkout$/, texts.operators.didOpenCardPage],
+  [/^POST \/api\/sales\/(\d+)\/.*\/checkout\/check$/, texts.operators.didCheckCard],
+  [/^POST \/api\/sales\/(\d+)\/.*\/refunds$/, texts.operators.didRefundCard],
+  [/^POST \/api\/sales\/(\d+)\/.*\/refunds\/give_up$/, texts.operators.didGiveUpRefund],
+  [/^POST \/api\/cards\/test$/, texts.operators.didTestCards],
+  [/^(?:POST|PATCH|DELETE) \/api\/sales\/(\d+)\/(?:invoices|statements)\/.*$/,
+    texts.operators.didChangeInvoice],
+  [/^PUT \/api\/accounts\/(\d+)\/(?:address|email)$/, texts.operators.didChangeAccount],
+  [/^POST \/api\/settlement$/, texts.receipts.actSettled],
+  [/^POST \/api\/settlement\/reminders$/, texts.settlement.remind],
+  [/^POST \/api\/outbox\/retry$/, texts.operators.didRetryMails],
+  [/^POST \/api\/mails\/test$/, texts.mails.test],
+  [/^POST \/api\/images$/, texts.operators.didUpload],
+  [/^DELETE \/api\/images\/.*$/, texts.operators.didRemoveImage],
+  [/^PUT \/api\/house$/, texts.operators.didChangeHouse],
+  [/^\w+ \/api\/webhooks.*$/, texts.operators.didChangeWebhooks],
+];
+
+export class AuditPage {
+  title = texts.operators.audit;
+  #head;
+  #requestDraw;
+  #account = new Field(texts.operators.account, element('input', {
+    name: 'account', inputMode: 'numeric', autocomplete: 'off',
+  }), texts.operators.accountHint);
+  #kind = new Field(texts.operators.show, element('select', { name: 'kind' },
+    ...Object.entries(KINDS).map(
+      ([value, textContent]) => element('option', { value, textContent }))));
+  #status = element('p', { className: 'table-status' });
+  #table = new Table(texts.operators.audit, [
+    { name: texts.operators.time }, { name: texts.operators.account },
+    { name: texts.operators.action, isHeader: true }, { name: texts.operators.answer },
+    { name: texts.operators.address },
+  ]);
+  #older = element('button', {
+    className: 'button', type: 'button', textContent: texts.operators.older,
+  });
+  #rows = [];
+  #next = null;
+  #round = 0;
+  #changed = false;
+
+  constructor({ identity }, requestDraw) {
+    this.#head = new OperatorsHead('audit', texts.operators.audit, identity);
+    this.#requestDraw = requestDraw;
+    this.#status.setAttribute('role', 'status');
+    const filters = element('form', { className: 'filters', noValidate: true },
+      this.#account.root, this.#kind.root);
+    filters.addEventListener('change', () => this.#filter());
+    filters.addEventListener('submit', (event) => {
+      event.preventDefault();
+      this.#filter();
+    });
+    this.#older.addEventListener('click', () => this.#read());
+    this.root = element('div', { className: 'view sheet' }, this.#head.root, filters, this.#status,
+      this.#table.root, element('div', { className: 'table-end' }, this.#older));
+  }
+
+  open({ query }) {
+    const kind = query.get('show') ?? '';
+    this.#account.control.value = query.get('account') ?? '';
+    this.#kind.control.value = Object.hasOwn(KINDS, kind) ? kind : '';
+    this.#rows = [];
+    this.#next = null;
+    this.#round += 1;
+    this.#read();
+  }
+
+  close() {
+    this.#round += 1;
+  }
+
+  tick() {}
+
+  draw({ people }) {
+    this.#head.draw();
+    if (!this.#changed && !people) return;
+    this.#changed = false;
+    this.#table.show(this.#rows.map((row) => this.#rowOf(row)));
+    this.#older.hidden = this.#next === null;
+  }
+
+  #filter() {
+    const account = this.#account.value.trim().replace(/^#/, '');
+    const isNumber = /^\d{0,19}$/.test(account);
+    if (!this.#account.showProblem(isNumber ? null : texts.operators.accountWanted)) return;
+    location.hash = hashOf(['operators', 'audit'], { account, show: this.#kind.value });
+  }
+
+  async #read() {
+    const round = this.#round;
+    setText(this.#status, texts.shell.loading);
+    try {
+      const refusals = this.#kind.value === 'refused';
+      const { rows, next } = await readAudit({
+        account: this.#account.value, after: this.#next,
+        limit: refusals ? AUDIT_ROWS_SEARCHED : AUDIT_ROWS,
+      });
+      if (round !== this.#round) return;
+      this.#rows.push(...rows.filter(({ status }) => !refusals || status >= REFUSED_FROM));
+      this.#next = next;
+      setText(this.#status, this.#rows.length === 0
+        ? texts.operators.nothing : texts.operators.newestFirst);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (round !== this.#round) return;
+      setText(this.#status, error.message);
+      if (error.isTemporary) {
+        onceReconnected(() => { if (round === this.#round) this.#read(); });
+      }
+    }
+    this.#changed = true;
+    this.#requestDraw();
+  }
+
+  #rowOf({ time, account, address, action, target, status, count, change }) {
+    const text = (value) => shortened(String(value ?? ''), TEXT_SHOWN);
+    const request = `${action} ${target}`;
+    const [pattern, words] = ACTIONS.find(([known]) => known.test(request)) ?? [/^/, request];
+    const [, id, item] = pattern.exec(request);
+    const what = text(typeof words === 'string' ? words : words({ id, item }));
+    const shown = (value) => (value instanceof Object ? JSON.stringify(value) : value ?? '–');
+    const values = Object.entries(change ?? {})
+      .map(([name, value]) => `${name}: ${text(shown(value))}`).join(', ');
+    return this.#table.row([
+      timeElement(time),
+      account === null ? '–' : dataText(text(displayName(`#${account}`))),
+      [dataText(count > 1 ? texts.operators.times({ action: what, count: formatWhole(count) })
+        : what),
+        element('span', { className: 'audit-change data', textContent: values })],
+      status < REFUSED_FROM ? String(status)
+        : element('span', { className: 'state', textContent: String(status) }),
+      dataText(text(address)),
+    ], status < REFUSED_FROM ? '' : 'bad');
+  }
+}

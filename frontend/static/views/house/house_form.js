@@ -1,0 +1,142 @@
+// The form in which operators describe the auction house.
+
+import { readHouse } from '../../connection/reads.js';
+import { Refresh } from '../../connection/refresh.js';
+import { write } from '../../connection/writes.js';
+import { bytesOf } from '../../format/text.js';
+import { HOUSE_NAME_BYTES, HOUSE_TEXT_BYTES } from '../../limits.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { isDarkEnough } from '../../state/house.js';
+import { texts } from '../../texts/staff_texts.js';
+import { ImageField } from '../selling/image_field.js';
+import { HouseBilling } from './house_billing.js';
+import { HouseChoices } from './house_choices.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { UnsavedChanges } from '../frame/unsaved_changes.js';
+
+const USUAL_ACCENT = '#1f4266'; // of tokens.css
+
+export class HouseForm {
+  title = texts.room.house;
+  #house;
+  #head;
+  #name = new Field(texts.room.name, element('input', { name: 'name', autocomplete: 'off' }));
+  #currency = new Field(texts.selling.currency, element('input', {
+    name: 'currency', autocomplete: 'off', maxLength: 3,
+  }), texts.selling.currencyHint);
+  #accent = new Field(texts.room.accent, element('input', { type: 'color', name: 'accent' }),
+    texts.room.accentHint);
+  #logo = new ImageField({ title: texts.room.logo, most: 1 });
+  #texts = [
+    textField('opening_hours', texts.room.openingHours, 2),
+    textField('payment', texts.room.payment, 3),
+    textField('terms', texts.room.terms, 8),
+  ];
+  #billing = new HouseBilling();
+  #choices = new HouseChoices();
+  #form;
+  #status;
+  #unsaved;
+  #loading = statusLine();
+  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#loading, error));
+
+  constructor({ identity, house }) {
+    this.#house = house;
+    this.#head = new OperatorsHead('house', texts.room.house, identity);
+    const form = element('form', { className: 'house-form', noValidate: true },
+      this.#name.root, this.#logo.root,
+      element('div', { className: 'field-row' }, this.#currency.root, this.#accent.root),
+      ...this.#texts.map(({ root }) => root), ...this.#billing.rows, ...this.#choices.rows,
+      element('button', { className: 'button button-primary', textContent: texts.selling.save }),
+      statusLine());
+    this.#form = form;
+    this.#status = new FormStatus(form);
+    form.addEventListener('submit', (event) => {
+      event.preventDefault();
+      if (this.#check()) this.#save();
+    });
+    this.#unsaved = new UnsavedChanges(form, () => this.open());
+    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#loading,
+      this.#unsaved.root, form);
+  }
+
+  // Saving replaces the whole profile, so the form waits for the server's current one.
+  open() {
+    if (this.#unsaved.resume()) return;
+    this.#form.hidden = true;
+    this.#loading.hidden = false;
+    showStatus(this.#loading, texts.shell.loading, 'waiting');
+    this.#refresh.open();
+  }
+
+  close() {
+    this.#refresh.close();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#head.draw();
+  }
+
+  async #read() {
+    this.#house.update(await readHouse());
+    this.#refresh.close();
+    this.#loading.hidden = true;
+    this.#form.hidden = false;
+    const { profile } = this.#house;
+    this.#name.control.value = profile.name;
+    this.#currency.control.value = profile.currency ?? '';
+    this.#accent.control.value = profile.accent ?? USUAL_ACCENT;
+    this.#logo.images = profile.logo === null ? [] : [{ large: profile.logo, small: profile.logo }];
+    for (const { control } of this.#texts) control.value = profile[control.name];
+    this.#billing.show(profile);
+    this.#choices.show(profile);
+    this.#status.show('');
+  }
+
+  #check() {
+    const isShort = (field, most) => (
+      field.showProblem(bytesOf(field.value).length > most ? texts.selling.tooLong : null));
+    return [
+      isShort(this.#name, HOUSE_NAME_BYTES),
+      this.#logo.check(),
+      this.#billing.check(),
+      this.#currency.showProblem(/^([A-Za-z]{3})?$/.test(this.#currency.value.trim())
+        ? null : texts.selling.currencyWanted),
+      this.#accent.showProblem(isDarkEnough(this.#accent.value)
+        ? null : texts.room.accentTooBright),
+      ...this.#texts.map((field) => isShort(field, HOUSE_TEXT_BYTES)),
+    ].every((isRight) => isRight);
+  }
+
+  #save() {
+    this.#status.follow(async (onRetry) => {
+      await this.#logo.ready();
+      return write('PUT', 'api/house', this.#profile, onRetry);
+    }, ({ answer }) => {
+      this.#house.update(answer);
+      this.#unsaved.forget();
+      return `${texts.account.saved} ${this.#billing.warning}`.trim();
+    });
+  }
+
+  get #profile() {
+    const accent = this.#accent.value;
+    return {
+      name: this.#name.value.trim(),
+      currency: this.#currency.value.trim().toUpperCase() || null,
+      accent: accent === USUAL_ACCENT ? null : accent,
+      logo: this.#logo.images[0]?.small ?? null,
+      ...Object.fromEntries(this.#texts.map(({ control }) => [control.name, control.value.trim()])),
+      ...this.#billing.values,
+      ...this.#choices.values,
+    };
+  }
+}
+
+function textField(name, label, rows) {
+  return new Field(label, element('textarea', { name, rows }));
+}

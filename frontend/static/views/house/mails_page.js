@@ -1,0 +1,188 @@
+// The mails that wait or have failed, the state of the mail server, and a test mail.
+
+import { MailWatch } from '../../connection/mail_watch.js';
+import { RequestError } from '../../connection/requests.js';
+import { write } from '../../connection/writes.js';
+import { formatWhole } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
+import { TEXT_SHOWN } from '../../limits.js';
+import { element, setText, timeElement } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { hashOf } from '../../parts/router.js';
+import { dataText, Table } from '../../parts/table.js';
+import { displayName } from '../../state/account_names.js';
+import { texts } from '../../texts/staff_texts.js';
+import { language } from '../../texts/texts.js';
+import { emailField, emailProblem } from '../account/sign_in_ways.js';
+import { troubleOf } from './mail_hint.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { panelWithTable } from '../frame/table_panel.js';
+
+/**
+ * @typedef {import('../../connection/mail_watch.js').Mail} Mail
+ * @typedef {import('../../connection/mail_watch.js').Outbox} Outbox
+ * @typedef {import('../../state/identity.js').Identity} Identity
+ * @typedef {import('../../state/store.js').Store} Store
+ */
+
+// Of the lots that a bidder has lost, only a withdrawn one has a mail.
+const KINDS = new Map([
+  ['won', texts.mails.won], ['outbid', texts.mails.outbid], ['lost', texts.mails.withdrawn],
+  ['offered', texts.mails.offered], ['unpaid', texts.mails.unpaid],
+  ['prolonged', texts.mails.prolonged], ['invoice_issued', texts.mails.invoice],
+]);
+
+export class MailsPage {
+  title = texts.mails.title;
+  #store;
+  #head;
+  #watch;
+  #headline = element('p', { className: 'headline', role: 'status' });
+  #reason = element('p', { className: 'mail-reason data' });
+  #counts = element('p', { className: 'summary-note' });
+  #table = new Table(texts.mails.outbox, [
+    { name: texts.mails.recipient, isHeader: true }, { name: texts.operators.state },
+    { name: texts.mails.about }, { name: texts.operators.time }, { name: texts.mails.reason },
+  ]);
+  #retry = element('button', { className: 'button' });
+  #outbox = panelWithTable({
+    id: 'outbox', title: texts.mails.outbox, summary: [this.#counts], table: this.#table,
+  });
+  #test = element('section', { className: 'panel', hidden: true },
+    element('h3', { textContent: texts.mails.test }), this.#testForm());
+  #drawn = '';
+
+  /**
+   * @param {{ identity: Identity, store: Store }} model
+   * @param {() => void} requestDraw
+   */
+  constructor({ identity, store }, requestDraw) {
+    this.#store = store;
+    this.#head = new OperatorsHead('mails', texts.mails.title, identity);
+    this.#watch = new MailWatch(requestDraw);
+    this.#outbox.append(this.#retryForm());
+    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#headline,
+      this.#reason, this.#outbox, this.#test);
+  }
+
+  open() {
+    this.#watch.start();
+  }
+
+  close() {
+    this.#watch.stop();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#head.draw();
+    const { outbox, server, serverTrouble } = this.#watch;
+    setText(this.#headline, this.#headlineWords);
+    setText(this.#reason, server === undefined ? texts.mails.noServerHint
+      : shortened(serverTrouble ?? '', TEXT_SHOWN));
+    this.#reason.hidden = this.#reason.textContent === '';
+    this.#test.hidden = server === undefined;
+    this.#outbox.hidden = server === undefined || !outbox;
+    if (outbox) this.#drawOutbox(outbox, server?.sign_in_mails ?? 0);
+  }
+
+  /** @returns {string} */
+  get #headlineWords() {
+    const { outbox, server } = this.#watch;
+    if (server === undefined) return texts.mails.noServer;
+    if (server !== null && outbox?.status === 'off') return texts.mails.off;
+    const trouble = troubleOf(this.#watch);
+    if (trouble !== null) return `${trouble}.`;
+    return server === null || !outbox ? texts.list.waiting : texts.mails.noTrouble;
+  }
+
+  /**
+   * @param {Outbox} outbox
+   * @param {number} signInMails
+   */
+  #drawOutbox({ status, waiting, failed, mails }, signInMails) {
+    const words = [texts.mails.counts({
+      waiting: formatWhole(waiting), failed: formatWhole(failed),
+    })];
+    if (waiting + failed > mails.length) {
+      words.push(texts.mails.firstShown({ count: formatWhole(mails.length) }));
+    }
+    if (signInMails > 0) words.push(texts.mails.signInMails({ count: formatWhole(signInMails) }));
+    setText(this.#counts, words.join(' '));
+    setText(this.#retry, status === 'on' ? texts.mails.retry : texts.mails.turnOn);
+    this.#retry.hidden = status === 'on' && mails.length === 0;
+    this.#table.root.hidden = mails.length === 0;
+    // The names of accounts and lots can arrive later than the mails.
+    const drawn = JSON.stringify(mails.map((mail) => (
+      [mail, displayName(`#${mail.account}`), this.#store.auction(mail.auction_id)?.name])));
+    if (drawn === this.#drawn) return;
+    this.#drawn = drawn;
+    this.#table.show(mails.map((mail) => this.#row(mail)));
+  }
+
+  /**
+   * @param {Mail} mail
+   * @returns {HTMLElement}
+   */
+  #row({ account, kind, auction_id: id, time, status, reason }) {
+    const hasFailed = status === 'failed';
+    const about = element('span', {}, KINDS.get(kind) ?? dataText(kind));
+    if (id !== null) {
+      about.append(': ', element('a', {
+        className: 'data', href: hashOf(['auctions', id]),
+        textContent: shortened(this.#store.auction(id)?.name ?? `#${id}`, TEXT_SHOWN),
+      }));
+    }
+    return this.#table.row([
+      dataText(shortened(displayName(`#${account}`), TEXT_SHOWN)),
+      element('span', {
+        className: 'state', textContent: hasFailed ? texts.mails.failed : texts.mails.waiting,
+      }),
+      about, timeElement(time), reason === null ? '–' : dataText(shortened(reason, TEXT_SHOWN)),
+    ], hasFailed ? 'bad' : 'waiting');
+  }
+
+  /** @returns {HTMLFormElement} */
+  #retryForm() {
+    const form = element('form', { className: 'mail-form' }, this.#retry, statusLine());
+    const status = new FormStatus(form);
+    form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      const isOff = this.#watch.outbox?.status === 'off';
+      status.follow((/** @type {() => void} */ onRetry) => (
+        isOff ? write('PATCH', 'api/outbox', { status: 'on' }, onRetry)
+          : write('POST', 'api/outbox/retry', {}, onRetry)
+      ), () => (isOff ? texts.account.saved : texts.mails.retried));
+    });
+    return form;
+  }
+
+  /** @returns {HTMLFormElement} */
+  #testForm() {
+    const email = emailField(texts.mails.testHint);
+    const form = element('form', { className: 'mail-form', noValidate: true }, email.root,
+      element('button', { className: 'button', textContent: texts.mails.sendTest }), statusLine());
+    const status = new FormStatus(form);
+    form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      if (!email.showProblem(emailProblem(email.control))) return;
+      status.follow((/** @type {() => void} */ onRetry) => sendTest(email.value, onRetry),
+        () => texts.mails.testAccepted);
+    });
+    return form;
+  }
+}
+
+/**
+ * Throws a RequestError, also with the mail server's refusal.
+ * @param {string} email
+ * @param {() => void} onRetry
+ */
+async function sendTest(email, onRetry) {
+  /** @type {{answer: Api.MailTest}} */
+  const { answer } = await write('POST', 'api/mails/test', { email, language }, onRetry);
+  if (answer.delivered) return;
+  throw new RequestError(texts.mails.testFailed({ reason: shortened(answer.result, TEXT_SHOWN) }),
+    200);
+}

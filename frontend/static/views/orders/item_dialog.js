@@ -1,0 +1,88 @@
+// The form for a new appeal or fixed price, and for a change of one.
+
+import { saveItem } from '../../connection/staff_requests.js';
+import { formatForField, readAmount } from '../../format/amounts.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { textInput } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { PercentField } from '../../parts/percent_field.js';
+import { texts } from '../../texts/staff_texts.js';
+import { readOptional } from '../selling/catalogue_fields.js';
+import { changesOf, countIn, ITEM_FIELDS, LABELS, problemsOf, splitLevels } from './item_fields.js';
+
+/**
+ * @param {Api.Sale} sale
+ * @param {boolean} isAppeal
+ * @param {Api.Item} [item]
+ */
+export function askForItem({ id, currency }, isAppeal, item) {
+  const form = formOf(item, currency);
+  const pair = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
+    element('div', { className: 'item-pair' }, ...fields.map(({ root }) => root)));
+  return askAndSend({
+    title: isAppeal ? texts.orders.appeal : texts.orders.fixed, action: texts.account.save,
+    content: [form.name.root, ...(isAppeal ? [form.levels.root, form.goal.root] : [
+      pair(form.price, form.tax_percent), pair(form.stock, form.max_per_buyer), form.value.root,
+    ])],
+    read: () => readForm(form, isAppeal, currency),
+    send: async (fields, onRetry) => {
+      const changes = changesOf(fields, item);
+      return Object.keys(changes).length === 0 ? {} : saveItem(id, item?.id, changes, onRetry);
+    },
+  });
+}
+
+/**
+ * @param {Api.Item | undefined} item
+ * @param {string} currency
+ */
+function formOf(item, currency) {
+  const written = (/** @type {number | undefined} */ amount) => (
+    amount === undefined ? '' : formatForField(amount, currency));
+  const amountField = (/** @type {'price' | 'goal' | 'value'} */ name, hint = '') => (
+    new AmountField(LABELS[name], { name, value: written(item?.[name]) }, hint));
+  const countField = (/** @type {'stock' | 'max_per_buyer'} */ name) => new Field(LABELS[name],
+    textInput(name, { inputMode: 'numeric', value: String(item?.[name] ?? '') }),
+    texts.orders.countHint);
+  const tax = new PercentField(LABELS.tax_percent, 'tax_percent');
+  tax.show(item?.tax_percent);
+  return {
+    name: new Field(LABELS.name, textInput('name', { value: item?.name ?? '' })),
+    levels: new Field(LABELS.levels,
+      textInput('levels', { value: item?.levels?.map(written).join('; ') ?? '' }),
+      texts.orders.levelsHint),
+    price: amountField('price'),
+    goal: amountField('goal', texts.orders.goalHint),
+    value: amountField('value', texts.selling.valueHint),
+    stock: countField('stock'),
+    max_per_buyer: countField('max_per_buyer'),
+    tax_percent: tax,
+  };
+}
+
+/**
+ * Returns null after showing the problems.
+ * @param {ReturnType<typeof formOf>} form
+ * @param {boolean} isAppeal
+ * @param {string} currency
+ */
+function readForm(form, isAppeal, currency) {
+  const levels = splitLevels(form.levels.value).map((text) => readAmount(text, { currency }));
+  const fields = {
+    name: form.name.value.trim(),
+    price: isAppeal ? null : form.price.read({ currency }),
+    levels: levels.length === 0 ? null : levels.map(({ amount = 0 }) => amount),
+    goal: readOptional(form.goal, currency),
+    value: readOptional(form.value, currency, true),
+    stock: countIn(form.stock.value),
+    max_per_buyer: countIn(form.max_per_buyer.value),
+    tax_percent: form.tax_percent.read(),
+  };
+  const problems = problemsOf(fields);
+  problems.levels ??= levels.find(({ problem }) => problem)?.problem;
+  return ITEM_FIELDS.map((name) => (
+    fields[name] !== undefined && form[name].showProblem(problems[name] ?? null)
+  )).every(Boolean) ? fields : null;
+}

@@ -1,0 +1,65 @@
+// The fields of an item and their rules, for the form, the import and the copy of a sale.
+
+import { formatWhole } from '../../format/locale.js';
+import { bytesOf } from '../../format/text.js';
+import { ITEM_LEVELS, ITEM_NAME_BYTES, ITEM_UNITS } from '../../limits.js';
+import { texts } from '../../texts/staff_texts.js';
+
+/** @type {Record<keyof Api.ItemFields, string>} */
+export const LABELS = {
+  name: texts.operators.name, price: texts.orders.price, levels: texts.orders.levels,
+  stock: texts.orders.stock, max_per_buyer: texts.orders.most, goal: texts.orders.goal,
+  value: texts.items.value, tax_percent: texts.checkout.lineRate,
+};
+export const ITEM_FIELDS = /** @type {(keyof Api.ItemFields)[]} */ (Object.keys(LABELS));
+
+/**
+ * A comma separates levels only before a blank, since amounts have commas, too.
+ * @param {string} text
+ */
+export function splitLevels(text) {
+  return text.split(/[;/|\n]|,\s/).map((part) => part.trim()).filter(Boolean);
+}
+
+/**
+ * Null for no text, and NaN for text that is no whole number.
+ * @param {string} text
+ */
+export function countIn(text) {
+  if (text.trim() === '') return null;
+  return /^(?:\d+|[1-9]\d{0,2}(?:[.,\s]\d{3})+)$/.test(text.trim())
+    ? Number(text.replace(/\D/g, '')) : NaN;
+}
+
+/**
+ * @param {Api.ItemFields} fields
+ * @returns {Partial<Record<keyof Api.ItemFields, string>>} a sentence for each wrong field
+ */
+export function problemsOf({ name = '', price, levels, stock, max_per_buyer: most }) {
+  /** @type {ReturnType<typeof problemsOf>} */
+  const problems = {};
+  const units = formatWhole(ITEM_UNITS);
+  if (name === '') problems.name = texts.orders.nameWanted;
+  if (bytesOf(name).length > ITEM_NAME_BYTES) problems.name = texts.selling.tooLong;
+  if (levels && levels.length > ITEM_LEVELS) {
+    problems.levels = texts.orders.mostLevels({ most: ITEM_LEVELS });
+  }
+  if (levels && price) problems.levels = texts.orders.levelsWithPrice;
+  if (!((stock ?? 0) <= ITEM_UNITS)) problems.stock = texts.orders.stockWanted({ most: units });
+  if (most === 0 || !((most ?? 1) <= ITEM_UNITS)) {
+    problems.max_per_buyer = texts.items.quantityWanted({ most: units });
+  }
+  return problems;
+}
+
+/**
+ * The given fields that differ from those of the item, or for a new one those with a value.
+ * @param {Api.ItemFields} fields
+ * @param {Api.Item} [item]
+ * @returns {Api.ItemFields}
+ */
+export function changesOf(fields, item) {
+  return Object.fromEntries(ITEM_FIELDS.filter((name) => (
+    fields[name] !== undefined && String(fields[name] ?? '') !== String(item?.[name] ?? '')
+  )).map((name) => [name, fields[name]]));
+}

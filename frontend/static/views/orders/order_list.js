@@ -1,0 +1,169 @@
+// The standing orders of an item, from all desks and phones. Unknown paddles come first.
+
+import { itemsPath } from '../../connection/items.js';
+import { Poll } from '../../connection/poll.js';
+import { RequestError } from '../../connection/requests.js';
+import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
+import { formatMoney, formatWhole } from '../../format/locale.js';
+import { ITEMS_POLL_MS, ORDERS_SHOWN } from '../../limits.js';
+import { button } from '../../parts/controls.js';
+import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { dataText } from '../../parts/table.js';
+import { displayName } from '../../state/account_names.js';
+import { texts } from '../../texts/staff_texts.js';
+import { GuestField, guestWords } from '../guest_fields/guest_field.js';
+import { biddersOf, hasOwnGift } from './own_gifts.js';
+
+/**
+ * @param {{quantity?: number, amount: number}} order
+ * @param {string} currency
+ */
+export function sumWords({ quantity = 1, amount }, currency) {
+  const sum = formatMoney(amount, currency);
+  return quantity === 1 ? sum
+    : texts.orders.unitsFor({ count: formatWhole(quantity), amount: sum });
+}
+
+export class OrderList {
+  #onGone;
+  /** @type {Api.Sale | null} */
+  #sale = null;
+  #path = '';
+  /** @type {Poll<Api.Orders> | null} */
+  #poll = null;
+  /** @type {Api.Order[]} newest first */
+  #orders = [];
+  /** @type {Map<string, Account>} */
+  #guests = new Map();
+  #drawn = '';
+  root = element('div', { className: 'order-list' });
+
+  /** @param {(saleId: string, order: Api.Order) => void} onGone it was assigned or voided here */
+  constructor(onGone) {
+    this.#onGone = onGone;
+  }
+
+  /**
+   * @param {Api.Sale | null} sale
+   * @param {Api.Item} [item]
+   */
+  follow(sale, item) {
+    const path = sale && item ? itemsPath(sale.id, item.id, 'orders') : '';
+    this.#sale = sale;
+    if (path !== this.#path) {
+      this.#path = path;
+      this.#orders = [];
+      this.refresh();
+    }
+    this.#draw();
+  }
+
+  /** @param {Account[]} accounts */
+  setGuests(accounts) {
+    this.#guests = new Map(accounts.map((account) => [`#${account.number}`, account]));
+    this.#draw();
+  }
+
+  refresh() {
+    this.#poll?.stop();
+    if (this.#path === '') return;
+    this.#poll = new Poll(this.#path, {
+      isAnswer: ({ orders }) => Array.isArray(orders),
+      pauseMs: ITEMS_POLL_MS,
+      show: (answer) => {
+        this.#orders = answer?.orders.reverse() ?? this.#orders;
+        this.#draw();
+      },
+    });
+    this.#poll.start();
+  }
+
+  /** @param {Api.Order} order */
+  #nameOf({ bidder, paddle }) {
+    if (bidder === null) return `${texts.invoice.paddle} ${paddle}`;
+    const guest = this.#guests.get(bidder);
+    return guest?.name ? guestWords(guest) : displayName(bidder);
+  }
+
+  #draw() {
+    const sale = this.#sale;
+    if (sale === null) return;
+    const kept = this.#orders.filter(({ bidder }) => bidder === null);
+    const counted = this.#orders.filter(({ bidder }) => bidder !== null);
+    const shown = counted.slice(0, ORDERS_SHOWN);
+    const drawn = String([this.#path, [...kept, ...shown].map((one) => (
+      [one.id, this.#nameOf(one)]))]);
+    if (drawn === this.#drawn) return;
+    this.#drawn = drawn;
+    /** @type {(title: string, orders: Api.Order[]) => HTMLElement[]} */
+    const section = (title, orders) => (orders.length === 0 ? [] : [
+      element('h3', {}, title),
+      element('ul', { className: 'order-rows', ariaLabel: title },
+        ...orders.map((order) => this.#rowOf(sale, order)))]);
+    replaceKeepingFocus(this.root, ...section(texts.orders.unknown, kept),
+      ...section(texts.orders.all, shown),
+      shown.length < counted.length ? element('p', { className: 'note' }, texts.orders.older) : '');
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Api.Order} order
+   */
+  #rowOf(sale, order) {
+    const [name, sum] = [this.#nameOf(order), sumWords(order, sale.currency)];
+    /** @type {(words: string, ask: typeof askToVoid) => HTMLElement} */
+    const action = (words, ask) => {
+      const node = button(words, async () => {
+        if (await ask(sale.id, order, `${name}: ${sum}`) !== null) this.#onGone(sale.id, order);
+      }, 'link-button');
+      node.name = `${words}-${order.id}`;
+      node.setAttribute('aria-label', `${words}: ${name}, ${sum}`);
+      return node;
+    };
+    return element('li', {}, dataText(name), element('b', {}, sum),
+      element('span', { className: 'item-actions' },
+        order.bidder === null ? action(texts.orders.assign, askToAssign) : '',
+        action(texts.orders.void, askToVoid)));
+  }
+}
+
+/**
+ * @param {string} saleId
+ * @param {Api.Order} order
+ * @param {string} words
+ * @returns {Promise<unknown>}
+ */
+function askToVoid(saleId, order, words) {
+  return askAndSend({
+    title: `${texts.orders.void}?`, action: texts.orders.void, danger: true,
+    content: [words, texts.orders.voidHint],
+    send: (_, onRetry) => voidOrder(saleId, order, onRetry),
+  });
+}
+
+/** @type {typeof askToVoid} */
+function askToAssign(saleId, { id, item_id: itemId, amount }, words) {
+  const field = new GuestField();
+  let warnedOf = 0; // the account that has this gift already, perhaps from the other spotter
+  return askAndSend({
+    title: texts.orders.assignTitle, action: texts.orders.assign, content: [words, field.root],
+    send: async (_, onRetry) => {
+      const guest = await field.check();
+      if (guest === null) return null;
+      if (warnedOf !== guest.number && await hasOwnGift(saleId, itemId, biddersOf(guest), amount)) {
+        warnedOf = guest.number;
+        field.showProblem(`${texts.orders.givenByPhone} ${texts.orders.assignAgain}`);
+        return null;
+      }
+      return enterOrder(saleId, itemId, {
+        bidder: `#${guest.number}`, amount, replaces: id, once: warnedOf !== guest.number,
+      }, onRetry).catch((/** @type {unknown} */ error) => {
+        if (!(error instanceof RequestError) || error.code !== 'duplicate') throw error;
+        warnedOf = guest.number;
+        field.showProblem(texts.orders.assignAgain);
+        return null;
+      });
+    },
+  });
+}

@@ -1,0 +1,251 @@
+// Sends the desk's entries one after the other, so that the clerk never waits for an answer.
+// An entry that has not arrived stays, with its idempotency key, until it has an answer. It is
+// stored before each request, so after a reload the same request is repeated.
+
+import { readAccounts } from '../../connection/reads.js';
+import { RequestError } from '../../connection/requests.js';
+import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
+import { newIdempotencyKey } from '../../connection/writes.js';
+import {
+  DESK_ENTRIES_SHOWN, ORDER_REPEAT_MS, ORDERS_AHEAD, PEOPLE_UPDATE_MS,
+} from '../../limits.js';
+import { findPeople, paddleProblem } from '../../state/people.js';
+import { texts } from '../../texts/staff_texts.js';
+import { guestWords } from '../guest_fields/guest_field.js';
+import { isAppeal } from '../items/item_progress.js';
+import { biddersOf, hasOwnGift } from './own_gifts.js';
+import { loadEntries, storeEntries } from './stored_entries.js';
+
+/**
+ * @typedef {object} Entry
+ * @property {string} id
+ * @property {string} clerk who has typed it; an idempotency key holds only for one account
+ * @property {number} typedAt in milliseconds since 1970
+ * @property {Pick<Api.Sale, 'id' | 'currency'>} sale
+ * @property {{id: string, isAppeal: boolean}} item
+ * @property {string} who as typed, and then the guest's label
+ * @property {With<Api.NewOrder, 'amount'>} fields
+ * @property {'waiting' | 'counted' | 'kept' | 'passed' | 'duplicate' | 'refused' | 'unsent'
+ *   | 'undone'} state passed: kept for somebody who may enter it
+ * @property {string} note
+ * @property {{bidders: string[], paddle: string}} [guest] once it is known
+ * @property {boolean} [wasSent] the server may have it
+ * @property {boolean} [insists] it is to count even as a duplicate
+ * @property {'queued' | 'stalled'} [undoing] stalled: it is repeated with the unsent entries
+ * @property {Api.Order} [order]
+ */
+
+/** @param {Entry} entry */
+const isUnsaved = ({ state }) => state === 'waiting' || state === 'unsent';
+/** @param {Entry} entry */
+const isUnfinished = (entry) => isUnsaved(entry) || entry.undoing !== undefined;
+/** @param {RequestError} error */
+const mayPass = (error) => error.isTemporary || [401, 429].includes(error.status);
+
+/**
+ * Each variant of an entry's request has its own key, which is the same in every tab.
+ * @param {Entry} entry
+ */
+function keyOf({ id, fields }) {
+  return `${id}${fields.once ? '-once' : ''}${fields.paddle ? '-kept' : ''}`;
+}
+
+export class OrderQueue {
+  #onChange;
+  #clerk = '';
+  #last = Promise.resolve();
+  /** @type {Account[]} */
+  #accounts = [];
+  #accountsAt = -Infinity;
+  /** @type {Entry[]} newest first */
+  entries = [];
+
+  /** @param {(isAnswer: boolean) => void} onChange */
+  constructor(onChange) {
+    this.#onChange = onChange;
+    addEventListener('beforeunload', (event) => {
+      if (this.entries.some(isUnsaved)) event.preventDefault();
+    });
+  }
+
+  get isFull() { return this.entries.filter(isUnsaved).length >= ORDERS_AHEAD; }
+
+  /**
+   * Takes up the entries that this clerk has left unfinished in this browser.
+   * @param {string} clerk like "#7"
+   */
+  resume(clerk) {
+    if (clerk === this.#clerk || clerk === '') return;
+    this.#clerk = clerk;
+    const left = loadEntries().filter((one) => (
+      one.clerk === clerk && !this.entries.some(({ id }) => id === one.id)));
+    this.entries = [...this.entries, ...left];
+    for (const entry of left.reverse()) {
+      if (isUnsaved(entry) && Date.now() - entry.typedAt > ORDER_REPEAT_MS) {
+        Object.assign(entry, { state: 'refused', note: texts.orders.tooOld, undoing: undefined });
+      }
+      this.#repeat(entry);
+    }
+  }
+
+  /** @param {{sale: Api.Sale, item: Api.Item} & Pick<Entry, 'who' | 'fields'>} typed */
+  add({ sale, item, who, fields }) {
+    /** @type {Entry} */
+    const entry = {
+      id: newIdempotencyKey(), clerk: this.#clerk, typedAt: Date.now(), who, fields,
+      sale: { id: sale.id, currency: sale.currency },
+      item: { id: item.id, isAppeal: isAppeal(item) }, state: 'waiting', note: '',
+    };
+    this.entries = [entry, ...this.entries].filter((one, i) => (
+      i < (one.state === 'refused' ? ORDERS_AHEAD : DESK_ENTRIES_SHOWN) || isUnfinished(one)));
+    this.#then(() => this.#send(entry));
+  }
+
+  /** Counts a duplicate after all, also if the entry is not yet known to be one. */
+  insist(entry = this.entries.at(0)) {
+    if (entry === undefined) return;
+    entry.insists = true;
+    if (entry.state === 'duplicate') this.#dropOnce(entry);
+    this.#then(() => this.#send(entry));
+  }
+
+  sendAgain() {
+    for (const entry of [...this.entries].reverse()) {
+      if (entry.state === 'unsent' || entry.undoing === 'stalled') this.#repeat(entry);
+    }
+  }
+
+  /** Takes back the newest entry that is not undone. For a duplicate, the first gift stays. */
+  undo() {
+    const entry = this.entries.find((one) => one.state !== 'undone' && one.undoing !== 'queued');
+    if (entry === undefined) return;
+    entry.undoing = 'queued';
+    this.#then(() => this.#takeBack(entry));
+  }
+
+  /**
+   * Drops the entry of an order that was assigned or voided in the list.
+   * @param {string} saleId
+   * @param {Api.Order} order
+   */
+  forget(saleId, { id }) {
+    this.entries = this.entries.filter(({ sale, order }) => sale.id !== saleId || order?.id !== id);
+    this.#onChange(true);
+  }
+
+  /** @param {Entry} entry */
+  #repeat(entry) {
+    if (entry.state === 'unsent') entry.state = 'waiting';
+    if (entry.undoing) entry.undoing = 'queued';
+    this.#then(() => (entry.undoing ? this.#takeBack(entry) : this.#send(entry)));
+  }
+
+  /** @param {() => Promise<void>} step */
+  #then(step) {
+    this.#last = this.#last.then(step).then(() => {
+      this.#store();
+      this.#onChange(true);
+    }).catch(reportError);
+    this.#store();
+    this.#onChange(false);
+  }
+
+  #store() {
+    storeEntries(this.entries, this.entries.filter(isUnfinished));
+  }
+
+  /** @param {Entry} entry */
+  async #takeBack(entry) {
+    // Only an answer shows whether it has arrived.
+    await this.#send(entry);
+    try {
+      if (isUnsaved(entry)) throw new RequestError(entry.note);
+      if (entry.order) await voidOrder(entry.sale.id, entry.order, () => {});
+      Object.assign(entry, { state: 'undone', note: '' });
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      entry.note = texts.orders.notUndone({ reason: error.message });
+      if (error.status === 404) Object.assign(entry, { state: 'undone', note: '' });
+      if (mayPass(error)) entry.undoing = 'stalled';
+    }
+    if (entry.undoing === 'queued') delete entry.undoing;
+  }
+
+  /** @param {Entry} entry a duplicate */
+  #dropOnce(entry) {
+    delete entry.fields.once;
+    Object.assign(entry, { state: 'waiting', note: '' });
+  }
+
+  /** @param {Entry} entry */
+  async #send(entry) {
+    if (!isUnsaved(entry)) return;
+    const { fields } = entry;
+    try {
+      await this.#enter(entry);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (error.status === 403 && entry.item.isAppeal && entry.guest && fields.bidder) {
+        // A clerk may not order for the own account or for the staff, but may keep a paddle.
+        delete fields.bidder;
+        fields.paddle = entry.guest.paddle;
+        await this.#send(entry);
+        return;
+      }
+      entry.state = mayPass(error) ? 'unsent' : 'refused';
+      entry.note = error.code === 'over_limit' ? texts.orders.aboveMost : error.message;
+      if (error.code === 'duplicate') Object.assign(entry, { state: 'duplicate', note: '' });
+    }
+    if (entry.state === 'duplicate' && entry.insists && fields.once) {
+      this.#dropOnce(entry);
+      await this.#send(entry);
+    }
+  }
+
+  /**
+   * Throws a RequestError.
+   * @param {Entry} entry
+   */
+  async #enter(entry) {
+    const { sale, item, fields } = entry;
+    if (!fields.bidder && !fields.paddle) await this.#name(entry);
+    const { guest } = entry;
+    // Once it was sent, only the server's answer tells whether the entry counts.
+    if (guest && fields.once && !entry.wasSent
+      && await hasOwnGift(sale.id, item.id, guest.bidders, fields.amount)) {
+      Object.assign(entry, { state: 'duplicate', note: texts.orders.givenByPhone });
+      return;
+    }
+    entry.wasSent = true;
+    this.#store();
+    const { order, warning } = await enterOrder(sale.id, item.id, fields, () => {}, keyOf(entry));
+    entry.order = order;
+    if (order.bidder !== null) entry.state = 'counted';
+    else entry.state = guest ? 'passed' : 'kept';
+    entry.note = warning ? texts.orders.aboveLimit : '';
+  }
+
+  /**
+   * A card that nobody has used counts as unknown, since its number is more likely a slip.
+   * @param {Entry} entry
+   */
+  async #name(entry) {
+    const find = () => findPeople(this.#accounts, entry.who).filter(({ name }) => name);
+    if (find().length === 0 || performance.now() - this.#accountsAt > PEOPLE_UPDATE_MS) {
+      this.#accounts = await readAccounts();
+      this.#accountsAt = performance.now();
+    }
+    const found = find();
+    if (found.length === 1) {
+      const [guest] = found;
+      const paddle = [guest.paddle, guest.name].find((one) => one && paddleProblem(one) === null);
+      entry.guest = { bidders: biddersOf(guest), paddle: paddle ?? String(guest.number) };
+      entry.fields.bidder = `#${guest.number}`;
+      entry.who = guestWords(guest);
+    } else if (entry.item.isAppeal && paddleProblem(entry.who) === null) {
+      entry.fields.paddle = entry.who;
+    } else {
+      throw new RequestError(found.length > 0 ? texts.desk.severalGuests : texts.desk.noGuest, 404);
+    }
+  }
+}

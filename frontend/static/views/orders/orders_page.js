@@ -1,0 +1,238 @@
+// The desk enters a paddle raise, or orders at a fixed price, with the numeric keypad alone.
+
+import { ItemWatch } from '../../connection/items.js';
+import { onReconnect } from '../../connection/stream.js';
+import { formatForField } from '../../format/amounts.js';
+import { formatMoneyBriefly } from '../../format/locale.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { button } from '../../parts/controls.js';
+import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { hashOf, replaceHash } from '../../parts/router.js';
+import { dataText } from '../../parts/table.js';
+import { texts } from '../../texts/staff_texts.js';
+import { GuestField } from '../guest_fields/guest_field.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { RUNNING, SaleField } from '../frame/sale_field.js';
+import { isAppeal, ItemProgress } from '../items/item_progress.js';
+import { QuantityField } from '../items/order_dialog.js';
+import { OrderList, sumWords } from './order_list.js';
+import { OrderQueue } from './order_queue.js';
+
+/** @typedef {import('./order_queue.js').Entry} Entry */
+
+/** @type {Record<Entry['state'], string>} */
+const STATES = {
+  waiting: texts.shell.sending, counted: '', kept: texts.orders.kept,
+  duplicate: texts.orders.duplicate, refused: texts.orders.refused, unsent: texts.orders.unsent,
+  undone: texts.orders.undone, passed: texts.orders.keptForOthers,
+};
+
+export class OrdersPage {
+  title = texts.orders.title;
+  #identity;
+  #head;
+  #sale;
+  #isOpen = false;
+  /** @type {string | null} */
+  #itemId = null;
+  #drawn = { options: '', levels: '', item: '' };
+  #items = new ItemWatch(() => this.draw());
+  /** @type {OrderQueue} */
+  #queue = new OrderQueue((isAnswer) => this.#drawEntries(isAnswer));
+  #list = new OrderList((saleId, order) => this.#queue.forget(saleId, order));
+  #choice = new Field(texts.orders.item, element('select', { name: 'item', className: 'data' }));
+  #empty = element('p', { className: 'empty' });
+  #progress = new ItemProgress();
+  #screen = element('a', { target: '_blank', textContent: texts.orders.onProjector });
+  #levels = element('div', { className: 'item-levels' });
+  #amount = new AmountField(texts.orders.level, { name: 'amount' });
+  #quantity = new QuantityField();
+  #guest = new GuestField((accounts) => this.#list.setGuests(accounts));
+  #keys = element('p', { className: 'note' });
+  #spoken = element('p', { className: 'visually-hidden data', role: 'status' });
+  #entries = element('ol', { className: 'order-rows', ariaLabel: texts.desk.entries });
+  #form = element('form', { noValidate: true }, this.#levels,
+    element('div', { className: 'desk-fields' },
+      this.#amount.root, this.#quantity.root, this.#guest.root),
+    element('div', { className: 'sale-actions' },
+      element('button', { className: 'button button-primary', textContent: texts.desk.enter }),
+      this.#action(texts.desk.undo, () => this.#queue.undo())),
+    this.#spoken, this.#entries);
+  #body = element('div', { className: 'orders', hidden: true }, this.#form,
+    element('div', {}, this.#progress.root, this.#screen, this.#keys, this.#list.root));
+
+  /** @param {Model} model */
+  constructor(model) {
+    this.#identity = model.identity;
+    this.#head = new OperatorsHead('orders', this.title, model.identity);
+    this.#sale = new SaleField(model, [...RUNNING, 'PREVIEW', 'CLOSED'], () => this.draw());
+    this.root = element('div', { className: 'view sheet' }, this.#head.root,
+      element('div', { className: 'filters' }, this.#sale.root, this.#choice.root),
+      this.#empty, this.#body);
+    this.#choice.control.addEventListener('change', () => {
+      this.#itemId = this.#choice.value;
+      replaceHash(hashOf(['operators', 'orders'], { sale: this.#sale.id, item: this.#itemId }));
+      this.draw();
+    });
+    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      this.#submit();
+    });
+    onReconnect(() => this.#queue.sendAgain());
+  }
+
+  /** @param {{query: URLSearchParams}} address */
+  open({ query }) {
+    this.#isOpen = true;
+    this.#itemId = query.get('item');
+    this.#sale.open(query, { fits: (sale) => Boolean(sale.item_count) });
+    this.#guest.refresh();
+  }
+
+  close() {
+    this.#isOpen = false;
+    this.draw();
+  }
+
+  tick() {}
+
+  draw() {
+    this.#head.draw();
+    this.#sale.draw();
+    if (this.#isOpen && this.#identity.isAtDesk) this.#queue.resume(this.#identity.name);
+    const sale = this.#isOpen ? this.#sale.sale : null;
+    this.#items.follow(sale?.id ?? null);
+    const item = this.#item;
+    const appears = this.#body.hidden;
+    this.#list.follow(sale, item);
+    this.#body.hidden = item === undefined;
+    this.#choice.root.hidden = item === undefined;
+    setText(this.#empty, {
+      loading: sale ? texts.shell.loading : texts.orders.none,
+      current: item ? '' : texts.orders.none,
+      unreachable: texts.errors.unreachable,
+    }[this.#items.state]);
+    if (sale === null || item === undefined) return;
+    this.#itemId = item.id;
+    this.#drawItem(sale, item);
+    if (appears && document.activeElement !== this.#sale.control) this.#guest.control.focus();
+  }
+
+  get #item() {
+    const { all } = this.#items;
+    return all.find(({ id }) => id === this.#itemId) ?? all.find(isAppeal) ?? all.at(0);
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Api.Item} item
+   */
+  #drawItem({ id: saleId, currency }, item) {
+    const { levels = [] } = item;
+    const options = this.#items.all.map(({ id, name }) => [name, id]);
+    const drawn = {
+      options: String(options), levels: `${currency} ${levels}`, item: `${saleId} ${item.id}`,
+    };
+    if (drawn.options !== this.#drawn.options) {
+      this.#choice.control.replaceChildren(...options.map(([name, id]) => new Option(name, id)));
+    }
+    if (drawn.levels !== this.#drawn.levels) {
+      this.#levels.replaceChildren(...levels.map((level) => this.#action(
+        formatMoneyBriefly(level, currency),
+        () => this.#setLevel(formatForField(level, currency)))));
+    }
+    // No level is preset: after a reload it would be the wrong one.
+    if (drawn.item !== this.#drawn.item) this.#setLevel('');
+    this.#drawn = drawn;
+    this.#choice.control.value = item.id;
+    this.#amount.root.hidden = !isAppeal(item);
+    this.#quantity.root.hidden = isAppeal(item);
+    setText(this.#keys, isAppeal(item) ? texts.orders.giftKeys : texts.orders.unitKeys);
+    this.#progress.draw(item, currency);
+    this.#screen.href = hashOf(['screen'], { sale: saleId, item: item.id });
+  }
+
+  /** @param {string} text */
+  #setLevel(text) {
+    this.#amount.control.value = text;
+    this.#amount.clear();
+  }
+
+  #submit() {
+    const [{ sale }, item, { control }] = [this.#sale, this.#item, this.#guest];
+    if (sale === null || item === undefined) return;
+    const text = control.value.trim();
+    if (text === '-') this.#queue.undo();
+    else if (text === '+') this.#queue.insist();
+    else if (!this.#enter(sale, item, text)) return;
+    control.value = '';
+    this.#guest.draw();
+    control.focus();
+  }
+
+  /**
+   * Returns false after showing a problem. The focus stays, so that the next paddle of a clerk who
+   * does not look up cannot become the level.
+   * @param {Api.Sale} sale
+   * @param {Api.Item} item
+   * @param {string} text a guest, or * with a level or a quantity
+   */
+  #enter(sale, item, text) {
+    const isSetting = text.startsWith('*');
+    if (isSetting) (isAppeal(item) ? this.#amount : this.#quantity).control.value = text.slice(1);
+    const amount = isAppeal(item) ? this.#amount.read({ currency: sale.currency }) : undefined;
+    const gift = amount === undefined ? null : { amount, once: true };
+    const fields = isAppeal(item) ? gift : this.#quantity.read(item);
+    if (!fields || !this.#guest.showProblem(this.#queue.isFull ? texts.orders.full : null)) {
+      this.#guest.control.setSelectionRange(0, this.#guest.value.length);
+      return false;
+    }
+    if (isSetting || text === '') return true;
+    this.#queue.add({ sale, item, who: text, fields });
+    this.#quantity.control.value = '1';
+    this.#guest.refresh();
+    return true;
+  }
+
+  /**
+   * A button after which the clerk goes on typing paddles.
+   * @param {string} words
+   * @param {() => void} act
+   * @returns {HTMLButtonElement}
+   */
+  #action(words, act, className = 'button') {
+    return button(words, () => {
+      act();
+      this.#guest.control.focus({ preventScroll: true });
+    }, className);
+  }
+
+  /** @param {boolean} isAnswer */
+  #drawEntries(isAnswer) {
+    const rows = this.#queue.entries.map((entry) => this.#rowOf(entry));
+    // Later entries must not push an unconfirmed one out of sight.
+    const unsent = rows.filter((row) => row.dataset.entry === 'unsent');
+    replaceKeepingFocus(this.#entries, ...new Set([...unsent, ...rows]));
+    if (!isAnswer) return;
+    setText(this.#spoken, rows[0]?.innerText ?? '');
+    this.#items.refresh();
+    this.#list.refresh();
+  }
+
+  /** @param {Entry} entry */
+  #rowOf(entry) {
+    const { who, fields, sale, state, note } = entry;
+    const words = `${STATES[state]} ${note}`.trim();
+    const remark = element('p', { hidden: words === '' }, words, ' ');
+    /** @type {(label: string, act: () => void) => void} */
+    const offer = (label, act) => remark.append(
+      Object.assign(this.#action(label, act, 'link-button'), { name: entry.id }));
+    if (state === 'duplicate') offer(texts.orders.insist, () => this.#queue.insist(entry));
+    if (state === 'unsent') offer(texts.orders.sendAgain, () => this.#queue.sendAgain());
+    const row = element('li', {},
+      dataText(who), element('b', {}, sumWords(fields, sale.currency)), remark);
+    row.dataset.entry = state;
+    return row;
+  }
+}

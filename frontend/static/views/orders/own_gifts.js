@@ -1,0 +1,27 @@
+// Finds the gifts that guests have made on their own phones. The server's `once` compares an order
+// only with those of the desk, although a spotter also reports a guest who has just given by phone.
+
+import { itemsPath } from '../../connection/items.js';
+import { read } from '../../connection/requests.js';
+
+/**
+ * The names under which a guest's orders are listed.
+ * @param {Account} guest
+ */
+export function biddersOf({ number, merged = [] }) {
+  return [number, ...merged].map((one) => `#${one}`);
+}
+
+/**
+ * Throws a RequestError.
+ * @param {string} saleId
+ * @param {string} itemId
+ * @param {string[]} bidders see biddersOf()
+ * @param {number} amount
+ */
+export async function hasOwnGift(saleId, itemId, bidders, amount) {
+  /** @type {Api.Orders} */
+  const { orders } = await read(itemsPath(saleId, itemId, 'orders'));
+  return orders.some((one) => (
+    !one.by && one.amount === amount && bidders.includes(one.bidder ?? '')));
+}

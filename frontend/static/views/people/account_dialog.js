@@ -1,0 +1,182 @@
+// The dialog in which an operator or a clerk changes an account.
+
+import { updateIdentity } from '../../connection/session.js';
+import { write } from '../../connection/writes.js';
+import { formatForField } from '../../format/amounts.js';
+import { confirm, opened } from '../../parts/confirmation.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { qrCode } from '../../parts/qr_code.js';
+import { nameProblem } from '../../state/identity.js';
+import { ownPaddleOf, paddleProblem, wordsOf } from '../../state/people.js';
+import { texts } from '../../texts/staff_texts.js';
+import { offerToVoidBids } from '../corrections/open_bids.js';
+import { askToMerge, mayMerge } from './merge_dialog.js';
+import { LimitField, RoleField } from '../guest_fields/account_fields.js';
+
+// account: one of `accounts`, as the server lists them. Resolves when the dialog is closed.
+export function changeAccount(account, identity, accounts) {
+  return opened(new AccountDialog(account, identity, accounts).root);
+}
+
+class AccountDialog {
+  #identity;
+  #others;
+  #path;
+  #name;
+  #savedName;
+  #paddle;
+  #savedPaddle;
+  #isMerged;
+  #state;
+  #limit;
+  #role;
+  #status;
+  #link = element('div', { className: 'new-link', hidden: true });
+  #suspend = button('');
+
+  constructor(account, identity, accounts) {
+    const { number, name, role, state, limit } = account;
+    this.#isMerged = account.merged_into !== undefined;
+    this.#identity = identity;
+    this.#others = accounts.filter((one) => one.number !== number && one.state !== 'deleted');
+    this.#path = `api/accounts/${number}`;
+    this.#savedName = name ?? '';
+    this.#name = new Field(texts.operators.name, element('input', {
+      name: 'name', maxLength: 255, autocomplete: 'off', value: this.#savedName,
+    }));
+    this.#name.root.hidden = state === 'deleted' || this.#isMerged;
+    this.#savedPaddle = ownPaddleOf(account) ?? '';
+    this.#paddle = new Field(texts.invoice.paddle, element('input', {
+      name: 'paddle', autocomplete: 'off', value: this.#savedPaddle,
+    }), texts.operators.paddleHint);
+    this.#paddle.root.hidden = state === 'deleted';
+    this.#limit = new LimitField(limit === null ? '' : formatForField(limit));
+    this.#role = new RoleField(role);
+    this.#limit.root.hidden = this.#isMerged;
+    this.#role.root.hidden = !identity.isOperator || this.#isMerged;
+    const title = element('h2', {
+      id: 'account-title', className: 'data', textContent: `${name ?? ''} #${number}`.trim(),
+    });
+    const newLink = button(texts.operators.newLink);
+    const signOut = button(texts.account.signOut);
+    const remove = button(texts.operators.remove);
+    remove.hidden = !identity.isOperator;
+    const merge = button(texts.operators.merge);
+    merge.hidden = !mayMerge(account, identity);
+    const close = element('button', {
+      className: 'button', type: 'button', textContent: texts.operators.closeDialog,
+    });
+    const line = statusLine();
+    const form = element('form', { noValidate: true }, title, this.#name.root, this.#paddle.root,
+      this.#limit.root, this.#role.root, line, this.#link,
+      element('div', { className: 'dialog-actions' }, close,
+        element('button', { className: 'button button-primary', textContent: texts.account.save })),
+      element('div', {
+        className: 'account-actions', hidden: state === 'deleted' || this.#isMerged,
+      }, newLink, signOut, merge, this.#suspend, remove));
+    this.root = element('dialog', { className: 'dialog' }, form);
+    this.root.setAttribute('aria-labelledby', title.id);
+    this.#status = new FormStatus(form);
+    this.#setState(state);
+
+    close.addEventListener('click', () => this.root.close());
+    newLink.addEventListener('click', () => this.#makeLink(number));
+    this.#suspend.addEventListener('click', () => {
+      const bidders = [number, ...account.merged ?? []].map((one) => `#${one}`);
+      const next = this.#state === 'active' ? 'suspended' : 'active';
+      this.#status.follow(async (onRetry) => {
+        await write('PATCH', this.#path, { state: next }, onRetry);
+        this.#setState(next);
+        return next === 'suspended' && identity.isOperator
+          ? offerToVoidBids(bidders, title.textContent) : null;
+      }, (voided) => voided ?? texts.account.saved);
+    });
+    merge.addEventListener('click', async () => {
+      if (await askToMerge(account, accounts, identity)) this.root.close();
+    });
+    signOut.addEventListener('click', () => this.#signOut(title.textContent));
+    remove.addEventListener('click', () => this.#remove(title.textContent));
+    form.addEventListener('submit', (event) => {
+      event.preventDefault();
+      this.#save();
+    });
+  }
+
+  // The name is sent only after a change, since its owner may have written it meanwhile.
+  #save() {
+    const name = this.#name.value;
+    const isRenamed = name !== this.#savedName;
+    const limit = this.#limit.read();
+    const isName = this.#name.showProblem(isRenamed ? nameProblem(name) : null);
+    const paddle = this.#paddle.value.trim();
+    if (!this.#paddle.showProblem(paddleProblem(paddle)) || !isName || limit === undefined) return;
+    const fields = this.#isMerged ? {} : { limit };
+    if (paddle !== this.#savedPaddle || this.#isMerged) fields.paddle = paddle || null;
+    if (isRenamed) fields.name = name;
+    if (this.#identity.isOperator && !this.#isMerged) fields.role = this.#role.value;
+    this.#change(fields, () => {
+      this.#savedName = name;
+      this.#savedPaddle = paddle;
+      return isRenamed ? this.#namesakeNote(name) : '';
+    });
+  }
+
+  #namesakeNote(name) {
+    const words = wordsOf(name).join(' ');
+    const other = this.#others.find((one) => one.name && wordsOf(one.name).join(' ') === words);
+    return other === undefined || words === '' ? ''
+      : texts.operators.sameName({ name: other.name, paddle: other.paddle ?? `#${other.number}` });
+  }
+
+  #setState(state) {
+    this.#state = state;
+    setText(this.#suspend, state === 'active'
+      ? texts.operators.suspend : texts.operators.activate);
+  }
+
+  #change(fields, onDone) {
+    this.#status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry),
+      () => `${texts.account.saved} ${onDone()}`.trim(), this.#limit);
+  }
+
+  #makeLink(account) {
+    const request = (onRetry) => write('POST', 'api/links', { account }, onRetry);
+    this.#status.follow(request, ({ answer }) => {
+      this.#link.hidden = false;
+      this.#link.replaceChildren(qrCode(answer.qr, texts.operators.codeOf({ number: account })),
+        element('p', { className: 'data', textContent: answer.link }));
+      return texts.operators.letScan;
+    });
+  }
+
+  async #signOut(name) {
+    const sure = await confirm({
+      title: texts.operators.signOutQuestion({ name }), action: texts.account.signOut,
+      body: element('p', { textContent: texts.operators.signOutWarning }),
+    });
+    if (!sure) return;
+    this.#status.follow((onRetry) => write('POST', `${this.#path}/sign_out`, {}, onRetry), () => {
+      this.#link.hidden = true;
+      updateIdentity(this.#identity); // it may be the user's own account
+      return texts.operators.signedOut;
+    });
+  }
+
+  async #remove(name) {
+    const sure = await confirm({
+      title: texts.operators.removeQuestion({ name }), action: texts.operators.remove, danger: true,
+      body: element('p', { textContent: texts.operators.removeWarning }),
+    });
+    if (!sure) return;
+    this.#status.follow((onRetry) => write('DELETE', this.#path, null, onRetry), () => {
+      this.root.close();
+      return '';
+    });
+  }
+}
+
+function button(textContent) {
+  return element('button', { className: 'button button-quiet', type: 'button', textContent });
+}

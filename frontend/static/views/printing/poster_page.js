@@ -1,0 +1,98 @@
+// Makes a poster with one sign-in code for many guests, and lists the codes that still work.
+
+import { write } from '../../connection/writes.js';
+import { formatSpan, formatTime, formatWhole } from '../../format/locale.js';
+import { GUESTS_OF_POSTER, POSTER_SECONDS } from '../../limits.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { qrCode } from '../../parts/qr_code.js';
+import { ROLE_WORDS } from '../../parts/role_words.js';
+import { displayName } from '../../state/account_names.js';
+import { texts } from '../../texts/staff_texts.js';
+import { CredentialList } from '../account/credential_list.js';
+import { limitWords } from '../frame/sale_field.js';
+import { LimitField } from '../guest_fields/account_fields.js';
+import { OperatorsHead } from '../frame/operators_head.js';
+import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
+
+export class PosterPage {
+  title = texts.operators.poster;
+  #model;
+  #head;
+  #guests = new Field(texts.operators.guests, element('input', {
+    name: 'guests', inputMode: 'numeric', autocomplete: 'off', value: '100',
+  }));
+  #limit = new LimitField('100');
+  #time = new Field(texts.operators.worksFor, element('select', { name: 'time' },
+    ...POSTER_SECONDS.map(
+      (seconds) => element('option', { value: seconds, textContent: formatSpan(seconds) }))));
+  #form;
+  #result = new PrintPanel();
+  #links;
+
+  constructor(model) {
+    this.#model = model;
+    this.#head = new OperatorsHead('poster', texts.operators.poster, model.identity);
+    this.#form = new PrintForm([this.#guests, this.#limit, this.#time], texts.operators.makePoster,
+      () => this.#make());
+    this.#links = new CredentialList('links', (link) => wordsOf(link, model), this.#form.status);
+    this.root = element('div', { className: 'view sheet print-view' }, this.#head.root,
+      element('p', { className: 'lead', textContent: texts.operators.posterHint }), this.#form.root,
+      this.#result.root,
+      element('section', { className: 'panel' },
+        element('h3', { textContent: texts.operators.workingCodes }), this.#links.root));
+  }
+
+  open() {
+    this.#links.update();
+  }
+
+  close() {}
+  tick() {}
+
+  draw({ people }) {
+    this.#head.draw();
+    if (people) this.#links.draw();
+  }
+
+  #make() {
+    const uses = Number(this.#guests.value);
+    const isCount = Number.isSafeInteger(uses) && uses >= 1 && uses <= GUESTS_OF_POSTER;
+    const limit = this.#limit.read();
+    const right = this.#guests.showProblem(isCount ? null
+      : texts.operators.countWanted({ most: formatWhole(GUESTS_OF_POSTER) }));
+    if (!right || limit === undefined) return;
+    const end = Math.floor(this.#model.clock.now()) + Number(this.#time.value);
+    const fields = { uses, limit, expires_at: end };
+    const request = (onRetry) => write('POST', 'api/links', fields, onRetry);
+    this.#form.status.follow(request, ({ answer }) => {
+      this.#result.show(poster(answer, limit, this.#model), answer.link);
+      this.#links.update();
+      return texts.operators.posterReady;
+    }, this.#limit);
+  }
+}
+
+function poster({ qr, link }, limit, model) {
+  return element('div', { className: 'poster' }, houseLine(model),
+    element('strong', { textContent: texts.operators.posterTitle }),
+    qrCode(qr, texts.operators.posterCode),
+    element('p', { textContent: withLimit(texts.operators.posterText, limit, model) }),
+    element('p', { className: 'guest-card-link', textContent: link }));
+}
+
+function wordsOf(link, model) {
+  const { uses = 1, maker = null, expires_at: expires } = link;
+  const works = texts.operators.worksUntil(
+    { who: holderOf(link, model), uses, time: formatTime(expires) });
+  return maker === null ? works
+    : texts.operators.madeBy({ link: works, name: displayName(`#${maker}`) });
+}
+
+// A link leads to an account that exists, or it makes accounts.
+function holderOf({ account, role, limit = null }, model) {
+  if (account) return texts.operators.linkTo({ name: displayName(`#${account}`) });
+  const name = ROLE_WORDS[role] ?? role;
+  return limit === null ? texts.operators.withoutLimit({ role: name })
+    : texts.operators.withLimit({ role: name, amount: limitWords(model, limit) });
+}

@@ -1,0 +1,73 @@
+// Shows cards, posters or labels, and prints them without the rest of the page. PrintForm asks for
+// what they need.
+
+import { element, setText } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { texts } from '../../texts/staff_texts.js';
+import { limitWords } from '../frame/sale_field.js';
+
+const THIS_COMPUTER = /^(localhost|127\..*|\[::1\])$/;
+
+export class PrintForm {
+  // fields: each a Field. action: the words of the button, which calls onSubmit().
+  constructor(fields, action, onSubmit) {
+    this.root = element('form', { className: 'cards-form', noValidate: true },
+      ...fields.map((field) => field.root),
+      element('button', { className: 'button button-primary', textContent: action }), statusLine());
+    this.status = new FormStatus(this.root);
+    this.root.addEventListener('submit', (event) => {
+      event.preventDefault();
+      onSubmit();
+    });
+  }
+}
+
+export class PrintPanel {
+  #hint;
+  #words = element('p', { className: 'note' });
+  #content = element('div');
+
+  // hint: what to do with the printed pages.
+  constructor(hint = texts.operators.printNow) {
+    this.#hint = hint;
+    const print = element('button', {
+      className: 'button button-primary', type: 'button', textContent: texts.operators.print,
+    });
+    print.addEventListener('click', () => window.print());
+    this.root = element('section', { className: 'panel print-panel', hidden: true },
+      element('div', { className: 'panel-head' }, this.#words, print), this.#content);
+  }
+
+  // link: one of the links that the codes contain.
+  show(content, link) {
+    this.root.hidden = false;
+    setText(this.#words, problemOf(link) ?? this.#hint);
+    this.#content.replaceChildren(content);
+  }
+
+  clear() {
+    this.root.hidden = true;
+    this.#content.replaceChildren();
+  }
+}
+
+// Returns what is wrong with the links of this server for guests with phones, or null.
+function problemOf(link) {
+  return isOfThisComputer(link) ? texts.operators.onlyHere : null;
+}
+
+// Such a link works on the server's own computer only.
+export function isOfThisComputer(link) {
+  return THIS_COMPUTER.test(new URL(link).hostname);
+}
+
+// The text of a card or poster. limit: what the guest can spend, or null.
+export function withLimit(words, limit, model) {
+  if (limit === null) return words;
+  return `${words} ${texts.operators.spendUpTo({ amount: limitWords(model, limit) })}`;
+}
+
+// The name of the house, for anything printed.
+export function houseLine({ house }) {
+  return element('p', { className: 'print-house data', textContent: house.profile.name });
+}

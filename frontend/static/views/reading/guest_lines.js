@@ -1,0 +1,200 @@
+// Reads the lines of a guest list, and finds the account that each one means.
+
+import { nameProblem } from '../../state/identity.js';
+import { labelOf, paddleKey, paddleProblem, wordsOf } from '../../state/people.js';
+import { texts } from '../../texts/staff_texts.js';
+import { CellReader } from '../sheets/cell_reader.js';
+import { nameKey } from '../sheets/people.js';
+import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './other_lines.js';
+import { readAddress, readName } from './person_columns.js';
+import { readPostalAddress } from './postal_address.js';
+
+/** @typedef {import('../sheets/people.js').People} People */
+/**
+ * @typedef {object} Guest
+ * @property {string} [name]
+ * @property {string} [email]
+ * @property {string} [paddle]
+ * @property {number | null} [limit]
+ * @property {string} [address] the postal one
+ */
+
+/**
+ * @typedef {object} GuestLine
+ * @property {CellReader} cells
+ * @property {Guest & {name: string}} guest
+ * @property {string} skipped why the line is no guest, or ''
+ * @property {string[]} warnings
+ * @property {Account} [account]
+ * @property {Account} [releases] has the paddle, and gets another one in its own line
+ */
+
+// What common/mail accepts: ASCII without quotes and comments.
+const ADDRESS =
+  /^[\w!#$%&'*+/=?^`{|}~-]+(?:\.[\w!#$%&'*+/=?^`{|}~-]+)*@[a-z\d-]+(?:\.[a-z\d-]+)+$/i;
+const NO_LIMIT = /^(?:any|unlimited|no limit|unbegrenzt|ohne limit)$/i;
+const NO_PADDLE = /^(?:tb[acd]|\?+|pending|offen|folgt)$/i;
+const NO_NAME = /^$|\d|guests|limit|gäste|personen/i;
+const HEADING = /^(?:table|tisch|mesa|tavolo|tafel) (?:\d+|\w)\b|:$|^[-=*#]|^\d+ (?:guests|gäste)/i;
+
+/**
+ * @param {import('../sheets/cell_reader.js').SheetReader} sheet
+ * @param {People} people
+ */
+export function readGuests(sheet, people) {
+  const all = sheet.grid.lines.map((line) => readLine(sheet, new CellReader(sheet, line)));
+  const lines = all.filter(({ skipped }) => !skipped);
+  const bare = lines.filter(({ cells }) => mayBeHeading(cells));
+  if (sheet.has('paddle') && 2 * bare.length < lines.length) {
+    for (const { warnings } of bare) warnings.push(texts.importing.mayBeHeading);
+  }
+  const last = lines.at(-1);
+  const sum = lines.slice(0, -1).reduce((all, { guest }) => all + (guest.limit ?? 0), 0);
+  const isSum = lines.length > 2 && sum > 0 && Math.abs((last?.guest.limit ?? 0) - sum) < 0.005;
+  if (last && isSum && !last.guest.email && !last.guest.paddle) {
+    last.warnings.push(texts.importing.mayBeTotal);
+  }
+  findAccounts(lines, people);
+  checkRepeats(lines, people);
+  checkPaddles(lines, people);
+  return all;
+}
+
+/**
+ * @param {import('../sheets/cell_reader.js').SheetReader} sheet
+ * @param {CellReader} cells
+ * @returns {GuestLine}
+ */
+function readLine(sheet, cells) {
+  /** @type {GuestLine['guest']} */
+  const guest = { name: readName(cells) };
+  const problem = guest.name === '' ? texts.importing.nameWanted : nameProblem(guest.name);
+  if (problem !== null) cells.refuse('name', problem);
+  const email = readAddress(cells);
+  if (email.length <= 254 && ADDRESS.test(email)) guest.email = email;
+  else if (email !== '') cells.refuse('email', texts.importing.emailWanted);
+  const paddle = cells.optionalText('paddle').replace(/^#\s*/, '').replace(NO_PADDLE, '');
+  if (paddle !== '') guest.paddle = paddle;
+  const ofPaddle = paddleProblem(paddle);
+  if (ofPaddle !== null) cells.refuse('paddle', ofPaddle);
+  if (NO_LIMIT.test(cells.text('limit'))) guest.limit = null;
+  else if (cells.optionalText('limit')) guest.limit = cells.amount('limit', null, { zero: true });
+  const address = readPostalAddress(sheet, cells);
+  if (address !== '') guest.address = address;
+
+  const [first] = cells.filled;
+  const isKnown = guest.email !== undefined || /\d/.test(paddle);
+  let skipped = '';
+  if (mayBeHeading(cells) && !guest.email && (guest.name === '' || HEADING.test(first))) {
+    skipped = texts.importing.heading;
+  }
+  const isTotal = ONLY_TOTAL.test(guest.name) || ONLY_TOTAL.test(paddle)
+    || (!isKnown && WITH_TOTAL.test(`${first} `) && NO_NAME.test(guest.name));
+  if (isTotal && !guest.email) skipped = texts.importing.total;
+  // Ada Sum may be a guest.
+  const warnings = !isKnown && WITH_TOTAL.test(guest.name) ? [texts.importing.mayBeTotal] : [];
+  return { cells, guest, skipped, warnings };
+}
+
+/** @param {string} name all words but the last count, since the first may be a title */
+function givenNamesOf(name) {
+  const words = wordsOf(name);
+  return words.slice(0, Math.max(words.length - 1, 1)).join(' ');
+}
+
+/**
+ * The surest signs come first, and each finds only the accounts that are left.
+ * @param {GuestLine[]} lines
+ * @param {People} people
+ */
+function findAccounts(lines, people) {
+  for (const line of lines.filter(({ cells }) => cells.optionalText('number'))) {
+    [line.account] = people.withNumber(line.cells.text('number'));
+    if (line.account === undefined) line.cells.refuse('number', texts.desk.noGuest);
+  }
+  const claimed = new Set(lines.map(({ account }) => account));
+  /** @param {(guest: GuestLine['guest']) => Account[]} candidatesOf */
+  const match = (candidatesOf) => {
+    for (const line of lines.filter(({ account }) => account === undefined)) {
+      line.account = candidatesOf(line.guest).find((one) => !claimed.has(one));
+      claimed.add(line.account);
+    }
+  };
+  /** @type {(accounts: Account[], name: string) => Account[]} */
+  const called = (accounts, name) => accounts.filter((one) => nameKey(one.name) === nameKey(name));
+  match(({ name, email = '' }) => called(people.withAddress(email), name));
+  match(({ name, paddle = '' }) => called(people.withPaddle(paddle), name));
+  match(({ name, email }) => (
+    people.withName(name).filter((one) => one.role === 'bidder' && !(one.email && email))));
+  // A family shares an address, so the first name or the paddle must be the same, too.
+  match(({ name, email = '', paddle = '' }) => people.withAddress(email).filter((one) => (
+    !one.name || wordsOf(one.name)[0] === wordsOf(name)[0] || people.withPaddle(paddle)[0] === one
+  )));
+  for (const { account, guest: { name, email = '', paddle = '' }, cells, warnings } of lines) {
+    if (!account?.name) continue;
+    const isByAddress = people.withAddress(email)[0] === account;
+    const isByCard = cells.optionalText('number') || people.withPaddle(paddle)[0] === account;
+    if (nameKey(account.name) !== nameKey(name)) {
+      const isSame = isByAddress && givenNamesOf(account.name) === givenNamesOf(name);
+      if (!isSame) warnings.push(texts.importing.renames({ guest: labelOf(account) }));
+    } else if (!isByAddress && !isByCard && people.withName(name).length > 1) {
+      warnings.push(texts.importing.namesakes);
+    }
+  }
+}
+
+/**
+ * An address stays with its owner, or else goes to its first line.
+ * @param {GuestLine[]} lines
+ * @param {People} people
+ */
+function checkRepeats(lines, people) {
+  /** @type {Map<string, number>} */
+  const seen = new Map();
+  for (const { cells, guest, account } of lines) {
+    /** @type {(kind: string, key: string | number | undefined) => number | undefined} */
+    const earlier = (kind, key) => {
+      const first = seen.get(`${kind} ${key}`);
+      if (key !== undefined) seen.set(`${kind} ${key}`, first ?? cells.line);
+      return first;
+    };
+    const email = guest.email?.toLowerCase();
+    for (const [field, key] of Object.entries({
+      number: account?.number,
+      paddle: guest.paddle && paddleKey(guest.paddle),
+      email: email && `${email} ${nameKey(guest.name)}`,
+    })) {
+      const first = earlier(field, key);
+      if (first && cells.problems.length === 0) {
+        cells.refuse(field, texts.importing.sameAs({ line: first }));
+      }
+    }
+    if (cells.problems.length > 0) continue;
+    if (earlier('name', nameKey(guest.name))) cells.notes.push(texts.importing.namesakes);
+    const [owner] = people.withAddress(email ?? '');
+    const first = earlier('address', email);
+    if (owner ? owner === account : first === undefined) continue;
+    delete guest.email;
+    cells.notes.push(texts.importing.sharedAddress(
+      { owner: owner ? labelOf(owner) : `${texts.importing.line} ${first}` }));
+  }
+}
+
+/**
+ * @param {GuestLine[]} lines
+ * @param {People} people
+ */
+function checkPaddles(lines, people) {
+  const moving = new Set(lines.filter(({ guest, cells, warnings }) => (
+    guest.paddle && cells.problems.length + warnings.length === 0)).map(({ account }) => account));
+  for (const line of lines) {
+    const [holder] = people.withPaddle(line.guest.paddle ?? '');
+    if (holder === undefined || holder === line.account) continue;
+    if (moving.has(holder)) line.releases = holder;
+    else if (holder.paddle !== String(holder.number)) {
+      line.cells.refuse('paddle', texts.importing.belongsTo({ guest: labelOf(holder) }));
+    } else if (holder.role === 'bidder') {
+      line.cells.notes.push(texts.importing.displaces({ guest: labelOf(holder) }));
+    }
+  }
+}

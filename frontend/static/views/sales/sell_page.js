@@ -1,0 +1,93 @@
+// The pages for sellers: one lot, many lots from a file, and many bids at once. The last one is
+// only for users who may bid under any name.
+
+import { element, setText } from '../../parts/element.js';
+import { helpLink } from '../../parts/manual_link.js';
+import { texts } from '../../texts/staff_texts.js';
+import { LotImport } from '../import/lot_import.js';
+import { RUNNING, SaleField } from '../frame/sale_field.js';
+import { BulkForm } from '../selling/bulk_form.js';
+import { LotForm } from '../selling/lot_form.js';
+
+// These are made when they are first opened.
+const ON_DEMAND = { import: LotImport, bids: BulkForm };
+
+export class SellPage {
+  #model;
+  #identity;
+  #house;
+  #title = element('h2', { className: 'page-title' });
+  #parts;
+  #tabs;
+  #sale;
+  #choice = element('div', { className: 'sale-choice' });
+
+  constructor(model) {
+    this.#identity = model.identity;
+    this.#house = model.house;
+    this.#house.listen(() => this.#setCurrency());
+    this.#model = model;
+    this.#parts = { lot: new LotForm(model) };
+    this.#sale = new SaleField(model, ['PREVIEW', ...RUNNING], () => this.#setSale());
+    this.#choice.append(this.#sale.root);
+    this.#tabs = {
+      lot: element('a', { href: '#/sell', textContent: texts.selling.oneLot }),
+      import: element('a', { href: '#/sell/import', textContent: texts.selling.manyLots }),
+      bids: element('a', { href: '#/sell/bids', textContent: texts.selling.manyBids }),
+    };
+    const tabs = element('nav', { className: 'tabs' }, ...Object.values(this.#tabs));
+    tabs.setAttribute('aria-label', texts.shell.sell);
+    this.root = element('div', { className: 'view' },
+      this.#title, tabs, this.#choice, ...Object.values(this.#parts).map(({ root }) => root),
+      element('p', { className: 'help-row' }, helpLink('sell')));
+  }
+
+  get title() { return this.#title.textContent; }
+
+  open(address) {
+    const { path: [, chosen], query } = address;
+    const open = Object.hasOwn(ON_DEMAND, chosen) ? chosen : 'lot';
+    if (!(open in this.#parts)) this.#add(open);
+    for (const [name, tab] of Object.entries(this.#tabs)) {
+      if (name in this.#parts) this.#parts[name].root.hidden = name !== open;
+      if (name === open) tab.setAttribute('aria-current', 'page');
+      else tab.removeAttribute('aria-current');
+    }
+    const edit = query.get('edit');
+    setText(this.#title, edit === null ? texts.shell.sell : texts.selling.editTitle);
+    this.#choice.hidden = edit !== null || open === 'bids';
+    // The choice stays while the seller goes from one form to the other.
+    this.#sale.open(query, { keeps: true });
+    if (open === 'lot') this.#parts.lot.open({ edit, again: query.get('again') });
+    this.#setCurrency();
+    if (open === 'import') this.#parts.import?.open();
+    if (query.has('auction')) this.#parts.bids?.choose(query.get('auction'));
+    this.draw();
+  }
+
+  #add(name) {
+    this.#parts[name] = new ON_DEMAND[name](this.#model);
+    this.root.append(this.#parts[name].root);
+  }
+
+  draw() {
+    this.#sale.draw();
+    this.#setSale();
+    this.#parts.lot.draw();
+    this.#parts.import?.draw();
+    this.#tabs.bids.hidden = !this.#identity.isOpenMode && !this.#identity.isOperator;
+  }
+
+  close() {}
+  tick() {}
+
+  #setSale() {
+    this.#parts.lot.sale = this.#sale.sale;
+    if (this.#parts.import) this.#parts.import.sale = this.#sale.sale;
+  }
+
+  #setCurrency() {
+    this.#parts.lot.houseCurrency = this.#house.currency;
+    if (this.#parts.import) this.#parts.import.houseCurrency = this.#house.currency;
+  }
+}
