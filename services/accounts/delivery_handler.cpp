@@ -91,7 +91,7 @@ struct DeliveryHandler::Draft {
     AccountNumber addressed = house_account;  // the holder, or an account that was merged into it
     Holder holder = {};
     std::map<std::uint64_t, MailedLot> lots = {};
-    std::vector<json> invoices = {};       // or gift receipts
+    std::vector<json> papers = {};         // invoices, gift receipts, or an entry of a guest list
     std::set<std::uint64_t> sales = {};    // whose documents are not read yet
     std::set<std::uint64_t> numbers = {};  // of these documents; see Notice::number
     std::map<std::string, std::vector<std::uint64_t>> won_in_sales =
@@ -233,6 +233,7 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
             if (draft->kind == Notice::Kind::unpaid) return read_debts(draft, "");
             if (draft->kind == Notice::Kind::invoice_issued) return read_invoices(draft);
             if (draft->kind == Notice::Kind::gift_receipt) return read_gift_receipts(draft);
+            if (draft->kind == Notice::Kind::invitation) return read_invitation(draft);
             read_lots(draft);
         });
 }
@@ -283,7 +284,7 @@ void DeliveryHandler::read_invoices(const std::shared_ptr<Draft>& draft) {
                     : number.is_number() && draft->numbers.contains(number.get<std::uint64_t>());
             if (!is_meant) continue;
             invoice["documents"] = json::array({document});
-            draft->invoices.push_back(invoice);
+            draft->papers.push_back(invoice);
         }
         read_invoices(draft);
     });
@@ -304,9 +305,27 @@ void DeliveryHandler::read_gift_receipts(const std::shared_ptr<Draft>& draft) {
         const json& receipt = answer.at("gift_receipt");
         // Only an issued receipt has this member. A correction may leave no gift.
         if (receipt.at("gift") > 0 || receipt.contains("issued_at"))
-            draft->invoices.push_back(receipt);
+            draft->papers.push_back(receipt);
         next(no_content());
     });
+}
+
+void DeliveryHandler::read_invitation(const std::shared_ptr<Draft>& draft) {
+    if (draft->sales.empty()) return send(draft);
+    const std::string sale = "/sales/" + std::to_string(*draft->sales.begin());
+    const auto read_guest = [this, draft, sale](const json& answer) {
+        const std::string target = sale + "/guests?level=linearizable&q=" +
+                                   percent_encode(name_of_account(draft->holder.account));
+        const auto note = [this, draft, name = answer.at("sale").at("name")](const json& page) {
+            for (json guest : page.at("guests")) {
+                guest["sale_name"] = name;
+                if (guest.at("listed") == true) draft->papers.push_back(std::move(guest));
+            }
+            send(draft);
+        };
+        parts_.directory.ask("GET", target, nullptr, draft->respond, note);
+    };
+    parts_.directory.ask("GET", sale + "?level=linearizable", nullptr, draft->respond, read_guest);
 }
 
 void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std::string& after) {
@@ -336,7 +355,7 @@ void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std:
 }
 
 void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
-    if (draft->lots.empty() && draft->invoices.empty() && draft->debts.empty())
+    if (draft->lots.empty() && draft->papers.empty() && draft->debts.empty())
         return draft->respond(delivery_answer("skipped", "it is no longer true"));
     parts_.directory.ask(
         "GET", "/house", nullptr, draft->respond, [this, draft](const json& profile) {
@@ -361,10 +380,11 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
             const Letterhead head(parts_.public_url, profile, holder.text("language"),
                                   holder.text("region"));
             const std::string secret = link.secret(parts_.links);
-            const auto papers_mail =
-                draft->kind == Notice::Kind::gift_receipt ? &gift_receipts_mail : &invoices_mail;
+            const auto papers_mail = draft->kind == Notice::Kind::gift_receipt ? &gift_receipts_mail
+                                     : draft->kind == Notice::Kind::invitation ? &invitation_mail
+                                                                               : &invoices_mail;
             Mail mail = lots.empty()
-                            ? papers_mail(head, draft->invoices, secret, holder.text("key"))
+                            ? papers_mail(head, draft->papers, secret, holder.text("key"))
                             : lots_mail(head, draft->kind, lots, secret, holder.text("key"));
             mail.to = holder.address_for_messages();
             mail.id = draft->id;

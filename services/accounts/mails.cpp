@@ -93,6 +93,7 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::gift_receipt:
         case Kind::order_placed:
         case Kind::order_voided:
+        case Kind::invitation:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -118,6 +119,7 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::gift_receipt:
         case Kind::order_placed:
         case Kind::order_voided:
+        case Kind::invitation:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -155,6 +157,19 @@ Mail backup_failure_mail(const Letterhead& head, const std::string& reason) {
     return head.signed_mail(head.say("backup.subject", {{"house", head.house}}),
                             head.say("backup.text", {{"reason", reason}}) + "\n\n" +
                                 head.public_url + "/#/operators/setup/backup");
+}
+
+Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
+                     const std::string& link_secret, const std::string& unsubscribe_key) {
+    const nlohmann::json& guest = guests.front();
+    const std::string sale = text_member(guest, "sale_name");
+    const std::string paddle = text_member(guest, "paddle");
+    const std::string table = text_member(guest, "table");
+    std::string text = head.say("invitation.text", {{"house", head.house}, {"sale", sale}});
+    if (!paddle.empty()) text += '\n' + head.say("invitation.paddle", {{"paddle", paddle}});
+    if (!table.empty()) text += '\n' + head.say("invitation.table", {{"table", table}});
+    return head.linked_mail(head.say("invitation.subject", {{"sale", sale}}), text + '\n',
+                            head.say("link.sale"), link_secret, unsubscribe_key);
 }
 
 Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& lots,

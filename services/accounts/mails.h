@@ -56,6 +56,10 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
                         const std::string& link_secret, const std::string& unsubscribe_key);
 
+// The same for one entry of a guest list, with its `sale_name`.
+Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
+                     const std::string& link_secret, const std::string& unsubscribe_key);
+
 // The same for a notification on a phone, as JSON: {title, body, path}. It names only the first
 // lots.
 std::string push_text(const Letterhead& head, Notice::Kind kind, std::vector<MailedLot> lots);

@@ -16,7 +16,7 @@ const char* to_string(Notice::Kind kind) {
     constexpr std::array names = {"won",          "outbid",         "lost",         "unsold",
                                   "extended",     "offered",        "unpaid",       "prolonged",
                                   "corrected",    "invoice_issued", "invoice_paid", "gift_receipt",
-                                  "order_placed", "order_voided"};
+                                  "order_placed", "order_voided",   "invitation"};
     return names.at(static_cast<std::size_t>(kind));
 }
 

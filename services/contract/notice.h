@@ -33,6 +33,7 @@ struct Notice {
         gift_receipt,
         order_placed,
         order_voided,
+        invitation,  // only for a mail to a guest of the sale
     };
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,

@@ -58,6 +58,24 @@ TEST_CASE("guests: an entry needs an account, and room in the list") {
     CHECK(code_of(change_guests(sale, {{.account = 1, .table = "6"}})) == OutcomeCode::accepted);
 }
 
+TEST_CASE("guests: invitations are queued up to a limit, and never in a rehearsal") {
+    SaleBook b;
+    b.apply(create_accounts(1, 100));
+    SaleDetails details = evening();
+    details.is_rehearsal = true;
+    const SaleId rehearsal = b.sale(details);
+    const SaleId sale = b.sale();
+    b.done(change_guests(rehearsal, {{.account = 1, .invites = true}}));
+    CHECK(b.book.messages().all().empty());
+    AuctionBook book = AuctionBook::deserialize(b.book.serialize());
+    const Command invite = change_guests(sale, {{.account = 1, .invites = true}});
+    for (std::size_t count = 0; count < limits::max_message_entries; ++count) {
+        REQUIRE(book.apply(invite, book.last_index() + 1).outcome.code == OutcomeCode::accepted);
+    }
+    CHECK(book.apply(invite, book.last_index() + 1).outcome.code ==
+          OutcomeCode::too_many_invitations);
+}
+
 TEST_CASE("guests: lists, names after the hammer and copies wait until all nodes know them") {
     CHECK(first_rules_version(ChangeGuests{1, {{.account = 1}}}) == 23);
     CHECK(first_rules_version(ActLive{1, 1, {LiveAct::name, "#1"}}) == 23);

@@ -7,7 +7,7 @@ from urllib.parse import quote
 
 from harness.accounts import cards, people
 from harness.gala import GalaTest
-from .gavel_process import OPERATOR
+from harness.gavel_process import OPERATOR
 from harness.invoices import invoice_path
 from harness.program import main
 
@@ -99,6 +99,8 @@ class Guests(GalaTest):
                               ("12", [2]), ("t05", [1]), ("#2", [2]), ("nobody", [])):
             self.assertEqual(self.found(f"q={quote(typed)}"), guests, typed)
         self.assertEqual(self.found("q=hart&all=1"), [1, 2, 3])
+        self.assertEqual([self.found("q=hart&paddle=hart"), self.found("q=hart&paddle=t5")],
+                         [[1, 2], [1]])
         self.ask("PATCH", "/accounts/2", {"name": "Bob Stone"})
         self.ask("DELETE", "/accounts/1", status=204)
         self.assertEqual(self.found("q=hart&all=1"), [3])
@@ -149,6 +151,14 @@ class Guests(GalaTest):
         self.assertEqual(self.found(), [1])
         self.enter({"account": 2}, status=409)
         self.enter({"account": 3, "paddle": "102"}, status=409)
+
+    def test_only_the_staff_see_the_usual_limit_of_a_sale(self):
+        path = f"/sales/{self.gala}"
+        self.assertNotIn("guest_limit", self.ask("GET", path)["sale"])
+        for limit in None, 500:
+            self.ask("PATCH", path, {"guest_limit": limit})
+            self.assertEqual(self.ask("GET", path)["sale"]["guest_limit"], limit)
+        self.assertNotIn("guest_limit", self.ask("GET", path, headers=self.ann.headers)["sale"])
 
     def test_a_removed_guest_keeps_her_bill(self):
         self.enter({"account": 1, "paddle": "101"})

@@ -215,6 +215,20 @@ class Server(MailsTest):
         self.server.set_rules(password="first")
         self.about(ANN, "Won: Vase")
 
+    def test_an_invitation_has_the_paddle_and_a_rehearsal_sends_none(self):
+        gavel = self.machine()
+        ann, bob = self.guest(gavel, ANN), self.guest(gavel, BOB)
+        for name, guest in ("Rehearsal", bob), ("Gala", ann):
+            fields = {"name": name, "currency": "GBP", "rehearsal": guest is bob}
+            sale = gavel.call("POST", "/api/sales", fields, OPERATOR).json["sale"]["id"]
+            entry = {"account": guest.number, "paddle": "104", "invite": True}
+            self.assert_answer(gavel.call("PATCH", f"/api/sales/{sale}/guests",
+                                          {"guests": [entry]}, OPERATOR), 200)
+        text = text_of(self.about(ANN, "Your invitation to Gala"))
+        self.assertRegex(text, r"(?s)Your paddle is 104\..*/#/in/")
+        self.assertEqual({mail["account"] for mail in self.wait_outbox(gavel, waiting=0)["mails"]}
+                         - {ann.number}, set())
+
     def test_a_refused_mail_holds_up_no_other_and_can_be_sent_again(self):
         self.allow_fault("refuses a mail: 550", "the mailbox does not exist")
         gavel = self.machine()

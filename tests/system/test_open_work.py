@@ -32,6 +32,8 @@ class OpenWork(GalaTest):
         self.assertEqual((self.work(), self.work(self.ann)), ({"knocked_down": (1, 105)}, {}))
         self.assertIsNone(self.entries()[0]["lots"][0]["bidder"])
         self.act(lot, "name", bidder=self.bob.name)
+        self.act(lot, "name", bidder="#room")
+        self.act(lot, "finish", 409)
         self.act(lot, "name", bidder=self.ann.name)
         self.gavel.restart()
         self.assert_has(self.entries(self.ann)[0]["lots"][0], auction_id=lot, bidder="#1",

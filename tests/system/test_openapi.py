@@ -391,8 +391,9 @@ class OpenAPI(SystemTest):
         entry = {"account": guest.number, "paddle": "A7", "limit": None, "checked_in": True}
         self.walk("PATCH", guests, 200, {"guests": [entry]}, **sale)
         for query in ("", "?q=a", "?paddle=1"):
-            self.walk("GET", guests + query, 200, **sale)
-        self.walk("GET", f"/api/sales/{{sale_id}}/paddles?accounts={guest.number}", 200, **sale)
+            self.walk("GET", guests, 200, query=query, **sale)
+        self.walk("GET", "/api/sales/{sale_id}/paddles", 200, query=f"?accounts={guest.number}",
+                  **sale)
         self.walk("GET", "/api/settlement", 200)
         self.walk("DELETE", guests + "/{account}", 204, account=guest.number, **sale)
 

@@ -237,6 +237,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{404, "no_such_guest"}, "there is no such account, or no such entry"}};
         case OutcomeCode::guests_full:
             return {{{409, "guests_full"}, "the guest list of this sale is full"}};
+        case OutcomeCode::too_many_invitations:
+            return {{409, "invitations were sent too often in the last days"}};
         case OutcomeCode::needs_price:
             return {{400, "price is required, since this bidder has not bid on the lot"}};
         case OutcomeCode::account_merged:

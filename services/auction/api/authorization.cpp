@@ -105,6 +105,7 @@ class Authorization {
     void operator()(ActLive& act) const {
         check(Right::desk, Relation::nobody);
         std::string& bidder = act.move.bidder;
+        if (act.move.act == LiveAct::name && bidder == room_bidder) return;
         if (!bidder.empty()) check_buyer(bidder, relation_to(bidder, "bidder"));
     }
     void operator()(CopyLot& copy) const {

@@ -239,6 +239,7 @@ struct EditSale {
     std::optional<std::string> terms = {};
     std::optional<Fees> fees = {};
     std::optional<std::string> video_url = {};
+    std::optional<std::int64_t> guest_limit_units = {};
     bool operator==(const EditSale&) const = default;
 };
 

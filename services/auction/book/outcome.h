@@ -167,6 +167,7 @@ enum class OutcomeCode : std::uint8_t {
     // Of guest lists and copies.
     no_such_guest,
     guests_full,
+    too_many_invitations,
     needs_price,  // the buyer of a copy has not bid on the original
 };
 inline constexpr OutcomeCode last_outcome_code = OutcomeCode::needs_price;
@@ -199,6 +200,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::paddle_taken:
         case OutcomeCode::no_such_guest:
         case OutcomeCode::guests_full:
+        case OutcomeCode::too_many_invitations:
         case OutcomeCode::needs_price:
         case OutcomeCode::account_merged:
         case OutcomeCode::not_mergeable:

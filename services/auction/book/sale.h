@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,8 @@ struct SaleDetails {
     std::string terms = {};  // "": bidders need not accept any
     Fees fees = {};
     std::string video_url = {};  // of a live sale; "": none
+    // The limit that the desk's forms propose for guests. No rule reads it.
+    std::optional<std::int64_t> guest_limit_units = {};
     bool operator==(const SaleDetails&) const = default;
 };
 

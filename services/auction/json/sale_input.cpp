@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "services/auction/json/account_fields.h"
 #include "services/auction/json/create_input.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/input_fields.h"
@@ -73,6 +74,9 @@ EditSale read_sale_fields(const json& object) {
          [](const Field& f) { return f.text(limits::max_terms_bytes); });
     read("fees", edit.fees, Fees(), &read_fees);
     read("video_url", edit.video_url, std::string(), &read_video_url);
+    if (object.contains("guest_limit")) {
+        edit.guest_limit_units = read_limit_units(object["guest_limit"], "guest_limit");
+    }
     return edit;
 }
 
@@ -90,7 +94,8 @@ bool applies_to(const json& lot, const std::string& name) {
 CreateSale read_new_sale(const json& object) {
     const Fields fields(object);
     fields.allow_only({"name", "currency", "time_zone", "opens_at", "closes_at", "interval_seconds",
-                       "listed", "rehearsal", "defaults", "terms", "fees", "video_url"});
+                       "listed", "rehearsal", "defaults", "terms", "fees", "video_url",
+                       "guest_limit"});
     const EditSale given = read_sale_fields(object);
     if (!given.name) throw bad_request("name is required");
     if (!given.currency) throw bad_request("currency is required");
@@ -106,13 +111,14 @@ CreateSale read_new_sale(const json& object) {
              .defaults = given.defaults.value_or(""),
              .terms = given.terms.value_or(""),
              .fees = given.fees.value_or(Fees()),
-             .video_url = given.video_url.value_or("")}};
+             .video_url = given.video_url.value_or(""),
+             .guest_limit_units = given.guest_limit_units}};
 }
 
 EditSale read_sale_edit(const json& object) {
     Fields(object).allow_only({"name", "currency", "time_zone", "opens_at", "closes_at",
                                "interval_seconds", "listed", "defaults", "terms", "fees",
-                               "video_url"});
+                               "video_url", "guest_limit"});
     if (object.empty()) throw bad_request("give at least one field of the sale");
     return read_sale_fields(object);
 }

@@ -89,7 +89,8 @@ constexpr std::string_view of_lot =
     "hammer_tax_percent value";
 constexpr std::string_view of_item = "price levels stock max_per_buyer goal value tax_percent";
 constexpr std::string_view of_sale =
-    "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees";
+    "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
+    "guest_limit";
 constexpr std::string_view of_house =
     "currency time_zone bidder_names staff_sign_in iban bic account_holder payment_link tax_number";
 

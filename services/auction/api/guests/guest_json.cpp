@@ -4,9 +4,9 @@
 #include <set>
 
 #include "common/base/json.h"
-#include "services/auction/api/guests/account_fields.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/json/account_fields.h"
 #include "services/auction/json/input_fields.h"
 #include "services/contract/names.h"
 
@@ -25,7 +25,7 @@ std::string read_table(const json& value) {
 ChangeGuests::Change read_guest_change(const json& entry) {
     if (!entry.is_object()) throw bad_request("it must be an object");
     const Fields fields(entry);
-    fields.allow_only({"account", "paddle", "limit", "table", "checked_in"});
+    fields.allow_only({"account", "paddle", "limit", "table", "checked_in", "invite"});
     const json& account = fields.at("account").value;
     if (!account.is_number_unsigned() || account == house_account) {
         throw bad_request("account must be the number of an account");
@@ -39,6 +39,7 @@ ChangeGuests::Change read_guest_change(const json& entry) {
     if (entry.contains("table")) change.table = read_table(entry["table"]);
     if (const auto checked_in = fields.find("checked_in"))
         change.is_checked_in = checked_in->flag();
+    if (const auto invite = fields.find("invite")) change.invites = invite->flag();
     return change;
 }
 
@@ -92,8 +93,12 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
         row.begin("other_paddles") +=
             json_text(json(std::vector(guest->paddles.begin() + 1, guest->paddles.end())));
     }
+    if (const auto merged = accounts.merged_of(number); !merged.empty()) {
+        row.begin("merged") += json_text(json(merged));
+    }
     row.flag("has_sale_limit", guest != nullptr && guest->limit_units);
     row.flag("checked_in", guest != nullptr && guest->is_checked_in);
+    row.flag("invited", guest != nullptr && guest->is_invited);
     row.flag("listed", guest != nullptr);
     row.flag("has_bid", has_bid);
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "common/base/json_writer.h"
 #include "common/runtime/lifetime.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/guests/guest_json.h"
@@ -50,6 +51,8 @@ class GuestsHandler : public JSONRequestHandler {
         bool has_all_accounts = false;
         bool has_only_waiting = false;
         std::vector<AccountNumber> found = {};
+        bool is_by_paddle = false;
+        AccountNumber off_list = 0;  // whose own paddle was asked for, and does not count here
     };
     using WithLedger = std::function<void(const Sale&)>;
 
@@ -91,7 +94,9 @@ class GuestsHandler : public JSONRequestHandler {
             paddle ? std::optional(normalize_name(std::string(*paddle))) : std::nullopt;
         with_bidders(page->sale_id, respond, [=, this](std::set<AccountNumber> bidders) {
             page->bidders = std::move(bidders);
-            if (exact) return respond(with_paddle(*page, *exact));
+            if (exact) note_paddle(*page, *exact);
+            if (exact && (!page->query || !page->found.empty()))
+                return respond(answer(*page, false));
             texts_.forget_deleted(accounts());
             search(page, respond);
         });
@@ -115,17 +120,12 @@ class GuestsHandler : public JSONRequestHandler {
         return page;
     }
 
-    // `off_list` has the account whose own paddle this is, if that does not count in the sale.
-    Response with_paddle(Page& page, const std::string& paddle) const {
-        const Sale& sale = *book().sales().find(page.sale_id);
-        const AccountNumber holder = holder_of_paddle(sale, accounts(), paddle);
-        const AccountNumber owner = accounts().holder_of(accounts().with_paddle(paddle));
-        if (holder != house_account) page.found = {holder};
-        std::string body = page_members(sale, page, false);
-        if (holder == house_account && owner != house_account) {
-            body += R"(,"off_list":)" + guests_json(sale, {owner}, page.bidders);
-        }
-        return JSONResponse::rendered(200, body + '}');
+    void note_paddle(Page& page, const std::string& paddle) const {
+        const AccountNumber holder =
+            holder_of_paddle(*book().sales().find(page.sale_id), accounts(), paddle);
+        page.is_by_paddle = holder != house_account;
+        if (page.is_by_paddle) return page.found.push_back(holder);
+        page.off_list = accounts().holder_of(accounts().with_paddle(paddle));
     }
 
     // The account after this one that the page may have; 0: there is none.
@@ -166,7 +166,7 @@ class GuestsHandler : public JSONRequestHandler {
             const AccountNumber number = next_candidate(*sale, *page);
             const bool fits = number != 0 && belongs_on(*page, *sale, number, reads);
             if (number == 0 || (fits && page->found.size() == page->size)) {
-                return respond(JSONResponse::rendered(200, page_members(*sale, *page, fits) + '}'));
+                return respond(answer(*page, fits));
             }
             if (fits) page->found.push_back(number);
             page->last = number;
@@ -186,8 +186,8 @@ class GuestsHandler : public JSONRequestHandler {
         return list;
     }
 
-    // The JSON object without its closing brace.
-    std::string page_members(const Sale& sale, const Page& page, bool has_more) const {
+    Response answer(const Page& page, bool has_more) const {
+        const Sale& sale = *book().sales().find(page.sale_id);
         std::size_t guests = page.bidders.size();
         std::size_t checked_in = 0;
         for (const auto& [number, guest] : sale.guests.entries()) {
@@ -196,9 +196,16 @@ class GuestsHandler : public JSONRequestHandler {
         }
         const nlohmann::json counts{
             {"guests", guests}, {"checked_in", checked_in}, {"with_bids", page.bidders.size()}};
-        return R"({"guests":[)" + guests_json(sale, page.found, page.bidders) + R"(],"next":)" +
-               (has_more ? std::to_string(page.found.back()) : "null") + R"(,"counts":)" +
-               json_text(counts);
+        std::string body = "{";
+        JSONMembers members(body);
+        members.begin("guests") += '[' + guests_json(sale, page.found, page.bidders) + ']';
+        members.begin("next") += has_more ? std::to_string(page.found.back()) : "null";
+        members.begin("counts") += json_text(counts);
+        if (page.is_by_paddle) members.flag("by_paddle", true);
+        if (page.off_list != house_account) {
+            members.begin("off_list") += guests_json(sale, {page.off_list}, page.bidders);
+        }
+        return JSONResponse::rendered(200, body + '}');
     }
 
     // Guests get their own paddle, and those of the bidders whom everybody can see.
@@ -207,13 +214,12 @@ class GuestsHandler : public JSONRequestHandler {
         const std::vector<AccountNumber> wanted = read_account_numbers(
             request.query("accounts").value_or(""), "accounts must be numbers, as in 42,57");
         with_ledger(sale_named(request), respond, [=, this](const Sale& with_parties) {
-            const std::set<AccountNumber> shown = bidders_.in_public(book(), with_parties);
             const Sale* const sale = book().sales().find(with_parties.id);
             nlohmann::json paddles = nlohmann::json::object();
             for (const AccountNumber number : wanted) {
                 const AccountNumber holder = accounts().holder_of(number);
-                const bool may_see =
-                    is_active_staff(caller) || holder == caller.number || shown.contains(holder);
+                const bool may_see = is_active_staff(caller) || holder == caller.number ||
+                                     bidders_.is_public(book(), with_parties, holder);
                 const std::string paddle = may_see ? paddle_in(sale, accounts(), number) : "";
                 if (!paddle.empty()) paddles[std::to_string(number)] = paddle;
             }

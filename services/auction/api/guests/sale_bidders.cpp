@@ -1,6 +1,7 @@
 #include "services/auction/api/guests/sale_bidders.h"
 
 #include <algorithm>
+#include <vector>
 
 namespace gavel::auction {
 namespace {
@@ -23,6 +24,8 @@ const SaleBidders::Known& SaleBidders::read_new_bids(const AuctionBook& book, Sa
     }
     Known& known = sales_[id];
     known.last_use = ++uses_;
+    if (known.read_index == book.last_index()) return known;
+    known.read_index = book.last_index();
     for (const Sale::Lot& lot : book.sales().find(id)->lots) {
         const Auction* const auction = book.find(lot.id);
         if (auction == nullptr || auction->bids.empty()) continue;
@@ -33,24 +36,28 @@ const SaleBidders::Known& SaleBidders::read_new_bids(const AuctionBook& book, Sa
     return known;
 }
 
-std::set<AccountNumber> SaleBidders::in_public(const AuctionBook& book, const Sale& sale) {
+// Every phone in the room asks about each new bidder, so a known one needs no look at the lots.
+bool SaleBidders::is_public(const AuctionBook& book, const Sale& sale, AccountNumber holder) {
+    const std::vector<AccountNumber> numbers = book.accounts().numbers_of(holder);
+    const auto has_bid = [&numbers](const Known& known) {
+        return std::any_of(numbers.begin(), numbers.end(),
+                           [&known](AccountNumber one) { return known.bidders.contains(one); });
+    };
+    if (sales_.contains(sale.id) && has_bid(sales_.at(sale.id))) return true;
+    if (!sale.ledger.party({holder}).bought.empty()) return true;
+    for (const auto& [id, item] : book.sales().find(sale.id)->items) {
+        for (const auto& [order, giver] : item.givers) {
+            if (book.accounts().holder_of(account_named(giver)) == holder) return true;
+        }
+    }
+    return has_bid(read_new_bids(book, sale.id));
+}
+
+std::set<AccountNumber> SaleBidders::all(const AuctionBook& book, const Sale& sale) {
     std::set<AccountNumber> holders;
     for (const AccountNumber number : read_new_bids(book, sale.id).bidders) {
         add_holder(holders, book.accounts(), number);
     }
-    for (const auto& [id, party] : sale.ledger.parties) {
-        if (!party.bought.empty()) add_holder(holders, book.accounts(), id.account);
-    }
-    for (const auto& [id, item] : book.sales().find(sale.id)->items) {
-        for (const auto& [order, giver] : item.givers) {
-            add_holder(holders, book.accounts(), account_named(giver));
-        }
-    }
-    return holders;
-}
-
-std::set<AccountNumber> SaleBidders::all(const AuctionBook& book, const Sale& sale) {
-    std::set<AccountNumber> holders = in_public(book, sale);
     for (const auto& [id, party] : sale.ledger.parties) {
         if (party.has_invoice()) add_holder(holders, book.accounts(), id.account);
     }

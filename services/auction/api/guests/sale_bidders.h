@@ -15,17 +15,19 @@ namespace gavel::auction {
 // remembers how far it has read, for the sales that were asked for last. Not thread-safe.
 class SaleBidders {
   public:
-    // These two return holders. The sale must have its ledger.
+    // The sale must have its ledger.
     //
-    // Those whom everybody can see: bidders, buyers of lots, and givers who show their names.
-    std::set<AccountNumber> in_public(const AuctionBook& book, const Sale& sale);
-    // The same, and all others who have ordered or have a bill.
+    // Everybody can see this holder: as a bidder, the buyer of a lot, or a giver who shows her
+    // name.
+    bool is_public(const AuctionBook& book, const Sale& sale, AccountNumber holder);
+    // The holders who have bid, or have an order or a bill.
     std::set<AccountNumber> all(const AuctionBook& book, const Sale& sale);
 
   private:
     struct Known {
         std::unordered_map<AuctionId, std::size_t> read_bids;
         std::set<AccountNumber> bidders;
+        std::uint64_t read_index = 0;  // of the log
         std::uint64_t last_use = 0;
     };
     const Known& read_new_bids(const AuctionBook& book, SaleId id);

@@ -4,6 +4,7 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/json/account_fields.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/input_fields.h"
 #include "services/auction/json/sale_input.h"
@@ -45,6 +46,9 @@ void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, boo
     text_or_null("video_url", details.video_url);
     Units items_total = 0;
     for (const auto& [id, item] : sale.items) items_total += item.total;
+    if (is_for_staff && details.guest_limit_units) {
+        append_limit(members, *details.guest_limit_units, "guest_limit");
+    }
     members.flag("has_paddles", sale.guests.has_paddles());
     members.number("item_count", static_cast<std::int64_t>(sale.items.size()));
     append_units(members.begin("items_total"), items_total, details.currency);

@@ -38,6 +38,7 @@ SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     set(details.terms, edit.terms);
     set(details.fees, edit.fees);
     set(details.video_url, edit.video_url);
+    if (edit.guest_limit_units) details.guest_limit_units = edit.guest_limit_units;
     return details;
 }
 

@@ -172,10 +172,12 @@ void require_interval(std::int64_t seconds, const auto& codec) {
 void fields(Is<SaleDetails> auto& details, auto& codec) {
     codec(details.name, details.currency, details.time_zone, details.opens_at_us,
           details.closes_at_us, details.interval_seconds, details.is_listed, details.is_rehearsal);
-    codec.numbered(field<1, 19>(details.defaults),  //
-                   field<2, 19>(details.terms),     //
-                   field<3, 19>(details.fees),      //
-                   field<4, 21>(details.video_url));
+    codec.numbered(field<1, 19>(details.defaults),   //
+                   field<2, 19>(details.terms),      //
+                   field<3, 19>(details.fees),       //
+                   field<4, 21>(details.video_url),  //
+                   field<5, 23>(details.guest_limit_units));
+    require_limit(details.guest_limit_units.value_or(0), codec);
     require_time(details.opens_at_us, codec);
     require_time(details.closes_at_us, codec);
     require_interval(details.interval_seconds, codec);

@@ -9,10 +9,11 @@
 namespace gavel::auction {
 
 void fields(Is<Guest> auto& guest, auto& codec) {
-    codec.numbered(field<1, 23>(guest.paddles),      //
-                   field<2, 23>(guest.limit_units),  //
-                   field<3, 23>(guest.table),        //
-                   field<4, 23>(guest.is_checked_in));
+    codec.numbered(field<1, 23>(guest.paddles),        //
+                   field<2, 23>(guest.limit_units),    //
+                   field<3, 23>(guest.table),          //
+                   field<4, 23>(guest.is_checked_in),  //
+                   field<5, 23>(guest.is_invited));
     require_limit(guest.limit_units.value_or(0), codec);
 }
 
@@ -32,7 +33,8 @@ void fields(Is<ChangeGuests::Change> auto& change, auto& codec) {
                    field<2, 23>(change.limit_units),    //
                    field<3, 23>(change.table),          //
                    field<4, 23>(change.is_checked_in),  //
-                   field<5, 23>(change.removes));
+                   field<5, 23>(change.removes),        //
+                   field<6, 23>(change.invites));
     if (change.limit_units) require_limit(change.limit_units->value_or(0), codec);
     codec.require(change.paddle.value_or("").size() <= limits::max_paddle_bytes &&
                       change.table.value_or("").size() <= limits::max_table_bytes,

@@ -269,7 +269,9 @@ void fields(Is<EditSale> auto& edit, auto& codec) {
                    field<8, 19>(edit.defaults),          //
                    field<9, 19>(edit.terms),             //
                    field<10, 19>(edit.fees),             //
-                   field<11, 21>(edit.video_url));
+                   field<11, 21>(edit.video_url),        //
+                   field<12, 23>(edit.guest_limit_units));
+    require_limit(edit.guest_limit_units.value_or(0), codec);
     require_time(edit.opens_at_us.value_or(0), codec);
     require_time(edit.closes_at_us.value_or(0), codec);
     require_interval(edit.interval_seconds.value_or(0), codec);

@@ -1,5 +1,7 @@
 #include <algorithm>
 #include <cstddef>
+#include <utility>
+#include <vector>
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -15,6 +17,7 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
     Sale* const sale = sales_.find_mutable(wanted.sale_id);
     if (sale == nullptr) return outcome(OutcomeCode::no_such_sale);
     std::size_t entries = sale->guests.entries().size();
+    std::vector<InvoiceMessage> invitations;
     for (const auto& change : wanted.changes) {
         const Account* const account = accounts_.find(change.account);
         const bool is_listed = sale->guests.find(change.account) != nullptr;
@@ -24,10 +27,18 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
             return outcome(OutcomeCode::no_such_guest);
         }
         entries += is_listed ? 0 : 1;
+        if (change.invites) invitations.push_back({name_of_account(change.account)});
     }
     if (entries > limits::max_guests) return outcome(OutcomeCode::guests_full);
     if (sale->guests.first_clash(wanted.changes) != nullptr) {
         return outcome(OutcomeCode::paddle_taken);
+    }
+    if (!invitations.empty() && !sale->details.is_rehearsal) {
+        if (messages_.count(Notice::Kind::invitation) >= limits::max_message_entries) {
+            return outcome(OutcomeCode::too_many_invitations);
+        }
+        messages_.add(Notice::Kind::invitation, sale->id, std::move(invitations), last_index_,
+                      time_us_);
     }
     sale->guests.apply(wanted.changes);
     return outcome(OutcomeCode::accepted);

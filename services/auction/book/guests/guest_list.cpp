@@ -30,6 +30,7 @@ Guest GuestList::after(const ChangeGuests::Change& change) const {
     if (change.limit_units) guest.limit_units = *change.limit_units;
     guest.table = change.table.value_or(guest.table);
     guest.is_checked_in = change.is_checked_in.value_or(guest.is_checked_in);
+    guest.is_invited = guest.is_invited || change.invites;
     return guest;
 }
 
@@ -84,6 +85,7 @@ void GuestList::join(AccountNumber account, AccountNumber into, std::int64_t lim
     if (joined.limit_units || other.limit_units) joined.limit_units = limit_units;
     if (joined.table.empty()) joined.table = other.table;
     joined.is_checked_in = joined.is_checked_in || other.is_checked_in;
+    joined.is_invited = joined.is_invited || other.is_invited;
     remove(account);
     remove(into);
     add(into, std::move(joined));

@@ -19,6 +19,7 @@ struct Guest {
     std::optional<std::int64_t> limit_units = {};  // no value: the account's own
     std::string table = {};
     bool is_checked_in = false;
+    bool is_invited = false;  // by mail
     bool operator==(const Guest&) const = default;
 };
 
@@ -30,6 +31,7 @@ struct ChangeGuests {
         std::optional<std::optional<std::int64_t>> limit_units = {};
         std::optional<std::string> table = {};
         std::optional<bool> is_checked_in = {};
+        bool invites = false;  // queues a mail, unless the sale is a rehearsal
         bool removes = false;  // the entry; the other members do not count
         bool operator==(const Change&) const = default;
     };

@@ -14,7 +14,7 @@
 
 namespace gavel::auction {
 
-// An invoice was issued or paid.
+// An invoice was issued or paid. An invitation has only its guest, as `buyer`.
 struct InvoiceMessage {
     std::string buyer;
     std::uint64_t number = 0;  // 0: it was paid without a document
@@ -47,13 +47,11 @@ class MessageTable {
 
     // False, without a change, if the table has limits::max_message_entries reminders.
     bool add(const QueueMessages& queued, std::uint64_t index, std::int64_t now_us) {
-        const auto reminders = std::count_if(all_.begin(), all_.end(),
-                                             [](const Messages& one) { return one.sale_id == 0; });
-        if (static_cast<std::size_t>(reminders) >= limits::max_message_entries) return false;
+        if (count(Notice::Kind::unpaid) >= limits::max_message_entries) return false;
         all_.push_back({index, now_us, queued.kind, queued.accounts});
         return true;
     }
-    // These are never refused. The limits of ledgers bound them.
+    // These are never refused. The limits of ledgers bound them, and the book counts invitations.
     void add(Notice::Kind kind, SaleId sale_id, std::vector<InvoiceMessage> invoices,
              std::uint64_t index, std::int64_t now_us) {
         all_.push_back({index, now_us, kind, {}, sale_id, std::move(invoices)});
@@ -64,6 +62,11 @@ class MessageTable {
         }
     }
 
+    // The number of entries of the log that have queued messages of this kind.
+    std::size_t count(Notice::Kind kind) const {
+        return static_cast<std::size_t>(std::count_if(
+            all_.begin(), all_.end(), [kind](const Messages& one) { return one.kind == kind; }));
+    }
     // In the order of the log.
     const std::deque<Messages>& all() const { return all_; }
     // The entry that queued the newest ones; 0: there are none.

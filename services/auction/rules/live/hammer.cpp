@@ -48,6 +48,7 @@ std::vector<LiveBid> name_winner(LiveState& state, const std::string& bidder) {
 
 // The name becomes a part of the hammer's entry, as if the clerk had sent it with `sell`. So an
 // undo or a voided bid takes back both. Only copies can have been passed out since.
+// `room_bidder` takes a name back.
 std::vector<LiveBid> add_name_to_hammer(LiveLot& lot, const std::string& bidder) {
     if (bidder == lot.now.leader) return {};
     auto entry = lot.entries.rbegin();

@@ -1,4 +1,4 @@
-#include "services/auction/api/guests/account_fields.h"
+#include "services/auction/json/account_fields.h"
 
 #include <nlohmann/json.hpp>
 
@@ -10,16 +10,16 @@ namespace gavel::auction {
 
 using nlohmann::json;
 
-std::int64_t read_limit_units(const json& value) {
+std::int64_t read_limit_units(const json& value, const char* name) {
     if (value.is_null()) return any_amount;
-    return value == 0 ? 0 : read_money(value, "limit").units;
+    return value == 0 ? 0 : read_money(value, name).units;
 }
 
-void append_limit(JSONMembers& members, std::int64_t units) {
+void append_limit(JSONMembers& members, std::int64_t units, const char* name) {
     if (units == any_amount) {
-        members.begin("limit") += "null";
+        members.begin(name) += "null";
     } else {
-        members.money("limit", {units});
+        members.money(name, {units});
     }
 }
 

@@ -11,8 +11,8 @@
 namespace gavel::auction {
 
 // Null is any amount.
-std::int64_t read_limit_units(const nlohmann::json& value);
-void append_limit(JSONMembers& members, std::int64_t units);
+std::int64_t read_limit_units(const nlohmann::json& value, const char* name = "limit");
+void append_limit(JSONMembers& members, std::int64_t units, const char* name = "limit");
 
 // "" for null. Only the number of an account is written with #.
 std::string read_paddle(const nlohmann::json& value);
