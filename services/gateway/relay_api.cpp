@@ -38,10 +38,14 @@ ServiceRequest linearizable(const JSONRequest& request) {
 std::string with_failed_mails(const std::string& open_work, const Response& outbox,
                               const JSONRequest& request) {
     nlohmann::json work = parse_json(open_work);
-    if (outbox.status >= 500) work["incomplete"] = true;
-    if (outbox.status != 200) return json_text(work);
+    const nlohmann::json known =
+        outbox.status == 200 ? try_parse_json(outbox.body) : nlohmann::json();
+    if (!known.contains("mails")) {
+        if (outbox.status != 404) work["incomplete"] = true;  // 404: there is no mail server
+        return json_text(work);
+    }
     const auto account = request.query_number("account", ~0ULL);
-    const nlohmann::json mails = parse_json(outbox.body).at("mails");
+    const nlohmann::json& mails = known["mails"];
     const auto count = std::count_if(mails.begin(), mails.end(), [&](const nlohmann::json& mail) {
         const std::string sale = text_member(mail, "sale_id");
         return mail.at("status") == "failed" && (!account || mail.at("account") == *account) &&

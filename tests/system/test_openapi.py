@@ -36,6 +36,8 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "Passkey", "Status.bidder_tokens", "HistoryEvent.id", "SettlementPage.winners.email",
               "Cluster.public_peers", "Cluster.without_stripe_key"}
+# The notifier is never down here.
+UNANSWERED |= {"OpenWork.incomplete"}
 # test_setup.py has an outage, and test_publish.py an address in a Wi-Fi.
 UNANSWERED |= {"Setup.outage.from", "Setup.outage.until", "SetupAddress.choices.url",
                "SetupAddress.choices.interface"}
@@ -388,10 +390,16 @@ class OpenAPI(SystemTest):
 
     def walk_guests(self, sale: dict[str, str], guest: Person) -> None:
         guests = "/api/sales/{sale_id}/guests"
-        entry = {"account": guest.number, "paddle": "A7", "limit": None, "checked_in": True}
-        self.walk("PATCH", guests, 200, {"guests": [entry]}, **sale)
-        for query in ("", "?q=a", "?paddle=1"):
+        twin, stranger = people(self.gavel, 2, limit=1)
+        self.walk("PATCH", "/api/sales/{sale_id}", 200, {"guest_limit": 500}, **sale)
+        entries = [{"account": guest.number, "paddle": "A7", "limit": None, "checked_in": True},
+                   {"account": twin.number, "paddle": "A8"}]
+        self.walk("PATCH", guests, 200, {"guests": entries}, **sale)
+        self.walk("POST", "/api/accounts/{account}/merge", 200, {"into": guest.number},
+                  account=twin.number)
+        for query in ("", "?q=a", "?paddle=A8", f"?paddle={stranger.number}"):
             self.walk("GET", guests, 200, query=query, **sale)
+        self.walk("GET", "/api/me", 200, headers=guest.headers)
         self.walk("GET", "/api/sales/{sale_id}/paddles", 200, query=f"?accounts={guest.number}",
                   **sale)
         self.walk("GET", "/api/settlement", 200)
@@ -406,7 +414,7 @@ class OpenAPI(SystemTest):
         self.walk("PATCH", item, 200, {"value": 30}, **seat)
         self.walk("POST", item + "/orders", 201, {"bidder": guest.name, "show_name": True}, **seat)
         self.walk("POST", item + "/orders", 201, {"paddle": "X9", "amount": 5}, item_id=2, **sale)
-        for path in (one + "/items", item, item + "/orders"):
+        for path in (one + "/items", item, item + "/orders", one + "/open_work"):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
         self.walk("POST", paper + "/payments", 200, {"amount": 110, "method": "cash"}, **own)

@@ -189,6 +189,13 @@ class Rehearsal {
             return with(nothing, 409);  // nothing was paid
         }
         if (key.ends_with("/items") || key.ends_with("<item_id>")) return with({{"name", "Seat"}});
+        if (key.ends_with("/copies")) return with(others, 404);  // the lot has no sale
+        if (key.ends_with("/paddles")) return {path + "?accounts=1"};
+        if (key.ends_with("/guests")) return with({{"guests", {{{"account", other.number}}}}});
+        if (key.ends_with("/guests/<account>")) {
+            const AccountNumber listed = std::stoull(path.substr(path.rfind('/') + 1));
+            done("PATCH", sale_path + "/guests", {{"guests", {{{"account", listed}}}}});
+        }
         if (key.ends_with("/orders") && is_clerks_entry) return with(others);
         if (key.ends_with("/terms/accept") || key.ends_with("/orders")) return with(named);
         if (key == "POST /api/auctions/bulk") {

@@ -61,6 +61,14 @@ class GuestsHandler : public JSONRequestHandler {
     CallingAccount caller_of(const JSONRequest& request) const {
         return find_account(request.caller(), accounts(), house_.clock().now_us());
     }
+    // A page whose session has ended still gets what is public.
+    CallingAccount caller_or_nobody(const JSONRequest& request) const {
+        try {
+            return caller_of(request);
+        } catch (const HTTPError&) {
+            return {};
+        }
+    }
     static SaleId sale_named(const JSONRequest& request) {
         return parse_id(request.path_parameter("sale_id")).value_or(0);
     }
@@ -210,7 +218,7 @@ class GuestsHandler : public JSONRequestHandler {
 
     // Guests get their own paddle, and those of the bidders whom everybody can see.
     void list_paddles(const JSONRequest& request, const Responder& respond) {
-        const CallingAccount caller = caller_of(request);
+        const CallingAccount caller = caller_or_nobody(request);
         const std::vector<AccountNumber> wanted = read_account_numbers(
             request.query("accounts").value_or(""), "accounts must be numbers, as in 42,57");
         with_ledger(sale_named(request), respond, [=, this](const Sale& with_parties) {
