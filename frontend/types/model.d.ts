@@ -12,6 +12,8 @@ interface Model {
   clock: import('*/server_clock.js').ServerClock;
   /** deferred.js adds it after the first view. */
   backlog?: import('*/backlog.js').Backlog;
+  /** The staff's frame adds it, and keeps it on the chosen sale. */
+  openWork?: import('../static/connection/open_work.js').OpenWorkWatch;
 }
 
 /** The result of readAuction(). A missing text is ''. */

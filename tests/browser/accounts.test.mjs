@@ -361,10 +361,11 @@ scenario('each role can open only its own pages', async (dashboard) => {
     'operators/audit');
   await withAnother(dashboard, async (other) => {
     await joinAs(other, 'auditor', 'Ada');
-    assert.deepEqual(await sections(other), ['auctions', 'history', 'operators']);
     const pages = other.page.getByRole('navigation', { name: 'Operators' }).getByRole('link');
-    await expectText(pages, 'Report\nStatus\nAudit log');
-    await other.go('#/auctions');
+    await expectText(pages, 'Status\nAudit log');
+    await other.openPage('The guests’ view');
+    await eventually(async () => (
+      assert.deepEqual(await sections(other), ['auctions', 'history', 'operators'])));
     await expectCount(other.page.locator('.bid-form:visible'), 0);
   });
 });

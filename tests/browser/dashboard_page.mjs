@@ -127,6 +127,17 @@ export class DashboardPage {
     await this.page.evaluate((to) => { location.hash = to; }, hash);
   }
 
+  // Follows a link of the staff's sidebar.
+  async openPage(name) {
+    await this.page.locator('.frame-menu').getByRole('link', { name, exact: true }).click();
+  }
+
+  // Presses a button in the menu of a sale's overview.
+  async chooseMore(name) {
+    await this.page.locator('.menu > summary').click();
+    await this.page.locator('.menu').getByRole('button', { name, exact: true }).click();
+  }
+
   get joinForm() { return this.page.locator('.join-form:visible'); }
 
   // Uses the sign-in link that is open, and waits for the page that follows.

@@ -115,8 +115,7 @@ test('a whole evening, from the first card to the printed settlement', {
   });
   await desk.go(new URL(gavel.makeSignInLink()).hash);
   await desk.join('Desk');
-  await desk.page.getByRole('link', { name: 'Operators' }).click();
-  await desk.page.getByRole('link', { name: 'Checkout' }).click();
+  await desk.openPage('Collection');
   await desk.page.getByRole('button', { name: 'Print all' }).click();
   assert.equal(await desk.page.evaluate(() => window.printed), true);
 

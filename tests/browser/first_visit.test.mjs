@@ -43,7 +43,7 @@ test('a first visit has at most 20 requests and no staff code, a second one no c
     for (const { path } of first.filter((file) => file.path.endsWith('.js'))) {
       const map = await fetch(new URL(`${path}.map`, server().dashboardUrl));
       const sources = path.includes('old_browser') ? [] : (await map.json()).sources;
-      assert.deepEqual(sources.filter((one) => /staff|operators|checkout|desk/.test(one)), []);
+      assert.deepEqual(sources.filter((one) => /staff|frame|checkout|desk/.test(one)), []);
     }
     assert.ok(!requested.some((url) => url.includes('staff')));
 

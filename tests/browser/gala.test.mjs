@@ -30,7 +30,7 @@ async function prepare(room, { otto }) {
   await room.operator.createAuction(
     { sale_id: sale.id, name: 'Safari', starting_bid: 300, live: true });
 
-  await otto.go(`#/operators/sales/${sale.id}`);
+  await otto.go(`#/operators/sales/${sale.id}/items`);
   await otto.press(texts.orders.addAppeal);
   await otto.fill({ name: 'A new roof', levels: '1000; 500; many', goal: '5000' });
   await otto.press(texts.account.save);
@@ -58,14 +58,17 @@ async function prepare(room, { otto }) {
     { id: '3', name: 'Tombola', price: 1.1, value: 0, ...unsold },
   ]);
 
-  await otto.go(`#/operators/sales/${sale.id}`);
+  await otto.go(`#/operators/sales/${sale.id}/items`);
   await otto.shows('.item-table', 'A new roof', 'Dinner', '0 / 5', 'Tombola');
   await otto.inspect('sale');
-  await otto.press(texts.staff.rehearse);
+  await otto.openPage(texts.overview.title);
+  await otto.inspect('overview');
+  await otto.chooseMore(texts.staff.rehearse);
   await otto.confirm(texts.staff.makeCopy);
   const copy = (await room.operator.request('GET', '/api/sales')).sales.at(-1);
   assert.deepEqual(await room.operator.request('GET', `/api/sales/${copy.id}/items`), { items });
   await otto.shows('.sale-name', texts.sales.rehearsal({ name: 'Gala' }));
+  await otto.openPage(texts.orders.itemsPage);
   await otto.press(`${texts.operators.remove}: Tombola`);
   await otto.confirm(texts.operators.remove);
   await expectCount(otto.part('.item-table tbody tr'), 2);

@@ -143,7 +143,7 @@ scenario('no page chooses a forgotten rehearsal, in any state of the real sale',
       await dashboard.go('#/auctions');
       await page.reload();
       await expectText(page.locator('#auctions-title'), 'Gala');
-      for (const [view, title] of [['desk', /^Bid entry/], ['checkout', /^Buyers/]]) {
+      for (const [view, title] of [['desk', /^Bid entry/], ['checkout', /^Checkout/]]) {
         await dashboard.go(`#/operators/${view}`);
         await eventually(async () => assert.match(await page.title(), title));
         await eventually(async () => assert.equal(await chosen.inputValue(), ids[0], view));

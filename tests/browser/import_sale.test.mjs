@@ -162,7 +162,7 @@ scenario('a lot gets all fields, and its export imports unchanged', async (dashb
   };
   assert.equal(expected.images.length, 1);
 
-  await dashboard.go(`#/operators/sales/${sale.id}`);
+  await dashboard.go(`#/operators/sales/${sale.id}/lots`);
   const { text } = await dashboard.download(
     dashboard.page.getByRole('button', { name: 'Export the lots' }));
   await importAt(dashboard, `#/sell/import?sale=${sale.id}`);

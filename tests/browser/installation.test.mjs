@@ -158,11 +158,11 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
     assert.equal(lots.length, 1);
     return lots;
   });
-  await organiser.press(page, 'Operators');
+  await organiser.press(page, 'Overview');
   await organiser.press(page, 'Open the sale');
   await organiser.press(desk.dialog, 'Open the sale');
   await desk.dialog.waitFor({ state: 'detached' });
-  await organiser.press(page, 'Slips');
+  await organiser.press(page, 'Sign-in slips');
   await fill(page, { 'Number of slips': '2' });
   await organiser.press(page, 'Make slips');
   const slips = page.locator('.guest-card-link:visible');
@@ -181,7 +181,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   await fill(page, { 'Name of the sale': 'Autumn evening', Currency: 'GBP' });
   await organiser.press(page, 'Create the sale');
   await page.getByRole('heading', { name: 'Autumn evening' }).waitFor();
-  await organiser.press(page, 'Sales');
+  await organiser.press(page, 'House and setup');
   await organiser.press(page, 'Skip');
   await expectText(page.locator('.next-steps'), /do not show your name\.\s+Skipped/);
   await setUpMail(organiser, page, mails);

@@ -153,9 +153,10 @@ scenario('an operator enters the house’s details and the fees of a sale', asyn
     Rug: { starting_bid: 100, seller },
   })) lots[name] = await operator.createAuction({ name, sale_id: sale.id, ...more });
 
-  await dashboard.go(`#/operators/sales/${sale.id}`);
+  await dashboard.go(`#/operators/sales/${sale.id}/lots`);
   await expectCount(shown(page.locator('.lot-table tbody tr')), 4);
-  await press(page, 'Copy');
+  await dashboard.openPage('Overview');
+  await dashboard.chooseMore('Copy');
   await finish(dashboard, 'Make the copy');
   const [, copy] = (await operator.request('GET', '/api/sales')).sales;
   await eventually(() => assert.ok(page.url().endsWith(copy.id)));
@@ -323,7 +324,7 @@ scenario('a credit note, refund and payout leave a report without open balances'
   assert.match(await csv(), new RegExp(`,-41\\.33,{6}\r\n'=Bob Lee #${bob.number},91,{6}\r\n`));
   await expectUsable(dashboard, 'report');
 
-  await follow('Buyers');
+  await follow('Checkout');
   await press(page, 'Issue all invoices');
   await finish(dashboard, 'Issue');
   await expectText(main(dashboard), /Documents issued: 2\./);

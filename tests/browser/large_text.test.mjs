@@ -2,8 +2,10 @@
 // phone with text at 200 %. With PAGE_PICTURES=folder the test leaves pictures of the last there.
 
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 
+import './texts.mjs';
+import { PAGES } from '../../frontend/static/state/pages.js';
+import { STAFF_PAGES } from '../../frontend/static/views/frame/staff_pages.js';
 import { Account } from './account.mjs';
 import { eventually, expectCount } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
@@ -21,15 +23,13 @@ const { scenario } = scenarios({
   }),
 });
 
-// Read from the router, so that a new page is tested, too.
-async function plainAddresses() {
-  const source = await readFile(new URL('../../frontend/static/views/views.js', import.meta.url));
-  const namesIn = (list) => new RegExp(`${list} = (\\[.*?\\])`, 's').exec(source)[1].match(/\w+/g);
+// Read from the tables of pages, so that a new page is tested, too.
+function plainAddresses() {
   return [
-    ...namesIn('SECTIONS').filter((name) => !WITHOUT.includes(name)),
-    ...namesIn('OPERATORS_VIEWS').map((name) => `operators/${name}`),
-    'auctions', 'mine', 'mine/bids', 'mine/purchases', 'in', 'sell/import', 'sell/bids',
-    'operators/sales', 'operators/sales/new',
+    ...Object.keys(PAGES).filter((name) => !name.includes('*') && !WITHOUT.includes(name)),
+    ...Object.keys(STAFF_PAGES).filter((key) => STAFF_PAGES[key].group === 'house')
+      .map((key) => `operators/${key}`),
+    'auctions', 'sell/import', 'sell/bids',
   ];
 }
 
@@ -59,7 +59,9 @@ async function makeSale(gavel, user) {
   await post(`auctions/${ids[1]}/close`);
   await post(`auctions/${ids[4]}/live`, { act: 'open' });
   return [
-    ...ids.map((id) => `auctions/${id}`), `operators/sales/${sale.id}`, `sales/${sale.id}/live`,
+    ...ids.map((id) => `auctions/${id}`), `sales/${sale.id}/live`,
+    ...Object.keys(STAFF_PAGES).filter((key) => STAFF_PAGES[key].group !== 'house')
+      .map((key) => `operators/sales/${sale.id}/${key}`),
     `operators/checkout?party=${user}`, `operators/consignors?party=${consignor.number}`,
   ];
 }
@@ -84,7 +86,7 @@ for (const locale of ['en-GB', 'de-DE']) {
       data: { link: gavel.makeSignInLink(), name: 'Margaret Underwood' },
     });
     const { account } = await signedIn.json();
-    const addresses = [...await plainAddresses(), ...await makeSale(gavel, account.number)];
+    const addresses = [...plainAddresses(), ...await makeSale(gavel, account.number)];
     await page.reload();
     await expectCount(dashboard.cards, 5);
     let drawn = watchRequests(page);

@@ -163,11 +163,12 @@ for (const isLive of [true, false]) {
         'Chairs true 6', 'Hamper false 1', 'Wine true 12', 'Cake false 1', `Rug ${isLive} 1`];
       assert.deepEqual(await kindsIn(sale), kinds);
 
-      await otto.go(`#/operators/sales/${sale.id}`);
+      await otto.go(`#/operators/sales/${sale.id}/lots`);
       const [file] = await Promise.all([page.waitForEvent('download'), press('Export the lots')]);
       const exported = await readFile(await file.path(), 'utf8');
       assert.match(exported, /Chairs.*,yes,6\r?\n.*Hamper[^:]*,no,\r?\n/);
-      await press('Rehearse');
+      await otto.openPage('Overview');
+      await otto.chooseMore('Rehearse');
       await press('Make the copy');
       await expectText(page.locator('.sale-name'), /Rehearsal/);
       assert.deepEqual(await kindsIn(await newest()), kinds);

@@ -63,7 +63,7 @@ try {
     await bidders[i % 2].placeBid(id, start + 10);
   }
   await desk.go(`#/operators/sales/${sale.id}`);
-  await expectText(desk.page.locator('.lot-table'), /Ann #.*Ben #/s);
+  await expectText(desk.page.locator('.newest-bids'), /Ann.*Ben|Ben.*Ann/s);
   await save(desk, 'sale');
 
   const [card] = await operator.makeCards(1, 5_000);

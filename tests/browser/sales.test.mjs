@@ -43,9 +43,11 @@ const { scenario, server } = scenarios({
 
 const shown = (locator) => locator.filter({ visible: true });
 const press = (place, name) => shown(place.getByRole('button', { name, exact: true })).click();
-const follow = ({ page }, name) => shown(page.getByRole('link', { name, exact: true })).click();
+const follow = ({ page }, name) => (
+  shown(page.getByRole('main').getByRole('link', { name, exact: true })).click());
 const field = (place, label) => shown(place.getByLabel(label));
 const facts = ({ page }) => shown(page.locator('.sale-facts'));
+const total = ({ page }) => shown(page.locator('.figure')).first();
 const rows = ({ page }) => shown(page.locator('.lot-table tbody tr'));
 const sales = async () => (await operator.request('GET', '/api/sales')).sales;
 const lotsOf = async ({ id }) => (
@@ -70,6 +72,11 @@ async function pressAndConfirm(dashboard, name) {
   await finish(dashboard, name);
 }
 
+async function chooseAndConfirm(dashboard, name) {
+  await dashboard.chooseMore(name);
+  await finish(dashboard, name);
+}
+
 async function expectUsable(dashboard, what) {
   const { page } = dashboard;
   assert.deepEqual(await faultsOn(page), [], what);
@@ -80,6 +87,8 @@ async function expectUsable(dashboard, what) {
 }
 
 async function importCatalogue(dashboard) {
+  await expectText(facts(dashboard), /^Not open yet/);
+  await dashboard.openPage('Lots');
   await follow(dashboard, 'Import lots');
   await dashboard.importForm.getByLabel('Choose files').setInputFiles({
     name: 'lots.csv', mimeType: 'text/csv', buffer: Buffer.from(CATALOGUE),
@@ -91,7 +100,7 @@ async function importCatalogue(dashboard) {
 scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', async (dashboard) => {
   const { page, dialog, createForm } = dashboard;
   await signIn(dashboard, 'operator');
-  const next = page.locator('[aria-current="step"]');
+  const next = shown(page.locator('[aria-current="step"]'));
   for (const step of [/^Let the guests/, /^Set up mail/, /^Set up card/, /^Turn on backups/]) {
     await expectText(next, step);
     await press(page, 'Skip');
@@ -123,9 +132,11 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await dashboard.go(`#/operators/sales/${trial.id}`);
   await pressAndConfirm(dashboard, 'Open the sale');
   await ann.placeBid((await lotsOf(trial))[0].id, 590);
-  await pressAndConfirm(dashboard, 'Close the sale');
-  await expectText(facts(dashboard), 'Closed · 3 lots · sold so far: £590.00');
-  await pressAndConfirm(dashboard, 'Discard');
+  await chooseAndConfirm(dashboard, 'Close the sale');
+  await expectText(facts(dashboard), 'Closed');
+  await expectText(total(dashboard), /^Sold\s+£590$/);
+  await expectText(page.locator('.figure').last(), /^Lots with bids\s+1\s+of 3/);
+  await chooseAndConfirm(dashboard, 'Discard');
   await follow(dashboard, 'New sale');
   assert.deepEqual((await operator.request('GET', '/api/settlement')).winners, []);
 
@@ -164,14 +175,13 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
 
   // A copy that was interrupted continues.
   await follow(dashboard, 'Rehearse with a copy');
-  await press(page, 'Rehearse');
   await page.route('**/api/auctions', (route) => (
     route.request().postDataJSON()?.name === 'Lamp' ? route.abort() : route.fallback()));
   await press(dialog, 'Make the copy');
   await expectText(dashboard.statusOf(dialog), /Try again later/);
   await page.unroute('**/api/auctions');
   await page.reload();
-  await press(page, 'Rehearse');
+  await dashboard.chooseMore('Rehearse');
   await expectText(dialog, /interrupted/);
   await finish(dashboard, 'Make the copy');
   await expectText(shown(page.locator('.sale-name')), /Rehearsal/);
@@ -181,12 +191,12 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   assert.deepEqual([Boolean(copies[3].proxy), copies[3].seller], [false, `#${operator.number}`]);
   assert.deepEqual(await operator.request('GET', `/api/auctions/${copies[3].id}/reserve`),
     { reserve: null });
-  await press(page, 'Copy');
+  await dashboard.chooseMore('Copy');
   await expectText(dialog, /lacks the reserves/);
   await dialog.getByRole('checkbox').check();
   await expectText(dialog, /gets no reserves/);
   await press(dialog, 'Cancel');
-  await pressAndConfirm(dashboard, 'Discard');
+  await chooseAndConfirm(dashboard, 'Discard');
   await expectText(next, 'Open the sale');
 }, { timeout: 120_000 });
 
@@ -201,7 +211,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await press(page, 'Pause');
     await expectText(facts(dashboard), /^Paused/);
     await press(page, 'Resume');
-    await press(page, 'Move the end');
+    await dashboard.chooseMore('Move the end');
     await dialog.getByLabel('First lot ends').fill(await dashboard.localTimeIn(7_200));
     await finish(dashboard, 'Move the end');
     const [{ closes_at: end }] = await sales();
@@ -209,6 +219,7 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     assert.deepEqual((await lotsOf(spring)).map((lot) => lot.closing_time - end),
       [0, 60, 120, 180]);
 
+    await dashboard.openPage('Lots');
     await field(page, 'Sort by').selectOption('Starting bid');
     await expectText(rows(dashboard).getByRole('link'), '2A. Lamp\n3. Vase\n1. Hamper\n2. Qiult');
     await field(page, 'Select all').check();
@@ -220,13 +231,15 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     editedAt = Date.now();
     await expectUsable(dashboard, 'sale');
 
-    await follow(dashboard, 'Print labels');
+    await dashboard.openPage('Print');
+    await follow(dashboard, 'Labels');
     await shown(page.getByLabel('Print', { exact: true })).selectOption('Bid sheets');
     await field(page, 'Lots').fill('2-2');
     await press(page, 'Prepare');
     await expectText(page.locator('.bid-sheet header'),
       /^Hill School\s+Lot 2\s+Qiult.*Raise by at least £2\.00\s+Hill School\s+Lot 2A\s/s);
-    await follow(dashboard, 'Slips');
+    await dashboard.openPage('Print');
+    await follow(dashboard, 'Sign-in slips');
     await field(page, 'Number of slips').fill('1');
     await press(page, 'Make slips');
     await expectText(shown(page.locator('.guest-card')),
@@ -323,8 +336,9 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
 
   await bidUpTo(ann, lamp, 90);
   await dashboard.go(`#/operators/sales/${spring.id}`);
-  await pressAndConfirm(dashboard, 'Close the sale');
-  await expectText(facts(dashboard), /^Closed.*£150\.00$/);
+  await chooseAndConfirm(dashboard, 'Close the sale');
+  await expectText(facts(dashboard), 'Closed');
+  await expectText(total(dashboard), /^Sold\s+£150$/);
 
   await correct(vase, 'Void the result');
   await finish(dashboard, 'Void');
@@ -351,7 +365,7 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await dialog.getByLabel('Price').fill('90');
   await finish(dashboard, 'Offer it');
   await ann.request('POST', `/api/auctions/${lamp.id}/offer/accept`, {});
-  await follow(dashboard, 'Buyers');
+  await dashboard.openPage('Checkout');
   await expectText(shown(page.locator('.party-list td')), '£90.00\n£45.00\n£80.00');
 });
 
@@ -360,21 +374,24 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   const screen = page.locator('.screen');
   await signIn(dashboard, 'operator');
   await follow(dashboard, 'Spring');
-  await press(page, 'Copy');
+  await dashboard.chooseMore('Copy');
   await dialog.getByLabel('Name of the sale').fill('Summer');
   await dialog.getByLabel('Lots').selectOption('unsold');
   await expectText(dialog, /reserves of these lots are public/);
   await dialog.getByLabel('First lot ends').fill(await dashboard.localTimeIn(MONTH_SECONDS));
   await finish(dashboard, 'Make the copy');
+  await expectText(shown(page.locator('.sale-name')), 'Summer');
+  await dashboard.openPage('Lots');
   await expectText(rows(dashboard).getByRole('link'), '1. Vase\n2. Bike');
   await field(page, 'Lot 2').check();
   await pressAndConfirm(dashboard, 'Withdraw');
   await expectText(rows(dashboard).last(), /Cancelled/);
-  await follow(dashboard, 'Edit the sale');
+  await dashboard.openPage('Edit the sale');
   await field(page, 'Seconds between').fill('0');
   await press(page, 'Save');
   await pressAndConfirm(dashboard, 'Open the sale');
-  await page.getByRole('main').getByRole('link', { name: 'Projector' }).click();
+  await dashboard.openPage('Screens');
+  await follow(dashboard, 'Projector');
   await expectText(screen, /Summer.*Vase\s+Lot 1/s);
   assert.doesNotMatch(await screen.innerText(), /raised|Hamper/);
 
@@ -395,7 +412,7 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await expectText(used, /£600\.00\s+£600\.00$/);
   await shown(page.getByRole('combobox', { name: 'Sale' })).selectOption('Spring');
   await expectText(used, /£600\.00\s+£90\.00$/);
-  await follow(dashboard, 'Checkout');
+  await dashboard.go('#/operators/checkout');
   await expectText(shown(page.locator('.party-list td')), '£600.00');
   assert.deepEqual((await sales()).map(({ total }) => total), [215, 600]);
 

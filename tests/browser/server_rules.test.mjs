@@ -220,7 +220,7 @@ scenario('the desk and the labels find a lot by any number', async (dashboard) =
 scenario('the import of an export keeps any lot number', async (dashboard) => {
   const { page } = dashboard;
   const { id } = await saleWith(numbered());
-  await openAsOperator(dashboard, `#/operators/sales/${id}`);
+  await openAsOperator(dashboard, `#/operators/sales/${id}/lots`);
   const [download] = await Promise.all(
     [page.waitForEvent('download'), shown(page.getByRole('button', { name: /export/i })).click()]);
   await dashboard.go(`#/sell/import?sale=${id}`);

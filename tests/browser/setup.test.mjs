@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 
 import './texts.mjs'; // before the page's modules
-import { HELP } from '../../frontend/static/parts/manual_link.js';
+import { STAFF_PAGES } from '../../frontend/static/views/frame/staff_pages.js';
 import { faultsOn } from './axe.mjs';
 import { expectCount, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
@@ -56,7 +56,8 @@ scenario('each link to the manual and within it has its page and section',
   const waiting = new Set([
     ...await page.locator('a[href^="manual/"]').evaluateAll(
       (links) => links.map(({ href }) => href)),
-    ...[...Object.values(HELP), '', ...pages].map((path) => new URL(path, base).href),
+    ...[...Object.values(STAFF_PAGES).map(({ help }) => help), '', ...pages]
+      .map((path) => new URL(path, base).href),
   ]);
   const bodies = new Map();
   for (const href of waiting) {

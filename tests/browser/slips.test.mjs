@@ -227,7 +227,7 @@ async function payConsignor(desk) {
 
 async function refund(desk) {
   const { texts: { checkout, invoice }, panel, dialog, balance, money } = desk;
-  await desk.follow(checkout.buyers);
+  await desk.follow(checkout.title);
   await desk.find(checkout.buyer, 'bob');
   await expectWords(balance, checkout.owes({ amount: money(112) }));
   await panel.getByLabel(checkout.exempt).click();

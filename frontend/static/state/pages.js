@@ -1,48 +1,67 @@
-// Who may open which page.
+// The pages outside the staff's frame, and who may open them. The table of the staff's pages is in
+// views/frame/staff_pages.js, so that a guest's browser does not load it.
+
+/** @typedef {(identity: Model['identity']) => boolean} Right */
+/**
+ * @typedef {object} Page
+ * @property {string} view the class that its entry exports; '' for the list of lots
+ * @property {string[]} styles
+ * @property {'guests' | 'staff'} [entry] the file in entries/; 'guests' if it is missing
+ * @property {Right} [may] everybody may open a page without it
+ * @property {string} [section] the link of the masthead that it belongs to
+ */
+
+/** @type {Right} */
+const bids = (identity) => identity.mayBid;
 
 /**
- * Everybody may open the views and sections that are missing here.
- * @type {Record<string, (identity: Model['identity']) => boolean>}
+ * By the beginning of the address, in which * is any part. The first page that fits counts.
+ * @type {Record<string, Page>}
  */
-const RIGHTS = {
-  mine: (identity) => identity.mayBid,
-  bids: (identity) => identity.mayBid,
-  purchases: (identity) => identity.mayBid,
-  settlement: (identity) => identity.isAtDesk,
-  checkout: (identity) => identity.isAtDesk,
-  credits: (identity) => identity.isAtDesk,
-  consignors: (identity) => identity.isAtDesk,
-  report: (identity) => identity.isAtDesk || identity.mayAudit,
-  sell: (identity) => identity.maySell,
-  operators: (identity) => mayOpen('status', identity) || identity.isAtDesk,
-  status: (identity) => identity.isOpenMode || identity.mayAudit,
-  sales: (identity) => identity.isOperator,
-  sale: (identity) => identity.isOperator,
-  saleForm: (identity) => identity.isOperator,
-  desk: (identity) => identity.isAtDesk,
-  orders: (identity) => identity.isAtDesk,
-  items: (identity) => identity.isOperator,
-  live: (identity) => identity.isAtDesk,
-  auctioneer: (identity) => identity.isAtDesk,
-  people: (identity) => identity.isAtDesk,
-  guests: (identity) => identity.isAtDesk,
-  results: (identity) => identity.isAtDesk,
-  cards: (identity) => identity.isAtDesk,
-  poster: (identity) => identity.isAtDesk,
-  labels: (identity) => identity.isOperator || identity.isOpenMode,
-  house: (identity) => identity.isOperator,
-  setup: (identity) => identity.isOperator,
-  reprint: (identity) => identity.isOperator,
-  mails: (identity) => identity.isOperator,
-  recovery: (identity) => identity.isOperator,
-  audit: (identity) => identity.mayAudit,
-  account: (identity) => identity.account !== null,
+export const PAGES = {
+  'auctions/*': { view: 'AuctionPage', styles: ['auction_page'], section: 'auctions' },
+  'sales/*/live': { view: 'PhonePage', styles: ['auction_page', 'live'], section: 'auctions' },
+  'sales/*/give': { view: 'ItemsPage', styles: ['items'], section: 'auctions' },
+  'mine/bids': { view: 'BidsPage', styles: ['tables'], may: bids },
+  'mine/purchases': { view: 'PurchasesPage', styles: ['tables', 'invoices'], may: bids },
+  mine: { view: '', styles: [], may: bids },
+  history: { view: 'HistoryPage', styles: ['tables'] },
+  verify: { view: 'VerifyPage', styles: ['tables'] },
+  about: { view: 'AboutPage', styles: ['tables'] },
+  in: { view: 'SignInPage', styles: ['account'] },
+  account: { view: 'AccountPage', styles: ['account'], may: ({ account }) => account !== null },
+  unsubscribe: { view: 'UnsubscribePage', styles: ['account'] },
+  hello: { view: 'HelloPage', styles: ['account'] },
+  sell: { view: 'SellPage', styles: ['forms'], entry: 'staff', may: ({ maySell }) => maySell },
+  screen: { view: 'ScreenPage', styles: ['screen', 'live', 'items'], entry: 'staff' },
+  components: { view: 'ComponentsPage', styles: ['components'], entry: 'staff' },
+  operators: {
+    view: 'StaffFrame', styles: ['frame'], entry: 'staff',
+    may: (identity) => identity.isOpenMode || identity.mayAudit || identity.isAtDesk,
+  },
 };
 
+/** @type {Page} */
+const LIST = { view: '', styles: [], section: 'auctions' };
+
 /**
- * @param {string} name
+ * @param {{path: string[], query: URLSearchParams}} address
+ * @param {Model['identity']} identity
+ * @returns {Page}
+ */
+export function pageAt({ path, query }, identity) {
+  // An operator adds lots in the staff's frame, but edits a lot beside its public page.
+  const isOfLot = query.has('edit') || query.has('again');
+  if (path[0] === 'sell' && identity.isOperator && !isOfLot) return PAGES.operators;
+  const fits = (/** @type {string} */ pattern) => pattern.split('/')
+    .every((part, i) => i < path.length && (part === '*' || part === path[i]));
+  return Object.entries(PAGES).find(([pattern]) => fits(pattern))?.[1] ?? LIST;
+}
+
+/**
+ * @param {Page | undefined} page
  * @param {Model['identity']} identity
  */
-export function mayOpen(name, identity) {
-  return RIGHTS[name]?.(identity) ?? true;
+export function mayOpen(page, identity) {
+  return page?.may?.(identity) ?? true;
 }

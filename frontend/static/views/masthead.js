@@ -8,7 +8,7 @@ import { setData, setText } from '../parts/element.js';
 import { pathOf } from '../parts/lot_image.js';
 import { listHashOf } from '../parts/sale_words.js';
 import { isDarkEnough } from '../state/house.js';
-import { mayOpen } from '../state/pages.js';
+import { mayOpen, PAGES } from '../state/pages.js';
 import { texts } from '../texts/texts.js';
 
 const NAME_SHOWN = 24;
@@ -77,7 +77,7 @@ export class Masthead {
 
   #drawIdentity() {
     const { identity } = this.#model;
-    for (const link of this.#links) link.hidden = !mayOpen(link.dataset.section, identity);
+    for (const link of this.#links) link.hidden = !mayOpen(PAGES[link.dataset.section], identity);
     const isClerk = identity.isAtDesk && !identity.isOperator;
     setText(this.#staff, isClerk ? texts.shell.desk : texts.shell.operators);
     const choosesName = identity.isOpenMode && identity.account === null;

@@ -4,118 +4,72 @@
 import { importEntry, retryLater } from '../connection/modules.js';
 import { loadStyle } from '../parts/load_style.js';
 import { ScrollMemory } from '../parts/scroll_memory.js';
-import { mayOpen } from '../state/pages.js';
+import { mayOpen, pageAt, PAGES } from '../state/pages.js';
 import { texts } from '../texts/texts.js';
-
-const WITH_SALES = ['tables.css', 'sales.css', 'items.css'];
-const WITH_SETUP = [...WITH_SALES, 'setup.css'];
-const WITH_INVOICES = ['tables.css', 'invoices.css'];
-const WITH_BLOCK = ['screen.css', 'live.css', 'items.css'];
-// The class that entries/guests.js or entries/staff.js exports for each view, and its styles.
-const OF_GUESTS = {
-  auction: { view: 'AuctionPage', style: 'auction_page.css' },
-  bids: { view: 'BidsPage', style: 'tables.css' },
-  verify: { view: 'VerifyPage', style: 'tables.css' },
-  history: { view: 'HistoryPage', style: 'tables.css' },
-  give: { view: 'ItemsPage', style: 'items.css' },
-  signIn: { view: 'SignInPage', style: 'account.css' },
-  unsubscribe: { view: 'UnsubscribePage', style: 'account.css' },
-  account: { view: 'AccountPage', style: 'account.css' },
-  phone: { view: 'PhonePage', style: ['auction_page.css', 'live.css'] },
-  about: { view: 'AboutPage', style: 'tables.css' },
-  hello: { view: 'HelloPage', style: 'account.css' },
-  purchases: { view: 'PurchasesPage', style: WITH_INVOICES },
-};
-const OF_STAFF = {
-  sell: { view: 'SellPage', style: 'forms.css' },
-  sales: { view: 'SalesPage', style: WITH_SETUP },
-  sale: { view: 'SalePage', style: WITH_SETUP },
-  saleForm: { view: 'SaleForm', style: ['forms.css', 'tiers.css'] },
-  desk: { view: 'DeskPage', style: WITH_SALES },
-  orders: { view: 'OrdersPage', style: WITH_SALES },
-  items: { view: 'ItemImportPage', style: 'forms.css' },
-  status: { view: 'OperatorsPage', style: 'tables.css' },
-  people: { view: 'PeoplePage', style: 'tables.css' },
-  cards: { view: 'CardsPage', style: 'cards.css' },
-  poster: { view: 'PosterPage', style: 'cards.css' },
-  recovery: { view: 'RecoveryPage', style: 'cards.css' },
-  audit: { view: 'AuditPage', style: 'tables.css' },
-  mails: { view: 'MailsPage', style: 'tables.css' },
-  components: { view: 'ComponentsPage', style: 'components.css' },
-  screen: { view: 'ScreenPage', style: WITH_BLOCK },
-  live: { view: 'ConsolePage', style: 'live.css' },
-  auctioneer: { view: 'AuctioneerPage', style: WITH_BLOCK },
-  house: { view: 'HouseForm', style: 'forms.css' },
-  setup: { view: 'SetupPage', style: ['forms.css', 'setup.css'] },
-  reprint: { view: 'ReprintPage', style: ['cards.css', 'setup.css'] },
-  settlement: { view: 'SettlementPage', style: WITH_INVOICES },
-  checkout: { view: 'BuyersPage', style: WITH_INVOICES },
-  consignors: { view: 'ConsignorsPage', style: [...WITH_INVOICES, 'tiers.css'] },
-  credits: { view: 'CreditsPage', style: WITH_INVOICES },
-  report: { view: 'ReportPage', style: WITH_INVOICES },
-  guests: { view: 'GuestImportPage', style: ['forms.css', 'cards.css'] },
-  results: { view: 'ResultImportPage', style: 'forms.css' },
-  labels: { view: 'LabelsPage', style: 'cards.css' },
-};
-
-const SECTIONS = [
-  'sell', 'history', 'verify', 'account', 'components', 'screen', 'about', 'unsubscribe', 'hello',
-];
-const OPERATORS_VIEWS = [
-  'status', 'desk', 'settlement', 'people', 'cards', 'poster', 'labels', 'house', 'mails', 'audit',
-  'recovery', 'guests', 'results', 'checkout', 'consignors', 'report', 'live', 'auctioneer',
-  'orders', 'items', 'credits', 'setup', 'reprint',
-];
 
 export class Views {
   #model;
   #requestDraw;
   #drawEverything;
-  #list;
   #main = document.getElementById('main');
   #trouble = document.getElementById('view-trouble');
-  #made = new Map(); // by name
+  #made = new Map(); // by the name of the class
   #open = null;
+  #title = null; // that the staff's frame gives the open view
   #address = null;
   #memory;
-  #place = null; // the section and view that the address and the user's rights lead to
+  #page = null; // that the address and the user's rights lead to; null while it is being loaded
+  #shows = 0;
 
   constructor(model, requestDraw, drawEverything, list) {
     this.#model = model;
     this.#requestDraw = requestDraw;
     this.#drawEverything = drawEverything;
-    this.#list = list;
+    this.#made.set('', list);
     this.#memory = new ScrollMemory(requestDraw);
   }
 
-  get title() { return this.#open?.title ?? texts.list.title; }
+  get title() { return this.#title ?? this.#open?.title ?? texts.list.title; }
 
   // The section of the navigation that the address belongs to.
-  get section() { return this.#place.section; }
+  get section() {
+    return pageAt(this.#address, this.#model.identity).section ?? this.#address.path[0];
+  }
 
   // The auction whose page is open, or null.
   get auctionId() { return this.#open?.auctionId ?? null; }
+
+  // Undefined until the user opens a page of the staff.
+  get #frame() { return this.#made.get(PAGES.operators.view); }
 
   // before: the address until now, if there is one.
   open(address, before) {
     return this.#show(address, this.#memory.enter(before));
   }
 
-  async #show(address, isReturn = false) {
-    this.#address = address;
-    const place = this.#placeOf(address);
-    this.#place = place;
-    const { name } = place;
-    const view = name === 'list' ? this.#list : await this.#make(name);
+  async #show(asked, isReturn = false) {
+    this.#shows += 1;
+    const show = this.#shows;
+    const isCurrent = () => show === this.#shows;
+    this.#address = asked;
+    this.#page = null;
+    const { identity } = this.#model;
+    let address = asked;
+    if (pageAt(asked, identity) === PAGES.operators && mayOpen(PAGES.operators, identity)) {
+      const frame = this.#frame ?? await this.#make(PAGES.operators);
+      address = await frame?.complete(asked, isCurrent) ?? asked;
+    }
+    const page = this.#pageAt(address);
+    // It is the frame itself if the frame's code could not be loaded.
+    const view = page === PAGES.operators ? null
+      : this.#made.get(page.view) ?? await this.#make(page);
     // Another view was opened in the meantime.
-    if (this.#place !== place) return;
+    if (!isCurrent()) return;
+    this.#address = address;
+    this.#page = page;
     this.#trouble.hidden = view !== null;
     if (view === null) {
-      retryLater(async () => {
-        if (this.#place !== place) return;
-        await this.#show(address);
-        this.#drawEverything();
-      });
+      retryLater(() => { if (isCurrent()) this.#showAgain(); });
       return;
     }
     const another = view !== this.#open;
@@ -126,30 +80,39 @@ export class Views {
     }
     const first = this.#open === null;
     this.#open = view;
+    this.#title = page.name ?? null;
     document.body.dataset.view = view.root.className; // for styles outside the view
+    this.#frame?.surround(page, view, address);
     view.open(address, isReturn);
     if (!first && !isReturn) this.#begin(view, another);
   }
 
+  async #showAgain() {
+    await this.#show(this.#address);
+    this.#drawEverything();
+  }
+
   draw(changes) {
-    // The user has signed in or out.
-    if (this.#address !== null && this.#placeOf(this.#address).name !== this.#place.name) {
-      this.#show(this.#address);
-    }
+    // The user has signed in or out, or the sale of the address is gone.
+    if (this.#page !== null && this.#pageAt(this.#address) !== this.#page) this.#showAgain();
     this.#memory.restore();
+    if (changes.all) this.#frame?.draw();
     this.#open?.draw(changes);
     this.#memory.restore();
   }
 
   tick() {
+    this.#frame?.draw();
     this.#open?.tick();
   }
 
-  #placeOf(address) {
+  #pageAt(address) {
     const { identity } = this.#model;
-    const place = placeOf(address, identity);
-    const allowed = mayOpen(place.section, identity) && mayOpen(place.name, identity);
-    return allowed ? place : { ...place, name: 'signIn' };
+    let page = pageAt(address, identity);
+    if (page === PAGES.operators && mayOpen(page, identity)) {
+      page = this.#frame?.pageAt(address) ?? page;
+    }
+    return mayOpen(page, identity) ? page : PAGES.in;
   }
 
   // Scrolls to the top and focuses the heading of another view, as a page load does.
@@ -161,44 +124,24 @@ export class Views {
     heading.focus({ preventScroll: true });
   }
 
-  // Returns null if the module cannot be loaded.
-  async #make(name) {
+  // Returns null if the module cannot be loaded. The pages in the frame have a group.
+  async #make({ view: name, styles, entry = 'guests', group }) {
+    const [module, guests] = await Promise.all([
+      importEntry(group === undefined ? entry : 'staff'), importEntry('guests'),
+      ...styles.map((style) => loadStyle(`${style}.css`)),
+    ]);
+    if (module === null || guests === null) return null;
+    // A view can write before the first snapshot, for which deferred.js waits.
+    guests.followWrites(this.#model);
     if (!this.#made.has(name)) {
-      const { view: className, style } = OF_GUESTS[name] ?? OF_STAFF[name];
-      const [module, guests] = await Promise.all([
-        importEntry(name in OF_GUESTS ? 'guests' : 'staff'), importEntry('guests'),
-        ...[style].flat().map(loadStyle),
-      ]);
-      if (module === null || guests === null) return null;
-      // A view can write before the first snapshot, for which deferred.js waits.
-      guests.followWrites(this.#model);
-      if (!this.#made.has(name)) {
-        const view = new module[className](this.#model, this.#requestDraw);
+      const view = new module[name](this.#model, this.#requestDraw, this.#drawEverything);
+      // The frame has no root: it places its own parts.
+      if (view.root !== undefined) {
         view.root.hidden = true;
         this.#main.append(view.root);
-        this.#made.set(name, view);
       }
+      this.#made.set(name, view);
     }
     return this.#made.get(name);
   }
-}
-
-function placeOf({ path: [first, second, third, fourth] }, identity) {
-  if (first === 'auctions' && second !== undefined) return { section: 'auctions', name: 'auction' };
-  if (first === 'sales' && third === 'live') return { section: 'auctions', name: 'phone' };
-  if (first === 'sales' && third === 'give') return { section: 'auctions', name: 'give' };
-  if (first === 'mine' && (second === 'bids' || second === 'purchases')) {
-    return { section: 'mine', name: second };
-  }
-  if (first === 'operators') {
-    if (second === 'sales' && third !== undefined) {
-      const isForm = third === 'new' || fourth === 'edit';
-      return { section: 'operators', name: isForm ? 'saleForm' : 'sale' };
-    }
-    const start = ['sales', 'desk'].find((name) => mayOpen(name, identity)) ?? 'status';
-    return { section: 'operators', name: OPERATORS_VIEWS.includes(second) ? second : start };
-  }
-  if (SECTIONS.includes(first)) return { section: first, name: first };
-  if (first === 'in') return { section: 'in', name: 'signIn' };
-  return { section: first === 'mine' ? 'mine' : 'auctions', name: 'list' };
 }

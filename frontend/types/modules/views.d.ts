@@ -57,14 +57,6 @@ declare module '*/cards_page.js' {
   function cardsOf(accounts: GuestCard[], model: Model): HTMLElement;
 }
 
-declare module '*/operators_head.js' {
-  class OperatorsHead {
-    constructor(page: string, title: string, identity: Model['identity']);
-    readonly root: HTMLElement;
-    draw(): void;
-  }
-}
-
 declare module '*/print_panel.js' {
   class PrintPanel {
     constructor(hint?: string);

@@ -3,8 +3,8 @@
 import { formatWhole } from '../../format/locale.js';
 import { LOTS_IN_QUESTION } from '../../limits.js';
 import { element } from '../../parts/element.js';
-import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { lineWords, moneyOf } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
 
@@ -75,5 +75,5 @@ function listWords(sentence, lots) {
  * @param {string} textContent
  */
 function linkTo(page, { sale_id: sale, bidder: party }, textContent) {
-  return element('a', { href: hashOf(['operators', page], { sale, party }), textContent });
+  return element('a', { href: saleHash(sale, page, { party }), textContent });
 }

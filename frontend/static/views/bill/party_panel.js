@@ -4,7 +4,7 @@
 // updates the details but not the form, so the server refuses a payment that two clerks both take.
 
 import { readTagged, RequestError } from '../../connection/requests.js';
-import { changePaper, isOutdated } from '../../connection/staff_requests.js';
+import { changePaper, isOutdated, sendLiveAct } from '../../connection/staff_requests.js';
 import { paperPath } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { AmountField } from '../../parts/amount_field.js';
@@ -17,6 +17,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { askForAddress } from '../settlement/address_dialog.js';
 import { METHODS, moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
 import { printPapers, textBlock } from '../settlement/papers.js';
+import { GuestWork, readGuestWork } from './guest_work.js';
 import { askToIssue, askToReplace, documentNotes, isDue } from './issuing.js';
 import { balanceWords } from './party_notes.js';
 import { askToUndo, paymentWords } from './payment_dialogs.js';
@@ -86,6 +87,7 @@ export class PartyPanel {
   #form;
   #notes = element('ul', { className: 'party-notes data' });
   #details = element('div', { className: 'party-details' });
+  #work;
   #status;
 
   /**
@@ -100,9 +102,11 @@ export class PartyPanel {
     this.#isBuyer = kind.list === 'invoices';
     this.#form = element('form', { className: 'payment-form', noValidate: true },
       this.#fields, ...kind.options.map(({ root }) => root), this.#submit);
+    this.#work = new GuestWork(model, (lot) => this.#finishLot(lot));
     this.root = element('section', { className: 'panel party-panel', hidden: true },
-      element('div', { className: 'panel-head' }, this.#name, this.#balance),
-      this.#notes, this.#form, statusLine(), this.#details);
+      this.#name, this.#work.root, this.#notes,
+      element('div', { className: 'party-payment' }, this.#balance, this.#form, statusLine()),
+      this.#details);
     this.#status = new FormStatus(this.root);
     this.#form.addEventListener('input', () => this.#drawButton());
     this.#form.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
@@ -127,6 +131,10 @@ export class PartyPanel {
     this.#path = paperPath(saleId, this.#kind.list, party);
     if (!await this.#read(true)) return;
     this.#status.show('');
+    this.#goToForm();
+  }
+
+  #goToForm() {
     const first = this.#fields.hidden ? this.#submit : this.#amount.control;
     if (this.#form.hidden) this.#listener.finished();
     else first.focus();
@@ -151,6 +159,29 @@ export class PartyPanel {
     if (!this.#showArrival(before.paper)) {
       this.#status.show(texts.checkout.changedElsewhere, 'refused');
     }
+  }
+
+  /** Call it when the open work of the sale has changed. */
+  async compareWork() {
+    const state = this.#shown;
+    if (state === null || !this.#isBuyer) return;
+    try {
+      const work = await readGuestWork(state.paper);
+      if (state === this.#shown) this.#work.show(state.paper, work);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+    }
+  }
+
+  /** @param {import('../frame/open_work.js').KnockedDown} lot */
+  async #finishLot({ auction_id: id, lot_number: number, sequence }) {
+    const path = this.#path;
+    await this.change(async () => {
+      await sendLiveAct(id, { act: 'finish', sequence });
+      return texts.work.finished({ number });
+    });
+    this.#model.openWork?.refresh();
+    if (path === this.#path && document.activeElement === document.body) this.#goToForm();
   }
 
   /**
@@ -245,8 +276,12 @@ export class PartyPanel {
     const read = this.#reads;
     /** @type {{answer: Record<'invoice' | 'statement', Whole>, tag: string | null}} */
     const { answer, tag } = await readTagged(path);
+    const paper = answer.invoice ?? answer.statement;
+    // The form must not appear before the rows that say what the bill lacks.
+    const work = this.#isBuyer ? await readGuestWork(paper) : [];
     if (read !== this.#reads) return false;
-    this.#shown = { path, paper: answer.invoice ?? answer.statement, tag };
+    this.#shown = { path, paper, tag };
+    this.#work.show(paper, work);
     this.root.hidden = false;
     if (fillsForm) this.#fillForm(this.#shown);
     this.#drawDetails();
@@ -350,6 +385,9 @@ export class PartyPanel {
   async #settleWith(state, amount, method) {
     const { paper } = state;
     const choice = amount === Math.abs(paper.balance) ? 'part' : await this.#choose(state, amount);
+    if (choice === '' || choice === 'open') return;
+    const action = this.#submit.textContent ?? '';
+    if (this.#work.isUnbilled && !await this.#work.confirm(paper, action)) return;
     if (choice === 'part') {
       const paysOut = this.#isBuyer ? paper.balance < 0 : paper.balance > 0;
       if (paysOut && !await this.#isMeant(paper)) return;

@@ -3,24 +3,22 @@
 import { Poll } from '../../connection/poll.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
-import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { saleWords } from '../settlement/papers.js';
 import { caseWords, isTrouble } from '../bill/card_cases.js';
 import { CardStatusPanel } from './card_status.js';
-import { CheckoutFrame } from './checkout_frame.js';
 
 const OF_BUYER = [{ name: texts.checkout.buyer, isHeader: true }, { name: texts.invoice.sale }];
 
 export class CreditsPage {
-  title = texts.paying.credits;
-  #frame;
   #cardStatus;
   #drawn = '';
   #note = element('p', { className: 'note', role: 'status', textContent: texts.shell.loading });
-  #credits = new Table(this.title, [...OF_BUYER, { name: texts.invoice.amount, isNumber: true }]);
+  #credits = new Table(texts.paying.credits,
+    [...OF_BUYER, { name: texts.invoice.amount, isNumber: true }]);
   #cases = new Table(texts.paying.cases,
     [...OF_BUYER, { name: texts.operators.time }, { name: texts.operators.state }]);
   #casePanel = element('section', { className: 'panel', hidden: true },
@@ -34,34 +32,26 @@ export class CreditsPage {
 
   /** @param {Model} model */
   constructor(model) {
-    this.#frame = new CheckoutFrame(model, 'credits', { show: () => {} });
     this.#credits.root.hidden = true;
     this.#cardStatus = new CardStatusPanel(model);
-    this.#frame.body.append(this.#cardStatus.root, element('section', { className: 'panel' },
-      element('h3', { textContent: texts.paying.allCredits }), this.#note, this.#credits.root),
-    this.#casePanel);
-    this.root = this.#frame.root;
-    this.root.classList.add('credits');
+    this.root = element('div', { className: 'view sheet checkout credits' }, this.#cardStatus.root,
+      element('section', { className: 'panel' },
+        element('h3', { textContent: texts.paying.allCredits }), this.#note, this.#credits.root),
+      this.#casePanel);
   }
 
-  /** @param {{query: URLSearchParams}} address */
-  open({ query }) {
-    this.#frame.open(query);
+  open() {
     this.#poll.start();
     this.#cardStatus.open();
   }
 
   close() {
-    this.#frame.close();
     this.#poll.stop();
     this.#cardStatus.close();
   }
 
   tick() {}
-
-  draw() {
-    this.#frame.draw();
-  }
+  draw() {}
 
   /** @param {Api.CreditList | null | undefined} answer see Poll */
   #show(answer) {
@@ -86,6 +76,6 @@ export class CreditsPage {
 
 /** @param {Api.Credit | Api.ListedCardCase} one */
 function buyerCells(one) {
-  const href = hashOf(['operators', 'checkout'], { sale: one.sale_id, party: one.bidder });
+  const href = saleHash(one.sale_id, 'checkout', { party: one.bidder });
   return [element('a', { className: 'data', href }, partyWords(one)), dataText(saleWords(one))];
 }

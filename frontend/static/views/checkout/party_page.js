@@ -10,9 +10,10 @@ import { button, textInput } from '../../parts/controls.js';
 import { element, replaceKeepingFocus } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
-import { hashOf, replaceHash } from '../../parts/router.js';
+import { replaceHash } from '../../parts/router.js';
 import { findPeople, resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
@@ -26,6 +27,7 @@ function personOf({ account, name, bidder, paddle }) {
 
 /** @template {Paper} Whole an invoice or a statement */
 export class PartyPage {
+  #model;
   #kind;
   /** @type {CheckoutFrame<Party[]>} */
   #frame;
@@ -36,6 +38,8 @@ export class PartyPage {
   /** @type {Party[] | null} without their lines; null until they are read */
   #parties = null;
   #opened = 0;
+  /** @type {Api.Work[] | undefined} of the whole sale */
+  #work;
 
   status = new FormStatus(this.#actions);
 
@@ -44,8 +48,8 @@ export class PartyPage {
    * @param {import('../bill/party_panel.js').Kind<Whole>} kind
    */
   constructor(model, kind) {
+    this.#model = model;
     this.#kind = kind;
-    this.title = kind.title;
     this.#search = new Field(kind.party, textInput('party', {
       maxLength: BIDDER_BYTES, enterKeyHint: 'search',
     }), texts.checkout.findHint);
@@ -57,7 +61,7 @@ export class PartyPage {
         this.#open(() => this.#wanted());
       },
     });
-    this.#frame = new CheckoutFrame(model, kind.page, {
+    this.#frame = new CheckoutFrame(model, {
       member: kind.list, query: '?lines=0', show: (parties) => this.#take(parties),
     });
     const form = element('form', { className: 'party-search', noValidate: true },
@@ -77,15 +81,14 @@ export class PartyPage {
   /** The path of the list. */
   get path() { return `${salePath(this.#frame.sale?.id ?? '')}/${this.#kind.list}`; }
 
-  /** @param {{query: URLSearchParams}} address */
-  async open({ query }) {
+  /** @param {import('../frame/page_sale.js').Address} address */
+  async open(address) {
     // After the heading of a new view has got the focus.
     queueMicrotask(() => this.#goToSearch());
-    await this.#frame.open(query);
-    const party = query.get('party');
-    const isMeant = !this.root.hidden && this.#frame.sale?.id === query.get('sale');
-    if (party === null || !isMeant) return;
-    replaceHash(hashOf(['operators', this.#kind.page], { sale: query.get('sale') }));
+    this.#frame.open(address);
+    const party = address.query.get('party');
+    if (party === null || address.saleId === null) return;
+    replaceHash(saleHash(address.saleId, this.#kind.page));
     await this.#open(async () => party.replace(/^#/, ''));
   }
 
@@ -96,7 +99,9 @@ export class PartyPage {
   tick() {}
 
   draw() {
-    this.#frame.draw();
+    const entries = this.#model.openWork?.entries;
+    if (entries !== this.#work) this.panel.compareWork();
+    this.#work = entries;
   }
 
   /** @param {HTMLElement} action a button for all parties */

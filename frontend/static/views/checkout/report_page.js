@@ -13,6 +13,7 @@ import { saleNameOf } from '../../parts/sale_words.js';
 import { saveFile } from '../../parts/save_file.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
+import { OpenWorkList } from '../frame/open_work.js';
 import { billTable, FREE_LINES, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { letter, printPapers } from '../settlement/papers.js';
 import { hasStripePayments, methodRows, saveCardPayments } from './card_report.js';
@@ -25,6 +26,8 @@ import { CheckoutFrame } from './checkout_frame.js';
 export class ReportPage {
   title = texts.checkout.report;
   #model;
+  #work;
+  #workPanel;
   /** @type {CheckoutFrame<Report>} */
   #frame;
   /** @type {Report | null} */
@@ -37,23 +40,27 @@ export class ReportPage {
     () => saveCardPayments(this.#report?.sale_id ?? ''), () => ''));
   #actions = element('div', { className: 'bill-actions' },
     button(texts.settlement.csv, () => this.#status.follow(() => this.#save(), () => '')),
-    this.#givers, this.#cardList, button(texts.operators.print, () => this.#print()), statusLine());
+    this.#givers, this.#cardList,
+    button(texts.operators.print, () => this.#print(), 'button button-primary'), statusLine());
   /** @type {FormStatus} */
   #status = new FormStatus(this.#actions);
 
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#frame = new CheckoutFrame(model, 'report', {
+    this.#frame = new CheckoutFrame(model, {
       member: 'report', show: (report) => this.#show(report),
     });
-    this.#frame.body.append(this.#headline, this.#actions, this.#tables);
+    this.#work = new OpenWorkList(model);
+    this.#workPanel = element('section', { className: 'report-work', hidden: true },
+      element('h3', { textContent: texts.work.title }), this.#work.root);
+    this.#frame.body.append(this.#headline, this.#actions, this.#workPanel, this.#tables);
     this.root = this.#frame.root;
   }
 
-  /** @param {{query: URLSearchParams}} address */
-  open({ query }) {
-    this.#frame.open(query);
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
+    this.#frame.open(address);
   }
 
   close() {
@@ -63,7 +70,10 @@ export class ReportPage {
   tick() {}
 
   draw() {
-    this.#frame.draw();
+    const [{ sale }, { openWork }] = [this.#frame, this.#model];
+    if (sale === null || openWork === undefined) return;
+    this.#workPanel.hidden = openWork.entries.length === 0;
+    this.#work.draw(sale, openWork);
   }
 
   /** @param {Report | null} report */

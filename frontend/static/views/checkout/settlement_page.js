@@ -16,12 +16,12 @@ import { dueWords } from '../../parts/fee_words.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
-import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { labelOf, resembling } from '../../state/people.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { CheckoutFrame } from './checkout_frame.js';
 import { reminderButton } from './reminders.js';
 import { statement, sumWords, titleOf } from '../settlement/statement.js';
@@ -33,7 +33,6 @@ const CHOICES = {
 };
 
 export class SettlementPage {
-  title = texts.settlement.title;
   #model;
   #frame;
   #printAll = button(texts.settlement.printAll, () => this.#print(this.#billed),
@@ -60,7 +59,7 @@ export class SettlementPage {
 
   constructor(model) {
     this.#model = model;
-    this.#frame = new CheckoutFrame(model, 'settlement', { show: () => {
+    this.#frame = new CheckoutFrame(model, { show: () => {
       const id = this.#saleId;
       this.#csv.href = `api/settlement?format=csv${id === null ? '' : `&sale_id=${id}`}`;
       this.#winners = [];
@@ -83,8 +82,8 @@ export class SettlementPage {
     model.house.listen(() => this.#show());
   }
 
-  open({ query }) {
-    this.#frame.open(query);
+  open(address) {
+    this.#frame.open(address);
     this.#refresh.open();
   }
 
@@ -105,7 +104,6 @@ export class SettlementPage {
   // Reads the winners again after the end of an auction, a mark of another operator, or the answer
   // to an offer.
   draw({ ids, ends }) {
-    this.#frame.draw();
     const hasChanged = ({ lots }) => lots.some(({ auction_id: id }) => ids.has(id));
     // A correction can give a lot that had no bids a winner.
     const { store } = this.#model;
@@ -193,7 +191,7 @@ export class SettlementPage {
   #payment(bidder, lot) {
     if (!lot.sale_id) return this.#mark(bidder, lot, 'paid', isPaid(lot));
     return element('a', {
-      href: hashOf(['operators', 'checkout'], { sale: lot.sale_id, party: bidder }),
+      href: saleHash(lot.sale_id, 'checkout', { party: bidder }),
       textContent: isPaid(lot) ? texts.settlement.paid : texts.settlement.owing,
     });
   }

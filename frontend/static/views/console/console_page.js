@@ -11,9 +11,8 @@ import { displayName } from '../../state/account_names.js';
 import { hasBids, isSold } from '../../state/auction.js';
 import { isUnnamed } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
 import { plainSentenceOf } from '../history/event_words.js';
-import { OperatorsHead } from '../frame/operators_head.js';
-import { RUNNING, SaleField } from '../frame/sale_field.js';
 import { Block } from '../live/block.js';
 import { LotBoard } from '../live/lot_board.js';
 import { LotList } from '../live/lot_list.js';
@@ -26,9 +25,7 @@ import { commandWords, YES } from './keys.js';
 import { Paddles } from './paddles.js';
 
 export class ConsolePage {
-  title = texts.clerk.title;
   #model;
-  #head;
   #sale;
   #block;
   #pulse;
@@ -55,8 +52,7 @@ export class ConsolePage {
    */
   constructor(model, requestDraw) {
     this.#model = model;
-    this.#head = new OperatorsHead('live', this.title, model.identity);
-    this.#sale = new SaleField(model, [...RUNNING, 'PREVIEW'], () => this.#enterSale());
+    this.#sale = new PageSale(model, () => this.#enterSale());
     this.#block = new Block(model);
     this.#pulse = new Pulse(model);
     const clerk = new Clerk(this.#block, this.#paddles);
@@ -70,24 +66,23 @@ export class ConsolePage {
     this.#halt.setAttribute('role', 'alert');
     this.#acts.setAttribute('aria-label', texts.clerk.acts);
     /** @type {HTMLElement} */
-    this.root = element('div', { className: 'view live-console' }, this.#head.root,
+    this.root = element('div', { className: 'view live-console' },
       element('div', { className: 'live-main' },
         element('div', { className: 'live-stage' }, this.#board.root, this.#flags.root,
           this.#guide),
         element('div', { className: 'live-entry' }, this.#keyboard.field,
           element('div', {}, this.#halt, this.#sending)),
         this.#keyboard.keys, this.#links),
-      element('div', { className: 'live-main' }, this.#sale.root, this.#pulse.root,
-        this.#unnamed.root,
+      element('div', { className: 'live-main' }, this.#pulse.root, this.#unnamed.root,
         element('section', { className: 'panel' },
           element('h3', { textContent: texts.clerk.acts }), this.#acts),
         this.#coming.root));
   }
 
-  /** @param {{query: URLSearchParams}} address */
-  open({ query }) {
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
     this.#queue.reset();
-    this.#sale.open(query, { keeps: true, fits: (sale) => Boolean(sale.live_lots) });
+    this.#sale.open(address);
     this.#paddles.update();
     this.#wakeLock.hold();
     document.addEventListener('keydown', this.#keyboard);
@@ -103,8 +98,6 @@ export class ConsolePage {
   }
 
   draw() {
-    this.#head.draw();
-    this.#sale.draw();
     this.#block.follow(this.#sale.id);
     const { current, coming, unnamed } = this.#block;
     this.#board.draw(current);
@@ -134,7 +127,7 @@ export class ConsolePage {
     this.#queue.reset();
     this.#keyboard.prompt(null);
     this.#links.replaceChildren(...(sale === null ? [] : [
-      [texts.clerk.auctioneer, hashOf(['operators', 'auctioneer'], { sale })],
+      [texts.clerk.auctioneer, saleHash(sale, 'auctioneer')],
       [texts.room.screen, hashOf(['screen'], { sale })],
       [texts.clerk.phone, hashOf(['sales', sale, 'live'])],
     ]).map(([textContent, href]) => {

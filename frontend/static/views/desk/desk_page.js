@@ -16,8 +16,8 @@ import { isOpen, lotNumberOf } from '../../state/auction.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { standingWords } from '../corrections/lot_words.js';
-import { OperatorsHead } from '../frame/operators_head.js';
-import { lotsOf, RUNNING, SaleField } from '../frame/sale_field.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
+import { lotsOf } from '../frame/sale_field.js';
 import { enter } from './entries.js';
 import { GuestField, guestWords } from '../guest_fields/guest_field.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
@@ -28,9 +28,7 @@ const HINTS = {
 };
 
 export class DeskPage {
-  title = texts.desk.title;
   #model;
-  #head;
   #sale;
   #kind = new Field(texts.desk.kind, select('kind', {
     bid: texts.desk.bid, paper: texts.desk.paper, hammer: texts.desk.hammer,
@@ -47,11 +45,12 @@ export class DeskPage {
   #form;
   #status;
 
+  actions = element('a', { className: 'button', textContent: texts.importing.results });
+
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#head = new OperatorsHead('desk', texts.desk.title, model.identity);
-    this.#sale = new SaleField(model, [...RUNNING, 'CLOSED', 'PREVIEW'], () => this.draw());
+    this.#sale = new PageSale(model, () => this.draw());
     const fields = [this.#lot, this.#guest, this.#amount];
     this.#form = element('form', { id: 'desk-form', noValidate: true },
       element('div', { className: 'desk-fields' }, ...fields.map(({ root }) => root)),
@@ -60,8 +59,8 @@ export class DeskPage {
         this.#undo, statusLine()));
     this.#status = new FormStatus(this.#form);
     this.#entries.setAttribute('aria-label', texts.desk.entries);
-    this.root = element('div', { className: 'view sheet' }, this.#head.root,
-      element('div', { className: 'filters' }, this.#sale.root, this.#kind.root),
+    this.root = element('div', { className: 'view sheet' },
+      element('div', { className: 'filters' }, this.#kind.root),
       this.#form, this.#waiting.root, this.#entries);
 
     for (const [i, { control }] of fields.slice(0, -1).entries()) {
@@ -83,9 +82,10 @@ export class DeskPage {
     this.tick();
   }
 
-  /** @param {{query: URLSearchParams}} address */
-  open({ query }) {
-    this.#sale.open(query);
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
+    this.#sale.open(address);
+    this.actions.href = saleHash(address.saleId, 'results');
     // After the heading of a new view has got the focus.
     queueMicrotask(() => this.#lot.control.focus({ preventScroll: true }));
   }
@@ -98,8 +98,6 @@ export class DeskPage {
   }
 
   draw() {
-    this.#head.draw();
-    this.#sale.draw();
     this.#kind.setHint(HINTS[this.#kind.value]);
     const lot = this.#found;
     const none = this.#lot.value.trim() === '' ? texts.desk.lotHint : texts.desk.noLot;

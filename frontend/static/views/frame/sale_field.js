@@ -1,4 +1,5 @@
-// The choice of the sale that a page of the staff is about. A house without sales does not see it.
+// The choice of a sale outside the staff's frame, where sellers add their lots. A house without
+// sales does not see it.
 
 import { formatMoney } from '../../format/locale.js';
 import { element } from '../../parts/element.js';
@@ -15,7 +16,6 @@ export const RUNNING = ['OPEN', 'PAUSED'];
 /** @extends {Field<HTMLSelectElement>} */
 export class SaleField extends Field {
   #sales;
-  #none;
   #preferred;
   #onChange;
   /** @type {string | null} '' for no sale; null until the sales are known */
@@ -29,14 +29,12 @@ export class SaleField extends Field {
    * @param {Model} model
    * @param {string[]} preferred the states of the sales that are offered, the likeliest first
    * @param {() => void} onChange
-   * @param {string} none the words for no sale
    */
-  constructor({ sales }, preferred, onChange, none = texts.staff.withoutSale) {
+  constructor({ sales }, preferred, onChange) {
     super(texts.staff.sale, element('select', { name: 'sale', className: 'data' }));
     this.#sales = sales;
     this.#preferred = preferred;
     this.#onChange = onChange;
-    this.#none = none;
     this.root.hidden = true;
     this.control.addEventListener('change', () => {
       this.#opened += 1;
@@ -54,26 +52,17 @@ export class SaleField extends Field {
   get id() { return this.sale?.id ?? null; }
 
   /**
-   * Chooses the sale of the address, or else the likeliest. The choice then stays, so that nobody
-   * enters something into a sale that has opened meanwhile.
+   * Chooses the sale of the address, or else the user's last choice, or else the likeliest. The
+   * choice then stays, so that nobody enters something into a sale that has opened meanwhile.
    * @param {URLSearchParams} query
-   * @param {{keeps?: boolean, fits?: (sale: Sale) => boolean}} options keeps: the user's last
-   *   choice comes before the likeliest. fits: such sales are likelier than others
    */
-  async open(query, { keeps = false, fits = () => true } = {}) {
+  async open(query) {
     this.#opened += 1;
     const opened = this.#opened;
-    this.#wanted = query.get('sale') ?? (keeps ? this.#wanted : null);
+    this.#wanted = query.get('sale') ?? this.#wanted;
     const wanted = this.#wanted;
-    const choose = () => {
-      const offered = this.#sales.all.filter((/** @type {Sale} */ { state }) => (
-        this.#preferred.includes(state)));
-      const isWanted = wanted === '' || offered.some((/** @type {Sale} */ { id }) => id === wanted);
-      const { all } = this.#sales;
-      const fitting = defaultSale(all.filter((sale) => !sale.rehearsal && fits(sale)),
-        this.#preferred);
-      this.#choose((isWanted ? wanted : (fitting ?? defaultSale(all, this.#preferred))?.id) ?? '');
-    };
+    const choose = () => (
+      this.#choose(likeliestSale(this.#sales.all, wanted, this.#preferred) ?? ''));
     choose();
     await this.#sales.refresh();
     if (opened === this.#opened) choose();
@@ -81,7 +70,8 @@ export class SaleField extends Field {
 
   draw() {
     const offered = this.#offered.reverse();
-    const options = [...offered.map((sale) => [sale.id, saleNameOf(sale)]), ['', this.#none]];
+    const options = [...offered.map((sale) => [sale.id, saleNameOf(sale)]),
+      ['', texts.staff.withoutSale]];
     this.root.hidden = offered.length === 0;
     const drawn = JSON.stringify(options);
     if (drawn !== this.#drawn) {
@@ -105,6 +95,20 @@ export class SaleField extends Field {
     this.draw();
     if (hasChanged) this.#onChange();
   }
+}
+
+/**
+ * Returns the id of the wanted sale if it is in one of the states, and else that of the likeliest.
+ * @param {Sale[]} all
+ * @param {string | null} wanted '' for no sale
+ * @param {string[]} states the likeliest first
+ * @param {(sale: Sale) => boolean} fits such sales are likelier than others
+ */
+export function likeliestSale(all, wanted, states, fits = () => true) {
+  if (wanted === '') return null;
+  if (all.some(({ id, state }) => id === wanted && states.includes(state))) return wanted;
+  const fitting = defaultSale(all.filter((sale) => !sale.rehearsal && fits(sale)), states);
+  return (fitting ?? defaultSale(all, states))?.id ?? null;
 }
 
 /**

@@ -12,7 +12,6 @@ import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 
 const KINDS = { '': texts.operators.everything, refused: texts.operators.refusals };
 const REFUSED_FROM = 400;
@@ -72,8 +71,6 @@ const ACTIONS = [
 ];
 
 export class AuditPage {
-  title = texts.operators.audit;
-  #head;
   #requestDraw;
   #account = new Field(texts.operators.account, element('input', {
     name: 'account', inputMode: 'numeric', autocomplete: 'off',
@@ -96,7 +93,6 @@ export class AuditPage {
   #changed = false;
 
   constructor({ identity }, requestDraw) {
-    this.#head = new OperatorsHead('audit', texts.operators.audit, identity);
     this.#requestDraw = requestDraw;
     this.#status.setAttribute('role', 'status');
     const filters = element('form', { className: 'filters', noValidate: true },
@@ -107,7 +103,7 @@ export class AuditPage {
       this.#filter();
     });
     this.#older.addEventListener('click', () => this.#read());
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, filters, this.#status,
+    this.root = element('div', { className: 'view sheet' }, filters, this.#status,
       this.#table.root, element('div', { className: 'table-end' }, this.#older));
   }
 
@@ -128,7 +124,6 @@ export class AuditPage {
   tick() {}
 
   draw({ people }) {
-    this.#head.draw();
     if (!this.#changed && !people) return;
     this.#changed = false;
     this.#table.show(this.#rows.map((row) => this.#rowOf(row)));

@@ -13,15 +13,12 @@ import { texts } from '../../texts/staff_texts.js';
 import { ImageField } from '../selling/image_field.js';
 import { HouseBilling } from './house_billing.js';
 import { HouseChoices } from './house_choices.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
 
 const USUAL_ACCENT = '#1f4266'; // of tokens.css
 
 export class HouseForm {
-  title = texts.room.house;
   #house;
-  #head;
   #name = new Field(texts.room.name, element('input', { name: 'name', autocomplete: 'off' }));
   #currency = new Field(texts.selling.currency, element('input', {
     name: 'currency', autocomplete: 'off', maxLength: 3,
@@ -44,7 +41,6 @@ export class HouseForm {
 
   constructor({ identity, house }) {
     this.#house = house;
-    this.#head = new OperatorsHead('house', texts.room.house, identity);
     const form = element('form', { className: 'house-form', noValidate: true },
       this.#name.root, this.#logo.root,
       element('div', { className: 'field-row' }, this.#currency.root, this.#accent.root),
@@ -58,7 +54,7 @@ export class HouseForm {
       if (this.#check()) this.#save();
     });
     this.#unsaved = new UnsavedChanges(form, () => this.open());
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#loading,
+    this.root = element('div', { className: 'view sheet' }, this.#loading,
       this.#unsaved.root, form);
   }
 
@@ -77,9 +73,7 @@ export class HouseForm {
 
   tick() {}
 
-  draw() {
-    this.#head.draw();
-  }
+  draw() {}
 
   async #read() {
     this.#house.update(await readHouse());

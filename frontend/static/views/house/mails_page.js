@@ -15,7 +15,6 @@ import { texts } from '../../texts/staff_texts.js';
 import { language } from '../../texts/texts.js';
 import { emailField, emailProblem } from '../account/sign_in_ways.js';
 import { troubleOf } from './mail_hint.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { panelWithTable } from '../frame/table_panel.js';
 
 /**
@@ -33,9 +32,7 @@ const KINDS = new Map([
 ]);
 
 export class MailsPage {
-  title = texts.mails.title;
   #store;
-  #head;
   #watch;
   #headline = element('p', { className: 'headline', role: 'status' });
   #reason = element('p', { className: 'mail-reason data' });
@@ -58,10 +55,9 @@ export class MailsPage {
    */
   constructor({ identity, store }, requestDraw) {
     this.#store = store;
-    this.#head = new OperatorsHead('mails', texts.mails.title, identity);
     this.#watch = new MailWatch(requestDraw);
     this.#outbox.append(this.#retryForm());
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#headline,
+    this.root = element('div', { className: 'view sheet' }, this.#headline,
       this.#reason, this.#outbox, this.#test);
   }
 
@@ -76,7 +72,6 @@ export class MailsPage {
   tick() {}
 
   draw() {
-    this.#head.draw();
     const { outbox, server, serverTrouble } = this.#watch;
     setText(this.#headline, this.#headlineWords);
     setText(this.#reason, server === undefined ? texts.mails.noServerHint

@@ -3,11 +3,9 @@
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { askWords, titleOf } from '../../parts/live_words.js';
-import { hashOf } from '../../parts/router.js';
 import { WakeLock } from '../../parts/wake_lock.js';
-import { defaultSale } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
-import { RUNNING } from '../frame/sale_field.js';
+import { saleHash } from '../frame/page_sale.js';
 import { Block } from './block.js';
 import { LotBoard } from './lot_board.js';
 import { Pulse } from './pulse.js';
@@ -15,7 +13,6 @@ import { StaffFlags } from './staff_flags.js';
 
 export class AuctioneerPage {
   title = texts.clerk.auctioneer;
-  #model;
   #block;
   #pulse;
   /** @type {string | null} */
@@ -29,7 +26,6 @@ export class AuctioneerPage {
 
   /** @param {Model} model */
   constructor(model) {
-    this.#model = model;
     this.#block = new Block(model);
     this.#pulse = new Pulse(model);
     /** @type {HTMLElement} */
@@ -41,11 +37,10 @@ export class AuctioneerPage {
           button(texts.room.fullScreen, () => this.root.requestFullscreen?.()), this.#leave)));
   }
 
-  /** @param {{query: URLSearchParams}} address */
-  open({ query }) {
-    this.#saleId = query.get('sale');
-    this.#leave.href = hashOf(['operators', 'live'], { sale: this.#saleId });
-    this.#model.sales.refresh();
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open({ saleId }) {
+    this.#saleId = saleId;
+    this.#leave.href = saleHash(saleId, 'live');
     this.#wakeLock.hold();
   }
 
@@ -57,8 +52,7 @@ export class AuctioneerPage {
   }
 
   draw() {
-    const usual = defaultSale(this.#model.sales.all, [...RUNNING, 'PREVIEW']);
-    this.#block.follow(this.#saleId ?? usual?.id ?? null);
+    this.#block.follow(this.#saleId);
     const { current, coming: [next] } = this.#block;
     this.#empty.hidden = current !== null;
     this.#board.draw(current);

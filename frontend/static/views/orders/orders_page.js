@@ -11,9 +11,8 @@ import { Field } from '../../parts/field.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
 import { GuestField } from '../guest_fields/guest_field.js';
-import { OperatorsHead } from '../frame/operators_head.js';
-import { RUNNING, SaleField } from '../frame/sale_field.js';
 import { isAppeal, ItemProgress } from '../items/item_progress.js';
 import { QuantityField } from '../items/order_dialog.js';
 import { OrderList, sumWords } from './order_list.js';
@@ -29,9 +28,7 @@ const STATES = {
 };
 
 export class OrdersPage {
-  title = texts.orders.title;
   #identity;
-  #head;
   #sale;
   #isOpen = false;
   /** @type {string | null} */
@@ -65,14 +62,13 @@ export class OrdersPage {
   /** @param {Model} model */
   constructor(model) {
     this.#identity = model.identity;
-    this.#head = new OperatorsHead('orders', this.title, model.identity);
-    this.#sale = new SaleField(model, [...RUNNING, 'PREVIEW', 'CLOSED'], () => this.draw());
-    this.root = element('div', { className: 'view sheet' }, this.#head.root,
-      element('div', { className: 'filters' }, this.#sale.root, this.#choice.root),
+    this.#sale = new PageSale(model, () => this.draw());
+    this.root = element('div', { className: 'view sheet' },
+      element('div', { className: 'filters' }, this.#choice.root),
       this.#empty, this.#body);
     this.#choice.control.addEventListener('change', () => {
       this.#itemId = this.#choice.value;
-      replaceHash(hashOf(['operators', 'orders'], { sale: this.#sale.id, item: this.#itemId }));
+      replaceHash(saleHash(this.#sale.id, 'orders', { item: this.#itemId }));
       this.draw();
     });
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
@@ -82,11 +78,11 @@ export class OrdersPage {
     onReconnect(() => this.#queue.sendAgain());
   }
 
-  /** @param {{query: URLSearchParams}} address */
-  open({ query }) {
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
     this.#isOpen = true;
-    this.#itemId = query.get('item');
-    this.#sale.open(query, { fits: (sale) => Boolean(sale.item_count) });
+    this.#itemId = address.query.get('item');
+    this.#sale.open(address);
     this.#guest.refresh();
   }
 
@@ -98,8 +94,6 @@ export class OrdersPage {
   tick() {}
 
   draw() {
-    this.#head.draw();
-    this.#sale.draw();
     if (this.#isOpen && this.#identity.isAtDesk) this.#queue.resume(this.#identity.name);
     const sale = this.#isOpen ? this.#sale.sale : null;
     this.#items.follow(sale?.id ?? null);
@@ -116,7 +110,7 @@ export class OrdersPage {
     if (sale === null || item === undefined) return;
     this.#itemId = item.id;
     this.#drawItem(sale, item);
-    if (appears && document.activeElement !== this.#sale.control) this.#guest.control.focus();
+    if (appears && !document.activeElement?.matches('select')) this.#guest.control.focus();
   }
 
   get #item() {

@@ -7,20 +7,18 @@ import { shortened } from '../../format/text.js';
 import { PEOPLE_SHOWN, PEOPLE_UPDATE_MS, TEXT_SHOWN } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { saleNameOf } from '../../parts/sale_words.js';
 import { dataText, Table } from '../../parts/table.js';
 import { ROLE_WORDS } from '../../parts/role_words.js';
 import { resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
-import { RUNNING, SaleField } from '../frame/sale_field.js';
 import { changeAccount } from './account_dialog.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 
 export class PeoplePage {
-  title = texts.operators.people;
   #identity;
   #house;
-  #head;
   #sale;
   #search = new Field(texts.operators.search, element('input', {
     type: 'search', name: 'search', autocomplete: 'off',
@@ -37,24 +35,25 @@ export class PeoplePage {
   #shownRead = 0; // which of them the page shows
   #drawn = '';
   #timer = null;
+  #limits = element('p', { className: 'note table-end data' });
+
+  actions = element('a', { className: 'button', textContent: texts.importing.guests });
 
   constructor(model) {
     const { identity } = model;
     this.#identity = identity;
     this.#house = model.house;
-    this.#sale = new SaleField(model, [...RUNNING, 'PREVIEW', 'CLOSED'], () => this.#drawRows());
-    this.#sale.setHint(texts.staff.limitHint);
-    this.#head = new OperatorsHead('people', texts.operators.people, identity);
+    this.#sale = new PageSale(model, () => this.#drawRows());
     this.#status.setAttribute('role', 'status');
     this.#search.control.addEventListener('input', () => this.#drawRows());
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#waiting.root,
-      element('div', { className: 'filters' }, this.#search.root, this.#sale.root), this.#status,
-      this.#table.root, element('p', { className: 'table-end' },
-        element('a', { href: '#/operators/guests', textContent: texts.importing.guests })));
+    this.root = element('div', { className: 'view sheet' }, this.#waiting.root,
+      element('div', { className: 'filters' }, this.#search.root), this.#status, this.#table.root,
+      this.#limits);
   }
 
-  open({ query }) {
-    this.#sale.open(query);
+  open(address) {
+    this.#sale.open(address);
+    this.actions.href = saleHash(address.saleId, 'guest_import');
     this.#read();
     this.#timer = setInterval(() => { if (!document.hidden) this.#read(); }, PEOPLE_UPDATE_MS);
   }
@@ -66,8 +65,8 @@ export class PeoplePage {
   tick() {}
 
   draw() {
-    this.#head.draw();
-    this.#sale.draw();
+    const { sale } = this.#sale;
+    setText(this.#limits, sale === null ? '' : texts.staff.limitHint({ name: saleNameOf(sale) }));
   }
 
   async #read() {

@@ -11,14 +11,11 @@ import { qrCode } from '../../parts/qr_code.js';
 import { ownPaddleOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { LimitField, RoleField } from '../guest_fields/account_fields.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class CardsPage {
-  title = texts.operators.cards;
   #model;
   #identity;
-  #head;
   #count = new Field(texts.operators.cardsCount, element('input', {
     name: 'count', inputMode: 'numeric', autocomplete: 'off', value: '100',
   }));
@@ -34,10 +31,9 @@ export class CardsPage {
     const { identity } = model;
     this.#model = model;
     this.#identity = identity;
-    this.#head = new OperatorsHead('cards', texts.operators.cards, identity);
     this.#form = new PrintForm([this.#count, this.#first, this.#limit, this.#role],
       texts.operators.makeCards, () => this.#make());
-    this.root = element('div', { className: 'view sheet print-view' }, this.#head.root,
+    this.root = element('div', { className: 'view sheet print-view' },
       element('p', { className: 'lead', textContent: texts.operators.cardsHint }), this.#form.root,
       this.#result.root);
   }
@@ -47,7 +43,6 @@ export class CardsPage {
   tick() {}
 
   draw() {
-    this.#head.draw();
     this.#role.root.hidden = !this.#identity.isOperator;
   }
 

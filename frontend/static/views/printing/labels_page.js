@@ -13,15 +13,13 @@ import { isOpen, lotNumberOf } from '../../state/auction.js';
 import { byCatalogue } from '../../state/list_order.js';
 import { incrementAt } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
-import { lotsOf, RUNNING, SaleField } from '../frame/sale_field.js';
-import { OperatorsHead } from '../frame/operators_head.js';
+import { PageSale } from '../frame/page_sale.js';
+import { lotsOf } from '../frame/sale_field.js';
 import { houseLine, PrintForm, PrintPanel } from './print_panel.js';
 
 export class LabelsPage {
-  title = texts.room.labels;
   #model;
   #sale;
-  #head;
   #kind = new Field(texts.room.print, element('select', { name: 'kind' },
     element('option', { value: 'labels', textContent: texts.room.labels }),
     element('option', { value: 'sheets', textContent: texts.room.sheets })));
@@ -32,24 +30,21 @@ export class LabelsPage {
 
   constructor(model) {
     this.#model = model;
-    this.#sale = new SaleField(model, ['PREVIEW', ...RUNNING, 'CLOSED'], () => this.draw());
-    this.#head = new OperatorsHead('labels', texts.room.labels, model.identity);
-    this.#form = new PrintForm([this.#sale, this.#kind, this.#lots], texts.room.prepare,
+    this.#sale = new PageSale(model, () => this.draw());
+    this.#form = new PrintForm([this.#kind, this.#lots], texts.room.prepare,
       () => this.#prepare());
-    this.root = element('div', { className: 'view sheet print-view' }, this.#head.root,
+    this.root = element('div', { className: 'view sheet print-view' },
       this.#form.root, this.#result.root);
   }
 
-  open({ query }) {
-    this.#sale.open(query);
+  open(address) {
+    this.#sale.open(address);
   }
 
   close() {}
   tick() {}
 
   draw() {
-    this.#head.draw();
-    this.#sale.draw();
     this.#model.backlog?.need(this.#sale.id);
   }
 

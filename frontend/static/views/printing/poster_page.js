@@ -12,13 +12,10 @@ import { texts } from '../../texts/staff_texts.js';
 import { CredentialList } from '../account/credential_list.js';
 import { limitWords } from '../frame/sale_field.js';
 import { LimitField } from '../guest_fields/account_fields.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class PosterPage {
-  title = texts.operators.poster;
   #model;
-  #head;
   #guests = new Field(texts.operators.guests, element('input', {
     name: 'guests', inputMode: 'numeric', autocomplete: 'off', value: '100',
   }));
@@ -32,11 +29,10 @@ export class PosterPage {
 
   constructor(model) {
     this.#model = model;
-    this.#head = new OperatorsHead('poster', texts.operators.poster, model.identity);
     this.#form = new PrintForm([this.#guests, this.#limit, this.#time], texts.operators.makePoster,
       () => this.#make());
     this.#links = new CredentialList('links', (link) => wordsOf(link, model), this.#form.status);
-    this.root = element('div', { className: 'view sheet print-view' }, this.#head.root,
+    this.root = element('div', { className: 'view sheet print-view' },
       element('p', { className: 'lead', textContent: texts.operators.posterHint }), this.#form.root,
       this.#result.root,
       element('section', { className: 'panel' },
@@ -51,7 +47,6 @@ export class PosterPage {
   tick() {}
 
   draw({ people }) {
-    this.#head.draw();
     if (people) this.#links.draw();
   }
 

@@ -7,13 +7,11 @@ import { element } from '../../parts/element.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { houseLine, PrintForm, PrintPanel } from './print_panel.js';
 
 export class RecoveryPage {
   title = texts.account.recovery;
   #model;
-  #head;
   #used = element('p', { className: 'recovery-used', textContent: texts.operators.recoveryUsed });
   #form = new PrintForm([], texts.operators.makeRecovery, () => this.#make());
   #result = new PrintPanel();
@@ -21,8 +19,7 @@ export class RecoveryPage {
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#head = new OperatorsHead('recovery', this.title, model.identity);
-    this.root = element('div', { className: 'view sheet print-view' }, this.#head.root, this.#used,
+    this.root = element('div', { className: 'view sheet print-view' }, this.#used,
       element('p', { className: 'lead', textContent: texts.account.recoveryHint }), this.#form.root,
       this.#result.root);
   }
@@ -40,9 +37,7 @@ export class RecoveryPage {
 
   tick() {}
 
-  draw() {
-    this.#head.draw();
-  }
+  draw() {}
 
   #make() {
     this.#form.status.follow(

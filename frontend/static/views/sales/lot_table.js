@@ -84,7 +84,10 @@ export class LotTable {
       this.#table.root, this.#more);
   }
 
-  get hasBids() { return this.#all.some((lot) => hasBids(lot) || lot.bid_count > 0); }
+  /** @param {string} name a key of SORTS; another name changes nothing */
+  sortBy(name) {
+    if (Object.hasOwn(SORTS, name)) this.#sort.control.value = name;
+  }
 
   /** @param {string} saleId */
   open(saleId) {

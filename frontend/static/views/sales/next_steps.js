@@ -6,6 +6,7 @@ import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { RUNNING } from '../frame/sale_field.js';
 
 /** @typedef {import('../frame/sale_field.js').Sale} Sale */
@@ -53,10 +54,8 @@ export class NextSteps {
     this.root.hidden = !sales.loaded || (isRunning && sale === undefined);
     setText(this.#heading,
       sale === undefined ? texts.staff.next : `${texts.staff.next}: ${sale.name}`);
-    const rehearsal = all.find((other) => other.rehearsal);
     const ofServer = setup?.read_only === null ? stepsOf(setup) : [];
-    /** @type {Step[]} */
-    const steps = [
+    this.#show([
       ...ofServer.slice(0, 1),
       { words: texts.staff.stepHouse, href: '#/operators/house', without: texts.setup.withoutHouse,
         isDone: house.profile.name !== '' && house.currency !== null },
@@ -64,20 +63,33 @@ export class NextSteps {
       { words: texts.account.printRecovery, href: '#/operators/recovery', isDone: hasRecovery,
         without: texts.setup.withoutRecovery },
       { words: texts.staff.stepSale, isDone: sale !== undefined,
-        href: pageOf(sale) ?? '#/operators/sales/new' },
-      { words: texts.staff.stepLots, isDone: Boolean(sale?.lot_count),
-        href: sale === undefined ? null : hashOf(['sell'], { sale: sale.id }) },
-      { words: texts.staff.stepGuests, href: '#/operators/cards', isDone: hasGuests },
-      { words: rehearsal === undefined ? texts.staff.stepRehearse : texts.staff.stepDiscard,
-        href: pageOf(rehearsal ?? sale),
-        isDone: rehearsal === undefined && sale?.id === loadText(REHEARSED) },
-      { words: texts.staff.stepOpen, href: sale ? `${pageOf(sale)}?open=1` : null, isDone: false },
-    ];
+        href: sale === undefined ? '#/operators/sales/new' : saleHash(sale.id, 'overview') },
+      ...stepsOfSale(sale, all, hasGuests),
+    ], 'button button-primary');
+  }
+
+  /**
+   * Only the steps of one sale, for its overview. That page has its own primary button.
+   * @param {Sale} sale
+   * @param {Model} model
+   * @param {boolean} hasGuests
+   */
+  drawOf(sale, { sales }, hasGuests) {
+    setText(this.#heading, texts.staff.next);
+    this.#show(stepsOfSale(sale, sales.all, hasGuests), '');
+  }
+
+  /**
+   * @param {Step[]} steps
+   * @param {string} className of the next step's link
+   */
+  #show(steps, className) {
     const drawn = JSON.stringify([steps, this.#skipped]);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
     const next = steps.find((step) => !step.isDone && !this.#isSkipped(step));
-    this.#list.replaceChildren(...steps.map((step) => this.#itemOf(step, step === next)));
+    this.#list.replaceChildren(...steps.map((step) => (
+      this.#itemOf(step, step === next, className))));
   }
 
   /** @param {Step} step */
@@ -96,12 +108,13 @@ export class NextSteps {
   /**
    * @param {Step} step
    * @param {boolean} isNext
+   * @param {string} className of its link, if it is the next
    */
-  #itemOf(step, isNext) {
+  #itemOf(step, isNext, className) {
     const { words: textContent, href, isDone, without } = step;
     const isSkipped = this.#isSkipped(step);
     const body = element('div', {}, href === null ? element('span', { textContent })
-      : element('a', { href, textContent, className: isNext ? 'button button-primary' : '' }));
+      : element('a', { href, textContent, className: isNext ? className : '' }));
     if (without !== undefined && isNext) {
       body.append(button(texts.setup.skip, () => this.#skip(step), 'button button-quiet'));
     }
@@ -135,7 +148,25 @@ function stepsOf({ address, mail, cards, backup }) {
   ];
 }
 
-/** @param {Sale | undefined} sale */
-function pageOf(sale) {
-  return sale === undefined ? null : hashOf(['operators', 'sales', sale.id]);
+/**
+ * @param {Sale | undefined} sale undefined if it is still to be created
+ * @param {Sale[]} all
+ * @param {boolean} hasGuests
+ * @returns {Step[]}
+ */
+function stepsOfSale(sale, all, hasGuests) {
+  /** @type {(page: string, parameters?: Record<string, string>) => string | null} */
+  const pageOf = (page, parameters) => (sale ? saleHash(sale.id, page, parameters) : null);
+  const rehearsal = all.find((other) => other.rehearsal);
+  const rehearse = rehearsal === undefined ? {
+    words: texts.staff.stepRehearse, href: pageOf('overview', { rehearse: '1' }),
+    isDone: sale?.id === loadText(REHEARSED),
+  } : { words: texts.staff.stepDiscard, href: saleHash(rehearsal.id, 'overview'), isDone: false };
+  return [
+    { words: texts.staff.stepLots, href: pageOf('sell'), isDone: Boolean(sale?.lot_count) },
+    { words: texts.staff.stepGuests, href: pageOf('cards') ?? '#/operators/cards',
+      isDone: hasGuests },
+    ...(sale?.rehearsal ? [] : [rehearse]),
+    { words: texts.staff.stepOpen, href: pageOf('overview', { open: '1' }), isDone: false },
+  ];
 }

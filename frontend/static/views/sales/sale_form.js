@@ -16,7 +16,6 @@ import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../house/house_choices.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { FeeFields } from './fee_fields.js';
@@ -24,10 +23,7 @@ import { FeeFields } from './fee_fields.js';
 /** @typedef {import('../frame/sale_field.js').Sale} Sale */
 
 export class SaleForm {
-  title = texts.staff.newSale;
   #model;
-  #head;
-  #heading = element('h3');
   /** @type {string | null} null for a new sale */
   #id = null;
   /** @type {Record<string, string | boolean>} the entries before the user's changes */
@@ -60,13 +56,12 @@ export class SaleForm {
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#head = new OperatorsHead('sales', texts.staff.title, model.identity);
     this.#rules = new RuleOptions(model);
     this.#rules.purpose = 'defaults';
     const row = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
       element('div', { className: 'field-row' }, ...fields.map(({ root }) => root)));
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
-      this.#heading, this.#name.root, row(this.#currency, this.#zone),
+      this.#name.root, row(this.#currency, this.#zone),
       row(this.#opens, this.#closes), this.#interval.root, this.#terms.root, this.#video.root,
       element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
       this.#fees.root, this.#listed.root, this.#rehearsal.root, this.#button, statusLine());
@@ -77,14 +72,12 @@ export class SaleForm {
     });
     this.#unsaved = new UnsavedChanges(this.#form, () => this.#load());
     this.root = element('div', { className: 'view sheet' },
-      this.#head.root, this.#loading, this.#unsaved.root, this.#form);
+      this.#loading, this.#unsaved.root, this.#form);
   }
 
   /** @param {{path: string[]}} address */
   open({ path: [, , id] }) {
     this.#id = id === 'new' ? null : id;
-    this.title = this.#id === null ? texts.staff.newSale : texts.staff.editTitle;
-    setText(this.#heading, this.title);
     setText(this.#button, this.#id === null ? texts.staff.create : texts.selling.save);
     if (!this.#unsaved.resume(id)) this.#load();
   }
@@ -105,9 +98,7 @@ export class SaleForm {
 
   tick() {}
 
-  draw() {
-    this.#head.draw();
-  }
+  draw() {}
 
   async #read() {
     const id = this.#id;

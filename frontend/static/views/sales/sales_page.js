@@ -11,7 +11,6 @@ import { saleNameOf } from '../../parts/sale_words.js';
 import { Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { MailHint } from '../house/mail_hint.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { SetupNotices } from '../setup/setup_notices.js';
 import { NextSteps } from './next_steps.js';
 import { stateWords } from './state_words.js';
@@ -19,9 +18,7 @@ import { stateWords } from './state_words.js';
 /** @typedef {import('../frame/sale_field.js').Sale} Sale */
 
 export class SalesPage {
-  title = texts.operators.title;
   #model;
-  #head;
   #trouble = element('p', { className: 'headline', hidden: true });
   #mails = new MailHint(() => this.#drawTrouble());
   /** @type {SetupWatch} */
@@ -41,19 +38,15 @@ export class SalesPage {
   /** @type {Sale[] | null} */
   #drawn = null;
 
+  actions = element('a', {
+    className: 'button', href: '#/operators/sales/new', textContent: texts.staff.newSale,
+  });
+
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#head = new OperatorsHead('sales', texts.operators.title, model.identity);
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#trouble,
-      this.#mails.root, this.#notices.root, this.#steps.root,
-      element('section', { className: 'panel' },
-        element('div', { className: 'panel-head' },
-          element('h3', { textContent: texts.staff.title }),
-          element('a', {
-            className: 'button', href: '#/operators/sales/new', textContent: texts.staff.newSale,
-          })),
-        this.#table.root));
+    this.root = element('div', { className: 'view sheet sales-page' }, this.#trouble,
+      this.#mails.root, this.#notices.root, this.#table.root, this.#steps.root);
     model.house.listen(() => this.#drawSteps());
   }
 
@@ -72,7 +65,6 @@ export class SalesPage {
   tick() {}
 
   draw() {
-    this.#head.draw();
     this.#drawSteps();
     const { all } = this.#model.sales;
     if (all === this.#drawn) return;
@@ -90,6 +82,8 @@ export class SalesPage {
   #drawSteps() {
     this.#notices.draw();
     this.#steps.draw(this.#model, this.#known, this.#setup.setup);
+    // While the list of steps is shown, it has the primary action.
+    this.actions.classList.toggle('button-primary', this.#steps.root.hidden);
   }
 
   #drawTrouble() {

@@ -4,8 +4,10 @@
 import { element, setText } from '../../parts/element.js';
 import { helpLink } from '../../parts/manual_link.js';
 import { texts } from '../../texts/staff_texts.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
+import { STAFF_PAGES } from '../frame/staff_pages.js';
 import { LotImport } from '../import/lot_import.js';
-import { RUNNING, SaleField } from '../frame/sale_field.js';
+import { SaleField } from '../frame/sale_field.js';
 import { BulkForm } from '../selling/bulk_form.js';
 import { LotForm } from '../selling/lot_form.js';
 
@@ -19,7 +21,10 @@ export class SellPage {
   #title = element('h2', { className: 'page-title' });
   #parts;
   #tabs;
-  #sale;
+  #field;
+  #ofFrame;
+  #sale; // the seller's field, or the sale of the staff's frame
+  #help = element('p', { className: 'help-row' }, helpLink(STAFF_PAGES.sell.help));
   #choice = element('div', { className: 'sale-choice' });
 
   constructor(model) {
@@ -28,36 +33,43 @@ export class SellPage {
     this.#house.listen(() => this.#setCurrency());
     this.#model = model;
     this.#parts = { lot: new LotForm(model) };
-    this.#sale = new SaleField(model, ['PREVIEW', ...RUNNING], () => this.#setSale());
-    this.#choice.append(this.#sale.root);
+    this.#field = new SaleField(model, STAFF_PAGES.sell.states, () => this.#setSale());
+    this.#ofFrame = new PageSale(model);
+    this.#sale = this.#field;
+    this.#choice.append(this.#field.root);
     this.#tabs = {
-      lot: element('a', { href: '#/sell', textContent: texts.selling.oneLot }),
-      import: element('a', { href: '#/sell/import', textContent: texts.selling.manyLots }),
-      bids: element('a', { href: '#/sell/bids', textContent: texts.selling.manyBids }),
+      lot: element('a', { textContent: texts.selling.oneLot }),
+      import: element('a', { textContent: texts.selling.manyLots }),
+      bids: element('a', { textContent: texts.selling.manyBids }),
     };
     const tabs = element('nav', { className: 'tabs' }, ...Object.values(this.#tabs));
     tabs.setAttribute('aria-label', texts.shell.sell);
     this.root = element('div', { className: 'view' },
       this.#title, tabs, this.#choice, ...Object.values(this.#parts).map(({ root }) => root),
-      element('p', { className: 'help-row' }, helpLink('sell')));
+      this.#help);
   }
 
   get title() { return this.#title.textContent; }
 
   open(address) {
-    const { path: [, chosen], query } = address;
+    const { path, query, saleId, rest: [chosen] = path.slice(1) } = address;
+    const isFramed = saleId !== undefined;
     const open = Object.hasOwn(ON_DEMAND, chosen) ? chosen : 'lot';
     if (!(open in this.#parts)) this.#add(open);
     for (const [name, tab] of Object.entries(this.#tabs)) {
       if (name in this.#parts) this.#parts[name].root.hidden = name !== open;
+      const page = name === 'lot' ? 'sell' : `sell/${name}`;
+      tab.href = isFramed ? saleHash(saleId, page) : `#/${page}`;
       if (name === open) tab.setAttribute('aria-current', 'page');
       else tab.removeAttribute('aria-current');
     }
     const edit = query.get('edit');
     setText(this.#title, edit === null ? texts.shell.sell : texts.selling.editTitle);
-    this.#choice.hidden = edit !== null || open === 'bids';
-    // The choice stays while the seller goes from one form to the other.
-    this.#sale.open(query, { keeps: true });
+    this.#choice.hidden = isFramed || edit !== null || open === 'bids';
+    this.#help.hidden = isFramed;
+    this.#sale = isFramed ? this.#ofFrame : this.#field;
+    this.#sale.open(isFramed ? address : query);
+    this.#setSale();
     if (open === 'lot') this.#parts.lot.open({ edit, again: query.get('again') });
     this.#setCurrency();
     if (open === 'import') this.#parts.import?.open();
@@ -71,7 +83,7 @@ export class SellPage {
   }
 
   draw() {
-    this.#sale.draw();
+    this.#field.draw();
     this.#setSale();
     this.#parts.lot.draw();
     this.#parts.import?.draw();

@@ -9,12 +9,25 @@ const STATES = {
   CLOSED: texts.staff.closed,
 };
 
-/** @param {import('../frame/sale_field.js').Sale} sale */
-export function stateWords({ state, opens_at: opens, closes_at: closes }) {
-  const words = [STATES[state] ?? state];
+/** @param {Api.Sale} sale */
+export function stateWords(sale) {
+  return [stateWord(sale), ...timeWords(sale)].join(' · ');
+}
+
+/** @param {Api.Sale} sale */
+export function stateWord({ state }) {
+  return STATES[state] ?? state;
+}
+
+/**
+ * When the sale opens and when it ends, as far as that is set and still to come.
+ * @param {Api.Sale} sale
+ */
+export function timeWords({ state, opens_at: opens, closes_at: closes }) {
+  const words = [];
   if (state === 'PREVIEW' && opens) words.push(texts.staff.opensAt({ time: formatTime(opens) }));
   if (['PREVIEW', 'OPEN'].includes(state) && closes) {
     words.push(texts.staff.endsFrom({ time: formatTime(closes) }));
   }
-  return words.join(' · ');
+  return words;
 }

@@ -9,16 +9,13 @@ import { CARD_DAYS, REQUEST_RETRY_MAX_MS, UNAVAILABLE_ATTEMPTS } from '../../lim
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { cardsOf } from '../printing/cards_page.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { PrintForm, PrintPanel } from '../printing/print_panel.js';
 
 // The server allows 30 days, and its clock may differ a little.
 const MARGIN_SECONDS = 60;
 
 export class ReprintPage {
-  title = texts.setup.reprint;
   #model;
-  #head;
   #form = new PrintForm([], texts.setup.makeSlips, () => this.#make());
   #result = new PrintPanel();
   /** @type {Map<number, Api.Link>} by account; they are kept if the work is interrupted */
@@ -27,13 +24,12 @@ export class ReprintPage {
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#head = new OperatorsHead('cards', this.title, model.identity);
     const others = [
       ['poster', texts.operators.poster], ['labels', texts.room.labels],
       ['recovery', texts.account.printRecovery],
     ].map(([page, textContent]) => (
       element('li', {}, element('a', { href: `#/operators/${page}`, textContent }))));
-    this.root = element('div', { className: 'view sheet print-view' }, this.#head.root,
+    this.root = element('div', { className: 'view sheet print-view' },
       element('p', { className: 'lead', textContent: texts.setup.reprintHint }), this.#form.root,
       this.#result.root, element('section', { className: 'panel' },
         element('h3', { textContent: texts.setup.alsoOutdated }),
@@ -44,9 +40,7 @@ export class ReprintPage {
   close() {}
   tick() {}
 
-  draw() {
-    this.#head.draw();
-  }
+  draw() {}
 
   #make() {
     this.#form.status.follow(async () => {

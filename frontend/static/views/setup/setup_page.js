@@ -6,7 +6,6 @@ import { element, setText } from '../../parts/element.js';
 import { manualLink } from '../../parts/manual_link.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/staff_texts.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { AddressPart } from './address_part.js';
 import { BackupPart } from './backup_part.js';
 import { CardsPart } from './cards_part.js';
@@ -22,7 +21,6 @@ const SECTIONS = {
 export class SetupPage {
   title = texts.setup.title;
   #identity;
-  #head;
   #watch;
   #notices;
   #parts;
@@ -38,7 +36,6 @@ export class SetupPage {
    */
   constructor(model, requestDraw) {
     this.#identity = model.identity;
-    this.#head = new OperatorsHead('setup', this.title, model.identity);
     const watch = new SetupWatch(() => {
       // After a restart the stream would wait some seconds before its next attempt.
       if (model.stream.state === 'reconnecting') model.stream.reconnect();
@@ -62,7 +59,7 @@ export class SetupPage {
     }));
     const tabs = element('nav', { className: 'tabs', ariaLabel: this.title },
       ...this.#parts.map(({ tab }) => tab));
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#notices.root,
+    this.root = element('div', { className: 'view sheet' }, this.#notices.root,
       this.#barrier, tabs, this.#waiting, ...this.#parts.map(({ section }) => section));
   }
 
@@ -80,7 +77,6 @@ export class SetupPage {
   tick() {}
 
   draw() {
-    this.#head.draw();
     const { setup } = this.#watch;
     this.#waiting.hidden = setup !== null;
     for (const { name, tab, section } of this.#parts) {

@@ -10,7 +10,6 @@ import { WinnerNoticesPanel } from './winner_notices_panel.js';
 import { GatewayMetrics, StreamMetrics, Totals } from './metrics.js';
 import { ActivityPanel } from './activity_panel.js';
 import { MailHint } from '../house/mail_hint.js';
-import { OperatorsHead } from '../frame/operators_head.js';
 import { ServicesPanel } from './services_panel.js';
 import { TransactionsPanel } from './transactions_panel.js';
 
@@ -18,9 +17,7 @@ const hasList = (name) => (answer) => Array.isArray(answer?.[name]);
 const isEmpty = (name) => (answer) => answer[name].length === 0;
 
 export class OperatorsPage {
-  title = texts.operators.title;
   #identity;
-  #head;
   #signIn = element('p', { className: 'note' }, texts.operators.signInHint, ' ',
     element('a', { href: '#/in', textContent: texts.operators.signInLink }), '.');
   #headline = element('p', { className: 'headline' });
@@ -31,7 +28,6 @@ export class OperatorsPage {
 
   constructor(model) {
     this.#identity = model.identity;
-    this.#head = new OperatorsHead('status', texts.operators.title, model.identity);
     this.#totals = new Totals(model.store);
     this.#stream = new StreamMetrics(model);
     const server = new GatewayMetrics();
@@ -42,7 +38,7 @@ export class OperatorsPage {
     const notices = new WinnerNoticesPanel(model.store);
     const drawHeadline = () => this.#drawHeadline(services, cluster, this.#mails);
     this.#mails = new MailHint(drawHeadline);
-    this.root = element('div', { className: 'view sheet' }, this.#head.root, this.#headline,
+    this.root = element('div', { className: 'view sheet' }, this.#headline,
       this.#mails.root, activity.root, cluster.root, services.root, transactions.root,
       notices.root,
       element('div', { className: 'metrics-columns' },
@@ -80,7 +76,6 @@ export class OperatorsPage {
   }
 
   draw() {
-    this.#head.draw();
     this.#mails.follow(this.#identity.isOperator);
     this.#signIn.hidden = this.#identity.account !== null;
     this.#totals.draw();

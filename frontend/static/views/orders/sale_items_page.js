@@ -1,4 +1,4 @@
-// The items on the operators' page of a sale.
+// The page on which operators enter a sale's appeals, and its items at a fixed price.
 
 import { ItemWatch } from '../../connection/items.js';
 import { removeItem } from '../../connection/staff_requests.js';
@@ -6,47 +6,55 @@ import { formatMoney, formatWhole } from '../../format/locale.js';
 import { button } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { hashOf } from '../../parts/router.js';
 import { Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { isAppeal } from '../items/item_progress.js';
 import { askForItem } from './item_dialog.js';
 
-export class ItemTable {
+export class SaleItemsPage {
   #sales;
   /** @type {string | null} */
   #saleId = null;
   #items = new ItemWatch(() => this.#draw());
-  #table = new Table(texts.orders.items, [
+  #table = new Table(texts.orders.itemsPage, [
     { name: texts.operators.name, isHeader: true }, { name: texts.orders.price, isNumber: true },
     { name: texts.items.quantity, isNumber: true }, { name: texts.invoice.total, isNumber: true },
     { name: texts.operators.action },
-  ]);
+  ], 'item-table');
   #import = element('a', { className: 'button', textContent: texts.orders.import });
-  root = element('section', { className: 'panel item-table' },
-    element('h4', { textContent: texts.orders.items }), this.#table.root,
-    element('div', { className: 'sale-actions' },
-      button(texts.orders.addAppeal, () => this.#change((sale) => askForItem(sale, true))),
-      button(texts.orders.addFixed, () => this.#change((sale) => askForItem(sale, false))),
-      this.#import));
+  #empty = element('p', { className: 'empty', textContent: texts.orders.itemsHint });
+
+  root = element('div', { className: 'view sheet' }, this.#empty, this.#table.root);
+  actions = element('div', { className: 'page-actions' }, this.#import,
+    button(texts.orders.addFixed, () => this.#change((sale) => askForItem(sale, false))),
+    button(texts.orders.addAppeal, () => this.#change((sale) => askForItem(sale, true)),
+      'button button-primary'));
 
   /** @param {Model} model */
   constructor({ sales }) {
     this.#sales = sales;
   }
 
-  /** @param {string | null} saleId of a known sale */
-  follow(saleId) {
-    if (saleId === this.#saleId) return;
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open({ saleId }) {
     this.#saleId = saleId;
-    this.#import.href = hashOf(['operators', 'items'], { sale: saleId });
+    this.#import.href = saleHash(saleId, 'item_import');
     this.#items.follow(saleId);
     this.#draw();
   }
 
+  close() {
+    this.#items.follow(null);
+  }
+
+  tick() {}
+  draw() {}
+
   #draw() {
     const sale = this.#sales.find(this.#saleId);
     this.#table.root.hidden = this.#items.all.length === 0;
+    this.#empty.hidden = !this.#table.root.hidden || this.#items.state !== 'current';
     this.#table.show(sale ? this.#items.all.map((item) => this.#rowOf(sale, item)) : []);
   }
 
@@ -64,7 +72,7 @@ export class ItemTable {
       node.setAttribute('aria-label', `${words}: ${name}`);
       return node;
     };
-    const href = hashOf(['operators', 'orders'], { sale: sale.id, item: id });
+    const href = saleHash(sale.id, 'orders', { item: id });
     return this.#table.row([
       element('a', { className: 'data', href, textContent: name }),
       price === undefined ? texts.orders.appeal : money(price),

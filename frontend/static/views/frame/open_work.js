@@ -1,0 +1,181 @@
+// The list of what the staff must still do in a sale, with the remedy for each entry. The overview,
+// the question before closing, the report and the checkout all show it.
+
+import { formatMoneyBriefly } from '../../format/locale.js';
+import { button } from '../../parts/button.js';
+import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
+import { hashOf } from '../../parts/router.js';
+import { displayName } from '../../state/account_names.js';
+import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from './page_sale.js';
+
+/** @typedef {NonNullable<Api.Work['lots']>[number]} KnockedDown */
+/**
+ * @typedef {object} Row
+ * @property {string} words
+ * @property {string} detail
+ * @property {string} action the words of the remedy
+ * @property {string | null} href null if the user cannot remedy it
+ * @property {KnockedDown} [lot] it has a winner, and can be finished at once
+ * @property {boolean} [isNormal] see isNormal()
+ */
+
+/** @type {Api.Work['kind'][]} */
+const SETTLED_AT_THE_END = ['unpaid', 'uncollected', 'unpaid_consignor'];
+
+/** @type {Record<import('../../connection/open_work.js').OpenWorkWatch['state'], string>} */
+const NOTES = {
+  loading: texts.shell.loading, current: '', incomplete: texts.work.incomplete,
+  unreachable: texts.errors.unreachable,
+};
+
+/**
+ * Until a sale has closed, it is normal that bills are open and lots are not collected.
+ * @param {Api.Work} work
+ * @param {Api.Sale} sale
+ */
+function isNormal({ kind }, { state }) {
+  return state !== 'CLOSED' && SETTLED_AT_THE_END.includes(kind);
+}
+
+/**
+ * The number of rows that need attention.
+ * @param {Api.Work[]} entries
+ * @param {Api.Sale} sale
+ */
+export function countOfWork(entries, sale) {
+  return entries.filter((work) => !isNormal(work, sale))
+    .reduce((sum, { kind, count }) => sum + (kind === 'knocked_down' ? count : 1), 0);
+}
+
+export class OpenWorkList {
+  #identity;
+  #options;
+  #list = element('ul', { className: 'work-list' });
+  #note = element('p', { className: 'empty' });
+  #drawn = '';
+
+  root = element('div', { className: 'open-work' }, this.#list, this.#note);
+
+  /**
+   * @param {Model} model
+   * @param {{finish?: (lot: KnockedDown) => void, isOfGuest?: boolean}} options finish: without it
+   *   a lot's row links to the console. isOfGuest: the list is on one guest's bill
+   */
+  constructor({ identity }, options = {}) {
+    this.#identity = identity;
+    this.#options = options;
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {{entries: Api.Work[], state?: keyof typeof NOTES}} work
+   */
+  draw(sale, { entries, state = 'current' }) {
+    const rows = entries
+      .flatMap((work) => this.#rowsOf(work, sale)
+        .map((row) => ({ ...row, isNormal: isNormal(work, sale) })))
+      .sort((a, b) => Number(a.isNormal) - Number(b.isNormal));
+    const isDone = rows.length === 0 && state === 'current' && !this.#options.isOfGuest;
+    setText(this.#note, isDone ? texts.work.none : NOTES[state]);
+    this.#list.hidden = rows.length === 0;
+    const drawn = JSON.stringify(rows);
+    if (drawn === this.#drawn) return;
+    this.#drawn = drawn;
+    replaceKeepingFocus(this.#list, ...rows.map((row) => this.#itemOf(row)));
+  }
+
+  /** @param {Row} row */
+  #itemOf({ words, detail, action, href, lot, isNormal: isUsual }) {
+    const { finish } = this.#options;
+    /** @type {HTMLElement | string} */
+    let remedy = href === null ? ''
+      : element('a', { className: 'button', href, name: href, textContent: action });
+    if (href !== null && lot !== undefined && finish !== undefined) {
+      remedy = Object.assign(button(action, () => finish(lot)),
+        { name: `finish-${lot.auction_id}` });
+    }
+    return element('li', { className: isUsual ? 'is-normal' : '' },
+      element('p', { className: 'data' }, element('b', {}, words), ' ',
+        element('span', {}, detail)),
+      remedy);
+  }
+
+  /**
+   * @param {Api.Work} work
+   * @param {Api.Sale} sale
+   * @returns {Row[]}
+   */
+  #rowsOf({ kind, count, amount = 0, lots = [], orders = [] }, sale) {
+    const { isAtDesk, isOperator } = this.#identity;
+    const sum = amount === 0 ? '' : formatMoneyBriefly(amount, sale.currency);
+    /** @type {(page: string, parameters?: Record<string, string | null>) => string | null} */
+    const inSale = (page, parameters) => (isAtDesk ? saleHash(sale.id, page, parameters) : null);
+    const credits = isAtDesk ? hashOf(['operators', 'credits']) : null;
+    /** @type {(words: string, action: string, href: string | null, detail?: string) => Row[]} */
+    const row = (words, action, href, detail = sum) => [{ words, action, href, detail }];
+    switch (kind) {
+      case 'knocked_down': {
+        const more = count - lots.length;
+        return [
+          ...lots.map((lot) => this.#rowOfLot(lot, sale, inSale('live'))),
+          ...(more === 0 ? [] : row(texts.work.moreLots({ count: more }),
+            texts.overview.openConsole, inSale('live'), '')),
+        ];
+      }
+      case 'unknown_paddle': {
+        const href = inSale('orders', { item: orders[0] ? String(orders[0].item_id) : null });
+        return this.#options.isOfGuest
+          ? row(texts.work.guestPledges({ count, amount: sum }), texts.work.assign, href,
+            texts.work.pledgesNotBilled({ count }))
+          : row(texts.work.unknownPaddles({ count }), texts.work.assign, href,
+            texts.work.notCounted({ amount: sum }));
+      }
+      case 'waiting_guest':
+        return row(texts.work.waiting({ count }), texts.work.approve, inSale('guests'));
+      case 'unpaid':
+        return row(texts.work.unpaid({ count }), texts.staff.takePayments, inSale('checkout'));
+      case 'uncollected':
+        return row(texts.work.uncollected({ count }), texts.work.handOver, inSale('settlement'));
+      case 'unpaid_consignor':
+        return row(texts.work.unpaidConsignors({ count }), texts.work.payOut, inSale('consignors'));
+      case 'credit':
+        return row(texts.work.credits({ count }), texts.work.refund, credits);
+      case 'card_case':
+        return row(texts.work.cardCases({ count }), texts.work.check, credits);
+      case 'failed_mail':
+        return row(texts.work.failedMails({ count }), texts.work.correct,
+          isOperator ? hashOf(['operators', 'mails']) : null);
+      default: // a kind of a newer server
+        return [];
+    }
+  }
+
+  /**
+   * @param {KnockedDown} lot
+   * @param {Api.Sale} sale
+   * @param {string | null} href of the console
+   * @returns {Row}
+   */
+  #rowOfLot(lot, { currency }, href) {
+    const { lot_number: number, name, bidder, paddle } = lot;
+    const amount = formatMoneyBriefly(lot.amount, currency);
+    if (bidder === null) {
+      return {
+        words: texts.work.unnamed({ number }), detail: `${name} · ${amount}`,
+        action: texts.work.nameWinner, href,
+      };
+    }
+    const remedy = { action: texts.work.finish, href, lot };
+    if (this.#options.isOfGuest) {
+      return {
+        words: texts.work.guestLot({ number, amount }), detail: texts.work.notBilled, ...remedy,
+      };
+    }
+    const winner = paddle === null ? displayName(bidder) : texts.work.paddle({ paddle });
+    return {
+      words: texts.work.unfinished({ number }), detail: `${name} · ${amount} · ${winner}`,
+      ...remedy,
+    };
+  }
+}

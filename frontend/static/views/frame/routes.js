@@ -1,0 +1,56 @@
+// Finds the page and the sale of an address of the staff. An address of a sale's page may lack the
+// sale, as in `#/operators/desk`, or have it as a parameter, as in `#/sell?sale=3`.
+
+import { NO_SALE } from '../../state/sales.js';
+import { CLOSED_LAST, STAFF_PAGES, USUAL_STATES } from './staff_pages.js';
+import { likeliestSale } from './sale_field.js';
+
+/**
+ * @typedef {object} Route
+ * @property {string} key of STAFF_PAGES
+ * @property {string | null | undefined} saleId undefined if the path has none
+ * @property {string[]} rest
+ */
+
+/**
+ * @param {string[]} path
+ * @param {Model['identity']} identity
+ * @returns {Route}
+ */
+export function routeOf(path, identity) {
+  const [first, second = '', third, fourth = ''] = path;
+  if (first === 'sell') return { key: 'sell', saleId: undefined, rest: path.slice(1) };
+  if (second === 'sales' && third === 'new') return { key: 'new', saleId: undefined, rest: [] };
+  if (second === 'sales' && third !== undefined) {
+    const isOfSale = Object.hasOwn(STAFF_PAGES, fourth) && STAFF_PAGES[fourth].group !== 'house';
+    const saleId = third === NO_SALE ? null : third;
+    return withSale({ key: isOfSale ? fourth : 'overview', saleId, rest: path.slice(4) }, saleId);
+  }
+  const keys = Object.keys(STAFF_PAGES);
+  const key = keys.find((one) => STAFF_PAGES[one].former === second)
+    ?? keys.find((one) => one === second)
+    ?? ['sales', 'desk'].find((one) => STAFF_PAGES[one].may(identity)) ?? 'status';
+  return { key, saleId: undefined, rest: path.slice(2) };
+}
+
+/**
+ * @param {Route} route
+ * @param {string | null} saleId
+ * @returns {Route & {saleId: string | null}}
+ */
+export function withSale({ key, rest }, saleId) {
+  const substitute = saleId === null ? STAFF_PAGES[key].withoutSale : undefined;
+  return substitute === undefined ? { key, saleId, rest } : { key: substitute, saleId, rest: [] };
+}
+
+/**
+ * The sale for a path that has none.
+ * @param {string} key
+ * @param {string | null} wanted the parameter `sale`
+ * @param {Api.Sale[]} all
+ */
+export function saleFor(key, wanted, all) {
+  const { group, states, fits } = STAFF_PAGES[key];
+  const usual = group === 'house' ? CLOSED_LAST : USUAL_STATES;
+  return likeliestSale(all, wanted === NO_SALE ? '' : wanted, states ?? usual, fits);
+}

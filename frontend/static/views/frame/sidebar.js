@@ -1,0 +1,168 @@
+// The choice of the sale and the links to the staff's pages. They are part of the masthead, which
+// frame.css turns into a sidebar, or into a bar with a menu.
+
+import { formatWhole } from '../../format/locale.js';
+import { button } from '../../parts/button.js';
+import { element, newId, setText } from '../../parts/element.js';
+import { helpLink } from '../../parts/manual_link.js';
+import { hashOf } from '../../parts/router.js';
+import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
+import { texts } from '../../texts/staff_texts.js';
+import { countOfWork } from './open_work.js';
+import { saleHash } from './page_sale.js';
+import { GROUPS, isOffered, STAFF_PAGES } from './staff_pages.js';
+
+/** @typedef {{key: string, name: string, href: string, group: string, isCurrent: boolean}} Entry */
+
+// A role with at most this many pages of the house finds them beside the pages of the sale.
+const FEW_PAGES = 2;
+
+export class Sidebar {
+  #model;
+  #saleName = element('p', { className: 'frame-sale data' });
+  #toggle = button(texts.frame.menu, () => this.#setOpen(!this.#isOpen), 'button frame-toggle');
+  #choice = element('select', { name: 'sale', className: 'data', ariaLabel: texts.staff.sale });
+  #pages = element('nav', { className: 'frame-pages', ariaLabel: texts.operators.title });
+  #badge = element('span', { className: 'frame-badge' });
+  #end = element('div', { className: 'frame-end' });
+  #menu = element('div', { className: 'frame-menu', id: newId('menu') },
+    element('div', { className: 'field' }, this.#choice), this.#pages, this.#end);
+  #drawn = { choice: '', pages: '', end: '' };
+
+  nodes = [this.#saleName, this.#toggle, this.#menu];
+
+  /**
+   * @param {Model} model
+   * @param {(saleId: string | null) => void} onChoice
+   */
+  constructor(model, onChoice) {
+    this.#model = model;
+    this.#toggle.setAttribute('aria-controls', this.#menu.id);
+    this.#choice.addEventListener('change', () => onChoice(this.#choice.value || null));
+    // A link to the open page changes no address.
+    this.#menu.addEventListener('click', ({ target }) => {
+      if (target instanceof Element && target.closest('a') !== null) this.closeMenu();
+    });
+    for (const node of [this.#toggle, this.#menu]) {
+      node.addEventListener('keydown', (event) => {
+        if (!(event instanceof KeyboardEvent) || event.key !== 'Escape' || !this.#isOpen) return;
+        event.stopPropagation(); // the console has its own use for this key
+        this.closeMenu();
+        this.#toggle.focus();
+      });
+    }
+  }
+
+  closeMenu() {
+    this.#setOpen(false);
+  }
+
+  /**
+   * @param {{page: import('./staff_pages.js').StaffPage, key: string, sale: Api.Sale | null}} place
+   */
+  draw({ page, key, sale }) {
+    const { sales, identity, openWork } = this.#model;
+    const ofHouse = Object.keys(STAFF_PAGES).filter((one) => (
+      STAFF_PAGES[one].group === 'house' && !STAFF_PAGES[one].under
+      && STAFF_PAGES[one].may(identity)));
+    const hasLevels = sales.all.length > 0 && ofHouse.length > FEW_PAGES;
+    const isUp = page.group === 'house';
+    const entries = this.#entriesOf(key, sale).filter(({ group }) => (
+      !hasLevels || group === 'overview' || (group === 'house') === isUp));
+    setText(this.#saleName, sale === null || (isUp && !page.readsSale) ? '' : saleNameOf(sale));
+    this.#drawChoice(sale, key === 'settlement' ? texts.staff.allSales : texts.staff.withoutSale);
+    this.#drawPages(entries);
+    this.#drawEnd(hasLevels && !isUp ? hashOf(['operators', ofHouse[0]]) : null, sale, page.help);
+    const count = sale === null ? 0 : countOfWork(openWork?.entries ?? [], sale);
+    this.#badge.hidden = count === 0;
+    setText(this.#badge, formatWhole(count));
+    this.#badge.setAttribute('role', 'img');
+    this.#badge.setAttribute('aria-label', texts.work.count({ count }));
+    this.#toggle.toggleAttribute('data-has-work', count > 0);
+  }
+
+  get #isOpen() { return this.#toggle.getAttribute('aria-expanded') === 'true'; }
+
+  /** @param {boolean} isOpen */
+  #setOpen(isOpen) {
+    this.#toggle.setAttribute('aria-expanded', String(isOpen));
+  }
+
+  /**
+   * @param {string} open the key of the open page
+   * @param {Api.Sale | null} sale
+   * @returns {Entry[]}
+   */
+  #entriesOf(open, sale) {
+    /** @type {(key: string) => boolean} */
+    const isListed = (key) => {
+      const { under } = STAFF_PAGES[key];
+      if (under === undefined) return key === open || isOffered(key, sale, this.#model);
+      // For example, the lots without a sale have the page Sell, but not the page Lots.
+      const standsIn = sale === null && STAFF_PAGES[under]?.withoutSale === key;
+      return standsIn && isOffered(key, sale, this.#model);
+    };
+    const keys = Object.keys(STAFF_PAGES).filter(isListed);
+    const current = keys.includes(open) ? open : STAFF_PAGES[open]?.under;
+    return keys.map((key) => {
+      const { name, group } = STAFF_PAGES[key];
+      const href = group === 'house' ? hashOf(['operators', key]) : saleHash(sale?.id ?? null, key);
+      return { key, name, group, href, isCurrent: key === current };
+    });
+  }
+
+  /**
+   * @param {Api.Sale | null} sale
+   * @param {string} none the words for no sale
+   */
+  #drawChoice(sale, none) {
+    const { all } = this.#model.sales;
+    const options = [...all.map((one) => [saleNameOf(one), one.id]).reverse(), [none, '']];
+    this.#choice.hidden = all.length === 0;
+    // An unchanged list is left alone, since the user may have it open.
+    if (!this.#hasChanged('choice', [options, sale?.id, location.hash])) return;
+    this.#choice.replaceChildren(...options.map(([words, id]) => new Option(words, id)));
+    this.#choice.value = sale?.id ?? '';
+  }
+
+  /** @param {Entry[]} entries */
+  #drawPages(entries) {
+    if (!this.#hasChanged('pages', entries)) return;
+    const focused = this.#pages.querySelector(':focus')?.getAttribute('href');
+    const links = entries.map(({ key, name, href, isCurrent }) => element('a',
+      { href, ariaCurrent: isCurrent ? 'page' : null }, name, key === 'overview' ? this.#badge
+        : ''));
+    this.#pages.replaceChildren(...Object.entries(GROUPS).flatMap(([group, words]) => {
+      const own = links.filter((_, i) => entries[i].group === group);
+      if (own.length === 0 || words === '') return own;
+      const label = element('span', { className: 'frame-group', id: newId('group') }, words);
+      const box = element('div', { role: 'group' }, label, ...own);
+      box.setAttribute('aria-labelledby', label.id);
+      return [box];
+    }));
+    links.find((link) => link.getAttribute('href') === focused)?.focus();
+  }
+
+  /**
+   * @param {string | null} up the address of the first page of the house
+   * @param {Api.Sale | null} sale
+   * @param {string} help
+   */
+  #drawEnd(up, sale, help) {
+    const forGuests = listHashOf(sale?.id ?? null);
+    if (!this.#hasChanged('end', [up, forGuests, help])) return;
+    this.#end.replaceChildren(
+      up === null ? '' : element('a', { href: up, textContent: texts.frame.wholeHouse }),
+      element('a', { href: forGuests, textContent: texts.staff.forGuests }), helpLink(help));
+  }
+
+  /**
+   * @param {'choice' | 'pages' | 'end'} part
+   * @param {unknown} content
+   */
+  #hasChanged(part, content) {
+    const before = this.#drawn[part];
+    this.#drawn[part] = JSON.stringify(content);
+    return this.#drawn[part] !== before;
+  }
+}

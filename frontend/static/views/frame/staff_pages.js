@@ -1,0 +1,247 @@
+// The table of all pages in the staff's frame. The addresses, the rights, the sidebar, the headings
+// and the links to the manual all come from it.
+
+import { texts } from '../../texts/staff_texts.js';
+import { RUNNING } from './sale_field.js';
+
+/** @typedef {import('../../state/pages.js').Right} Right */
+/**
+ * @typedef {object} StaffPage
+ * @property {string} name in the sidebar, the heading and the title
+ * @property {string} view the class that entries/staff.js exports
+ * @property {string[]} styles
+ * @property {Right} may
+ * @property {keyof typeof GROUPS} group all groups but `house` belong to a sale
+ * @property {string} help its section of the manual
+ * @property {string} [under] it is not in the sidebar, which marks this page in its place
+ * @property {(sale: Api.Sale | null, model: Model) => boolean} [applies] false hides it in the
+ *   sidebar, but its address still works
+ * @property {string} [withoutSale] the page that takes its place for the lots without a sale
+ * @property {string[]} [states] an address without a sale leads to the newest sale in the first of
+ *   these states that any sale has
+ * @property {(sale: Api.Sale) => boolean} [fits] such sales come before all others in that choice
+ * @property {string} [former] its address `#/operators/<former>`, if that is not its key
+ * @property {boolean} [readsSale] a page of the house that shows figures of the chosen sale
+ * @property {boolean} [isWide] it uses the whole window
+ */
+
+export const GROUPS = {
+  overview: '', prepare: texts.operators.toPrepare, run: texts.operators.toSell,
+  settle: texts.operators.toSettle, house: texts.frame.wholeHouse,
+};
+
+/** The `states` of a page that has none. */
+export const USUAL_STATES = [...RUNNING, 'CLOSED', 'PREVIEW'];
+const COMING_FIRST = ['PREVIEW', ...RUNNING, 'CLOSED'];
+/** Also the order for the pages of the house. */
+export const CLOSED_LAST = [...RUNNING, 'PREVIEW', 'CLOSED'];
+
+/** @type {Right} */
+const operator = (identity) => identity.isOperator;
+/** @type {Right} */
+const desk = (identity) => identity.isAtDesk;
+/** @type {Right} */
+const deskOrOpenMode = (identity) => identity.isAtDesk || identity.isOpenMode;
+
+/** @param {Api.Sale | null} sale */
+const isSale = (sale) => sale !== null;
+/** @param {Api.Sale | null} sale */
+const hasItems = (sale) => Boolean(sale?.item_count);
+/** @param {Api.Sale | null} sale */
+const hasLiveLots = (sale) => Boolean(sale?.live_lots);
+
+/**
+ * A sale does not say whether it is for a charity. One with a buyer's premium counts as commercial,
+ * unless it has items, or the house has a text for gift receipts.
+ * @param {Api.Sale | null} sale
+ * @param {Model} model
+ */
+export function mayHaveGifts(sale, { house }) {
+  return sale !== null && (hasItems(sale) || Boolean(house.profile.gift_receipt_text)
+    || !sale.fees?.premium?.some(({ percent }) => percent > 0));
+}
+
+/**
+ * Also after the last live lot, and for live lots without a sale.
+ * @param {Api.Sale | null} sale
+ * @param {Model} model
+ */
+function usesConsole(sale, { store }) {
+  const id = sale?.id ?? null;
+  return hasLiveLots(sale)
+    || [...store.auctions.values()].some((lot) => lot.sale_id === id && lot.live);
+}
+
+/**
+ * @param {Api.Sale | null} sale
+ * @param {Model} model
+ */
+function hasConsignors(sale, { store }) {
+  if (sale === null) return false;
+  if (sale.fees?.commission?.length) return true;
+  return [...store.auctions.values()].some((lot) => lot.sale_id === sale.id && lot.rules?.seller);
+}
+
+const LISTS = ['tables', 'sales', 'items'];
+const BILLS = ['tables', 'invoices'];
+const GUIDE = 'running-a-sale.html';
+const OF_LOTS = `${GUIDE}#2-enter-the-sale-and-its-lots`;
+const OF_GUESTS = `${GUIDE}#3-invite-the-guests-and-rehearse`;
+const OF_BIDS = `${GUIDE}#4-during-the-sale`;
+const OF_GIFTS = `${GUIDE}#gifts-and-seats`;
+const OF_BILLS = `${GUIDE}#5-the-checkout`;
+
+/**
+ * In the order of the sidebar. The key is the end of the address: `#/operators/sales/<id>/<key>`,
+ * or `#/operators/<key>` for a page of the house.
+ * @type {Record<string, StaffPage>}
+ */
+export const STAFF_PAGES = {
+  overview: {
+    name: texts.overview.title, view: 'OverviewPage', styles: [...LISTS, 'setup', 'overview'],
+    may: desk, group: 'overview', help: 'workspace.html#the-overview', applies: isSale,
+    withoutSale: 'desk',
+  },
+
+  edit: {
+    name: texts.staff.editTitle, view: 'SaleForm', styles: ['forms', 'tiers'], may: operator,
+    group: 'prepare', help: OF_LOTS, applies: isSale, withoutSale: 'desk',
+  },
+  lots: {
+    name: texts.operators.lots, view: 'LotsPage', styles: LISTS, may: operator, group: 'prepare',
+    help: OF_LOTS, applies: isSale, withoutSale: 'sell',
+  },
+  sell: {
+    name: texts.shell.sell, view: 'SellPage', styles: ['forms'], may: operator, group: 'prepare',
+    help: 'auction-rules.html', under: 'lots', states: ['PREVIEW', ...RUNNING],
+    applies: (sale) => sale?.state !== 'CLOSED',
+  },
+  items: {
+    name: texts.orders.itemsPage, view: 'SaleItemsPage', styles: LISTS, may: operator,
+    group: 'prepare', help: OF_GIFTS, applies: mayHaveGifts, withoutSale: 'desk',
+  },
+  item_import: {
+    name: texts.orders.import, view: 'ItemImportPage', styles: ['forms'], may: operator,
+    group: 'prepare', help: OF_GIFTS, under: 'items', former: 'items', states: COMING_FIRST,
+  },
+  guest_import: {
+    name: texts.importing.guests, view: 'GuestImportPage', styles: ['forms', 'cards'], may: desk,
+    group: 'prepare', help: OF_GUESTS, under: 'guests', former: 'guests', states: CLOSED_LAST,
+  },
+  print: {
+    name: texts.frame.print, view: 'PrintPage', styles: [], may: deskOrOpenMode, group: 'prepare',
+    help: OF_GUESTS, states: CLOSED_LAST,
+  },
+  labels: {
+    name: texts.room.labels, view: 'LabelsPage', styles: ['cards'], group: 'prepare', help: OF_LOTS,
+    may: (identity) => identity.isOperator || identity.isOpenMode, under: 'print',
+    states: COMING_FIRST,
+  },
+  cards: {
+    name: texts.operators.cards, view: 'CardsPage', styles: ['cards'], may: desk, group: 'prepare',
+    help: OF_GUESTS, under: 'print', states: CLOSED_LAST,
+  },
+  poster: {
+    name: texts.operators.poster, view: 'PosterPage', styles: ['cards'], may: desk,
+    group: 'prepare', help: OF_GUESTS, under: 'print', states: CLOSED_LAST,
+  },
+
+  desk: {
+    name: texts.desk.title, view: 'DeskPage', styles: LISTS, may: desk, group: 'run', help: OF_BIDS,
+  },
+  results: {
+    name: texts.importing.results, view: 'ResultImportPage', styles: ['forms'], may: desk,
+    group: 'run', help: OF_BIDS, under: 'desk', states: [...RUNNING, 'CLOSED'],
+  },
+  live: {
+    name: texts.clerk.title, view: 'ConsolePage', styles: ['live'], may: desk, group: 'run',
+    help: 'live-sale.html', applies: usesConsole, states: [...RUNNING, 'PREVIEW'],
+    fits: hasLiveLots, isWide: true,
+  },
+  orders: {
+    name: texts.orders.title, view: 'OrdersPage', styles: LISTS, may: desk, group: 'run',
+    help: OF_GIFTS, applies: hasItems, states: CLOSED_LAST, fits: hasItems,
+  },
+  screens: {
+    name: texts.frame.screens, view: 'ScreensPage', styles: [], may: deskOrOpenMode, group: 'run',
+    help: OF_BIDS,
+  },
+  auctioneer: {
+    name: texts.clerk.auctioneer, view: 'AuctioneerPage', styles: ['screen', 'live', 'items'],
+    may: desk, group: 'run', help: 'live-sale.html', under: 'screens', applies: usesConsole,
+    states: [...RUNNING, 'PREVIEW'], isWide: true,
+  },
+
+  checkout: {
+    name: texts.checkout.title, view: 'BuyersPage', styles: BILLS, may: desk, group: 'settle',
+    help: OF_BILLS, applies: isSale, withoutSale: 'settlement',
+  },
+  settlement: {
+    name: texts.settlement.title, view: 'SettlementPage', styles: BILLS, may: desk, group: 'settle',
+    help: OF_BILLS,
+  },
+  consignors: {
+    name: texts.checkout.consignors, view: 'ConsignorsPage', styles: [...BILLS, 'tiers'], may: desk,
+    group: 'settle', help: OF_BILLS, applies: hasConsignors,
+  },
+  report: {
+    name: texts.checkout.report, view: 'ReportPage', styles: BILLS, group: 'settle', help: OF_BILLS,
+    may: (identity) => identity.isAtDesk || identity.mayAudit, applies: isSale,
+  },
+
+  sales: {
+    name: texts.staff.title, view: 'SalesPage', styles: [...LISTS, 'setup'], may: operator,
+    group: 'house', help: OF_LOTS,
+  },
+  new: {
+    name: texts.staff.newSale, view: 'SaleForm', styles: ['forms', 'tiers'], may: operator,
+    group: 'house', help: OF_LOTS, under: 'sales',
+  },
+  people: {
+    name: texts.operators.people, view: 'PeoplePage', styles: ['tables'], may: desk, group: 'house',
+    help: OF_GUESTS, readsSale: true,
+  },
+  credits: {
+    name: texts.paying.credits, view: 'CreditsPage', styles: BILLS, may: desk, group: 'house',
+    help: OF_BILLS,
+  },
+  house: {
+    name: texts.room.house, view: 'HouseForm', styles: ['forms'], may: operator, group: 'house',
+    help: 'setup.html#the-house',
+  },
+  setup: {
+    name: texts.setup.title, view: 'SetupPage', styles: ['forms', 'setup'], may: operator,
+    group: 'house', help: 'setup.html',
+  },
+  recovery: {
+    name: texts.account.recovery, view: 'RecoveryPage', styles: ['cards'], may: operator,
+    group: 'house', help: `${GUIDE}#1-set-gavel-up`, under: 'setup',
+  },
+  reprint: {
+    name: texts.setup.reprint, view: 'ReprintPage', styles: ['cards', 'setup'], may: operator,
+    group: 'house', help: OF_GUESTS, under: 'setup',
+  },
+  mails: {
+    name: texts.mails.title, view: 'MailsPage', styles: ['tables'], may: operator, group: 'house',
+    help: 'mail.html#delivery',
+  },
+  status: {
+    name: texts.operators.status, view: 'OperatorsPage', styles: ['tables'], group: 'house',
+    help: 'troubleshooting.html', may: (identity) => identity.isOpenMode || identity.mayAudit,
+  },
+  audit: {
+    name: texts.operators.audit, view: 'AuditPage', styles: ['tables'], group: 'house',
+    help: 'security.html#the-audit-log', may: (identity) => identity.mayAudit,
+  },
+};
+
+/**
+ * True if a link to the page is of use to this user in this sale.
+ * @param {string} key
+ * @param {Api.Sale | null} sale
+ * @param {Model} model
+ */
+export function isOffered(key, sale, model) {
+  const { may, applies } = STAFF_PAGES[key];
+  return may(model.identity) && (applies?.(sale, model) ?? true);
+}

@@ -1,0 +1,160 @@
+// The three figures of the overview: the total, the guests, and the lots with bids.
+
+import { ItemWatch } from '../../connection/items.js';
+import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
+import { element, setText } from '../../parts/element.js';
+import { hasBids, isOpen } from '../../state/auction.js';
+import { raisedBy } from '../../state/raised.js';
+import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
+import { isAppeal } from '../items/item_progress.js';
+
+class Figure {
+  #label = element('h3');
+  #value = element('p', { className: 'figure-value' });
+  #detail = element('span');
+  #link = element('a');
+  #foot = element('p', { className: 'figure-detail' }, this.#detail, ' ', this.#link);
+
+  /** @param {HTMLElement | string} bar */
+  constructor(bar = '') {
+    this.root = element('section', { className: 'figure' },
+      this.#label, this.#value, bar, this.#foot);
+  }
+
+  /**
+   * @param {string} label
+   * @param {string} value
+   * @param {string} detail
+   * @param {{words: string, href: string} | null} link
+   */
+  draw(label, value, detail, link = null) {
+    setText(this.#label, label);
+    setText(this.#value, value);
+    setText(this.#detail, detail);
+    this.#link.hidden = link === null;
+    if (link === null) return;
+    setText(this.#link, link.words);
+    if (this.#link.hash !== link.href) this.#link.href = link.href;
+  }
+}
+
+export class Figures {
+  #model;
+  #items;
+  #shares = [element('span'), element('span'), element('span')];
+  #bar = element('div', { className: 'figure-bar' }, ...this.#shares);
+  #total = new Figure(this.#bar);
+  #guests = new Figure();
+  #lots = new Figure();
+
+  root = element('div', { className: 'figures' },
+    this.#total.root, this.#guests.root, this.#lots.root);
+
+  /**
+   * @param {Model} model
+   * @param {() => void} requestDraw
+   */
+  constructor(model, requestDraw) {
+    this.#model = model;
+    this.#items = new ItemWatch(requestDraw);
+  }
+
+  close() {
+    this.#items.follow(null);
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Lot[]} lots
+   * @param {Api.Guests['counts']} guests
+   */
+  draw(sale, lots, guests) {
+    // Tickets can be sold before the sale opens.
+    this.root.hidden = sale.state === 'PREVIEW' && !sale.items_total;
+    this.#items.follow(sale.item_count && !this.root.hidden ? sale.id : null);
+    if (this.root.hidden) return;
+    if (sale.item_count || this.#model.house.profile.gift_receipt_text) this.#drawRaised(sale,
+      lots);
+    else this.#drawSold(sale, lots);
+    this.#drawGuests(sale, guests);
+    this.#drawLots(sale, lots);
+  }
+
+  /**
+   * The same sum as on the projector.
+   * @param {Api.Sale} sale
+   * @param {Lot[]} lots
+   */
+  #drawRaised({ state, currency }, lots) {
+    const sumOf = (/** @type {boolean} */ ofAppeals) => this.#items.all
+      .filter((item) => isAppeal(item) === ofAppeals).reduce((sum, { total }) => sum + total, 0);
+    const parts = [amountOf(lots), sumOf(true), sumOf(false)];
+    const total = parts.reduce((sum, part) => sum + part);
+    const words = [texts.overview.ofLots, texts.overview.ofGifts, texts.overview.ofTickets]
+      .map((sentence, i) => sentence({ amount: formatMoneyBriefly(parts[i], currency) }))
+      .filter((_, i) => parts[i] > 0);
+    this.#bar.hidden = words.length < 2;
+    for (const [i, share] of this.#shares.entries()) {
+      share.style.width = `${total === 0 ? 0 : (100 * parts[i]) / total}%`;
+    }
+    this.#total.draw(state === 'CLOSED' ? texts.overview.raised : texts.overview.raisedSoFar,
+      formatMoneyBriefly(total, currency), words.join(' · '));
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Lot[]} lots
+   */
+  #drawSold({ state, total, currency }, lots) {
+    const bid = amountOf(lots.filter(isOpen));
+    this.#bar.hidden = true;
+    this.#total.draw(state === 'CLOSED' ? texts.overview.sold : texts.overview.soldSoFar,
+      formatMoneyBriefly(total, currency),
+      bid === 0 ? '' : texts.overview.stillOpen({ amount: formatMoneyBriefly(bid, currency) }));
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Api.Guests['counts']} counts
+   */
+  #drawGuests({ id, state }, counts) {
+    if (counts === undefined) {
+      this.#guests.draw(texts.overview.guests, '–', '');
+      return;
+    }
+    const { guests, checked_in: here, with_bids: bidding } = counts;
+    const haveBid = texts.overview.haveBid({ count: bidding });
+    if (here > 0) {
+      this.#guests.draw(texts.overview.guestsHere, formatWhole(here),
+        `${texts.overview.ofAll({ count: formatWhole(guests) })} · ${haveBid}`);
+    } else if (guests > 0 || state === 'CLOSED') {
+      this.#guests.draw(texts.overview.guests, formatWhole(guests), haveBid);
+    } else {
+      this.#guests.draw(texts.overview.guests, formatWhole(0), '',
+        { words: texts.operators.cards, href: saleHash(id, 'cards') });
+    }
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Lot[]} lots
+   */
+  #drawLots({ id }, lots) {
+    const offered = lots.filter(({ cancelled }) => !cancelled);
+    const { length } = offered.filter(hasBids);
+    const all = texts.overview.ofAll({ count: formatWhole(offered.length) });
+    const without = offered.length - length;
+    const link = without === 0 || !this.#model.identity.isOperator ? null : {
+      words: texts.overview.without({ count: formatWhole(without) }),
+      href: saleHash(id, 'lots', { sort: 'bids' }),
+    };
+    this.#lots.draw(texts.overview.lotsWithBids, formatWhole(length), link ? `${all} ·` : all,
+      link);
+  }
+}
+
+/** @param {Lot[]} lots of one sale, which has one currency */
+function amountOf(lots) {
+  return raisedBy(lots).at(0)?.amount ?? 0;
+}

@@ -1,0 +1,132 @@
+// The first page of a sale: the next steps before it opens, and afterwards its figures, its open
+// work and its newest bids.
+
+import { Poll } from '../../connection/poll.js';
+import { SetupWatch } from '../../connection/setup.js';
+import { sendLiveAct } from '../../connection/staff_requests.js';
+import { salePath } from '../../connection/writes.js';
+import { GUEST_COUNTS_POLL_MS, SETUP_NOTICES_POLL_MS } from '../../limits.js';
+import { element, setData, setText } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { saleNameOf } from '../../parts/sale_words.js';
+import { texts } from '../../texts/staff_texts.js';
+import { OpenWorkList } from '../frame/open_work.js';
+import { PageSale } from '../frame/page_sale.js';
+import { lotsOf } from '../frame/sale_field.js';
+import { NextSteps } from '../sales/next_steps.js';
+import { stateWord, timeWords } from '../sales/state_words.js';
+import { SetupNotices } from '../setup/setup_notices.js';
+import { Figures } from './figures.js';
+import { NewestBids } from './newest_bids.js';
+import { SaleActions } from './sale_actions.js';
+
+export class OverviewPage {
+  #model;
+  #sale;
+  #actions;
+  #figures;
+  #work;
+  #bids;
+  #status;
+  #columns;
+  /** @type {SetupWatch} */
+  #setup = new SetupWatch(() => this.#notices.draw(), SETUP_NOTICES_POLL_MS);
+  #notices = new SetupNotices(this.#setup);
+  #steps = new NextSteps(() => this.draw());
+  #name = element('h2', { className: 'page-title sale-name data' });
+  #state = element('span', { className: 'sale-state' });
+  #time = element('span');
+  #unlisted = element('p', { className: 'note', textContent: texts.staff.unlisted });
+  #workPanel;
+  /** @type {Poll<Api.Guests> | null} */
+  #guestPoll = null;
+  /** @type {Api.Guests['counts']} */
+  #guests;
+  /** @type {URLSearchParams | null} a link can ask for an action, which waits for the first draw */
+  #asked = null;
+
+  /**
+   * @param {Model} model
+   * @param {() => void} requestDraw
+   */
+  constructor(model, requestDraw) {
+    this.#model = model;
+    this.#sale = new PageSale(model, () => { this.#guests = undefined; });
+    const messages = element('div', { className: 'overview-status' }, statusLine());
+    this.#status = new FormStatus(messages);
+    this.#actions = new SaleActions(model, this.#status);
+    this.#figures = new Figures(model, requestDraw);
+    this.#work = new OpenWorkList(model, { finish: (lot) => this.#finish(lot) });
+    this.#bids = new NewestBids(model);
+    this.#workPanel = element('section', {},
+      element('h3', { textContent: texts.work.title }), this.#work.root);
+    this.#columns = element('div', { className: 'overview-columns' },
+      this.#steps.root, this.#workPanel, this.#bids.root);
+    this.root = element('div', { className: 'view overview' },
+      element('div', { className: 'page-head' },
+        element('div', { className: 'overview-title' }, this.#name,
+          element('p', { className: 'sale-facts' }, this.#state, ' ', this.#time)),
+        this.#actions.root),
+      messages, this.#notices.root, this.#unlisted, this.#figures.root, this.#columns);
+  }
+
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
+    this.#sale.open(address);
+    this.#asked = address.query;
+    this.#actions.open(address.saleId ?? '');
+    if (this.#model.identity.isOperator) this.#setup.start();
+    this.#guestPoll?.stop();
+    this.#guestPoll = new Poll(`${salePath(address.saleId ?? '')}/guests?limit=1`, {
+      isAnswer: ({ guests }) => Array.isArray(guests),
+      pauseMs: GUEST_COUNTS_POLL_MS,
+      show: (answer) => {
+        this.#guests = answer?.counts ?? this.#guests;
+        this.draw();
+      },
+    });
+    this.#guestPoll.start();
+  }
+
+  close() {
+    this.#guestPoll?.stop();
+    this.#setup.stop();
+    this.#figures.close();
+  }
+
+  tick() {}
+
+  draw() {
+    const { sale } = this.#sale;
+    const { identity, openWork } = this.#model;
+    if (sale === null) return;
+    const lots = lotsOf(this.#model, sale.id);
+    const isComing = sale.state === 'PREVIEW';
+    setText(this.#name, saleNameOf(sale));
+    setText(this.#state, stateWord(sale));
+    setData(this.#state, 'state', sale.state);
+    setText(this.#time, timeWords(sale).join(' · '));
+    this.#unlisted.hidden = sale.listed;
+    this.#notices.root.hidden = !identity.isOperator;
+    this.#actions.draw(sale, lots);
+    this.#figures.draw(sale, lots, this.#guests);
+    this.#steps.root.hidden = !isComing || !identity.isOperator;
+    if (!this.#steps.root.hidden) {
+      this.#steps.drawOf(sale, this.#model, Boolean(this.#guests?.guests));
+    }
+    if (openWork !== undefined) this.#work.draw(sale, openWork);
+    this.#workPanel.hidden = !this.#steps.root.hidden && !openWork?.entries.length;
+    this.#bids.draw(sale);
+    const asked = this.#asked;
+    this.#asked = null;
+    if (asked !== null) this.#actions.answer(asked, sale);
+  }
+
+  /** @param {import('../frame/open_work.js').KnockedDown} lot */
+  #finish({ auction_id: id, lot_number: number, sequence }) {
+    this.#status.follow(
+      () => sendLiveAct(id, { act: 'finish', sequence })
+        .finally(() => this.#model.openWork?.refresh()),
+      () => texts.work.finished({ number }));
+  }
+}
