@@ -26,13 +26,16 @@ export class NewestBids {
 
   /** @param {Api.Sale} sale */
   draw({ id, state }) {
-    const bids = this.#store.events.flatMap(({ event: { auction_id: lotId, bid, timestamp } }) => {
+    const all = this.#store.events.flatMap(({ event: { auction_id: lotId, bid, timestamp } }) => {
       const lot = this.#store.auction(lotId);
       // A bid above the lot's price has been retracted or voided.
       const counts = bid !== null && lot?.sale_id === id && hasBids(lot)
         && bid.amount <= lot.current_bid;
       return counts ? [{ lot, timestamp, ...bid }] : [];
-    }).slice(-OVERVIEW_BIDS_SHOWN).reverse();
+    }).reverse();
+    // A bid from the room has a second event when its bidder is named.
+    const bids = all.filter(({ lot, amount }, i) => (
+      lot !== all[i - 1]?.lot || amount !== all[i - 1].amount)).slice(0, OVERVIEW_BIDS_SHOWN);
     this.root.hidden = state === 'PREVIEW' || (state === 'CLOSED' && bids.length === 0);
     this.#list.hidden = bids.length === 0;
     this.#empty.hidden = bids.length > 0;

@@ -75,11 +75,11 @@ export class SaleForm {
       this.#loading, this.#unsaved.root, this.#form);
   }
 
-  /** @param {{path: string[]}} address */
-  open({ path: [, , id] }) {
-    this.#id = id === 'new' ? null : id;
+  /** @param {{saleId?: string | null}} address */
+  open({ saleId = null }) {
+    this.#id = saleId;
     setText(this.#button, this.#id === null ? texts.staff.create : texts.selling.save);
-    if (!this.#unsaved.resume(id)) this.#load();
+    if (!this.#unsaved.resume(saleId ?? '')) this.#load();
   }
 
   #load() {
