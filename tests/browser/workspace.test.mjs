@@ -245,8 +245,12 @@ test('each page shows its name, its main action and its first rows at once', OPT
       await page.setViewportSize(size);
       await page.evaluate(() => scrollTo(0, 0));
       for (const selector of IN_SIGHT[key] ?? ['.button-primary']) {
-        const { y, height } = await shown(page.locator(`main ${selector}`)).first().boundingBox();
-        if (y + height > size.height) faults.push(`${key} at ${size.width}: ${selector} is low`);
+        // A table may be drawn again at any time.
+        const bottom = await eventually(async () => {
+          const { y, height } = await shown(page.locator(`main ${selector}`)).first().boundingBox();
+          return y + height;
+        });
+        if (bottom > size.height) faults.push(`${key} at ${size.width}: ${selector} is low`);
       }
       await otto.expectToFit(key);
       if (process.env.PICTURES) {

@@ -25,6 +25,7 @@ declare module '*/element.js' {
   ): HTMLElementTagNameMap[Tag];
   function timeElement(unixSeconds: number): HTMLTimeElement;
   function setData(node: HTMLElement, name: string, value: string): void;
+  function newId(prefix: string): string;
   function setText(node: Node, text: string): void;
   function replaceKeepingFocus(node: Element, ...children: (Node | string)[]): void;
 }

@@ -61,6 +61,10 @@ declare module '*/receipts.js' {
   function addOffers(offers: Offer[]): void;
 }
 
+declare module '*/raised.js' {
+  function raisedBy(lots: Lot[]): { currency: string | null; amount: number }[];
+}
+
 declare module '*/rules.js' {
   function isPaused(lot: Lot): boolean;
   function isScheduled(lot: Lot): boolean;

@@ -105,8 +105,8 @@ export class PartyPanel {
     this.#work = new GuestWork(model, (lot) => this.#finishLot(lot));
     this.root = element('section', { className: 'panel party-panel', hidden: true },
       this.#name, this.#work.root, this.#notes,
-      element('div', { className: 'party-payment' }, this.#balance, this.#form, statusLine()),
-      this.#details);
+      element('div', { className: 'party-payment' }, this.#balance, this.#form),
+      statusLine(), this.#details);
     this.#status = new FormStatus(this.root);
     this.#form.addEventListener('input', () => this.#drawButton());
     this.#form.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {

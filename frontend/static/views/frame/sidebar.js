@@ -129,9 +129,10 @@ export class Sidebar {
   #drawPages(entries) {
     if (!this.#hasChanged('pages', entries)) return;
     const focused = this.#pages.querySelector(':focus')?.getAttribute('href');
-    const links = entries.map(({ key, name, href, isCurrent }) => element('a',
-      { href, ariaCurrent: isCurrent ? 'page' : null }, name, key === 'overview' ? this.#badge
-        : ''));
+    /** @type {HTMLElement[]} */
+    const links = entries.map(({ key, name, href, isCurrent }) => (
+      element('a', { href, ariaCurrent: isCurrent ? 'page' : null },
+        name, key === 'overview' ? this.#badge : '')));
     this.#pages.replaceChildren(...Object.entries(GROUPS).flatMap(([group, words]) => {
       const own = links.filter((_, i) => entries[i].group === group);
       if (own.length === 0 || words === '') return own;

@@ -130,12 +130,11 @@ export class StaffFrame {
     this.#sidebar.draw({ page, key: isKnown ? this.#route.key : '', sale });
   }
 
-  /** The chosen sale, or the likeliest if there is none or it was discarded. */
+  /** The chosen sale, or the likeliest if none is chosen or it was discarded. */
   get #sale() {
     const { sales } = this.#model;
-    if (this.#chosen === null && sales.all.length > 0 && this.#page?.group === 'house'
-      && !this.#page.readsSale) return sales.find(saleFor('sales', null, sales.all)) ?? null;
-    if (this.#chosen === null) return null;
+    // Above the sales, the sidebar always offers a way back to one of them.
+    if (this.#chosen === null && this.#page !== null && needsSale(this.#page)) return null;
     return sales.find(saleFor('sales', this.#chosen ?? null, sales.all)) ?? null;
   }
 

@@ -50,10 +50,10 @@ export class MailsPage {
   #drawn = '';
 
   /**
-   * @param {{ identity: Identity, store: Store }} model
+   * @param {{ store: Store }} model
    * @param {() => void} requestDraw
    */
-  constructor({ identity, store }, requestDraw) {
+  constructor({ store }, requestDraw) {
     this.#store = store;
     this.#watch = new MailWatch(requestDraw);
     this.#outbox.append(this.#retryForm());

@@ -26,12 +26,7 @@ export class GuestImportPage {
       cards.push(...made);
       panel.show(cardsOf(cards, model), cards[0].link);
     }), 'guest-import');
-    this.root = element(
-      'div',
-      { className: 'view sheet print-view' },
-      this.#form.root,
-      panel.root,
-    );
+    this.root = element('div', { className: 'view sheet print-view' }, this.#form.root, panel.root);
   }
 
   open() { this.#form.reload(); }

@@ -74,8 +74,8 @@ export class Figures {
     this.root.hidden = sale.state === 'PREVIEW' && !sale.items_total;
     this.#items.follow(sale.item_count && !this.root.hidden ? sale.id : null);
     if (this.root.hidden) return;
-    if (sale.item_count || this.#model.house.profile.gift_receipt_text) this.#drawRaised(sale,
-      lots);
+    const hasGifts = sale.item_count || this.#model.house.profile.gift_receipt_text;
+    if (hasGifts) this.#drawRaised(sale, lots);
     else this.#drawSold(sale, lots);
     this.#drawGuests(sale, guests);
     this.#drawLots(sale, lots);
