@@ -127,8 +127,17 @@ export class DashboardPage {
     await this.page.evaluate((to) => { location.hash = to; }, hash);
   }
 
+  // On a phone and above the console, the staff's sidebar is behind a button.
+  async showSidebar() {
+    const toggle = this.page.locator('.frame-toggle:not([hidden])');
+    await toggle.waitFor({ state: 'attached' });
+    const isClosed = await toggle.getAttribute('aria-expanded') === 'false';
+    if (isClosed && await toggle.isVisible()) await toggle.click();
+  }
+
   // Follows a link of the staff's sidebar.
   async openPage(name) {
+    await this.showSidebar();
     await this.page.locator('.frame-menu').getByRole('link', { name, exact: true }).click();
   }
 

@@ -63,7 +63,16 @@ async function deskOf(dashboard, { mails }, language) {
     page, dialog, texts, press, fill, submit, fileOf, main: page.getByRole('main'),
     panel: shown(page.locator('.party-panel')), balance: shown(page.locator('.bill-balance')),
     money: new Intl.NumberFormat(language, { style: 'currency', currency: 'EUR' }).format,
-    follow: (name) => shown(page.getByRole('link', { name, exact: true })).click(),
+    async follow(name) {
+      await dashboard.openPage(name);
+      await eventually(async () => assert.ok((await page.title()).startsWith(name), name));
+    },
+    async goUp() {
+      await dashboard.openPage(texts.frame.wholeHouse);
+      await expectText(shown(page.locator('h2')), texts.staff.title);
+    },
+    showSidebar: () => dashboard.showSidebar(),
+    chooseMore: (name) => dashboard.chooseMore(name),
     download: (name) => dashboard.download(page.getByRole('button', { name })),
     async agree(entries = {}) {
       await fill(dialog, entries);
@@ -252,10 +261,10 @@ async function refund(desk) {
 async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }) {
   const { texts, main, money, page } = desk;
   const { checkout, settlement } = texts;
-  await desk.follow(texts.staff.title);
-  await desk.follow('Gala');
+  await desk.follow(texts.operators.lots);
   await expectWords(main, 'Ann Reed');
-  await desk.press(texts.staff.close);
+  await desk.follow(texts.overview.title);
+  await desk.chooseMore(texts.staff.close);
   await expectWords(desk.dialog, 'Clock', 'Ann Reed');
   await desk.agree();
   await api('POST', `auctions/${lots.Clock.id}/corrections`,
@@ -266,6 +275,7 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await desk.find(checkout.buyer, 'second');
   await desk.press(checkout.addLine);
   await desk.agree({ kind: 'donation', amount: 30 });
+  await desk.goUp();
   await desk.follow(texts.operators.people);
   await shown(page.locator(`[name="account-${twin.number}"]`)).click();
   await desk.press(texts.operators.merge, desk.dialog);
@@ -274,6 +284,7 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await desk.press(texts.operators.merge,
     page.getByRole('dialog', { name: texts.operators.mergeQuestion }));
   await expectCount(desk.dialog, 0);
+  await desk.follow(texts.overview.title);
   await desk.follow(checkout.title);
   await desk.find(checkout.buyer, 'moor');
   await expectWords(desk.balance, checkout.owes({ amount: money(30) }));
@@ -298,7 +309,8 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await api('POST', `auctions/${auction.id}/close`, {});
   await desk.follow(settlement.title);
   await expectWords(main, 'Vase', 'Lamp');
-  assert.ok(page.url().endsWith(`settlement?sale=${sale.id}`));
+  assert.ok(page.url().endsWith(`/sales/${sale.id}/settlement`));
+  await desk.showSidebar();
   await desk.fill(page, { sale: '' });
   await desk.press(settlement.printAll);
   await expectText(page.locator('.paper tbody th'), /^\d+\. Jam$/);
@@ -320,8 +332,11 @@ for (const [language, viewport, options] of [
     await dashboard.joinForm.getByRole('textbox').fill('Desk');
     await dashboard.joinForm.getByRole('button').click();
     await expectWords(desk.main, 'Gala');
-    await expectText(desk.main.getByRole('group', { name: desk.texts.operators.toSettle })
-      .getByRole('link'), desk.texts.checkout.title);
+    await desk.follow(desk.texts.overview.title);
+    await desk.showSidebar();
+    const { checkout, settlement, operators } = desk.texts;
+    await expectText(desk.page.getByRole('group', { name: operators.toSettle }).getByRole('link'),
+      [checkout.title, settlement.title, checkout.consignors, checkout.report].join('\n'));
     for (const step of [enterResults, checkOutEarly, payConsignor, refund, closeTheBooks]) {
       await step(desk, evening);
     }

@@ -195,6 +195,9 @@ test('a rehearsal is marked on every page of its sale', OPTIONS, async (t) => {
   room.expectNoProblems();
 });
 
+// The rules of axe-core whose result depends on the size of the screen.
+const RULES_OF_LAYOUT = ['target-size', 'scrollable-region-focusable', 'link-name', 'button-name'];
+
 // What must be visible without scrolling. Of a long form, that is its first field.
 const IN_SIGHT = {
   overview: ['.button-primary', '.figure', '.work-list > li'],
@@ -256,7 +259,8 @@ test('each page shows its name, its main action and its first rows at once', OPT
       if (process.env.PICTURES) {
         await page.screenshot({ path: `${process.env.PICTURES}/${key}-${size.width}.png` });
       }
-      faults.push(...(await faultsOn(page)).map((fault) => `${key} at ${size.width}: ${fault}`));
+      const found = await faultsOn(page, size === PHONE ? RULES_OF_LAYOUT : null);
+      faults.push(...found.map((fault) => `${key} at ${size.width}: ${fault}`));
     }
   }
   assert.deepEqual(faults, []);

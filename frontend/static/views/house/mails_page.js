@@ -20,7 +20,6 @@ import { panelWithTable } from '../frame/table_panel.js';
 /**
  * @typedef {import('../../connection/mail_watch.js').Mail} Mail
  * @typedef {import('../../connection/mail_watch.js').Outbox} Outbox
- * @typedef {import('../../state/identity.js').Identity} Identity
  * @typedef {import('../../state/store.js').Store} Store
  */
 
