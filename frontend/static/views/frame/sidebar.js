@@ -23,7 +23,7 @@ export class Sidebar {
   #toggle = button(texts.frame.menu, () => this.#setOpen(!this.#isOpen), 'button frame-toggle');
   #choice = element('select', { name: 'sale', className: 'data', ariaLabel: texts.staff.sale });
   #pages = element('nav', { className: 'frame-pages', ariaLabel: texts.operators.title });
-  #badge = element('span', { className: 'frame-badge' });
+  #badge = element('span', { className: 'frame-badge', ariaHidden: 'true' });
   #end = element('div', { className: 'frame-end' });
   #menu = element('div', { className: 'frame-menu', id: newId('menu') },
     element('div', { className: 'field' }, this.#choice), this.#pages, this.#end);
@@ -76,8 +76,9 @@ export class Sidebar {
     const count = sale === null ? 0 : countOfWork(openWork?.entries ?? [], sale);
     this.#badge.hidden = count === 0;
     setText(this.#badge, formatWhole(count));
-    this.#badge.setAttribute('role', 'img');
-    this.#badge.setAttribute('aria-label', texts.work.count({ count }));
+    // The number describes the link, and is not part of its name.
+    const words = count === 0 ? '' : texts.work.count({ count });
+    this.#badge.parentElement?.setAttribute('title', words);
     this.#toggle.toggleAttribute('data-has-work', count > 0);
   }
 

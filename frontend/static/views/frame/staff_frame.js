@@ -81,10 +81,12 @@ export class StaffFrame {
     const asked = routeOf(address.path, identity);
     const page = STAFF_PAGES[asked.key];
     if (!page.may(identity) || !needsSale(page)) return address;
-    const reading = sales.refresh();
-    if (sales.find(asked.saleId ?? null) === undefined && asked.saleId !== null) await reading;
-    if (!sales.loaded) return address;
     const { sale: wanted = null, ...parameters } = Object.fromEntries(address.query);
+    const reading = sales.refresh();
+    // Only an address that names a known sale need not wait for the present list.
+    const isKnown = asked.saleId === null || sales.find(asked.saleId ?? wanted) !== undefined;
+    if (!isKnown) await reading;
+    if (!sales.loaded) return address;
     if (page.readsSale) {
       const chosen = this.#chosen === null ? NO_SALE : this.#chosen ?? null;
       return { ...address, saleId: saleFor(asked.key, wanted ?? chosen, sales.all), rest: [] };
