@@ -3,6 +3,7 @@
 
 import { Backlog } from './connection/backlog.js';
 import { NameReader } from './connection/name_reader.js';
+import { PaddleReader } from './connection/paddle_reader.js';
 import { followWrites } from './connection/own_writes.js';
 import { followIdentity, updateIdentity } from './connection/session.js';
 import { PushMessages } from './connection/push.js';
@@ -32,6 +33,7 @@ export class DeferredFeatures {
     followIdentity(model);
     followWrites(model);
     new NameReader(identity, () => store.redrawPeople());
+    new PaddleReader(sales, () => store.redrawPeople());
     model.rates = new Rates(model.clock, store);
     model.LotActions = LotActions;
     const push = new PushMessages(identity);

@@ -165,11 +165,11 @@ atConsole('a bid after a forgotten N does not replace the winner', async ({ room
 });
 
 atConsole('the letters of a name are not keys', async ({ room, clerk }) => {
-  const [, nadia] = [await room.seat('Rita', '701'), await room.seat('Nadia', '702')];
+  const [rita, nadia] = [await room.seat('Rita', '701'), await room.seat('Nadia', '702')];
   await clerk.type(' s701\n');
   await clerk.type('Nadia\n');
   await clerk.expect('halt', /Give it to “Nadia” instead/);
-  await room.expectLot(0, 'KNOCKED_DOWN', 100, '#room');
+  await room.expectLot(0, 'KNOCKED_DOWN', 100, rita);
   await clerk.type('y');
   await clerk.type('n');
   await room.expectLot(0, 'FINAL', 100, nadia);
@@ -188,9 +188,9 @@ atConsole('a sale below the reserve or above a limit needs a yes', async ({ room
   await clerk.expect('halt', /£100 is below the reserve/);
   await room.expectLot(0, 'ON_BLOCK', 100, '#room');
   await clerk.type('\n');
-  await clerk.type('n');
   await clerk.expect('halt', /above the buyer’s limit/);
   await clerk.type('\n');
+  await clerk.type('n');
   await room.expectLot(0, 'FINAL', 100, rita);
   await clerk.expect('name', 'Vase');
 }, { reserve: 500 });

@@ -6,10 +6,24 @@ import { labelOf } from '../state/people.js';
 import { texts } from '../texts/texts.js';
 import { read, RequestError } from './requests.js';
 
-/** @param {string} paddle */
-async function accountWith(paddle) {
+/**
+ * @param {string} paddle
+ * @param {string | null} saleId
+ * @returns {Promise<import('../state/people.js').Person>}
+ */
+async function accountWith(paddle, saleId) {
+  const query = `?paddle=${encodeURIComponent(paddle)}`;
+  if (saleId !== null) {
+    /** @type {Api.Guests} */
+    const { guests: [guest], off_list: other } = await read(
+      `api/sales/${encodeURIComponent(saleId)}/guests${query}`);
+    if (guest) return { ...guest, number: guest.account };
+    throw new RequestError(other?.name
+      ? texts.account.offList({ paddle, name: other.name, account: `#${other.account}` })
+      : texts.account.noPaddle({ paddle }));
+  }
   /** @type {Api.Accounts} */
-  const { accounts } = await read(`api/accounts?paddle=${encodeURIComponent(paddle)}`);
+  const { accounts } = await read(`api/accounts${query}`);
   // A server of an earlier release lists all accounts, whose numbers are their paddles.
   if (accounts.some((account) => account.paddle === undefined)) return { number: Number(paddle) };
   if (accounts.length === 0) throw new RequestError(texts.account.noPaddle({ paddle }));
@@ -20,9 +34,10 @@ async function accountWith(paddle) {
  * As requests name it. Throws a RequestError if nobody has the paddle.
  * @param {Model['identity']} identity
  * @param {string} typed the result of readBidder()
+ * @param {string | null} saleId
  */
-export async function findBidder(identity, typed) {
-  return identity.isPaddle(typed) ? `#${(await accountWith(typed)).number}` : typed;
+export async function findBidder(identity, typed, saleId) {
+  return identity.isPaddle(typed) ? `#${(await accountWith(typed, saleId)).number}` : typed;
 }
 
 /**
@@ -30,22 +45,25 @@ export async function findBidder(identity, typed) {
  * @template {{seller?: string | null}} Fields
  * @param {Model['identity']} identity
  * @param {Fields} fields
+ * @param {string | null} saleId
  * @returns {Promise<Fields>}
  */
-export async function withFoundSeller(identity, fields) {
-  return fields.seller ? { ...fields, seller: await findBidder(identity, fields.seller) } : fields;
+export async function withFoundSeller(identity, fields, saleId) {
+  const { seller } = fields;
+  return seller ? { ...fields, seller: await findBidder(identity, seller, saleId) } : fields;
 }
 
 /**
  * Words for a hint, so that the desk notices a wrong number.
  * @param {Model['identity']} identity
  * @param {string} typed the result of readBidder()
+ * @param {string | null} saleId
  * @param {(label: string) => string} [sentence]
  */
-export async function describeBidder(identity, typed, sentence = (label) => label) {
-  if (!identity.isPaddle(typed)) return sentence(displayName(typed));
+export async function describeBidder(identity, typed, saleId, sentence = (label) => label) {
+  if (!identity.isPaddle(typed)) return sentence(displayName(typed, saleId));
   try {
-    return sentence(labelOf(await accountWith(typed)));
+    return sentence(labelOf(await accountWith(typed, saleId)));
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     return error.message;

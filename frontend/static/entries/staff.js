@@ -13,6 +13,7 @@ export { LotCorrections } from '../views/corrections/lot_corrections.js';
 export { DeskPage } from '../views/desk/desk_page.js';
 export { StaffFrame } from '../views/frame/staff_frame.js';
 export { UnknownSalePage } from '../views/frame/unknown_sale_page.js';
+export { GuestsPage } from '../views/guests/guests_page.js';
 export { AuditPage } from '../views/house/audit_page.js';
 export { HouseForm } from '../views/house/house_form.js';
 export { MailsPage } from '../views/house/mails_page.js';

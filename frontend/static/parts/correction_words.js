@@ -31,19 +31,22 @@ export const FIELD_WORDS = {
  * The effect and its reason, as in "Result voided (not paid)".
  * @param {Pick<LotCorrection, 'kind' | 'reason'> & Partial<LotCorrection>} correction
  * @param {string | null} currency
+ * @param {string | null} [saleId] whose paddles name the bidder
  */
-export function correctionInWords(correction, currency) {
+export function correctionInWords(correction, currency, saleId = null) {
   const { reason } = correction;
-  const effect = effectOf(correction, currency);
+  const effect = effectOf(correction, currency, saleId);
   return Object.hasOwn(REASON_WORDS, reason) ? `${effect} (${REASON_WORDS[reason]})` : effect;
 }
 
 /**
  * @param {Parameters<typeof correctionInWords>[0]} correction
  * @param {string | null} currency
+ * @param {string | null} saleId
  */
-function effectOf({ kind, bidder = '', price = null, all = false, changed = [] }, currency) {
-  const name = shortened(displayName(bidder), TEXT_SHOWN);
+function effectOf({ kind, bidder = '', price = null, all = false, changed = [] }, currency,
+  saleId) {
+  const name = shortened(displayName(bidder, saleId), TEXT_SHOWN);
   const fields = changed.filter((field) => Object.hasOwn(FIELD_WORDS, field));
   if (kind === 'void_bid') {
     return all ? texts.corrections.voidAll({ bidder: name })

@@ -45,7 +45,7 @@ function sentenceFor(standing, auction, most, fees) {
     return isBelow ? texts.rules.unsoldReserve : texts.lot.unsoldWords;
   }
   const money = (amount) => formatMoneyBriefly(amount, currency);
-  const other = shortened(displayName(winnerOf(auction) || leader), NAME_SHOWN);
+  const other = shortened(displayName(winnerOf(auction) || leader, auction.sale_id), NAME_SHOWN);
   const paid = money(rules?.price ?? price);
   switch (standing) {
     case 'leading': return withReserve(rules?.proxy && most !== null && most > price

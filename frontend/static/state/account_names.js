@@ -3,6 +3,7 @@
 
 import { texts } from '../texts/texts.js';
 import { ROOM } from './live.js';
+import { paddleIn } from './sale_paddles.js';
 
 const NUMBER = /^#(\d{1,19})$/;
 const names = new Map(); // by number; '' for an account without a name
@@ -20,8 +21,9 @@ function accountNumberOf(bidder) {
   return NUMBER.exec(bidder)?.[1] ?? null;
 }
 
-// "Ann #42" for "#42" if the name is known. Other names are returned as they are.
-export function displayName(bidder) {
+// "Ann #42" for "#42" if the name is known. Other names are returned as they are. In a sale, people
+// see the paddle instead of the account's number: "Ann (Paddle 101)", or "Online" without both.
+export function displayName(bidder, saleId = null) {
   if (bidder === ROOM) return texts.live.roomBidder;
   const number = accountNumberOf(bidder);
   if (number === null) return bidder;
@@ -30,7 +32,11 @@ export function displayName(bidder) {
     missing.add(number);
     missingName();
   }
-  return name ? `${name} ${bidder}` : bidder;
+  const paddle = saleId ? paddleIn(saleId, number) : number;
+  if (paddle === number) return name ? `${name} ${bidder}` : bidder;
+  if (!paddle) return name || (paddle === null ? texts.lot.onlineBidder : '…');
+  const sign = `${texts.invoice.paddle} ${paddle}`;
+  return name ? `${name} (${sign})` : sign;
 }
 
 // Returns at most `count` numbers without a name, which the caller reads.

@@ -35,7 +35,7 @@ export class Identity {
     });
   }
 
-  // { number, name, role, limit, paddle, merged, commitments, for_bidding }, or null.
+  // { number, name, role, limit, paddle, merged, commitments, for_bidding, guest_of }, or null.
   // commitments: [{ sale_id, currency, committed }], with at most one of the first two; a sum with
   // neither counts for each currency. for_bidding: a member of the staff has a bidder's rights in
   // this session.
@@ -89,9 +89,28 @@ export class Identity {
       .reduce((total, { committed }) => total + committed, 0);
   }
 
+  // An entry in the sale's guest list replaces the account's limit. Null for any amount.
+  limitIn(saleId) {
+    return (this.#entryIn(saleId) ?? this.account)?.limit ?? null;
+  }
+
+  // The paddle that the user has in the sale, or outside sales for null. Null if there is none.
+  paddleIn(sale) {
+    if (sale?.has_paddles) return this.#entryIn(sale.id)?.paddle ?? null;
+    return this.account?.paddle ?? null;
+  }
+
+  awaitsApproval(saleId) {
+    return this.account?.role === 'bidder' && this.limitIn(saleId) === 0;
+  }
+
+  #entryIn(saleId) {
+    return this.account?.guest_of.find(({ sale_id: id }) => id === saleId);
+  }
+
   // The amount that the account may still spend there; null for any amount.
   leftFor(where) {
-    const limit = this.account?.limit ?? null;
+    const limit = this.limitIn(where.sale_id);
     return limit === null ? null : Math.max(0, limit - this.committedFor(where));
   }
 
@@ -186,7 +205,7 @@ function readMe(raw) {
       number: account.number, name: account.name ?? '', role: account.role,
       limit: amount(account.limit), paddle: account.paddle, merged: account.merged ?? [],
       commitments: commitmentsOf(account),
-      for_bidding: account.for_bidding === true,
+      for_bidding: account.for_bidding === true, guest_of: account.guest_of ?? [],
     },
   };
 }

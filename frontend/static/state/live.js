@@ -23,3 +23,11 @@ export function isAfterHammer({ live }) {
 export function isUnnamed({ live, highest_bidder: leader }) {
   return live?.stage === 'KNOCKED_DOWN' && leader === ROOM;
 }
+
+/**
+ * The hammer has fallen for a bidder in the room, whom the clerk can still name or correct.
+ * @param {Lot} lot
+ */
+export function isSoldInRoom({ live }) {
+  return live?.stage === 'KNOCKED_DOWN' && live.source === 'room';
+}

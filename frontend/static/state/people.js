@@ -9,7 +9,7 @@ import { searchable } from './auction.js';
 /**
  * An account, or with `number` null a bidder under a free name.
  * @typedef {Pick<Api.Account, 'name' | 'email' | 'paddle' | 'merged_into'>
- *   & {number: number | null}} Person
+ *   & {number: number | null, other_paddles?: string[], listed?: boolean}} Person
  */
 
 /**
@@ -83,8 +83,8 @@ function signsOf(text) {
   if (text.startsWith('#')) return [({ number }) => number === Number(text.slice(1))];
   const key = paddleKey(text);
   /** @type {(person: Person) => boolean} */
-  const hasPaddle = ({ number, name, paddle = String(number ?? name) }) => (
-    paddle !== null && paddleKey(paddle) === key);
+  const hasPaddle = ({ number, name, paddle = String(number ?? name), other_paddles: others }) => (
+    [paddle, ...others ?? []].some((one) => one !== null && paddleKey(one) === key));
   // 1 does not find 12, nor the guest at table 1.
   if (/^\d+$/.test(text)) return [hasPaddle];
   const words = wordsOf(text);
@@ -116,11 +116,15 @@ export function ownPaddleOf({ number, paddle }) {
 }
 
 /**
- * "Ann #42", or with a paddle of her own "Ann (Paddle 7)".
+ * "Ann #42", or with another paddle "Ann (Paddle 7)". A guest of a sale who has no paddle there is
+ * "Ann", since her number could be taken for one.
  * @param {Person} person
  */
 export function labelOf(person, longestName = TEXT_SHOWN) {
   const paddle = ownPaddleOf(person);
+  if (person.paddle === null && person.listed !== undefined && person.name) {
+    return shortened(person.name, longestName);
+  }
   const sign = paddle === null ? `#${person.number}` : `(${texts.invoice.paddle} ${paddle})`;
   return `${shortened(person.name ?? '', longestName)} ${sign}`.trim();
 }

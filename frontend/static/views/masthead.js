@@ -34,6 +34,7 @@ export class Masthead {
       askName?.(model.identity);
     });
     model.identity.listen(() => this.#drawIdentity());
+    model.sales.listen(() => this.#drawIdentity());
     this.#drawIdentity();
     model.house.listen(() => this.#drawHouse());
     this.#drawHouse();
@@ -90,12 +91,15 @@ export class Masthead {
     this.#drawAccount(identity);
   }
 
-  #drawAccount({ account }) {
+  #drawAccount(identity) {
+    const { account } = identity;
     const [name, number] = this.#account.firstElementChild.children;
     this.#account.href = account === null ? '#/in' : '#/account';
     setText(name, account === null ? texts.shell.signIn : account.name);
-    const sign = account === null ? '' : `#${account.number}`;
-    setText(number, account?.paddle && `#${account.paddle}` !== sign ? account.paddle : sign);
+    const paddle = identity.paddleIn(this.#model.sales.current);
+    const hasNoPaddle = paddle === null && Boolean(account?.name);
+    const sign = account === null || hasNoPaddle ? '' : `#${account.number}`;
+    setText(number, paddle && `#${paddle}` !== sign ? paddle : sign);
   }
 }
 

@@ -94,6 +94,7 @@ declare module '*/table.js' {
     readonly root: HTMLTableElement;
     row(cells: (Node | string | (Node | string)[])[], state?: string): HTMLTableRowElement;
     show(rows: HTMLElement[]): void;
+    focus(name: string): void;
   }
   function dataText(textContent: string): HTMLElement;
 }

@@ -1,8 +1,8 @@
 // The modules of static/state that have no JSDoc, as far as checked files use them.
 
 declare module '*/account_names.js' {
-  function displayName(bidder: string): string;
-  function setAccountName(number: number, name: string): void;
+  function displayName(bidder: string, saleId?: string | null): string;
+  function setAccountName(number: number, name: string | null | undefined): void;
 }
 
 declare module '*/auction.js' {
@@ -42,6 +42,8 @@ declare module '*/identity.js' {
     readonly maySell: boolean;
     is(bidder: string): boolean;
     sells(auction: Lot): boolean;
+    readonly ways: string[];
+    mayManage(account: {role?: string}): boolean;
     isPaddle(text: string): boolean;
     readBidder(text: string): string | null;
     addCreated(auctionId: string): void;

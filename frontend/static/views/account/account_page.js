@@ -75,7 +75,8 @@ export class AccountPage {
     const { account } = this.#identity;
     if (account === null) return;
     if (account.name !== '' && returnToLot()) return;
-    const isWaiting = account.role === 'bidder' && account.limit === 0;
+    const sale = this.#model.sales.current;
+    const isWaiting = this.#identity.awaitsApproval(sale?.id);
     const asksName = account.name === '' && wantedLot() !== null;
     this.#next.hidden = !isWaiting && !asksName;
     setText(this.#next, asksName ? texts.account.nameThenLot : texts.account.awaitsApproval);
@@ -84,9 +85,10 @@ export class AccountPage {
     this.#recovery.hidden = !this.#identity.isOperator;
     this.#tokens.root.hidden = account.for_bidding;
     const facts = [[texts.account.role, ROLE_WORDS[account.role] ?? account.role]];
-    if (account.paddle) facts.unshift([texts.invoice.paddle, account.paddle]);
-    if (account.limit === null) facts.push([texts.account.limit, texts.account.noLimit]);
-    else facts.push(...this.#limitFacts());
+    const paddle = this.#identity.paddleIn(sale);
+    if (paddle) facts.unshift([texts.invoice.paddle, paddle]);
+    facts.push(...this.#identity.limitIn(sale?.id) === null
+      ? [[texts.account.limit, texts.account.noLimit]] : this.#limitFacts());
     this.#facts.replaceChildren(...facts.map(([term, value]) => element('div', {},
       element('dt', { textContent: term }), element('dd', { textContent: value }))));
   }
@@ -95,10 +97,11 @@ export class AccountPage {
     const { identity, sales: { current: sale }, house } = this.#model;
     const where = identity.limitScope(sale, house.currency);
     const money = (amount) => formatMoney(amount, where.currency);
+    const limit = identity.limitIn(where.sale_id);
     const inSale = (words) => (sale === null ? words : `${words} · ${saleNameOf(sale)}`);
     return [
-      [sale === null ? texts.account.limit : texts.account.limitInEachSale,
-        money(identity.account.limit)],
+      [sale !== null && limit === identity.account.limit ? texts.account.limitInEachSale
+        : inSale(texts.account.limit), money(limit)],
       [inSale(texts.account.used), money(identity.committedFor(where))],
       [inSale(texts.account.left), money(identity.leftFor(where))],
     ];

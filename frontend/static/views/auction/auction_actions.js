@@ -49,7 +49,9 @@ export class AuctionActions {
       perform: async (onRetry) => {
         const bidder = identity.readBidder(this.#retracted.value);
         if (bidder === null) throw new RequestError(texts.actions.bidderWanted);
-        return changeAuction(id, 'retract', { bidder: await findBidder(identity, bidder) },
+        return changeAuction(id, 'retract', {
+          bidder: await findBidder(identity, bidder, store.auction(id)?.sale_id ?? null),
+        },
           onRetry);
       },
     });
@@ -102,7 +104,7 @@ export class AuctionActions {
 function withdrawalResult(auction) {
   if (!hasBids(auction)) return texts.actions.cancelOutcome;
   return texts.actions.cancelLed(
-    { leader: shortened(displayName(auction.highest_bidder), TEXT_SHOWN) });
+    { leader: shortened(displayName(auction.highest_bidder, auction.sale_id), TEXT_SHOWN) });
 }
 
 function closingResult(auction) {
@@ -110,7 +112,7 @@ function closingResult(auction) {
   if (isSealed(auction)) return texts.actions.closeSealed;
   if (auction.live && auction.live.stage !== 'KNOCKED_DOWN') return texts.live.closeUnsold;
   if (!hasBids(auction)) return texts.actions.closeEmpty;
-  const leader = shortened(displayName(auction.highest_bidder), TEXT_SHOWN);
+  const leader = shortened(displayName(auction.highest_bidder, auction.sale_id), TEXT_SHOWN);
   return auction.rules?.reserve_met === false ? texts.actions.closeReserve({ leader })
     : texts.actions.closeSold(
       { leader, price: formatMoney(auction.current_bid, auction.currency) });

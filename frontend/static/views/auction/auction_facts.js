@@ -36,7 +36,8 @@ export class AuctionPrice {
     const { label, price, before, name, count } = factsOf(auction);
     setText(this.#label, label);
     setText(this.#before, name === undefined ? before : `${before} `);
-    setText(this.#leaderName, name === undefined ? '' : shortened(displayName(name), TEXT_SHOWN));
+    setText(this.#leaderName, name === undefined ? ''
+      : shortened(displayName(name, auction.sale_id), TEXT_SHOWN));
     setText(this.#count, count ? ` · ${countOfBids(count)}` : '');
     setText(this.#price, formatMoney(price, auction.currency));
     this.tick();

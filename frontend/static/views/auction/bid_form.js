@@ -149,8 +149,7 @@ export class BidForm {
   }
 
   get #awaitsApproval() {
-    const { account } = this.#model.identity;
-    return account?.role === 'bidder' && account.limit === 0;
+    return this.#model.identity.awaitsApproval(this.#auction?.sale_id);
   }
 
   // The price of a Dutch auction falls. An approval is private, so no event announces it.
@@ -296,7 +295,7 @@ export class BidForm {
   async #findPaddle() {
     const typed = this.#guestText;
     this.#paddleWords = '';
-    const words = await describeBidder(this.#model.identity, typed,
+    const words = await describeBidder(this.#model.identity, typed, this.#auction?.sale_id ?? null,
       (guest) => texts.bid.forGuest({ guest }));
     if (typed !== this.#guestText) return;
     this.#paddleWords = words;
@@ -308,7 +307,8 @@ export class BidForm {
     if (this.#model.identity.isPaddle(this.#guestText)) return this.#paddleWords;
     const guest = this.#model.identity.readBidder(this.#guestText);
     return guest === null ? texts.bid.guestWanted
-      : texts.bid.forGuest({ guest: shortened(displayName(guest), TEXT_SHOWN) });
+      : texts.bid.forGuest(
+        { guest: shortened(displayName(guest, this.#auction?.sale_id), TEXT_SHOWN) });
   }
 
   async #readAndPress() {
@@ -368,7 +368,7 @@ export class BidForm {
     this.#isSending = true;
     try {
       if (guest === null) throw new RequestError(texts.bid.guestWanted);
-      return await findBidder(identity, guest);
+      return await findBidder(identity, guest, this.#auction.sale_id);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       this.#setResult(refused(error.message));

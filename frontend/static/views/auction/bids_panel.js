@@ -59,7 +59,7 @@ export class BidsPanel {
 
   #drawRows() {
     const { bids } = this.#list;
-    const { currency, corrections, live } = this.#auction;
+    const { currency, corrections, live, sale_id: saleId } = this.#auction;
     // In the list of bids a correction looks like a retraction.
     const voided = new Set(corrections.map(({ bid_number: number }) => bids[number]));
     // Only the house takes bids on a live lot back.
@@ -71,7 +71,7 @@ export class BidsPanel {
       ? texts.lot.hideAutomatic : texts.lot.showAutomatic({ count }));
     this.#rows.root.hidden = bids.length === 0;
     this.#rows.draw(bids.filter((bid, i) => this.#showsAutomatic || !isFolded(bid, i))
-      .map((bid) => ({ ...bid, currency, isVoided: voided.has(bid) })).reverse());
+      .map((bid) => ({ ...bid, currency, saleId, isVoided: voided.has(bid) })).reverse());
   }
 
   tick() {
@@ -91,7 +91,8 @@ function bidRow(bid) {
       textContent: formatMoney(bid.amount, bid.currency) }));
 }
 
-function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoided }) {
+function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoided, saleId }) {
+  const nameOf = (one) => shortened(displayName(one, saleId), TEXT_SHOWN);
   if (isVoided) return [texts.lot.voided({ bidder: nameOf(retractedBy) })];
   if (retractedBy !== '') {
     return [bidder === '' ? texts.lot.retractedAll({ bidder: nameOf(retractedBy) })
@@ -100,8 +101,4 @@ function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoided }) 
   const name = nameOf(bidder);
   const mark = element('span', { className: 'bid-mark', textContent: texts.lot.automatic });
   return automatic ? [name, ' ', mark] : [name];
-}
-
-function nameOf(bidder) {
-  return shortened(displayName(bidder), TEXT_SHOWN);
 }

@@ -17,12 +17,13 @@ export class CorrectionsPanel {
    * @param {Lot} auction
    * @param {boolean} hasNewNames
    */
-  draw({ corrections, currency }, hasNewNames) {
+  draw({ corrections, currency, sale_id: saleId }, hasNewNames) {
     this.root.hidden = corrections.length === 0;
     if (corrections.length === this.#drawn && !hasNewNames) return;
     this.#drawn = corrections.length;
     this.#list.replaceChildren(...corrections.map((correction) => element('li', {},
-      element('p', { className: 'data', textContent: correctionInWords(correction, currency) }),
+      element('p',
+        { className: 'data', textContent: correctionInWords(correction, currency, saleId) }),
       element('p', { className: 'label data' }, timeElement(correction.time),
         correction.by === '' ? ''
           : ` · ${texts.corrections.by({ operator: displayName(correction.by) })}`),

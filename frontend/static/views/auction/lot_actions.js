@@ -4,7 +4,7 @@
 import { importEntry } from '../../connection/modules.js';
 import { element } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
-import { hasBids, isOpen } from '../../state/auction.js';
+import { hasBids, isOpen, isSold } from '../../state/auction.js';
 import { isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 
@@ -26,9 +26,10 @@ export class LotActions {
 
   draw(auction) {
     this.#auction = auction;
-    const { isOperator, maySell } = this.#identity;
+    const { isOperator, isAtDesk, maySell } = this.#identity;
     const isOwn = isOperator || (maySell && this.#identity.sells(auction));
-    const corrects = isOperator && this.root.closest('.auction-page') !== null;
+    const mayCopy = isAtDesk && Boolean(auction.sale_id) && isSold(auction);
+    const corrects = (isOperator || mayCopy) && this.root.closest('.auction-page') !== null;
     if (corrects && this.#corrections === null) this.#loadCorrections();
     this.#corrections?.draw(auction);
     this.#edit.hidden = !isOwn || !isEditable(auction);

@@ -28,6 +28,7 @@ export class PriceChart {
   #points = []; // { price, time, bidder }; the first is the starting bid
   #open = true;
   #currency = null;
+  #saleId = null;
   #chosen = null; // index of the selected point; null: the last one
   #scale = null;
   #timer = null;
@@ -58,6 +59,7 @@ export class PriceChart {
     ];
     this.#open = auction.status === 'OPEN';
     this.#currency = auction.currency;
+    this.#saleId = auction.sale_id;
     this.#timer ??= setTimeout(() => this.#drawNow(), this.#width === 0 ? 0 : CHART_DRAW_MS);
   }
 
@@ -148,7 +150,8 @@ export class PriceChart {
     const price = formatMoney(point.price, this.#currency);
     const words = at === 0 ? texts.lot.chartStart({ price })
       : texts.lot.chartBid({ number: formatWhole(at), count: formatWhole(last), price,
-        bidder: shortened(displayName(point.bidder), BIDDER_SHOWN), time: formatTime(point.time) });
+        bidder: shortened(displayName(point.bidder, this.#saleId), BIDDER_SHOWN),
+        time: formatTime(point.time) });
     setText(this.#readout, words);
     this.#slider.setAttribute('aria-valuemax', last);
     this.#slider.setAttribute('aria-valuenow', at);

@@ -40,7 +40,7 @@ function sentencesOf(auction) {
   const sentences = [];
   const add = (condition, make) => { if (condition) sentences.push(make()); };
 
-  add(rules.outcome, () => outcomeOf(rules, money));
+  add(rules.outcome, () => outcomeOf(rules, money, auction.sale_id));
   add(open && isScheduled(auction) && rules.opens_at > 0,
     () => texts.rules.opens({ time: formatFullTime(rules.opens_at) }));
   add(rules.format === 'sealed_first_price', () => texts.rules.sealed);
@@ -63,12 +63,14 @@ function sentencesOf(auction) {
   return sentences;
 }
 
-function nameOf(bidder) {
-  return shortened(displayName(bidder), TEXT_SHOWN);
+function nameOf(bidder, saleId) {
+  return shortened(displayName(bidder, saleId), TEXT_SHOWN);
 }
 
-function outcomeOf({ outcome, winner, price, reserve_met: met }, money) {
-  if (outcome === 'SOLD') return texts.rules.sold({ winner: nameOf(winner), price: money(price) });
+function outcomeOf({ outcome, winner, price, reserve_met: met }, money, saleId) {
+  if (outcome === 'SOLD') return texts.rules.sold({
+    winner: nameOf(winner, saleId), price: money(price),
+  });
   if (outcome === 'CANCELLED') return texts.rules.cancelled;
   return met === false ? texts.rules.unsoldReserve : texts.rules.unsold;
 }
@@ -125,7 +127,7 @@ function resultSoFar(auction) {
   if (isSealed(auction)) return texts.seller.sealed;
   if (rules.dutch) return texts.seller.dutch;
   if (!hasBids(auction)) return texts.seller.noBids;
-  const leader = nameOf(auction.highest_bidder);
+  const leader = nameOf(auction.highest_bidder, auction.sale_id);
   const price = formatMoney(auction.current_bid, auction.currency);
   return (rules.reserve_met === false ? texts.seller.reserve : texts.seller.leads)({
     leader, price,

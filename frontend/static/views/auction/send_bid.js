@@ -77,7 +77,7 @@ function ownResult(auction, { bidder, amount, max_amount: most }, standing) {
 
 function guestResult(auction, { bidder, amount, max_amount: most }) {
   const money = (value) => formatMoneyBriefly(value, auction.currency);
-  const name = displayName(bidder);
+  const name = displayName(bidder, auction.sale_id);
   const offer = money(most ?? amount);
   const done = (words) => ({ words, outcome: 'done' });
   const price = money(auction.rules?.price ?? auction.current_bid);
@@ -110,7 +110,8 @@ function refused(words) {
 }
 
 function overLimit(error, { bidder }, identity, auction) {
-  if (!identity.is(bidder)) return refused(texts.bid.overLimit({ name: displayName(bidder) }));
+  if (!identity.is(bidder)) return refused(
+    texts.bid.overLimit({ name: displayName(bidder, auction.sale_id) }));
   const left = error.answer?.left ?? identity.leftFor(auction);
   return refused(texts.bid.overOwnLimit({ left: formatMoney(left, auction.currency) }));
 }

@@ -17,7 +17,7 @@ import { moneyOf, partyWords } from '../settlement/bill_tables.js';
  * @property {string} typed
  * @property {number} amount
  * @property {string} action the words of the button that records this amount
- * @property {Person | null} holder who has the typed text as a paddle
+ * @property {Person | null} holder the guest whose paddle is the typed text, if any
  * @property {('donation' | 'second')[]} uses of money above the balance
  */
 

@@ -148,7 +148,7 @@ function takesGifts({ sale_id: saleId, premium, lines }, { sales, house }) {
 }
 
 /**
- * A guest who has paid a deposit and bought nothing has no invoice, and gets a confirmation.
+ * A deposit without purchases has no invoice, so the guest gets a confirmation of the payment.
  * @param {Invoice} invoice
  * @param {Model} model
  */

@@ -1,7 +1,7 @@
 // Lists the buyers or the consignors of a sale, and opens one of them by anything that
 // findPeople() knows.
 
-import { readAccounts } from '../../connection/reads.js';
+import { findGuests } from '../../connection/guests.js';
 import { read, RequestError } from '../../connection/requests.js';
 import { salePath } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
@@ -19,6 +19,7 @@ import { printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
 import { askToIssueAll } from '../bill/issuing.js';
 import { PartyPanel } from '../bill/party_panel.js';
+import { withOffList } from '../guest_fields/guest_field.js';
 
 /** @param {Party} party */
 function personOf({ account, name, bidder, paddle }) {
@@ -163,24 +164,22 @@ export class PartyPage {
    */
   async #find(text) {
     if (text === '') throw new RequestError(texts.checkout.findHint);
+    const answer = await findGuests(this.#frame.sale?.id ?? '', text);
+    const guests = await withOffList(answer, text);
     // Somebody with the same name may have won since the last poll.
     const opened = this.#opened;
-    /** @type {Promise<Api.Invoices & Api.Statements>} */
-    const reading = read(`${this.path}?lines=0`);
-    const [{ [this.#kind.list]: parties }, accounts] = await Promise.all([reading, readAccounts()]);
+    const isSure = guests.length === 1 && !guests[0].merged && /^#?\d+$/.test(text);
+    if (isSure) return guests[0];
+    /** @type {Api.Invoices & Api.Statements} */
+    const { [this.#kind.list]: parties } = await read(`${this.path}?lines=0`);
     if (opened === this.#opened) this.#take(parties);
     const people = parties.map(personOf);
-    const numbers = new Set(people.map(({ number }) => number));
+    const all = [...guests, ...findPeople(people.filter(({ number }) => number === null), text)];
+    const listed = all.filter(({ number }) => people.some((one) => one.number === number));
     // A bill that was settled in a closed sale stays with its account after a merge.
-    const billed = new Set(parties.filter(({ total }) => total !== 0).map((one) => one.account));
-    const all = findPeople([
-      ...accounts.map((one) => (billed.has(one.number) ? { ...one, merged_into: undefined } : one)),
-      ...people.filter(({ number }) => number === null),
-    ], text);
-    const listed = all.filter(({ number }) => numbers.has(number));
-    const merged = accounts.filter((one) => billed.has(one.number)
-      && all.length === 1 && one.merged_into === all[0].number);
-    const found = [listed, merged].find((some) => some.length > 0) ?? all;
+    const merged = parties.filter(({ total, merged_into: holder }) => (
+      total !== 0 && all.length === 1 && holder === all[0].number)).map(personOf);
+    const found = [findPeople(merged, text), listed, merged].find((some) => some.length > 0) ?? all;
     if (found.length === 1) return found[0];
     throw new RequestError(found.length === 0 ? texts.desk.noGuest : texts.desk.severalGuests);
   }

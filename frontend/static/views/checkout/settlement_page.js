@@ -210,19 +210,19 @@ export class SettlementPage {
     const money = (price) => dueWords(lot, price);
     if (offer !== undefined && offer.answer === undefined && next === undefined) {
       return texts.settlement.isOffered({
-        name: displayName(offer.bidder), price: money(offer.price),
+        name: displayName(offer.bidder, lot.sale_id), price: money(offer.price),
       });
     }
     if (next === undefined || isPaid(lot) || !this.#model.identity.isOperator) return '';
     const words = texts.settlement.offerTo({
-      name: displayName(next.bidder), price: money(next.price),
+      name: displayName(next.bidder, lot.sale_id), price: money(next.price),
     });
     return button(words, async () => {
       const field = new AmountField(texts.settlement.price, {
         name: 'price', value: formatForField(next.price, currency),
       }, lot.units > 1 ? texts.settlement.perUnit({ units: formatWhole(lot.units) }) : '');
       await askAndSend({
-        title: texts.settlement.offerTitle({ name: displayName(next.bidder) }),
+        title: texts.settlement.offerTitle({ name: displayName(next.bidder, lot.sale_id) }),
         action: texts.settlement.offer,
         content: [titleOf(lot, this.#model.store),
           winner === null ? texts.settlement.unsold

@@ -9,7 +9,7 @@ import { askWords, isKnockedDown, priceWords, titleOf } from '../../parts/live_w
 import { finderByNumber } from '../../parts/lot_entries.js';
 import { displayName } from '../../state/account_names.js';
 import { readAuction } from '../../state/auction.js';
-import { isAfterHammer, isLive, isUnnamed } from '../../state/live.js';
+import { isAfterHammer, isLive, isSoldInRoom, isUnnamed, ROOM } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { askAfter } from './asks.js';
@@ -24,6 +24,7 @@ import { Halt } from './keys.js';
 export class Clerk {
   #block;
   #paddles;
+  #named = ''; // the lot and the winner that this console has named last
 
   /**
    * @param {import('../live/block.js').Block} block
@@ -52,14 +53,13 @@ export class Clerk {
       return this.#send(command, lot, { act: kind, bidder: `#${number}` });
     }
     if (kind === 'undo') {
-      if (this.#paddles.winnerOf(lot) === null || lot.live.passed_out?.length) {
-        return this.#send(command, lot, { act: kind });
-      }
-      this.#paddles.keep(lot, null);
-      return { lot };
+      // The first undo takes back the paddle, and the second one the hammer.
+      const hasPaddle = isSoldInRoom(lot) && !isUnnamed(lot) && !lot.live.passed_out?.length
+        && this.#named === `${lot.id} ${lot.highest_bidder}`;
+      return this.#send(command, lot, hasPaddle ? { act: 'name', bidder: ROOM } : { act: kind });
     }
     if (lot.live.stage !== 'ON_BLOCK') throw stageHalt(lot);
-    if (kind === 'sell') this.#paddles.keep(lot, null);
+    if (kind === 'sell') this.#named = '';
     return this.#send(command, lot, actOf(kind, command, lot));
   }
 
@@ -77,14 +77,11 @@ export class Clerk {
       && next === undefined) {
       throw new Halt(texts.clerk.notComing({ number: text }));
     }
-    const bidder = lot === null ? undefined : this.#paddles.winnerOf(lot)?.bidder;
-    if (next !== undefined && isLive(next)) {
-      if (lot !== null && bidder) await this.#send(command, lot, { act: 'finish', bidder });
-      return this.#send(command, next, { act: 'open' });
-    }
+    // The server finishes the lots that have a winner when the next one opens.
+    if (next !== undefined && isLive(next)) return this.#send(command, next, { act: 'open' });
     if (lot === null || !isAfterHammer(lot)) throw new Halt(texts.clerk.noMoreLots);
-    if (isUnnamed(lot) && !bidder) throw new Halt(texts.clerk.paddleWanted);
-    return this.#send(command, lot, { act: 'finish', bidder });
+    if (isUnnamed(lot)) throw new Halt(texts.clerk.paddleWanted);
+    return this.#send(command, lot, { act: 'finish' });
   }
 
   /**
@@ -93,28 +90,33 @@ export class Clerk {
    */
   async #name(command, lot) {
     if (lot.live.stage !== 'KNOCKED_DOWN') throw new Halt(texts.clerk.notSold);
-    const kept = this.#paddles.winnerOf(lot);
     const paddle = command.text ?? '';
     const isSure = command.confirmed?.includes('winner');
     if (!isUnnamed(lot)) {
-      if (isSure || await this.#paddles.belongsTo(paddle, lot.highest_bidder)) return { lot };
-      const name = displayName(lot.highest_bidder);
-      throw winnerQuestion(command, texts.clerk.sureWinner({ name, paddle }), lot, 'undo');
+      if (await this.#paddles.isOfLeader(command, lot)) return { lot };
+      const name = displayName(lot.highest_bidder, lot.sale_id);
+      if (!isSoldInRoom(lot)) {
+        if (isSure) return { lot };
+        throw winnerQuestion(command, texts.clerk.sureWinner({ name, paddle }), lot, 'undo');
+      }
+      if (command.isUnasked && !isSure) {
+        throw winnerQuestion(command, texts.clerk.sureReplace({ name, paddle }), lot);
+      }
     }
-    if (kept !== null && command.isUnasked && !isSure) {
-      if (await this.#paddles.belongsTo(paddle, kept.bidder)) return { lot };
-      throw winnerQuestion(command, texts.clerk.sureReplace({ name: kept.name, paddle }), lot);
-    }
-    this.#paddles.keep(lot, null);
-    this.#paddles.keep(lot, await this.#guestOf(command, lot));
-    return { lot };
+    // The name that the clerk corrects goes first, so that it cannot stay after a second slip.
+    const unnamed = isUnnamed(lot) ? lot
+      : (await this.#send(command, lot, { act: 'name', bidder: ROOM })).lot ?? lot;
+    const bidder = `#${(await this.#guestOf(command, unnamed)).number}`;
+    const done = await this.#send(command, unnamed, { act: 'name', bidder });
+    this.#named = `${lot.id} ${done.lot?.highest_bidder}`;
+    return done;
   }
 
   /** @param {Command} command */
   async #nameEarlier(command) {
     const lot = this.#block.lots.find(({ id }) => id === command.lotId);
     if (lot === undefined || !isUnnamed(lot)) throw new Halt(texts.clerk.otherWinner);
-    const guest = await this.#paddles.find(command.text ?? '');
+    const guest = await this.#paddles.find(command, lot);
     if (!command.confirmed?.includes('final')) {
       throw question(command, 'final',
         texts.clerk.sureFinal(
@@ -129,7 +131,7 @@ export class Clerk {
    * @param {LiveLot} lot
    */
   async #guestOf(command, lot) {
-    const guest = await this.#paddles.find(command.text ?? '');
+    const guest = await this.#paddles.find(command, lot);
     if (guest.name || command.confirmed?.includes('unused')) return guest;
     throw question(command, 'unused', texts.clerk.sureUnused({ paddle: command.text ?? '' }), lot);
   }

@@ -31,7 +31,7 @@ export class ConsolePage {
   #pulse;
   #queue;
   #keyboard;
-  #paddles = new Paddles();
+  #paddles = new Paddles(() => this.#keyboard.draw());
   #wakeLock = new WakeLock();
   #board = new LotBoard('8rem');
   #flags = new StaffFlags();
@@ -83,7 +83,6 @@ export class ConsolePage {
   open(address) {
     this.#queue.reset();
     this.#sale.open(address);
-    this.#paddles.update();
     this.#wakeLock.hold();
     document.addEventListener('keydown', this.#keyboard);
     // After the heading of a new view has got the focus.
@@ -104,7 +103,7 @@ export class ConsolePage {
     this.#queue.noteDrawn(current);
     this.#coming.draw(coming.slice(0, LIVE_COMING_SHOWN),
       (lot) => (hasBids(lot) ? leaderWords(lot) : ''));
-    this.#unnamed.draw(unnamed, (lot) => this.#paddles.winnerOf(lot)?.name ?? '');
+    this.#unnamed.draw(unnamed, () => '');
     this.#drawActs();
     this.tick();
   }
@@ -153,10 +152,9 @@ export class ConsolePage {
     }
     const goOn = next === undefined ? texts.clerk.confirmLast : texts.clerk.confirm;
     if (lot.live.stage === 'PASSED') return goOn;
-    const name = isUnnamed(lot) ? this.#paddles.winnerOf(lot)?.name
-      : displayName(lot.highest_bidder);
+    const name = isUnnamed(lot) ? undefined : displayName(lot.highest_bidder, lot.sale_id);
     const copies = (lot.live.passed_out ?? []).flatMap((id) => this.#model.store.auction(id) ?? [])
-      .filter(isSold).map((copy) => displayName(copy.highest_bidder));
+      .filter(isSold).map((copy) => displayName(copy.highest_bidder, lot.sale_id));
     return name === undefined ? texts.clerk.paddleWanted
       : `${texts.clerk.soldTo({ name: [name, ...copies].join(', ') })} ${goOn}`;
   }

@@ -7,7 +7,7 @@ import { element, setData, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { titleOf } from '../../parts/live_words.js';
 import { finderByNumber } from '../../parts/lot_entries.js';
-import { isUnnamed } from '../../state/live.js';
+import { isSoldInRoom, isUnnamed } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
 import { KEYS, kindOf, KINDS, YES } from './keys.js';
 import { Letters } from './letters.js';
@@ -85,7 +85,7 @@ export class Keyboard {
     this.#prompt = kind && { kind, lot, halt: this.#queue.halt };
     this.#field.control.value = '';
     this.#field.clear();
-    if (kind === 'name' || kind === 'pass_out') this.#paddles.update();
+    if (kind !== null) this.#paddles.forget();
     // A tablet shows its keyboard only while there is something to type.
     if (kind !== null || !matchMedia('(pointer: coarse)').matches) this.#focus();
     this.draw();
@@ -100,10 +100,12 @@ export class Keyboard {
     const isPaddle = text !== '' && (kind === 'name' || kind === 'pass_out');
     const { current } = this.#block;
     const isNamed = !this.isTyping && kind === 'name' && current?.live.source !== 'room';
-    const isKept = !this.isTyping && current !== null && this.#paddles.winnerOf(current) !== null;
+    const isKept = !this.isTyping && current !== null && isSoldInRoom(current)
+      && !isUnnamed(current);
     if (isNamed) this.#field.setHint(texts.clerk.otherWinner);
     else if (isKept) this.#field.setHint(texts.clerk.correctHint);
-    else this.#field.setHint(isPaddle ? this.#paddles.hintFor(text) : hint);
+    else this.#field.setHint(isPaddle
+      ? this.#paddles.hintFor((lot ?? current)?.sale_id ?? null, text) : hint);
     setData(this.field, 'paddle', String(isPaddle));
     setData(this.keys, 'typing', String(this.isTyping));
   }
@@ -149,7 +151,7 @@ export class Keyboard {
     const { seen, isReady, halt } = this.#queue;
     const opensField = ['sell', 'pass_out', 'go'].includes(kindOf(key) ?? '');
     return !this.isTyping && !opensField && isReady && !halt?.needsYes && seen !== null
-      && isUnnamed(seen) && seen.live.stage === 'KNOCKED_DOWN';
+      && isSoldInRoom(seen);
   }
 
   /** @param {string} keys */
@@ -178,7 +180,7 @@ export class Keyboard {
       this.#focus();
     } else if (kind === 'ask' || kind === 'pass_out' || kind === 'go') {
       this.prompt(kind);
-    } else if (kind === 'sell' && seen !== null && isUnnamed(seen) && running.length === 0) {
+    } else if (kind === 'sell' && seen !== null && isSoldInRoom(seen) && running.length === 0) {
       this.prompt('name');
     } else {
       const isInRoom = seen?.live.source === 'room'

@@ -1,88 +1,76 @@
-// Finds the guest with a paddle, and keeps the paddle of the last hammer.
-//
-// The hammer is sent before its paddle is typed, so that no bid slips in. After that only `finish`
-// can name the winner, and it is final. So the browser keeps the paddle until the next lot, and the
-// clerk can still correct it.
+// Finds the guest with a paddle.
 
-import { readAccounts } from '../../connection/reads.js';
+import { GuestFinder } from '../../connection/guest_finder.js';
 import { RequestError } from '../../connection/requests.js';
-import { GUESTS_SUGGESTED } from '../../limits.js';
-import { isUnnamed } from '../../state/live.js';
-import { findPeople } from '../../state/people.js';
-import { loadJson, saveText } from '../../state/storage.js';
+import { setAccountName } from '../../state/account_names.js';
+import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
-import { guestWords } from '../guest_fields/guest_field.js';
+import { foundWords } from '../guest_fields/guest_field.js';
 import { Halt } from './keys.js';
 
-/** @typedef {{state: string, number: number}} Winner */
-
-const WINNER = 'gavel.winner';
+/** @typedef {import('./keys.js').Command} Command */
 
 export class Paddles {
-  /** @type {Account[]} */
-  #guests = [];
-  #winner = /** @type {Winner | null} */ (loadJson(WINNER));
+  #finder;
 
-  /** Without an answer the guests stay as they are. */
-  async update() {
+  /** @param {() => void} onFound hintFor() has something new */
+  constructor(onFound) {
+    this.#finder = new GuestFinder(onFound);
+  }
+
+  /**
+   * @param {string | null} saleId
+   * @param {string} text
+   */
+  hintFor(saleId, text) {
+    const found = this.#finder.hint(saleId, text);
+    return found === undefined ? '…' : foundWords(found) || texts.clerk.noPaddle({ paddle: text });
+  }
+
+  forget() { this.#finder.forget(); }
+
+  /**
+   * The guest whose paddle the command has. Throws a Halt unless exactly one fits, and may buy.
+   * @param {Command} command
+   * @param {LiveLot} lot
+   */
+  async find(command, lot) {
+    const paddle = command.text ?? '';
+    const { guests, offList } = await this.#ask(command, lot);
+    const guest = guests[0] ?? (offList?.name ? offList : undefined);
+    if (guest === undefined) throw new Halt(texts.clerk.noPaddle({ paddle }));
+    if (guests.length > 1) throw new Halt(texts.desk.severalGuests);
+    if (guest.state !== 'active') throw new Halt(texts.desk.suspended);
+    if (guest === offList && !command.confirmed?.includes('off_list')) {
+      const confirmed = [...command.confirmed ?? [], 'off_list'];
+      throw new Halt(texts.clerk.sureOffList({ paddle, name: guest.name ?? '' }),
+        { again: { ...command, confirmed, meantFor: lot }, needsYes: true });
+    }
+    setAccountName(guest.number, guest.name);
+    setPaddle(lot.sale_id ?? '', guest.number, guest.paddle ?? null);
+    return guest;
+  }
+
+  /**
+   * @param {Command} command
+   * @param {LiveLot} lot
+   */
+  async isOfLeader(command, lot) {
+    const { guests: [guest, other] } = await this.#ask(command, lot);
+    return guest !== undefined && other === undefined
+      && [guest.number, ...guest.merged ?? []].some((one) => `#${one}` === lot.highest_bidder);
+  }
+
+  /**
+   * @param {Command} command
+   * @param {LiveLot} lot
+   */
+  async #ask(command, lot) {
     try {
-      this.#guests = (await readAccounts()).filter(({ state }) => state !== 'deleted');
+      return await this.#finder.find(lot.sale_id, command.text ?? '');
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
+      throw new Halt(texts.clerk.unanswered, { again: { ...command, meantFor: lot } });
     }
   }
-
-  /** @param {string} text */
-  hintFor(text) {
-    return findPeople(this.#guests, text).slice(0, GUESTS_SUGGESTED).map(guestWords).join(', ')
-      || texts.clerk.noPaddle({ paddle: text });
-  }
-
-  /**
-   * Throws a Halt unless exactly one guest fits, and may buy.
-   * @param {string} text
-   */
-  async find(text) {
-    await this.update(); // the desk may just have given the paddle to somebody
-    const found = findPeople(this.#guests, text);
-    if (found.length === 0) throw new Halt(texts.clerk.noPaddle({ paddle: text }));
-    if (found.length > 1) throw new Halt(texts.desk.severalGuests);
-    if (found[0].state === 'suspended') throw new Halt(texts.desk.suspended);
-    return found[0];
-  }
-
-  /**
-   * @param {string} text
-   * @param {string} bidder such as "#42"
-   */
-  async belongsTo(text, bidder) {
-    await this.update();
-    const found = findPeople(this.#guests, text);
-    return found.length === 1 && `#${found[0].number}` === bidder;
-  }
-
-  /** @param {LiveLot} lot */
-  winnerOf(lot) {
-    if (!isUnnamed(lot) || this.#winner?.state !== stateOf(lot)) return null;
-    const bidder = `#${this.#winner.number}`;
-    const [guest] = findPeople(this.#guests, bidder);
-    return { bidder, name: guest === undefined ? bidder : guestWords(guest) };
-  }
-
-  /**
-   * @param {LiveLot} lot
-   * @param {Account | null} guest
-   */
-  keep(lot, guest) {
-    this.#winner = guest && { state: stateOf(lot), number: guest.number };
-    saveText(WINNER, JSON.stringify(this.#winner));
-  }
-}
-
-/**
- * Another console can undo the hammer, and take further bids.
- * @param {LiveLot} lot
- */
-function stateOf({ id, bid_count: count, current_bid: price }) {
-  return `${id} ${count} ${price}`;
 }

@@ -37,7 +37,15 @@ export async function award(id, fields, onRetry, tag = null) {
  * @param {string} winner
  * @returns {{bidder: string, amount: number} | null}
  */
-export function nextBid({ bids, corrections = [] }, winner) {
+export function nextBid(auction, winner) {
+  return bestBids(auction).find(({ bidder }) => bidder !== winner) ?? null;
+}
+
+/**
+ * The highest public bid of each bidder, the highest first.
+ * @param {AuctionWithBids} auction
+ */
+export function bestBids({ bids, corrections = [] }) {
   /** @type {{bidder: string, amount: number}[]} */
   let counting = [];
   for (const bid of bids) {
@@ -53,6 +61,7 @@ export function nextBid({ bids, corrections = [] }, winner) {
     }
     counting.push(bid);
   }
-  return counting.filter(({ bidder }) => bidder !== winner && bidder !== '')
-    .sort((a, b) => b.amount - a.amount)[0] ?? null;
+  const seen = new Set(['']);
+  return counting.sort((a, b) => b.amount - a.amount)
+    .filter(({ bidder }) => !seen.has(bidder) && seen.add(bidder));
 }

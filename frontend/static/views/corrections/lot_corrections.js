@@ -23,6 +23,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { isEditable } from '../auction/lot_actions.js';
 import { askToAmend } from './amend.js';
 import { award, nextBid } from './award.js';
+import { CopiesDialog } from './copies.js';
 import { lotWords } from './lot_words.js';
 import { reasonField } from './reason_field.js';
 
@@ -58,7 +59,10 @@ export class LotCorrections {
   #status = statusLine();
   #buttons = KINDS.map(([words, ask, isPossible]) => (
     button(words, () => this.#ask(ask, isPossible), 'button button-quiet')));
-  nodes = [...this.#buttons, this.#status];
+  #copy = button(texts.copies.title, () => this.#showCopies(), 'button button-quiet');
+  /** @type {CopiesDialog | null} */
+  #copies = null;
+  nodes = [this.#copy, ...this.#buttons, this.#status];
 
   /** @param {Model} model */
   constructor(model) {
@@ -68,9 +72,25 @@ export class LotCorrections {
   /** @param {Lot} lot */
   draw(lot) {
     this.#id = lot.id;
+    this.#copy.hidden = !this.#model.identity.isAtDesk || !lot.sale_id || !isSold(lot);
+    this.#copies?.draw();
     KINDS.forEach(([, , isPossible], i) => {
       this.#buttons[i].hidden = !this.#model.identity.isOperator || !isPossible(lot);
     });
+  }
+
+  async #showCopies() {
+    const lot = this.#model.store.auction(this.#id);
+    if (this.#copies !== null || lot === undefined) return;
+    this.#copies = new CopiesDialog(this.#model, lot);
+    try {
+      await this.#copies.show();
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      showError(this.#status, error);
+    } finally {
+      this.#copies = null;
+    }
   }
 
   /**
@@ -140,7 +160,8 @@ function askToVoidBid({ lot, raw, tag, earlier }) {
   latest.delete('');
   const bidder = new Field(texts.staff.bidder, element('select', { name: 'bidder' },
     ...[...latest].map(([name, amount]) => new Option(
-      `${shortened(displayName(name), TEXT_SHOWN)}: ${formatMoney(amount, lot.currency)}`, name))));
+      `${shortened(displayName(name, lot.sale_id), TEXT_SHOWN)}: ${formatMoney(amount,
+        lot.currency)}`, name))));
   const all = check('all', texts.correcting.allBids);
   if (earlier?.bidder !== undefined && latest.has(earlier.bidder)) {
     bidder.control.value = earlier.bidder;
@@ -167,7 +188,8 @@ function askToAward({ lot, raw, tag, earlier }, { identity }) {
   }));
   const showName = async () => {
     const name = identity.readBidder(bidder.value);
-    const words = name === null ? texts.actions.bidderHint : await describeBidder(identity, name);
+    const words = name === null ? texts.actions.bidderHint
+      : await describeBidder(identity, name, lot.sale_id);
     if (name === identity.readBidder(bidder.value)) bidder.setHint(words);
   };
   bidder.control.addEventListener('input', showName);
@@ -190,7 +212,7 @@ function askToAward({ lot, raw, tag, earlier }, { identity }) {
         ? { bidder: name, price: amount, reason: reason.value } : null;
     },
     send: async (fields, onRetry) => award(lot.id,
-      { ...fields, bidder: await findBidder(identity, fields.bidder) }, onRetry, tag),
+      { ...fields, bidder: await findBidder(identity, fields.bidder, lot.sale_id) }, onRetry, tag),
   });
 }
 

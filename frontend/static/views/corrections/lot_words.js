@@ -14,7 +14,7 @@ import { stateOf } from '../auction/auction_card.js';
  */
 export function standingWords(lot) {
   if (!isSold(lot) && !(isOpen(lot) && hasBids(lot))) return `${stateOf(lot)}.`;
-  const name = shortened(displayName(lot.highest_bidder), TEXT_SHOWN);
+  const name = shortened(displayName(lot.highest_bidder, lot.sale_id), TEXT_SHOWN);
   return isSold(lot)
     ? texts.bid.soldTo(
       { name, price: formatMoney(lot.rules?.price ?? lot.current_bid, lot.currency) })

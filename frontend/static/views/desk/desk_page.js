@@ -34,9 +34,9 @@ export class DeskPage {
     bid: texts.desk.bid, paper: texts.desk.paper, hammer: texts.desk.hammer,
   }));
   #lot = new Field(texts.operators.lot, textInput('lot'));
-  /** @type {WaitingGuests} */
-  #waiting = new WaitingGuests(() => this.#guest.refresh(0));
-  #guest = new GuestField((accounts) => this.#waiting.show(accounts));
+  #waiting;
+  /** @type {GuestField} */
+  #guest = new GuestField(() => this.#sale.id);
   #amount = new AmountField(texts.operators.amount, { name: 'amount' });
   #undo = button(texts.desk.undo, () => this.#takeBack());
   /** @type {{undo: import('./entries.js').Entered['undo'], until: number}} */
@@ -51,6 +51,7 @@ export class DeskPage {
   constructor(model) {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.draw());
+    this.#waiting = new WaitingGuests(model);
     const fields = [this.#lot, this.#guest, this.#amount];
     this.#form = element('form', { id: 'desk-form', noValidate: true },
       element('div', { className: 'desk-fields' }, ...fields.map(({ root }) => root)),
@@ -79,12 +80,12 @@ export class DeskPage {
       this.#status.follow((/** @type {() => void} */ onRetry) => this.#submit(onRetry),
         (/** @type {string} */ words) => words);
     });
-    this.tick();
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#sale.open(address);
+    this.tick();
     this.actions.href = saleHash(address.saleId, 'results');
     // After the heading of a new view has got the focus.
     queueMicrotask(() => this.#lot.control.focus({ preventScroll: true }));
@@ -93,7 +94,8 @@ export class DeskPage {
   close() {}
 
   tick() {
-    if (!document.hidden) this.#guest.refresh(WAITING_POLL_MS);
+    this.#waiting.follow(this.#sale.sale);
+    if (!document.hidden) this.#waiting.refresh(WAITING_POLL_MS);
     this.#undo.hidden = this.#last.undo === null || this.#model.clock.now() > this.#last.until;
   }
 

@@ -146,7 +146,7 @@ function outcomeOf({ bidder, name, amount }, after) {
   if (isSealed(after)) return texts.bid.sealedInFor({ name, amount: entered });
   if (after.highest_bidder === bidder) return withReserve(texts.bid.leads({ name, price }), after);
   return `${texts.bid.beatenFor({ name, amount: entered })} ${
-    texts.desk.leader({ name: displayName(after.highest_bidder), price })}`;
+    texts.desk.leader({ name: displayName(after.highest_bidder, after.sale_id), price })}`;
 }
 
 /**

@@ -124,6 +124,11 @@ export const STAFF_PAGES = {
     name: texts.orders.import, view: 'ItemImportPage', styles: ['forms'], may: operator,
     group: 'prepare', help: OF_GIFTS, under: 'items', former: 'items', states: COMING_FIRST,
   },
+  guests: {
+    name: texts.guests.title, view: 'GuestsPage', styles: ['tables', 'cards', 'guests'], may: desk,
+    group: 'prepare', help: OF_GUESTS, applies: isSale, withoutSale: 'guest_import',
+    former: 'guest_list', states: CLOSED_LAST,
+  },
   guest_import: {
     name: texts.importing.guests, view: 'GuestImportPage', styles: ['forms', 'cards'], may: desk,
     group: 'prepare', help: OF_GUESTS, under: 'guests', former: 'guests', states: CLOSED_LAST,
@@ -219,7 +224,7 @@ export const STAFF_PAGES = {
   },
   reprint: {
     name: texts.setup.reprint, view: 'ReprintPage', styles: ['cards', 'setup'], may: operator,
-    group: 'house', help: OF_GUESTS, under: 'setup',
+    group: 'house', help: OF_GUESTS, under: 'setup', readsSale: true,
   },
   mails: {
     name: texts.mails.title, view: 'MailsPage', styles: ['tables'], may: operator, group: 'house',

@@ -1,50 +1,42 @@
 // The field in which the desk names a bidder, by anything that findPeople() knows.
 
-import { readAccounts } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
+import { GuestFinder } from '../../connection/guest_finder.js';
 import { write } from '../../connection/writes.js';
-import {
-  BIDDER_BYTES, GUESTS_SUGGESTED, PEOPLE_UPDATE_MS, SALE_NAME_SHOWN,
-} from '../../limits.js';
+import { BIDDER_BYTES, GUESTS_SUGGESTED, SALE_NAME_SHOWN } from '../../limits.js';
+import { confirm } from '../../parts/confirmation.js';
 import { textInput } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { setAccountName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
-import { findPeople, labelOf, ownPaddleOf } from '../../state/people.js';
+import { labelOf, ownPaddleOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 
-/** @typedef {Account} Guest */
+/** @typedef {import('../../connection/guests.js').Found} Found */
+/** @typedef {import('../../connection/guests.js').Guest} Guest */
 
 /** @extends {Field<HTMLInputElement>} */
 export class GuestField extends Field {
-  /** @type {Guest[]} */
-  #guests = [];
-  #readAt = -Infinity;
-  #knownAt = -Infinity;
-  #onRead;
+  #saleOf;
+  finder = new GuestFinder(() => this.draw());
 
-  /** @param {(accounts: Account[]) => void} [onRead] */
-  constructor(onRead) {
+  /** @param {() => string | null} saleOf the id of the sale whose paddles count */
+  constructor(saleOf) {
     super(texts.staff.bidder, textInput('bidder', { maxLength: BIDDER_BYTES }));
     this.control.addEventListener('input', () => this.draw());
-    this.control.addEventListener('focus', () => this.refresh());
-    this.#onRead = onRead;
+    this.#saleOf = saleOf;
     this.draw();
   }
 
-  /** Reads the accounts, unless that was done within this time. Only check() shows an error. */
-  async refresh(withinMs = PEOPLE_UPDATE_MS) {
-    if (performance.now() - this.#readAt < withinMs) return;
-    await this.#update().catch((error) => { if (!(error instanceof RequestError)) throw error; });
-  }
-
   draw() {
-    const found = this.#found;
-    const names = found.slice(0, GUESTS_SUGGESTED).map(guestWords).join(', ');
-    if (this.value.trim() === '') this.setHint(texts.desk.bidderHint);
-    else if (found.length === 0) this.setHint(texts.desk.noGuest);
-    else this.setHint(found.length > GUESTS_SUGGESTED ? `${names}, …` : names);
+    if (this.value.trim() === '') {
+      this.finder.forget();
+      this.setHint(texts.desk.bidderHint);
+      return;
+    }
+    const found = this.finder.hint(this.#saleOf(), this.value);
+    this.setHint(found === undefined ? '…' : foundWords(found) || texts.desk.noGuest);
   }
 
   /**
@@ -53,26 +45,42 @@ export class GuestField extends Field {
    * @returns {Promise<Guest | null>}
    */
   async check() {
-    const mayHaveMoved = performance.now() - this.#knownAt > PEOPLE_UPDATE_MS; // a paddle
-    if (mayHaveMoved || !this.#found[0]?.name) await this.#update();
-    const found = this.#found;
+    const typed = this.value.trim();
+    const found = typed === '' ? []
+      : await withOffList(await this.finder.find(this.#saleOf(), typed), typed);
     const [guest] = found;
     let problem = found.length === 0 ? texts.desk.bidderWanted : null;
     if (found.length > 1) problem = texts.desk.severalGuests;
-    else if (guest?.state === 'suspended') problem = texts.desk.suspended;
+    else if (guest && guest.state !== 'active') problem = texts.desk.suspended;
     if (!this.showProblem(problem)) return null;
     return guest.name ? guest : askForName(guest);
   }
+}
 
-  get #found() { return findPeople(this.#guests, this.value); }
+/**
+ * The names of the first guests; '' if there are none.
+ * @param {Found} found
+ */
+export function foundWords({ guests }) {
+  const names = guests.slice(0, GUESTS_SUGGESTED).map(guestWords).join(', ');
+  return guests.length > GUESTS_SUGGESTED ? `${names}, …` : names;
+}
 
-  async #update() {
-    this.#readAt = performance.now();
-    this.#guests = (await readAccounts()).filter(({ state }) => state !== 'deleted');
-    this.#knownAt = performance.now();
-    this.#onRead?.(this.#guests);
-    this.draw();
-  }
+/**
+ * The found guests. An account whose own paddle is not on the guest list counts only after a
+ * question, in which Cancel has the focus.
+ * @param {Found} found
+ * @param {string} paddle
+ */
+export async function withOffList({ guests, offList }, paddle) {
+  if (!offList?.name) return guests;
+  const isMeant = await confirm({
+    title: texts.guests.offListTitle({ paddle }), danger: true,
+    action: texts.guests.useAccount({ name: offList.name }),
+    body: element('p',
+      { className: 'data', textContent: texts.guests.offList({ name: offList.name }) }),
+  });
+  return isMeant ? [offList] : [];
 }
 
 /** @param {Guest} guest */

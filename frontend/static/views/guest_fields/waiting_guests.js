@@ -1,16 +1,19 @@
 // The guests who have signed up and have the limit 0, each with a button that approves.
 
+import { readGuests } from '../../connection/guests.js';
+import { readAccounts } from '../../connection/reads.js';
+import { RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { WAITING_SHOWN } from '../../limits.js';
 import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { labelOf } from '../../state/people.js';
-import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
-import { LimitField } from './account_fields.js';
+import { SaleLimitField } from './sale_limit_field.js';
 
-const LAST_LIMIT = 'gavel.approved_limit';
+/** @typedef {import('../../connection/guests.js').Guest} Guest */
+/** @typedef {import('../../state/sales.js').Sale} Sale */
 
 /**
  * A card that nobody has used has neither a name nor an address.
@@ -22,26 +25,57 @@ function isWaiting({ role, state, limit, name, email, merged_into: holder }) {
 
 export class WaitingGuests {
   #heading = element('h3', { tabIndex: -1 });
-  #limit = new LimitField(loadText(LAST_LIMIT) ?? '100');
+  #limit;
   #list = element('ul');
   #drawn = '';
   #hasApproved = false;
   #onApproved;
+  #status;
+  /** @type {Sale | null} */
+  #sale = null;
+  #readAt = -Infinity;
 
-  root = element('section', { className: 'panel waiting-guests', hidden: true },
-    this.#heading, this.#limit.root, this.#list, statusLine());
-  #status = new FormStatus(this.root);
-
-  /** @param {() => Promise<void>} onApproved reads the accounts again */
-  constructor(onApproved) {
+  /**
+   * @param {Model} model
+   * @param {() => Promise<void>} [onApproved] reads the guests again
+   */
+  constructor(model, onApproved = () => this.refresh(0)) {
     this.#onApproved = onApproved;
+    this.#limit = new SaleLimitField(model);
+    this.root = element('section', { className: 'panel waiting-guests', hidden: true },
+      this.#heading, this.#limit.root, this.#list, statusLine());
+    this.#status = new FormStatus(this.root);
   }
 
-  /** @param {Account[]} accounts all */
+  /** @param {Sale | null} sale */
+  follow(sale) {
+    if (sale?.id !== this.#sale?.id) this.#readAt = -Infinity;
+    this.#sale = sale;
+    if (!this.root.hidden) this.#limit.follow(sale);
+  }
+
+  /**
+   * Reads the guests, unless that was done within this time. Without an answer they stay.
+   * @param {number} withinMs
+   */
+  async refresh(withinMs) {
+    if (performance.now() - this.#readAt < withinMs) return;
+    this.#readAt = performance.now();
+    const sale = this.#sale;
+    try {
+      const guests = await (sale === null ? readAccounts() : readGuests(sale.id, { waiting: 1 }));
+      if (sale?.id === this.#sale?.id) this.show(guests);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+    }
+  }
+
+  /** @param {Guest[]} accounts at least those who wait */
   show(accounts) {
     const waiting = accounts.filter(isWaiting);
     const shown = waiting.slice(-WAITING_SHOWN);
     this.root.hidden = waiting.length === 0 && !this.#hasApproved;
+    this.follow(this.#sale);
     this.#limit.root.hidden = waiting.length === 0;
     setText(this.#heading, texts.desk.waiting({ count: formatWhole(waiting.length) }));
     if (JSON.stringify(shown) === this.#drawn) return;
@@ -49,7 +83,7 @@ export class WaitingGuests {
     replaceKeepingFocus(this.#list, ...shown.map((account) => this.#row(account)));
   }
 
-  /** @param {Account} account */
+  /** @param {Guest} account */
   #row(account) {
     const textContent = [labelOf(account), account.email].filter(Boolean).join(' · ');
     const approve = element('button', {
@@ -61,14 +95,14 @@ export class WaitingGuests {
     return element('li', {}, approve, element('span', { className: 'data', textContent }));
   }
 
-  /** @param {Account} account */
+  /** @param {Guest} account */
   #approve(account) {
     const limit = this.#limit.read();
     if (limit === 0) this.#limit.showProblem(texts.desk.limitWanted);
     if (limit === undefined || limit === 0) return;
-    saveText(LAST_LIMIT, this.#limit.value);
     this.#status.follow(async (onRetry) => {
       await write('PATCH', `api/accounts/${account.number}`, { limit }, onRetry);
+      await this.#limit.keep(limit, onRetry);
       this.#hasApproved = true;
       await this.#onApproved();
       this.#heading.focus({ preventScroll: true });

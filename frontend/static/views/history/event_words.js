@@ -32,7 +32,7 @@ export function plainSentenceOf(event, auction) {
 function wordsOf(event, auction, marked) {
   const { event_type: type, payload, bid, retraction, act } = event;
   const money = (amount) => marked(formatMoney(amount, auction?.currency));
-  const name = (bidder) => marked(displayName(bidder));
+  const name = (bidder) => marked(displayName(bidder, auction?.sale_id));
   const end = (won, unsold) => {
     if (payload !== '') return won({ winner: name(payload) });
     return auction?.cancelled ? texts.history.eventCancelled : unsold;
@@ -61,5 +61,5 @@ function wordsOf(event, auction, marked) {
 function wordsOfCorrection(timestamp, auction, marked) {
   const correction = auction && correctionAt(auction, timestamp);
   return correction === undefined ? texts.corrections.corrected
-    : marked(correctionInWords(correction, auction.currency));
+    : marked(correctionInWords(correction, auction.currency, auction.sale_id));
 }

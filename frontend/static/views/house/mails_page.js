@@ -25,6 +25,7 @@ import { panelWithTable } from '../frame/table_panel.js';
 
 // Of the lots that a bidder has lost, only a withdrawn one has a mail.
 const KINDS = new Map([
+  ['invitation', texts.mails.invitation],
   ['won', texts.mails.won], ['outbid', texts.mails.outbid], ['lost', texts.mails.withdrawn],
   ['offered', texts.mails.offered], ['unpaid', texts.mails.unpaid],
   ['prolonged', texts.mails.prolonged], ['invoice_issued', texts.mails.invoice],

@@ -1,9 +1,11 @@
 // The import of a guest list: it makes an account and a card for each new guest, and updates the
-// others.
+// others. In a sale, paddles, limits and tables go into its guest list.
 
-import { readAccounts } from '../../connection/reads.js';
+import { changeGuests, readPeopleOf } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
+import { bytesOf } from '../../format/text.js';
+import { TABLE_BYTES } from '../../limits.js';
 import { paddleKey } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { limitWords } from '../frame/sale_field.js';
@@ -22,8 +24,12 @@ import { listed } from '../sheets/summary.js';
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
 /** @typedef {import('../printing/cards_page.js').GuestCard} GuestCard */
 /** @typedef {import('../reading/guest_lines.js').Guest} Guest */
+/** @typedef {import('../../connection/guests.js').Guest} Person */
+/** @typedef {import('../../state/sales.js').Sale} Sale */
 /** @typedef {import('../sheets/import_form.js').Row} Row */
-/** @typedef {Row & {account?: Account, releases?: Account, fields: Guest}} GuestRow */
+/** @typedef {Row & {account?: Person, releases?: Person, fields: Guest}} GuestRow */
+
+const TABLE_NAMES = 'table, table number, table no, tisch, tischnummer, tisch nr';
 
 export class GuestImport {
   words = texts.importing.guestWords;
@@ -47,16 +53,20 @@ export class GuestImport {
   #model;
   #limit;
   #onCards;
+  #saleOf;
   #people = new People([]);
-  /** @type {Map<number, string>} postal addresses sent by this page, which cannot read them */
+  /** @type {Map<number, string>} the postal addresses that this page has sent */
   #addresses = new Map();
 
   /**
    * @param {Model} model
-   * @param {import('../guest_fields/account_fields.js').LimitField} limit for guests without one
+   * @param {import('../guest_fields/sale_limit_field.js').SaleLimitField} limit for guests
+   *   without one
    * @param {(cards: GuestCard[]) => void} onCards
+   * @param {() => Sale | null} [saleOf]
    */
-  constructor(model, limit, onCards) {
+  constructor(model, limit, onCards, saleOf = () => null) {
+    this.#saleOf = saleOf;
     this.#model = model;
     this.#limit = limit;
     this.#onCards = onCards;
@@ -99,7 +109,13 @@ export class GuestImport {
   }
 
   async load() {
-    this.#people = new People(await readAccounts());
+    const sale = this.#saleOf();
+    delete this.fields.table;
+    if (sale !== null) this.fields.table = { label: texts.guests.table, names: [TABLE_NAMES] };
+    const people = await readPeopleOf(sale?.id ?? null);
+    // An account's own paddle does not stand in the way of a list. A blank slip keeps its number.
+    this.#people = new People(sale === null || sale.has_paddles ? people
+      : people.map((one) => (one.name ? { ...one, paddle: null } : one)));
   }
 
   /** @type {import('../sheets/import_form.js').Kind<GuestRow>['plan']} */
@@ -117,7 +133,18 @@ export class GuestImport {
    * @returns {GuestRow}
    */
   #rowOf({ cells, guest: written, account, releases, warnings }, usualLimit) {
-    const guest = account ? written : { limit: usualLimit, ...written };
+    const joins = this.#saleOf() !== null && account?.listed === false;
+    // The limit from an earlier year may be too low for this sale. A higher one stays.
+    const needsLimit = account === undefined
+      || (this.#saleOf() !== null && account.role === 'bidder'
+      && !account.has_sale_limit && (account.limit ?? Infinity) < (usualLimit ?? Infinity));
+    const guest = needsLimit ? { limit: usualLimit, ...written } : written;
+    const table = 'table' in this.fields ? cells.optionalText('table') : undefined;
+    if (table && bytesOf(table).length > TABLE_BYTES) cells.refuse('table', texts.selling.tooLong);
+    if (table) guest.table = table;
+    if (releases?.has_bid && guest.paddle) {
+      warnings.push(texts.guests.hasBid({ name: releases.name ?? '', paddle: guest.paddle }));
+    }
     const limitOf = (/** @type {number | null | undefined} */ limit) => (
       typeof limit === 'number' ? limitWords(this.#model, limit) : '–');
     const { name, email, limit, paddle, address } = guest;
@@ -134,7 +161,9 @@ export class GuestImport {
     if (account === undefined) {
       if (address) words.push(texts.importing.postalAddress({ address: inOneLine }));
     } else {
-      if (address && address !== this.#addresses.get(account.number)) {
+      if (joins) words.push(texts.guests.joins);
+      if (table && table !== account.table) change('table', account.table ?? '–', table);
+      if (address && address !== (account.address ?? this.#addresses.get(account.number))) {
         fields.address = address;
         words.push(texts.importing.replacesAddress({ address: inOneLine }));
       }
@@ -164,7 +193,7 @@ export class GuestImport {
         isWrong ? cells.problems : [...new Set([...words, ...warnings, ...cells.notes])]),
       state: isWrong ? 'wrong' : account === undefined ? 'new' : isChanged,
       cells: () => [
-        account ? `${name} #${account.number}` : name,
+        account && this.#saleOf() === null ? `${name} #${account.number}` : name,
         paddle ?? account?.paddle ?? '',
         email ?? account?.email ?? '',
         limitOf(limit === undefined ? account?.limit : limit),
@@ -224,6 +253,9 @@ export class GuestImport {
     const cards = [];
     /** @type {GuestCard | undefined} a refused line leaves its card to the next one */
     let spare;
+    const sale = this.#saleOf();
+    const hasPaddles = sale !== null
+      && (sale.has_paddles || rows.some(({ fields }) => fields.paddle));
     const waiting = new Set(rows.map(({ account }) => account));
     // Chosen paddles come first, so that none displaces the default of a card made here.
     const ordered = [...rows].sort((a, b) => Number(!a.fields.paddle) - Number(!b.fields.paddle));
@@ -232,13 +264,24 @@ export class GuestImport {
         await attempt(row, async () => {
           const { email, address, ...fields } = row.fields;
           waiting.delete(row.account);
-          if (row.releases && waiting.has(row.releases)) {
-            await send('PATCH', `/${row.releases.number}`, { paddle: null });
-          }
+          const releases = waiting.has(row.releases) ? row.releases : undefined;
+          if (releases && sale === null) await send('PATCH', `/${releases.number}`,
+            { paddle: null });
           const card = row.account ?? (spare ??= (await makeCard()).answer.accounts[0]);
-          if (Object.keys(fields).length > 0) await send('PATCH', `/${card.number}`, fields);
+          const { name, paddle, limit, table } = fields;
+          const own = sale === null ? fields : { name, limit: row.account ? undefined : limit };
+          // The entry comes first, so that an account is not named if its paddle is refused.
+          if (sale !== null) {
+            await patiently(() => changeGuests(sale.id, [
+              ...releases ? [{ account: releases.number, paddle: null }] : [],
+              { account: card.number, paddle, limit, table },
+            ], onRetry));
+          }
+          if (Object.values(own).some((value) => value !== undefined)) {
+            await send('PATCH', `/${card.number}`, own);
+          }
           if (card === spare) spare = undefined;
-          if ('link' in card) cards.push({ ...card, ...fields });
+          if ('link' in card) cards.push({ ...card, ...hasPaddles && { paddle: null }, ...fields });
           if (address !== undefined) {
             await send('PUT', `/${card.number}/address`, { address });
             this.#addresses.set(card.number, address);
@@ -247,7 +290,10 @@ export class GuestImport {
           return { words: texts.account.saved };
         });
       }
+      const usualLimit = this.#limit.read();
+      if (usualLimit !== undefined) await this.#limit.keep(usualLimit, onRetry);
     } finally {
+      if (sale !== null) await this.#model.sales.refresh();
       if (cards.length > 0) this.#onCards(cards);
     }
   }

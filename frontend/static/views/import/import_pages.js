@@ -4,7 +4,7 @@ import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import { ItemImport } from './item_import.js';
-import { LimitField } from '../guest_fields/account_fields.js';
+import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { GuestImport } from './guest_import.js';
@@ -13,6 +13,8 @@ import { ResultImport } from './result_import.js';
 
 export class GuestImportPage {
   #form;
+  #limit;
+  #sale;
 
   /** @param {Model} model */
   constructor(model) {
@@ -20,19 +22,26 @@ export class GuestImportPage {
     // Of all imports, since their codes are not shown again.
     /** @type {import('../printing/cards_page.js').GuestCard[]} */
     const cards = [];
-    const limit = new LimitField('100');
-    limit.setHint(texts.importing.limitHint);
-    this.#form = new ImportForm(new GuestImport(model, limit, (made) => {
+    this.#sale = new PageSale(model);
+    this.#limit = new SaleLimitField(model);
+    this.#limit.setHint(texts.importing.limitHint);
+    this.#form = new ImportForm(new GuestImport(model, this.#limit, (made) => {
       cards.push(...made);
       panel.show(cardsOf(cards, model), cards[0].link);
-    }), 'guest-import');
+    }, () => this.#sale.sale), 'guest-import');
     this.root = element('div', { className: 'view sheet print-view' }, this.#form.root, panel.root);
   }
 
-  open() { this.#form.reload(); }
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
+    this.#sale.open(address);
+    this.draw();
+    this.#form.reload();
+  }
+
   close() {}
   tick() {}
-  draw() {}
+  draw() { this.#limit.follow(this.#sale.sale); }
 }
 
 /** @template {import('../sheets/import_form.js').Row} Planned */

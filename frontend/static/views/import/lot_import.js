@@ -1,7 +1,7 @@
 // The import of a catalogue: it creates lots, and updates those that the server has.
 
+import { readPeopleOf } from '../../connection/guests.js';
 import { uploadImage } from '../../connection/images.js';
-import { readAccounts } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { correct, createLots, editLot } from '../../connection/staff_requests.js';
 import { eveningAfter, localTimeOf, readLocalTime } from '../../format/dates.js';
@@ -153,7 +153,7 @@ export class LotImport {
     const lots = await readLotsOf(id);
     await addReserves(lots, id, identity);
     for (const lot of lots) if (lot.reserve === undefined) lot.reserve = this.#reserves.get(lot.id);
-    this.#people = new People(identity.isOperator ? await readAccounts() : []);
+    this.#people = new People(identity.isOperator ? await readPeopleOf(id) : []);
     // Without accounts, anybody may change a lot without a seller.
     this.#lots = lots.filter((lot) => identity.isOperator || this.#isOwn(lot)
       || (identity.isOpenMode && !lot.seller));

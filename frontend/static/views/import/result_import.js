@@ -1,6 +1,6 @@
 // The import of results from paper bid sheets: each line awards a lot of the sale.
 
-import { readAccounts } from '../../connection/reads.js';
+import { readPeopleOf } from '../../connection/guests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { nameTest } from '../../format/sheets/columns.js';
@@ -138,7 +138,7 @@ export class ResultImport {
     const lots = (id === null ? [] : await readLotsOf(id))
       .map((lot) => readAuction(lot, undefined));
     this.#findLot = finderByNumber(lots);
-    this.#people = new People(await readAccounts());
+    this.#people = new People(await readPeopleOf(id));
     this.#titles = new Map();
     for (const lot of lots) addTo(this.#titles, nameKey(lot.name), lot);
   }

@@ -28,9 +28,13 @@ export function stockWords({ left }) {
   return left === 0 ? texts.items.soldOut : texts.items.left({ count: formatWhole(left) });
 }
 
-/** @param {Api.Item} item */
-export function thanksWords({ givers }) {
-  const names = [...new Set(givers)].slice(0, GIVERS_SHOWN).map((giver) => displayName(giver));
+/**
+ * @param {Api.Item} item
+ * @param {string | null} saleId
+ */
+export function thanksWords({ givers }, saleId) {
+  const names = [...new Set(givers)].slice(0,
+    GIVERS_SHOWN).map((giver) => displayName(giver, saleId));
   return names.length === 0 ? '' : texts.items.thanksTo({ names: names.join(', ') });
 }
 

@@ -128,7 +128,7 @@ class ItemCard {
     setText(this.#facts, [
       value && texts.lot.value({ amount: money(value) }),
       most && texts.items.most({ count: formatWhole(most) }),
-      tax && texts.items.plusTax({ rate: formatPercent(tax) }), thanksWords(item),
+      tax && texts.items.plusTax({ rate: formatPercent(tax) }), thanksWords(item, sale.id),
     ].filter(Boolean).join(' · '));
     this.#buttons.hidden = sale.state !== 'OPEN' || item.left === 0 || !this.#identity.mayBid;
     // Others give all the time, and a button must not be replaced under a finger.

@@ -38,7 +38,7 @@ export class StaffFlags {
     setData(this.#reserve, 'met', String(isMet));
     const late = this.#late && texts.clerk.lateBid(
       { amount: formatMoneyBriefly(this.#late.amount, lot.currency),
-        name: displayName(this.#late.bidder) });
+        name: displayName(this.#late.bidder, lot.sale_id) });
     const bid = lot.live.source === 'online' ? texts.clerk.newOnline : texts.clerk.newAbsentee;
     setText(this.#news, late ?? (performance.now() - this.#bidAt < LIVE_NEW_BID_MS ? bid : ''));
     this.#reserve.hidden = late !== null;

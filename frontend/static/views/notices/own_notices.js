@@ -89,7 +89,7 @@ export class OwnNotices {
   }
 
   #showOutbid(auction) {
-    const leader = nameOf(auction.highest_bidder);
+    const leader = nameOf(auction.highest_bidder, auction);
     this.#notices.show('outbid', auction,
       texts.notices.outbidWords({ price: priceOf(auction), leader }));
   }
@@ -111,7 +111,7 @@ export class OwnNotices {
     } else {
       const winner = winnerOf(auction);
       this.#notices.show('lost', auction,
-        texts.notices.lostWords({ price: priceOf(auction), winner: nameOf(winner) }));
+        texts.notices.lostWords({ price: priceOf(auction), winner: nameOf(winner, auction) }));
     }
   }
 
@@ -179,8 +179,8 @@ function priceOf(auction) {
   return dueWords(auction, auction.rules?.price ?? auction.current_bid);
 }
 
-function nameOf(bidder) {
-  return shortened(displayName(bidder), NAME_SHOWN);
+function nameOf(bidder, auction) {
+  return shortened(displayName(bidder, auction.sale_id), NAME_SHOWN);
 }
 
 function isInView(id) {

@@ -28,7 +28,7 @@ function sentenceFor(auction) {
   if (!isOpen(auction)) return texts.notices.announceOver({ lot: name });
   const price = formatMoney(auction.current_bid, auction.currency);
   if (!hasBids(auction)) return texts.notices.announceOpen({ lot: name, price });
-  const leader = shortened(displayName(auction.highest_bidder), NAME_SHOWN);
+  const leader = shortened(displayName(auction.highest_bidder, auction.sale_id), NAME_SHOWN);
   const announcement = texts.notices.announcePrice({ lot: name, price, leader });
   if (!(auction.rules?.extensions > 0)) return announcement;
   return `${announcement} ${texts.notices.announceExtended(

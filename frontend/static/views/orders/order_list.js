@@ -12,7 +12,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { dataText } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
-import { GuestField, guestWords } from '../guest_fields/guest_field.js';
+import { GuestField } from '../guest_fields/guest_field.js';
 import { biddersOf, hasOwnGift } from './own_gifts.js';
 
 /**
@@ -34,8 +34,6 @@ export class OrderList {
   #poll = null;
   /** @type {Api.Order[]} newest first */
   #orders = [];
-  /** @type {Map<string, Account>} */
-  #guests = new Map();
   #drawn = '';
   root = element('div', { className: 'order-list' });
 
@@ -59,12 +57,6 @@ export class OrderList {
     this.#draw();
   }
 
-  /** @param {Account[]} accounts */
-  setGuests(accounts) {
-    this.#guests = new Map(accounts.map((account) => [`#${account.number}`, account]));
-    this.#draw();
-  }
-
   refresh() {
     this.#poll?.stop();
     if (this.#path === '') return;
@@ -82,8 +74,7 @@ export class OrderList {
   /** @param {Api.Order} order */
   #nameOf({ bidder, paddle }) {
     if (bidder === null) return `${texts.invoice.paddle} ${paddle}`;
-    const guest = this.#guests.get(bidder);
-    return guest?.name ? guestWords(guest) : displayName(bidder);
+    return displayName(bidder, this.#sale?.id);
   }
 
   #draw() {
@@ -144,7 +135,7 @@ function askToVoid(saleId, order, words) {
 
 /** @type {typeof askToVoid} */
 function askToAssign(saleId, { id, item_id: itemId, amount }, words) {
-  const field = new GuestField();
+  const field = new GuestField(() => saleId);
   let warnedOf = 0; // the account that has this gift already, perhaps from the other spotter
   return askAndSend({
     title: texts.orders.assignTitle, action: texts.orders.assign, content: [words, field.root],

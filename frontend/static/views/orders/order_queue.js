@@ -2,14 +2,12 @@
 // An entry that has not arrived stays, with its idempotency key, until it has an answer. It is
 // stored before each request, so after a reload the same request is repeated.
 
-import { readAccounts } from '../../connection/reads.js';
+import { findGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
 import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
 import { newIdempotencyKey } from '../../connection/writes.js';
-import {
-  DESK_ENTRIES_SHOWN, ORDER_REPEAT_MS, ORDERS_AHEAD, PEOPLE_UPDATE_MS,
-} from '../../limits.js';
-import { findPeople, paddleProblem } from '../../state/people.js';
+import { DESK_ENTRIES_SHOWN, ORDER_REPEAT_MS, ORDERS_AHEAD } from '../../limits.js';
+import { paddleProblem } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { isAppeal } from '../items/item_progress.js';
@@ -19,7 +17,7 @@ import { loadEntries, storeEntries } from './stored_entries.js';
 /**
  * @typedef {object} Entry
  * @property {string} id
- * @property {string} clerk who has typed it; an idempotency key holds only for one account
+ * @property {string} clerk the account that entered it, and to which its idempotency key belongs
  * @property {number} typedAt in milliseconds since 1970
  * @property {Pick<Api.Sale, 'id' | 'currency'>} sale
  * @property {{id: string, isAppeal: boolean}} item
@@ -54,9 +52,6 @@ export class OrderQueue {
   #onChange;
   #clerk = '';
   #last = Promise.resolve();
-  /** @type {Account[]} */
-  #accounts = [];
-  #accountsAt = -Infinity;
   /** @type {Entry[]} newest first */
   entries = [];
 
@@ -186,7 +181,7 @@ export class OrderQueue {
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       if (error.status === 403 && entry.item.isAppeal && entry.guest && fields.bidder) {
-        // A clerk may not order for the own account or for the staff, but may keep a paddle.
+        // Clerks cannot order for the staff or for themselves, so the pledge keeps its paddle.
         delete fields.bidder;
         fields.paddle = entry.guest.paddle;
         await this.#send(entry);
@@ -226,16 +221,13 @@ export class OrderQueue {
   }
 
   /**
-   * A card that nobody has used counts as unknown, since its number is more likely a slip.
+   * A card that nobody has used counts as unknown, since its number is more likely a slip. So does
+   * an account's own paddle that is not on the guest list.
    * @param {Entry} entry
    */
   async #name(entry) {
-    const find = () => findPeople(this.#accounts, entry.who).filter(({ name }) => name);
-    if (find().length === 0 || performance.now() - this.#accountsAt > PEOPLE_UPDATE_MS) {
-      this.#accounts = await readAccounts();
-      this.#accountsAt = performance.now();
-    }
-    const found = find();
+    const { guests } = await findGuests(entry.sale.id, entry.who);
+    const found = guests.filter(({ name }) => name);
     if (found.length === 1) {
       const [guest] = found;
       const paddle = [guest.paddle, guest.name].find((one) => one && paddleProblem(one) === null);

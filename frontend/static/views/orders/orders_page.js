@@ -45,7 +45,7 @@ export class OrdersPage {
   #levels = element('div', { className: 'item-levels' });
   #amount = new AmountField(texts.orders.level, { name: 'amount' });
   #quantity = new QuantityField();
-  #guest = new GuestField((accounts) => this.#list.setGuests(accounts));
+  #guest = new GuestField(() => this.#sale.id);
   #keys = element('p', { className: 'note' });
   #spoken = element('p', { className: 'visually-hidden data', role: 'status' });
   #entries = element('ol', { className: 'order-rows', ariaLabel: texts.desk.entries });
@@ -83,7 +83,6 @@ export class OrdersPage {
     this.#isOpen = true;
     this.#itemId = address.query.get('item');
     this.#sale.open(address);
-    this.#guest.refresh();
   }
 
   close() {
@@ -185,7 +184,6 @@ export class OrdersPage {
     if (isSetting || text === '') return true;
     this.#queue.add({ sale, item, who: text, fields });
     this.#quantity.control.value = '1';
-    this.#guest.refresh();
     return true;
   }
 

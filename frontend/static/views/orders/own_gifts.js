@@ -1,5 +1,5 @@
-// Finds the gifts that guests have made on their own phones. The server's `once` compares an order
-// only with those of the desk, although a spotter also reports a guest who has just given by phone.
+// Finds the gifts that guests have made on their own phones. A spotter may report the same gift
+// again, and the server's `once` detects only repeated entries of the desk.
 
 import { itemsPath } from '../../connection/items.js';
 import { read } from '../../connection/requests.js';

@@ -40,7 +40,7 @@ export class NewestBids {
     this.#list.hidden = bids.length === 0;
     this.#empty.hidden = bids.length > 0;
     const drawn = JSON.stringify(bids.map(({ lot, timestamp, bidder, amount }) => (
-      [lot.id, lot.name, timestamp, displayName(bidder), amount])));
+      [lot.id, lot.name, timestamp, displayName(bidder, lot.sale_id), amount])));
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
     replaceKeepingFocus(this.#list, ...bids.map(rowOf));
@@ -58,6 +58,6 @@ function rowOf({ lot, timestamp, bidder, amount }) {
         textContent: `${lot.lot_number} · ${shortened(lot.name, SALE_NAME_SHOWN)}`,
       }),
       element('p', {}, timeElement(timestamp), ' · ',
-        element('span', { className: 'data', textContent: displayName(bidder) }))),
+        element('span', { className: 'data', textContent: displayName(bidder, lot.sale_id) }))),
     element('b', { textContent: formatMoneyBriefly(amount, lot.currency) }));
 }

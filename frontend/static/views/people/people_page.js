@@ -29,7 +29,7 @@ export class PeoplePage {
     { name: texts.invoice.paddle }, { name: texts.account.email },
     { name: texts.account.limit, isNumber: true }, { name: texts.account.used, isNumber: true },
   ], 'people-table');
-  #waiting = new WaitingGuests(() => this.#read());
+  #waiting;
   #accounts = [];
   #reads = 0; // the number of requests for the accounts
   #shownRead = 0; // which of them the page shows
@@ -43,6 +43,7 @@ export class PeoplePage {
     const { identity } = model;
     this.#identity = identity;
     this.#house = model.house;
+    this.#waiting = new WaitingGuests(model, () => this.#read());
     this.#sale = new PageSale(model, () => this.#drawRows());
     this.#status.setAttribute('role', 'status');
     this.#search.control.addEventListener('input', () => this.#drawRows());
@@ -77,6 +78,7 @@ export class PeoplePage {
       if (read < this.#shownRead) return; // a later answer was faster
       this.#shownRead = read;
       this.#accounts = accounts;
+      this.#waiting.follow(this.#sale.sale);
       this.#waiting.show(accounts);
       this.#drawRows();
     } catch (error) {

@@ -1,5 +1,7 @@
 // Makes accounts for guests, and prints a card with a sign-in code for each.
 
+import { changeGuests, readGuests } from '../../connection/guests.js';
+import { RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { daysAfter } from '../../format/dates.js';
 import { formatWhole, locale } from '../../format/locale.js';
@@ -10,7 +12,9 @@ import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { ownPaddleOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
-import { LimitField, RoleField } from '../guest_fields/account_fields.js';
+import { PageSale } from '../frame/page_sale.js';
+import { RoleField } from '../guest_fields/account_fields.js';
+import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class CardsPage {
@@ -22,7 +26,8 @@ export class CardsPage {
   #first = new Field(texts.operators.firstPaddle, element('input', {
     name: 'paddle', inputMode: 'numeric', autocomplete: 'off',
   }), texts.operators.paddleHint);
-  #limit = new LimitField('100');
+  #limit;
+  #sale;
   #role = new RoleField();
   #form;
   #result = new PrintPanel();
@@ -31,6 +36,8 @@ export class CardsPage {
     const { identity } = model;
     this.#model = model;
     this.#identity = identity;
+    this.#limit = new SaleLimitField(model);
+    this.#sale = new PageSale(model);
     this.#form = new PrintForm([this.#count, this.#first, this.#limit, this.#role],
       texts.operators.makeCards, () => this.#make());
     this.root = element('div', { className: 'view sheet print-view' },
@@ -38,11 +45,16 @@ export class CardsPage {
       this.#result.root);
   }
 
-  open() {}
+  open(address) {
+    this.#sale.open(address);
+    this.draw();
+  }
+
   close() {}
   tick() {}
 
   draw() {
+    this.#limit.follow(this.#sale.sale);
     this.#role.root.hidden = !this.#identity.isOperator;
   }
 
@@ -57,16 +69,45 @@ export class CardsPage {
       : texts.operators.firstPaddleWanted);
     if (!right || !isFirst || limit === undefined) return;
     const fields = { count, limit, role: this.#identity.isOperator ? this.#role.value : 'bidder' };
-    const paddleAt = (i) => String(Number(first) + i).padStart(first.length, '0');
-    if (first !== '') fields.paddles = Array.from({ length: count }, (_, i) => paddleAt(i));
-    const request = (onRetry) => write('POST', 'api/accounts', fields, onRetry);
-    this.#form.status.follow(request, ({ answer }) => {
-      if (first !== '') this.#first.control.value = paddleAt(count);
-      const accounts = answer.accounts.map((account) => ({ ...account, limit }));
+    this.#form.status.follow((onRetry) => this.#create(fields, first, onRetry), (made) => {
+      const { paddle: last } = made.at(-1);
+      if (first !== '') this.#first.control.value = paddlesFrom(last, 2)[1];
+      const accounts = made.map((account) => ({ ...account, limit }));
       this.#result.show(cardsOf(accounts, this.#model), accounts[0].link);
       return texts.operators.cardsReady({ count });
     }, this.#limit);
   }
+
+  // The paddles of a sale's guests go into its list. Without a first one they continue the list.
+  async #create(fields, first, onRetry) {
+    const sale = fields.role === 'bidder' ? this.#sale.sale : null;
+    const listed = sale === null ? [] : (await readGuests(sale.id)).filter((one) => one.listed);
+    await this.#model.sales.refresh();
+    const hasPaddles = sale !== null && this.#sale.sale?.has_paddles;
+    const taken = hasPaddles ? listed.map(({ paddle }) => Number(paddle)).filter(Number.isInteger)
+      : [];
+    const free = String(taken.reduce((most, one) => Math.max(most, one), 0) + 1);
+    const paddles = first === '' && !hasPaddles ? undefined
+      : paddlesFrom(first || free, fields.count);
+    const clash = paddles?.find((one) => taken.includes(Number(one)));
+    if (clash) throw new RequestError(texts.guests.paddlesTaken({ paddle: clash, free }));
+    const { answer: { accounts } } = await write('POST', 'api/accounts',
+      sale === null ? { ...fields, paddles } : fields, onRetry);
+    if (sale === null) return accounts;
+    if (paddles !== undefined) {
+      for (const [i, account] of accounts.entries()) account.paddle = paddles[i];
+      await changeGuests(sale.id,
+        accounts.map(({ number, paddle }) => ({ account: number, paddle })), onRetry);
+    }
+    await this.#limit.keep(fields.limit, onRetry);
+    await this.#model.sales.refresh();
+    return accounts;
+  }
+}
+
+function paddlesFrom(first, count) {
+  return Array.from({ length: count },
+    (_, i) => String(Number(first) + i).padStart(first.length, '0'));
 }
 
 // accounts: each with its number, paddle, link, qr and limit, and perhaps a name.

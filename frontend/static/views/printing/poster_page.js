@@ -10,8 +10,9 @@ import { ROLE_WORDS } from '../../parts/role_words.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
 import { CredentialList } from '../account/credential_list.js';
+import { PageSale } from '../frame/page_sale.js';
 import { limitWords } from '../frame/sale_field.js';
-import { LimitField } from '../guest_fields/account_fields.js';
+import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class PosterPage {
@@ -19,7 +20,8 @@ export class PosterPage {
   #guests = new Field(texts.operators.guests, element('input', {
     name: 'guests', inputMode: 'numeric', autocomplete: 'off', value: '100',
   }));
-  #limit = new LimitField('100');
+  #limit;
+  #sale;
   #time = new Field(texts.operators.worksFor, element('select', { name: 'time' },
     ...POSTER_SECONDS.map(
       (seconds) => element('option', { value: seconds, textContent: formatSpan(seconds) }))));
@@ -29,6 +31,8 @@ export class PosterPage {
 
   constructor(model) {
     this.#model = model;
+    this.#limit = new SaleLimitField(model);
+    this.#sale = new PageSale(model);
     this.#form = new PrintForm([this.#guests, this.#limit, this.#time], texts.operators.makePoster,
       () => this.#make());
     this.#links = new CredentialList('links', (link) => wordsOf(link, model), this.#form.status);
@@ -39,7 +43,9 @@ export class PosterPage {
         element('h3', { textContent: texts.operators.workingCodes }), this.#links.root));
   }
 
-  open() {
+  open(address) {
+    this.#sale.open(address);
+    this.#limit.follow(this.#sale.sale);
     this.#links.update();
   }
 
@@ -47,6 +53,7 @@ export class PosterPage {
   tick() {}
 
   draw({ people }) {
+    this.#limit.follow(this.#sale.sale);
     if (people) this.#links.draw();
   }
 
@@ -59,7 +66,10 @@ export class PosterPage {
     if (!right || limit === undefined) return;
     const end = Math.floor(this.#model.clock.now()) + Number(this.#time.value);
     const fields = { uses, limit, expires_at: end };
-    const request = (onRetry) => write('POST', 'api/links', fields, onRetry);
+    const request = async (onRetry) => {
+      await this.#limit.keep(limit, onRetry);
+      return write('POST', 'api/links', fields, onRetry);
+    };
     this.#form.status.follow(request, ({ answer }) => {
       this.#result.show(poster(answer, limit, this.#model), answer.link);
       this.#links.update();

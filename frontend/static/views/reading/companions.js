@@ -56,7 +56,8 @@ function choiceOf([first, ...others], unused) {
 
 /**
  * "Guest name" is the guest's name in one list, and that of a companion in another. If other
- * columns name other people, the preview shows those, and the user is asked who is meant.
+ * columns name other people, the preview shows those, and the page asks the user which person
+ * each line means.
  * @param {Column[]} guessed the columns that the user has not assigned
  * @returns {import('../../format/sheets/columns.js').Doubt[]}
  */

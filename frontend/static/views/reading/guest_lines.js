@@ -10,6 +10,7 @@ import { readAddress, readName } from './person_columns.js';
 import { readPostalAddress } from './postal_address.js';
 
 /** @typedef {import('../sheets/people.js').People} People */
+/** @typedef {import('../../connection/guests.js').Guest} Person */
 /**
  * @typedef {object} Guest
  * @property {string} [name]
@@ -17,6 +18,7 @@ import { readPostalAddress } from './postal_address.js';
  * @property {string} [paddle]
  * @property {number | null} [limit]
  * @property {string} [address] the postal one
+ * @property {string} [table]
  */
 
 /**
@@ -25,8 +27,8 @@ import { readPostalAddress } from './postal_address.js';
  * @property {Guest & {name: string}} guest
  * @property {string} skipped why the line is no guest, or ''
  * @property {string[]} warnings
- * @property {Account} [account]
- * @property {Account} [releases] has the paddle, and gets another one in its own line
+ * @property {Person} [account]
+ * @property {Person} [releases] has the paddle, and gets another one in its own line
  */
 
 // What common/mail accepts: ASCII without quotes and comments.
@@ -191,7 +193,7 @@ function checkPaddles(lines, people) {
     const [holder] = people.withPaddle(line.guest.paddle ?? '');
     if (holder === undefined || holder === line.account) continue;
     if (moving.has(holder)) line.releases = holder;
-    else if (holder.paddle !== String(holder.number)) {
+    else if (holder.listed || holder.paddle !== String(holder.number)) {
       line.cells.refuse('paddle', texts.importing.belongsTo({ guest: labelOf(holder) }));
     } else if (holder.role === 'bidder') {
       line.cells.notes.push(texts.importing.displaces({ guest: labelOf(holder) }));

@@ -38,21 +38,21 @@ export class AppealBoard {
 
   /**
    * Returns how much of the screen it takes. Only a chosen item displaces lots that are running.
-   * @param {string} currency
+   * @param {Api.Sale | null} sale
    * @param {string | null} chosenId
    * @param {boolean} hasRunningLots
    * @returns {'chosen' | 'large' | 'strip'}
    */
-  draw(currency, chosenId, hasRunningLots) {
+  draw(sale, chosenId, hasRunningLots) {
     const { all } = this.#items;
     const [chosen, latest] = [chosenId, this.#latest.id].map((wanted) => (
       all.find(({ id }) => id === wanted)));
     const item = chosen ?? latest ?? all.find(isAppeal) ?? all.find(({ goal }) => goal);
     this.root.hidden = item === undefined;
-    if (item === undefined) return 'strip';
+    if (item === undefined || sale === null) return 'strip';
     setText(this.#name, item.name);
-    this.#progress.draw(item, currency);
-    setText(this.#thanks, thanksWords(item));
+    this.#progress.draw(item, sale.currency);
+    setText(this.#thanks, thanksWords(item, sale.id));
     if (chosen) return 'chosen';
     const isRecent = performance.now() - this.#latest.at < SCREEN_APPEAL_MS;
     return isRecent && !hasRunningLots ? 'large' : 'strip';

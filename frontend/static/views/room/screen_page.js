@@ -117,7 +117,8 @@ export class ScreenPage {
     const now = this.#model.clock.now();
     setText(this.#clock, formatTime(now));
     this.#projector.draw(this.#lots[0]?.sale_id ?? null, now);
-    setData(this.root, 'appeal', this.#appeal.draw(this.#currency, this.#itemId,
+    setData(this.root, 'appeal', this.#appeal.draw(this.#model.sales.find(this.#saleId)
+      ?? this.#model.sales.current, this.#itemId,
       this.#listed.some((lot) => isRunning(lot) && !lot.live)));
     const last = this.#lastAt(now);
     this.#last.draw(last.length === 1 ? last[0] : null, now);
@@ -182,7 +183,7 @@ function isRunning(lot) {
 
 function leaderOf(lot) {
   const leader = winnerOf(lot) || lot.highest_bidder;
-  return leader === '' ? '' : displayName(leader);
+  return leader === '' ? '' : displayName(leader, lot.sale_id);
 }
 
 class ScreenRow {

@@ -1,6 +1,7 @@
 // Copies a sale: creates another one, then its items and lots. All idempotency keys follow from one
 // that the browser stores, so that an interrupted copy continues and creates nothing twice.
 
+import { changeGuests, readGuests } from '../../connection/guests.js';
 import { readItems } from '../../connection/items.js';
 import { readAuctions, readSale } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
@@ -23,7 +24,7 @@ import { noteRehearsal } from './next_steps.js';
 /** @typedef {import('../frame/sale_field.js').Sale} Sale */
 /**
  * @typedef {{name: string, which: 'all' | 'unsold', end: string, rehearsal: boolean,
- *   items?: boolean}} Entries
+ *   items?: boolean, guests?: boolean}} Entries
  */
 /** @typedef {{source: string, entries: Entries, key: string, since: number}} Unfinished */
 
@@ -60,6 +61,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
   const rehearsal = check('rehearsal', texts.staff.rehearsal, first.rehearsal);
   const items = check('items', texts.orders.copy, first.items ?? true);
   items.root.hidden = !source.item_count;
+  const guests = check('guests', texts.guests.copy, first.guests ?? true);
   const reserves = element('p');
   reserves.setAttribute('aria-live', 'polite');
   const explainReserves = () => {
@@ -71,7 +73,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
   return askAndSend({
     title: isRehearsal ? texts.staff.rehearse : texts.staff.copyTitle, action: texts.staff.makeCopy,
     content: [unfinished === null ? texts.staff.copyHint : texts.staff.copyUnfinished,
-      name.root, which.root, end.root, items.root, rehearsal.root, reserves],
+      name.root, which.root, end.root, items.root, guests.root, rehearsal.root, reserves],
     read: () => {
       const text = name.value.trim();
       const tooLong = bytesOf(text).length > SALE_NAME_BYTES ? texts.selling.tooLong : null;
@@ -80,6 +82,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
       return !isName || closes === undefined ? null : { closes, entries: {
         name: text, which: which.value, end: end.value, rehearsal: rehearsal.control.checked,
         items: items.root.hidden ? undefined : items.control.checked,
+        guests: guests.control.checked,
       } };
     },
     send: async ({ entries, closes }, onRetry, status) => {
@@ -94,8 +97,10 @@ export function askToCopy({ clock }, source, isRehearsal) {
       const sale = await createSale({
         ...membersOf(original, OF_SALE), ...membersOf({ closes_at: closes }, ['closes_at']),
         name: entries.name, rehearsal: entries.rehearsal,
+        ...entries.rehearsal ? { guest_limit: original.guest_limit } : { listed: false },
       }, onRetry, key);
       if (entries.items !== false) await copyItems(original, sale, onRetry, key);
+      if (entries.guests !== false) await copyGuests(original, sale, onRetry);
       const refused = [];
       for (const [i, lot] of lots.entries()) {
         status.show(texts.staff.copying(
@@ -131,6 +136,24 @@ async function copyItems(source, copy, onRetry, key) {
         if (error.status !== KEY_WITH_OTHER_CONTENT) throw error;
       });
   }
+}
+
+/**
+ * A rehearsal gets the list as it is. Next year the same people have other paddles and tables.
+ * @param {Sale} source
+ * @param {Sale} copy
+ * @param {OnRetry} onRetry
+ */
+async function copyGuests(source, copy, onRetry) {
+  const guests = (await readGuests(source.id))
+    .filter(({ state, listed, name }) => state !== 'deleted' && (copy.rehearsal ? listed : name));
+  await changeGuests(copy.id, guests.map((guest) => ({
+    account: guest.number,
+    ...copy.rehearsal && {
+      paddle: source.has_paddles ? guest.paddle : null, table: guest.table,
+      limit: guest.has_sale_limit ? guest.limit : /** @type {const} */ ('account'),
+    },
+  })), onRetry);
 }
 
 /**

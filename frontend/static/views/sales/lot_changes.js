@@ -72,7 +72,7 @@ export function askToChange({ clock, identity }, lots) {
       return value === undefined ? null : { [what.value]: value };
     },
     send: async (typed, onRetry, status) => {
-      const fields = await withFoundSeller(identity, typed);
+      const fields = await withFoundSeller(identity, typed, lots[0].sale_id);
       const amends = !reason.root.hidden;
       /** @type {Api.NewCorrection} */
       const amendment = { kind: 'amend', reason: reason.value, ...fields };

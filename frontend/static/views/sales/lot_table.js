@@ -128,7 +128,7 @@ export class LotTable {
       `${number}. ${shortened(lot.name, TEXT_SHOWN)}`,
       hasBids(lot) ? formatMoney(priceOf(lot), currency) : '–',
       formatMoney(lot.starting_bid, currency), lot.category || '–',
-      hasBids(lot) ? displayName(lot.highest_bidder) : '–', endOf(lot),
+      hasBids(lot) ? displayName(lot.highest_bidder, lot.sale_id) : '–', endOf(lot),
     ];
     const drawn = JSON.stringify(cells);
     let known = this.#rows.get(id);

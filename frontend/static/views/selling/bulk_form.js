@@ -134,8 +134,10 @@ export class BulkForm {
   // Sends the bids in order, BULK_BIDS_A_REQUEST at a time.
   async #place(id, ready, onRetry) {
     const bidders = new Map();
+    const saleId = this.#store.auction(id)?.sale_id ?? null;
     for (const { bidder } of ready) {
-      if (!bidders.has(bidder)) bidders.set(bidder, await findBidder(this.#identity, bidder));
+      if (!bidders.has(bidder)) bidders.set(bidder,
+        await findBidder(this.#identity, bidder, saleId));
     }
     let accepted = 0;
     for (const row of ready) row.outcome = null;

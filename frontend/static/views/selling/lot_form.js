@@ -263,7 +263,7 @@ export class LotForm {
     const isEdit = this.#purpose.kind === 'edit';
     const { images } = this.#images;
     this.#status.follow(async (onRetry) => {
-      const sent = await withFoundSeller(this.#model.identity, fields);
+      const sent = await withFoundSeller(this.#model.identity, fields, this.#sale?.id ?? null);
       return isEdit ? this.#save(sent, images, onRetry)
         : createLot(images.length > 0 ? { ...sent, images } : sent, onRetry);
     }, ({ auction }) => (isEdit ? this.#saved() : this.#created(auction, fields.name)));

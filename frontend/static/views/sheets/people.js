@@ -5,6 +5,8 @@ import { holderOf, labelOf, paddleKey, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { addTo } from './picture_files.js';
 
+/** @typedef {import('../../connection/guests.js').Guest} Guest */
+
 /** @param {string | number} name */
 export function plainPerson(name) {
   return searchable(String(name)).replace(/\s+/g, ' ').trim();
@@ -26,15 +28,17 @@ export function nameKey(name) {
 }
 
 export class People {
-  /** @type {Map<string, Account[]>} */
+  /** @type {Map<string, Guest[]>} */
   #byKey = new Map();
 
-  /** @param {Account[]} accounts */
+  /** @param {Guest[]} accounts */
   constructor(accounts) {
     for (const account of accounts.filter(({ state }) => state !== 'deleted')) {
       const { number, paddle = String(number), name, email } = account;
       const holder = holderOf(accounts, account);
-      for (const key of [`number ${number}`, paddle && `paddle ${paddleKey(paddle)}`,
+      const paddles = [paddle, ...account.other_paddles ?? []];
+      for (const key of [`number ${number}`,
+        ...paddles.map((one) => one && `paddle ${paddleKey(one)}`),
         name && `name ${nameKey(name)}`, email && `email ${email.toLowerCase()}`]) {
         if (key && !this.#byKey.get(key)?.includes(holder)) addTo(this.#byKey, key, holder);
       }
@@ -56,7 +60,7 @@ export class People {
   /**
    * @param {string | number} cell a paddle, "#42", a name, an address, or a name with a number, as
    *   in "Ann Lee #42", "Ann Lee (7)" and "7 - Ann Lee", where both must agree
-   * @returns {Account[]}
+   * @returns {Guest[]}
    */
   find(cell) {
     const text = String(cell);

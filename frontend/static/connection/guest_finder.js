@@ -1,0 +1,96 @@
+// Finds the guest whom the desk is typing. A hint and the entry that follows it share a request.
+
+import { GUEST_HINT_DELAY_MS, GUEST_KEPT_MS, PEOPLE_UPDATE_MS } from '../limits.js';
+import { findPeople } from '../state/people.js';
+import { findGuests } from './guests.js';
+import { readAccounts } from './reads.js';
+import { RequestError } from './requests.js';
+
+/** @typedef {import('./guests.js').Found} Found */
+
+export class GuestFinder {
+  #onFound;
+  /** @type {{key: string, at: number, finding: Promise<Found>, found?: Found} | null} */
+  #last = null;
+  #awaited = '';
+  #timer = 0;
+  /** @type {Account[]} for lots outside sales, which the server cannot search */
+  #accounts = [];
+  #accountsAt = -Infinity;
+
+  /** @param {() => void} [onFound] hint() has something new */
+  constructor(onFound = () => {}) {
+    this.#onFound = onFound;
+  }
+
+  /**
+   * Undefined until the server has answered. It is asked after a pause in typing.
+   * @param {string | null} saleId
+   * @param {string} text
+   */
+  hint(saleId, text) {
+    const key = keyOf(saleId, text);
+    if (this.#last?.key === key) return this.#last.found;
+    if (this.#awaited === key) return undefined;
+    clearTimeout(this.#timer);
+    this.#awaited = key;
+    this.#timer = window.setTimeout(() => {
+      this.find(saleId,
+        text).catch((error) => { if (!(error instanceof RequestError)) throw error; });
+    }, GUEST_HINT_DELAY_MS);
+    return undefined;
+  }
+
+  /**
+   * Throws a RequestError. Only a named guest is taken from the last request, since another desk
+   * may just have given out the paddle.
+   * @param {string | null} saleId
+   * @param {string} text
+   * @returns {Promise<Found>}
+   */
+  async find(saleId, text) {
+    const key = keyOf(saleId, text);
+    if (this.#awaited === key) clearTimeout(this.#timer);
+    const known = this.#last;
+    if (known?.key === key && performance.now() - known.at < GUEST_KEPT_MS
+      && (known.found === undefined || known.found.guests[0]?.name)) return known.finding;
+    const finding = saleId === null ? this.#findAccounts(text) : findGuests(saleId, text);
+    /** @type {NonNullable<typeof known>} */
+    const last = { key, at: performance.now(), finding };
+    this.#last = last;
+    try {
+      last.found = await finding;
+      this.#onFound();
+      return last.found;
+    } catch (error) {
+      if (this.#last === last) this.#last = null;
+      throw error;
+    }
+  }
+
+  /** The next hint is read anew. */
+  forget() {
+    clearTimeout(this.#timer);
+    this.#awaited = '';
+    this.#last = null;
+  }
+
+  /** @param {string} text */
+  async #findAccounts(text) {
+    const find = () => findPeople(this.#accounts, text);
+    if (performance.now() - this.#accountsAt > PEOPLE_UPDATE_MS || !find()[0]?.name) {
+      this.#accounts = (await readAccounts())
+        .filter((/** @type {Account} */ { state }) => state !== 'deleted');
+      this.#accountsAt = performance.now();
+    }
+    return { guests: find(), offList: null };
+  }
+}
+
+/**
+ * @param {string | null} saleId
+ * @param {string} text
+ */
+function keyOf(saleId, text) {
+  return `${saleId} ${text.trim()}`;
+}

@@ -1,0 +1,112 @@
+// The guest list of a sale.
+
+import { GUESTS_A_REQUEST, GUESTS_SEARCHED } from '../limits.js';
+import { findPeople } from '../state/people.js';
+import { readAccounts } from './reads.js';
+import { read } from './requests.js';
+import { salePath, write } from './writes.js';
+
+/**
+ * An account with the paddle and the limit that it has in a sale. Outside sales it has only the
+ * members of an account.
+ * @typedef {Account & Partial<Omit<Api.Guest, keyof Account>>} Guest
+ */
+/**
+ * @typedef {object} Found
+ * @property {Guest[]} guests all that fit equally well
+ * @property {Guest | null} offList if there are none: the account whose own paddle was typed
+ */
+
+/**
+ * @param {Api.Guest} entry
+ * @returns {Guest}
+ */
+function guestOf(entry) {
+  return /** @type {Guest} */ ({ ...entry, number: entry.account });
+}
+
+/**
+ * One page.
+ * @param {string} saleId
+ * @param {Record<string, string | number>} parameters
+ */
+export async function readGuestPage(saleId, parameters) {
+  const query = new URLSearchParams(
+    Object.entries(parameters).map(([name, value]) => [name, String(value)]));
+  /** @type {Api.Guests} */
+  const page = await read(`${salePath(saleId)}/guests?${query}`);
+  return { ...page, guests: page.guests.map(guestOf) };
+}
+
+/**
+ * @param {string} saleId
+ * @param {Record<string, string | number>} [parameters]
+ */
+export async function readGuests(saleId, parameters = {}) {
+  const all = [];
+  for (let /** @type {number | null} */ after = 0; after !== null;) {
+    const page = await readGuestPage(saleId, { ...parameters, after, limit: GUESTS_A_REQUEST });
+    all.push(...page.guests);
+    after = page.next ?? null;
+  }
+  return all;
+}
+
+/**
+ * All accounts as they are in the sale, for files that name many people.
+ * @param {string | null} saleId
+ * @returns {Promise<Guest[]>}
+ */
+export async function readPeopleOf(saleId) {
+  if (saleId === null) return readAccounts();
+  const [accounts, guests] = await Promise.all([readAccounts(), readGuests(saleId, { all: 1 })]);
+  // A merged account's own paddle counts only while its holder's does.
+  const byNumber = new Map(guests.map((guest) => [guest.number, guest]));
+  const own = new Map(accounts.map((/** @type {Account} */ one) => [one.number, one.paddle]));
+  return accounts.map((/** @type {Account} */ account) => {
+    const holder = account.merged_into ?? account.number;
+    const counts = byNumber.get(holder)?.paddle === own.get(holder);
+    return byNumber.get(account.number) ?? { ...account, paddle: counts ? account.paddle : null };
+  });
+}
+
+/**
+ * Finds a guest by anything that findPeople() knows, with one request. A guest on the list comes
+ * before a namesake who is not.
+ * @param {string} saleId
+ * @param {string} typed
+ * @returns {Promise<Found>}
+ */
+export async function findGuests(saleId, typed) {
+  const text = typed.trim();
+  const page = await readGuestPage(saleId, /^\d+$/.test(text) ? { paddle: text }
+    : { paddle: text, q: text, all: 1, limit: GUESTS_SEARCHED });
+  const isSure = page.by_paddle || text.startsWith('#') || page.next !== null;
+  const fitting = isSure ? page.guests : findPeople(page.guests, text);
+  const listed = fitting.filter((guest) => guest.listed);
+  const guests = listed.length > 0 && page.next === null ? listed : fitting;
+  const offList = guests.length === 0 && page.off_list ? guestOf(page.off_list) : null;
+  return { guests, offList };
+}
+
+/**
+ * More changes than one request takes are not all or none.
+ * @param {string} saleId
+ * @param {Api.GuestChange[]} changes
+ * @param {OnRetry} onRetry
+ */
+export async function changeGuests(saleId, changes, onRetry) {
+  for (let first = 0; first < changes.length; first += GUESTS_A_REQUEST) {
+    await write('PATCH', `${salePath(saleId)}/guests`,
+      { guests: changes.slice(first, first + GUESTS_A_REQUEST) }, onRetry);
+  }
+}
+
+/**
+ * @param {string} saleId
+ * @param {number} account
+ * @param {OnRetry} onRetry
+ */
+export function removeGuest(saleId, account, onRetry) {
+  return write('DELETE', `${salePath(saleId)}/guests/${account}`, {}, onRetry);
+}

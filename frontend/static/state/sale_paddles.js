@@ -1,0 +1,72 @@
+// The paddles of the bidders whom the page shows. Lots name a bidder by the account, and each sale
+// has its own paddles (connection/paddle_reader.js).
+
+import { PADDLES_KEPT_MS } from '../limits.js';
+
+/** @type {Map<string, {paddle: string | null, at: number}>} by sale and account */
+const known = new Map();
+/** @type {Map<string, Set<string>>} the accounts, by sale */
+const missing = new Map();
+let onMissing = () => {};
+/** @type {(saleId: string) => boolean} */
+let hasList = () => false;
+
+/**
+ * @param {() => void} listener is called when the page has shown a paddle that must be read
+ * @param {(saleId: string) => boolean} hasPaddles whether the sale's guest list has paddles
+ */
+export function followPaddles(listener, hasPaddles) {
+  onMissing = listener;
+  hasList = hasPaddles;
+  if (missing.size > 0) listener();
+}
+
+/**
+ * Null if the account has none. Until it is known, the likeliest answer: the account's number, or
+ * undefined in a sale whose guest list has paddles.
+ * @param {string} saleId
+ * @param {string} number
+ */
+export function paddleIn(saleId, number) {
+  const entry = known.get(`${saleId} ${number}`);
+  if (entry === undefined || performance.now() - entry.at > PADDLES_KEPT_MS) {
+    missing.set(saleId, (missing.get(saleId) ?? new Set()).add(number));
+    onMissing();
+  }
+  return entry === undefined ? likelyPaddle(saleId, number) : entry.paddle;
+}
+
+/**
+ * @param {string} saleId
+ * @param {string} number
+ */
+function likelyPaddle(saleId, number) {
+  return hasList(saleId) ? undefined : number;
+}
+
+/**
+ * At most `count` accounts of one sale, which the caller reads; null if there are none.
+ * @param {number} count
+ */
+export function takeMissingPaddles(count) {
+  const [[saleId, all] = []] = missing;
+  if (saleId === undefined || all === undefined) return null;
+  const numbers = [...all].slice(0, count);
+  for (const number of numbers) all.delete(number);
+  if (all.size === 0) missing.delete(saleId);
+  return { saleId, numbers };
+}
+
+/**
+ * Returns whether the page shows something else now.
+ * @param {string} saleId
+ * @param {string | number} number
+ * @param {string | null} paddle
+ */
+export function setPaddle(saleId, number, paddle) {
+  const key = `${saleId} ${number}`;
+  const before = known.has(key) ? known.get(key)?.paddle : likelyPaddle(saleId, String(number));
+  known.set(key, { paddle, at: performance.now() });
+  missing.get(saleId)?.delete(String(number));
+  return before !== paddle;
+}

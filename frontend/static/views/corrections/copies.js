@@ -1,0 +1,173 @@
+// Sells or offers copies of a sold lot to its other bidders, for a donor who gives a thing several
+// times. The dialog stays open, so that the desk can go down the list.
+
+import { findBidder } from '../../connection/paddles.js';
+import { readTaggedAuction } from '../../connection/reads.js';
+import { RequestError } from '../../connection/requests.js';
+import { auctionPath, write } from '../../connection/writes.js';
+import { formatMoney } from '../../format/locale.js';
+import { COPY_BIDDERS_SHOWN } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { confirm, opened } from '../../parts/confirmation.js';
+import { button, textInput } from '../../parts/controls.js';
+import { element, newId, replaceKeepingFocus } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { displayName } from '../../state/account_names.js';
+import { isOpen, winnerOf } from '../../state/auction.js';
+import { ROOM } from '../../state/live.js';
+import { texts } from '../../texts/staff_texts.js';
+import { bestBids } from './award.js';
+
+/** @typedef {{bidder: string, amount: number}} Buyer */
+
+export class CopiesDialog {
+  #model;
+  #lot;
+  /** @type {Buyer[]} */
+  #bids = [];
+  /** @type {Map<string, string>} what this dialog has done for each bidder */
+  #done = new Map();
+  #drawn = '';
+  #list = element('ul', { className: 'copy-bidders' });
+  #other = new Field(texts.copies.other, textInput('bidder'), texts.copies.otherHint);
+  #price = new AmountField(texts.copies.price, { name: 'price' }, texts.copies.priceHint);
+  #status;
+  /** @type {HTMLDialogElement} */
+  #root;
+
+  /**
+   * @param {Model} model
+   * @param {Lot} lot
+   */
+  constructor(model, lot) {
+    this.#model = model;
+    this.#lot = lot;
+    const title = element('h2', { id: newId('copies'), textContent: texts.copies.title });
+    const form = element('form', { noValidate: true }, title,
+      element('p', { textContent: texts.copies.hint }), this.#price.root, this.#list,
+      this.#other.root, statusLine(),
+      element('div', { className: 'dialog-actions' },
+        button(texts.operators.closeDialog, () => this.#root.close()),
+        element('button', { className: 'button', textContent: texts.copies.sellToOther })));
+    form.addEventListener('submit', (event) => {
+      event.preventDefault();
+      this.#sellToOther();
+    });
+    this.#status = new FormStatus(form);
+    this.#root = element('dialog', { className: 'dialog' }, form);
+    this.#root.setAttribute('aria-labelledby', title.id);
+  }
+
+  /** Throws a RequestError if the bids cannot be read. */
+  async show() {
+    const { auction } = await readTaggedAuction(this.#lot.id);
+    this.#bids = bestBids(auction)
+      .filter(({ bidder }) => bidder !== ROOM && bidder !== winnerOf(this.#lot))
+      .slice(0, COPY_BIDDERS_SHOWN);
+    this.draw();
+    await opened(this.#root);
+  }
+
+  draw() {
+    const rows = this.#bids.map((bid) => (
+      { bid, name: displayName(bid.bidder, this.#lot.sale_id), note: this.#noteOn(bid.bidder) }));
+    if (JSON.stringify(rows) === this.#drawn) return;
+    this.#drawn = JSON.stringify(rows);
+    replaceKeepingFocus(this.#list, ...rows.map(({ bid, name, note }) => element('li', {},
+      element('span', {
+        className: 'data', textContent: `${name}: ${formatMoney(bid.amount, this.#lot.currency)}`,
+      }),
+      ...note ? [element('span', { className: 'badge', textContent: note })]
+        : [this.#button(bid, name, true), this.#button(bid, name, false)])));
+  }
+
+  /**
+   * Another desk may have sold this bidder a copy. Copies have the title of their original.
+   * @param {string} bidder
+   */
+  #noteOn(bidder) {
+    const { id, name, sale_id: saleId } = this.#lot;
+    const copy = [...this.#model.store.auctions.values()].find((one) => one.id !== id
+      && one.sale_id === saleId && one.name === name && !isOpen(one) && winnerOf(one) === bidder);
+    return copy ? texts.copies.sold({ number: copy.lot_number ?? '' }) : this.#done.get(bidder);
+  }
+
+  /**
+   * @param {Buyer} bid
+   * @param {string} name
+   * @param {boolean} isOffer
+   */
+  #button(bid, name, isOffer) {
+    const words = isOffer ? texts.copies.offer : texts.copies.sell;
+    const node = button(words, () => {
+      const price = this.#readPrice(bid.amount);
+      if (price !== undefined) this.#copy(async () => bid.bidder, price, isOffer);
+    });
+    node.name = `${words} ${bid.bidder}`;
+    node.setAttribute('aria-label', `${words}: ${name}`);
+    return node;
+  }
+
+  /**
+   * Undefined after showing a problem.
+   * @param {number} [otherwise]
+   */
+  #readPrice(otherwise) {
+    if (this.#price.value.trim() === '' && otherwise !== undefined) return otherwise;
+    return this.#price.read({ currency: this.#lot.currency });
+  }
+
+  #sellToOther() {
+    const { identity } = this.#model;
+    const typed = identity.readBidder(this.#other.value);
+    const price = this.#readPrice();
+    if (!this.#other.showProblem(typed === null ? texts.actions.bidderWanted : null)) return;
+    if (typed === null || price === undefined) return;
+    this.#copy(() => findBidder(identity, typed, this.#lot.sale_id), price, false);
+  }
+
+  /**
+   * @param {() => Promise<string>} findBuyer
+   * @param {number} price
+   * @param {boolean} offer
+   */
+  #copy(findBuyer, price, offer) {
+    if (this.#status.busy) return;
+    this.#status.follow(async (onRetry) => {
+      const bidder = await findBuyer();
+      const copy = await sendCopy(this.#lot.id, { bidder, price, offer }, onRetry);
+      if (copy === null) return '';
+      const number = copy.lot_number ?? '';
+      const note = offer ? texts.copies.offered({ number }) : texts.copies.sold({ number });
+      this.#done.set(bidder, note);
+      this.#other.control.value = '';
+      this.draw();
+      return `${displayName(bidder, this.#lot.sale_id)}: ${note}, ${
+        formatMoney(price, this.#lot.currency)}`;
+    }, (words) => words);
+  }
+}
+
+/**
+ * Resolves with null if the price exceeds the buyer's limit, and the user does not insist.
+ * @param {string} id
+ * @param {Api.NewCopy} fields
+ * @param {OnRetry} onRetry
+ * @returns {Promise<Api.Auction | null>}
+ */
+async function sendCopy(id, fields, onRetry) {
+  try {
+    /** @type {{answer: Api.OneAuction}} */
+    const { answer } = await write('POST', `${auctionPath(id)}/copies`, fields, onRetry);
+    return answer.auction;
+  } catch (error) {
+    if (!(error instanceof RequestError) || error.code !== 'over_limit'
+      || fields.force) throw error;
+    const insists = await confirm({
+      title: texts.correcting.forceTitle, action: texts.copies.sell, danger: true,
+      body: element('p', { textContent: texts.copies.overLimit }),
+    });
+    return insists ? sendCopy(id, { ...fields, force: true }, onRetry) : null;
+  }
+}

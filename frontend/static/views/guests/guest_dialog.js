@@ -1,0 +1,199 @@
+// Adds a guest who walks in, and changes one entry of the guest list.
+
+import { changeGuests, findGuests, readGuestPage } from '../../connection/guests.js';
+import { write } from '../../connection/writes.js';
+import { bytesOf } from '../../format/text.js';
+import { BIDDER_BYTES, TABLE_BYTES } from '../../limits.js';
+import { confirm } from '../../parts/confirmation.js';
+import { check, textInput } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { setAccountName } from '../../state/account_names.js';
+import { nameProblem } from '../../state/identity.js';
+import { paddleKey, paddleProblem } from '../../state/people.js';
+import { setPaddle } from '../../state/sale_paddles.js';
+import { texts } from '../../texts/staff_texts.js';
+import { emailField, emailProblem } from '../account/sign_in_ways.js';
+import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
+import { guestWords } from '../guest_fields/guest_field.js';
+import { nameKey } from '../sheets/people.js';
+
+/** @typedef {import('../../connection/guests.js').Guest} Guest */
+/** @typedef {import('../../state/sales.js').Sale} Sale */
+/** @typedef {import('../printing/cards_page.js').GuestCard} GuestCard */
+/**
+ * @typedef {object} Entries
+ * @property {string} name
+ * @property {string} email '': none, or no change
+ * @property {string} paddle
+ * @property {number | null} limit
+ * @property {string} table
+ * @property {boolean} isHere
+ */
+
+/** @param {string} value */
+export function tableField(value) {
+  return new Field(texts.guests.table, textInput('table', { value }));
+}
+
+/** @param {Field<HTMLInputElement>} field */
+export function checkTable(field) {
+  return field.showProblem(bytesOf(field.value).length > TABLE_BYTES ? texts.selling.tooLong
+    : null);
+}
+
+/**
+ * Resolves with null if the user cancels. card: the sign-in slip of a new account.
+ * @param {Model} model
+ * @param {Sale} sale
+ * @param {Guest | null} guest null for one who walks in
+ * @returns {Promise<{name: string, card?: GuestCard} | null>}
+ */
+export function askForGuest(model, sale, guest) {
+  const listedPaddle = sale.has_paddles ? guest?.paddle ?? '' : '';
+  const name = new Field(texts.operators.name,
+    textInput('name', { maxLength: BIDDER_BYTES, value: guest?.name ?? '' }));
+  const email = emailField(texts.guests.emailHint);
+  email.root.hidden = Boolean(guest?.email);
+  const paddle = new Field(texts.invoice.paddle, textInput('paddle', { value: listedPaddle }),
+    sale.has_paddles ? '' : texts.guests.firstPaddleHint);
+  const limit = new SaleLimitField(model);
+  limit.follow(sale);
+  if (guest?.listed || guest?.has_bid) limit.enter(guest.limit ?? null);
+  const table = tableField(guest?.table ?? '');
+  const here = check('checked_in', texts.guests.checkedIn, guest?.checked_in ?? true);
+  const saver = new Saver(sale, guest);
+  return askAndSend({
+    title: guest?.listed ? guestWords(guest) : texts.guests.add,
+    action: guest?.listed ? texts.account.save : texts.guests.add,
+    content: [name.root, email.root, paddle.root, limit.root, table.root, here.root],
+    read: () => {
+      const amount = limit.read();
+      const needsName = guest === null || Boolean(guest.name) || name.value.trim() !== '';
+      const areRight = [
+        name.showProblem(needsName ? nameProblem(name.value) : null),
+        email.showProblem(email.value === '' ? null : emailProblem(email.control)),
+        paddle.showProblem(paddleProblem(paddle.value.trim())), checkTable(table),
+      ].every(Boolean);
+      return !areRight || amount === undefined ? null : {
+        name: name.value.trim(), email: email.value.trim(), paddle: paddle.value.trim(),
+        limit: amount, table: table.value.trim(), isHere: here.control.checked,
+      };
+    },
+    send: async (entries, onRetry) => {
+      const saved = await saver.save(entries, listedPaddle, onRetry);
+      if (saved !== null && guest === null) await limit.keep(entries.limit, onRetry);
+      return saved;
+    },
+  });
+}
+
+/**
+ * @param {string} title
+ * @param {string} textContent
+ * @param {string} action
+ */
+function ask(title, textContent, action) {
+  const body = element('p', { className: 'data', textContent });
+  return confirm({ title, action, danger: true, body });
+}
+
+// A guest takes several requests. After a refusal, the next attempt goes on with the same account.
+class Saver {
+  #sale;
+  /** @type {Pick<Guest, 'number' | 'name' | 'email' | 'has_bid'> | null} */
+  #guest;
+  /** @type {Api.Cards['accounts'][number] | undefined} */
+  #card;
+  #isNew = false;
+
+  /**
+   * @param {Sale} sale
+   * @param {Guest | null} guest
+   */
+  constructor(sale, guest) {
+    this.#sale = sale;
+    this.#guest = guest && { ...guest };
+  }
+
+  /**
+   * Resolves with null if the user answers a question with no.
+   * @param {Entries} entries
+   * @param {string} paddleBefore
+   * @param {OnRetry} onRetry
+   */
+  async save(entries, paddleBefore, onRetry) {
+    const { name, email, paddle, limit, table, isHere } = entries;
+    if (this.#guest === null && !this.#isNew) await this.#findAccount(entries);
+    const isOtherPaddle = paddleKey(paddle) !== paddleKey(paddleBefore);
+    const others = isOtherPaddle ? await this.#makeRoom(paddle, paddleBefore) : [];
+    if (others === null) return null;
+    const guest = this.#guest ?? await this.#create(limit, onRetry);
+    const path = `api/accounts/${guest.number}`;
+    if (name !== (guest.name ?? '')) await write('PATCH', path, { name }, onRetry);
+    guest.name = name;
+    setAccountName(guest.number, name);
+    await changeGuests(this.#sale.id, [...others, {
+      account: guest.number, limit, table: table || null, checked_in: isHere,
+      ...isOtherPaddle && { paddle: paddle || null },
+    }], onRetry);
+    if (paddle !== '') setPaddle(this.#sale.id, guest.number, paddle);
+    if (email !== '' && !guest.email) await write('PUT', `${path}/email`, { email }, onRetry);
+    const shown = paddle || (this.#sale.has_paddles ? null : this.#card?.paddle ?? null);
+    return { name, card: this.#card && { ...this.#card, name, limit, paddle: shown } };
+  }
+
+  /**
+   * A guest of an earlier sale keeps her account.
+   * @param {Entries} entries
+   */
+  async #findAccount({ name, email }) {
+    const { guests } = await findGuests(this.#sale.id, email || name);
+    const [known, other] = guests.filter((one) => one.role === 'bidder' && (email
+      ? one.email?.toLowerCase() === email.toLowerCase() : nameKey(one.name) === nameKey(name)));
+    const isSame = known !== undefined && other === undefined && await ask(
+      texts.guests.knownTitle, texts.guests.known(
+        { guest: [guestWords(known), known.email].filter(Boolean).join(', ') }),
+      texts.guests.samePerson);
+    if (isSame) this.#guest = known;
+    this.#isNew = !isSame;
+  }
+
+  /**
+   * @param {number | null} limit
+   * @param {OnRetry} onRetry
+   */
+  async #create(limit, onRetry) {
+    /** @type {{answer: Api.Cards}} */
+    const { answer } = await write('POST', 'api/accounts', { count: 1, limit }, onRetry);
+    [this.#card] = answer.accounts;
+    this.#guest = { number: this.#card.number, name: null, email: null };
+    return this.#guest;
+  }
+
+  /**
+   * The changes of other entries that the paddle needs; null if the user does not want them.
+   * @param {string} paddle
+   * @param {string} before
+   * @returns {Promise<Api.GuestChange[] | null>}
+   */
+  async #makeRoom(paddle, before) {
+    const { guests: [holder], counts } = await readGuestPage(this.#sale.id, { paddle });
+    const move = texts.guests.movePaddle;
+    if (!this.#sale.has_paddles) {
+      const isSure = !counts?.with_bids
+        || await ask(texts.guests.firstPaddleTitle, texts.guests.firstPaddle, texts.account.save);
+      return isSure ? [] : null;
+    }
+    if (this.#guest?.has_bid && before !== ''
+      && !await ask(texts.guests.moveTitle({ paddle: before }),
+      texts.guests.hasBid({ name: this.#guest.name ?? '', paddle: before }), move)) return null;
+    if (holder === undefined || holder.number === this.#guest?.number) return [];
+    const words = [texts.guests.belongsTo({ guest: guestWords(holder) }),
+      holder.has_bid ? texts.guests.hasBid({ name: holder.name ?? '', paddle }) : '',
+      before === '' ? texts.guests.losesPaddle : texts.guests.swaps({ paddle: before })];
+    return await ask(texts.guests.moveTitle({ paddle }), words.filter(Boolean).join(' '), move)
+      ? [{ account: holder.number, paddle: before || null }] : null;
+  }
+}

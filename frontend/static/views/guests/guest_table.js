@@ -1,0 +1,104 @@
+// The rows of the guest list, in which the desk checks guests in and chooses several of them.
+
+import { formatMoney } from '../../format/locale.js';
+import { shortened } from '../../format/text.js';
+import { TEXT_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
+import { element } from '../../parts/element.js';
+import { dataText, Table } from '../../parts/table.js';
+import { texts } from '../../texts/staff_texts.js';
+import { guestWords } from '../guest_fields/guest_field.js';
+
+/** @typedef {import('../../connection/guests.js').Guest} Guest */
+/**
+ * @typedef {object} Listener
+ * @property {(guest: Guest) => void} edit
+ * @property {(guest: Guest) => void} checkIn
+ * @property {() => void} onChoice
+ */
+
+export class GuestTable {
+  #identity;
+  #listener;
+  #drawn = '';
+  #table = new Table(texts.guests.title, [
+    { name: texts.operators.name, isHeader: true }, { name: texts.invoice.paddle },
+    { name: texts.guests.table }, { name: texts.account.limit, isNumber: true },
+    { name: texts.guests.arrival },
+  ], 'guest-table');
+  root = this.#table.root;
+  /** @type {Set<number>} accounts */
+  chosen = new Set();
+
+  /**
+   * @param {Model['identity']} identity
+   * @param {Listener} listener
+   */
+  constructor(identity, listener) {
+    this.#identity = identity;
+    this.#listener = listener;
+  }
+
+  /**
+   * @param {Guest[]} guests
+   * @param {string} currency
+   */
+  show(guests, currency) {
+    const drawn = JSON.stringify([guests, currency, [...this.chosen]]);
+    if (drawn === this.#drawn) return;
+    this.#drawn = drawn;
+    this.root.hidden = guests.length === 0;
+    this.#table.show(guests.map((guest) => this.#table.row([
+      this.#who(guest), dataText([guest.paddle ?? '–', ...guest.other_paddles ?? []].join(', ')),
+      dataText(guest.table ?? '–'),
+      typeof guest.limit === 'number' ? formatMoney(guest.limit, currency) : texts.account.noLimit,
+      this.#arrival(guest),
+    ])));
+  }
+
+  /** @param {Guest} guest */
+  focus(guest) { this.#table.focus(`guest-${guest.number}`); }
+
+  /** @param {Guest} guest */
+  mayChange(guest) {
+    return guest.state !== 'deleted' && this.#identity.mayManage(guest);
+  }
+
+  /** @param {Guest} guest */
+  #who(guest) {
+    const name = guest.name ? shortened(guest.name, TEXT_SHOWN) : guestWords(guest);
+    const notes = [
+      guest.state === 'suspended' && texts.operators.suspended,
+      guest.state === 'deleted' && texts.operators.deleted,
+      !guest.listed && texts.guests.notListed, guest.invited && texts.guests.invited,
+    ].flatMap((words) => (
+      words ? [' ', element('span', { className: 'badge', textContent: words })] : []));
+    const email = element('span',
+      { className: 'guest-email data', textContent: guest.email ?? '' });
+    if (!this.mayChange(guest)) return [dataText(name), ...notes, email];
+    const box = element('input', {
+      type: 'checkbox', name: `choose-${guest.number}`, checked: this.chosen.has(guest.number),
+    });
+    box.setAttribute('aria-label', texts.guests.choose({ name }));
+    box.addEventListener('change', () => {
+      if (box.checked) this.chosen.add(guest.number);
+      else this.chosen.delete(guest.number);
+      this.#listener.onChoice();
+    });
+    const open = button(name, () => this.#listener.edit(guest), 'link-button data');
+    open.name = `guest-${guest.number}`;
+    return [box, element('span', {}, open, ...notes, email)];
+  }
+
+  /** @param {Guest} guest */
+  #arrival(guest) {
+    if (guest.checked_in) {
+      return element('span', { className: 'badge is-here', textContent: texts.guests.checkedIn });
+    }
+    if (!this.mayChange(guest)) return '';
+    const node = button(texts.guests.checkIn, () => this.#listener.checkIn(guest));
+    node.name = `arrive-${guest.number}`;
+    node.setAttribute('aria-label', `${texts.guests.checkIn}: ${guestWords(guest)}`);
+    return node;
+  }
+}

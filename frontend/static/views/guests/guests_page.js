@@ -1,0 +1,258 @@
+// The guest list of a sale. The server searches it, so that the page holds only what it shows.
+
+import { changeGuests, readGuestPage, readGuests } from '../../connection/guests.js';
+import { RequestError } from '../../connection/requests.js';
+import { formatWhole } from '../../format/locale.js';
+import { GUEST_HINT_DELAY_MS, GUESTS_SHOWN, PEOPLE_UPDATE_MS } from '../../limits.js';
+import { button } from '../../parts/button.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { Menu } from '../../parts/menu.js';
+import { texts } from '../../texts/staff_texts.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
+import { guestWords } from '../guest_fields/guest_field.js';
+import { WaitingGuests } from '../guest_fields/waiting_guests.js';
+import { cardsOf } from '../printing/cards_page.js';
+import { PrintPanel } from '../printing/print_panel.js';
+import { SlipLinks } from '../printing/slip_links.js';
+import { askForUsualLimit, askToChange, askToInvite, askToRemove } from './chosen_guests.js';
+import { askForGuest } from './guest_dialog.js';
+import { GuestTable } from './guest_table.js';
+
+/** @typedef {import('../../connection/guests.js').Guest} Guest */
+
+export class GuestsPage {
+  #model;
+  #sale;
+  #table;
+  /** @type {WaitingGuests} */
+  #waiting;
+  #links;
+  #status;
+  #search = new Field(texts.guests.search,
+    element('input', { type: 'search', name: 'search', autocomplete: 'off' }));
+  #counts = element('p', { className: 'table-status' });
+  #slips = new PrintPanel();
+  /** @type {import('../printing/cards_page.js').GuestCard[]} their codes are not shown again */
+  #cards = [];
+  #import = element('a', { textContent: texts.importing.guests });
+  #blank = element('a', { textContent: texts.guests.blankSlips });
+  #usual = button(texts.guests.usualLimit, () => this.#do(askForUsualLimit));
+  #invite = button(texts.guests.invite, () => this.#do(askToInvite));
+  #all = button(texts.guests.chooseAll, () => this.#chooseAll(), 'button button-quiet');
+  #chosen = element('span');
+  #jobs = element('div', { className: 'guest-jobs', hidden: true }, this.#chosen,
+    button(texts.guests.change, () => this.#do(askToChange)), this.#invite,
+    button(texts.guests.print, () => this.#print()),
+    button(texts.guests.remove, () => this.#do(askToRemove)),
+    button(texts.guests.chooseNone, () => this.#choose([]), 'button button-quiet'));
+  #more = new Menu(texts.guests.more, [this.#import, this.#blank, this.#usual]);
+  /** @type {Awaited<ReturnType<typeof readGuestPage>> | null} */
+  #page = null;
+  #reads = 0;
+  #readAt = 0;
+  #timer = 0;
+
+  actions = element('div', { className: 'page-actions' }, this.#more.root,
+    button(texts.guests.add, () => this.#edit(null), 'button button-primary'));
+
+  /** @param {Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#sale = new PageSale(model, () => this.#enterSale());
+    this.#links = new SlipLinks(model);
+    this.#waiting = new WaitingGuests(model, async () => {
+      this.#model.openWork?.refresh();
+      await this.#waiting.refresh(0);
+    });
+    this.#table = new GuestTable(model.identity, {
+      edit: (guest) => this.#edit(guest), checkIn: (guest) => this.#checkIn(guest),
+      onChoice: () => this.#drawChoice(),
+    });
+    const messages = element('div', {}, statusLine());
+    this.#status = new FormStatus(messages);
+    this.#search.control.addEventListener('input', () => {
+      clearTimeout(this.#timer);
+      this.#timer = window.setTimeout(() => this.#read(), GUEST_HINT_DELAY_MS);
+    });
+    this.root = element('div', { className: 'view sheet print-view guests-page' },
+      this.#waiting.root, this.#search.root,
+      element('div', { className: 'guest-counts' }, this.#counts, this.#all), this.#jobs, messages,
+      this.#slips.root, this.#table.root);
+  }
+
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open(address) {
+    this.#sale.open(address);
+    this.#read();
+  }
+
+  close() { clearTimeout(this.#timer); }
+
+  tick() {
+    if (!document.hidden && performance.now() - this.#readAt > PEOPLE_UPDATE_MS) this.#read();
+  }
+
+  draw() {
+    const { sale } = this.#sale;
+    this.#waiting.follow(sale);
+    this.#usual.hidden = !this.#model.identity.isOperator;
+    this.#invite.hidden = Boolean(sale?.rehearsal) || !this.#model.identity.ways.includes('email');
+    this.#table.show(this.#page?.guests ?? [], sale?.currency ?? '');
+    this.#drawChoice();
+  }
+
+  #enterSale() {
+    this.#import.href = saleHash(this.#sale.id, 'guest_import');
+    this.#blank.href = saleHash(this.#sale.id, 'cards');
+    this.#page = null;
+    this.#cards = [];
+    this.#slips.clear();
+    this.#search.control.value = '';
+    this.#status.show('');
+    this.#choose([]);
+  }
+
+  get #query() {
+    const q = this.#search.value.trim();
+    return q === '' ? {} : /** @type {Record<string, string>} */ ({ q });
+  }
+
+  /** A search that finds no guest goes on among the house's other accounts. */
+  async #read() {
+    const { id } = this.#sale;
+    if (id === null) return;
+    const read = ++this.#reads;
+    this.#readAt = performance.now();
+    this.#waiting.follow(this.#sale.sale);
+    this.#waiting.refresh(PEOPLE_UPDATE_MS);
+    try {
+      const query = { ...this.#query, limit: GUESTS_SHOWN };
+      let page = await readGuestPage(id, query);
+      if (page.guests.length === 0 && /\D/.test(this.#search.value.trim())) {
+        page = await readGuestPage(id, { ...query, all: 1 });
+      }
+      if (read !== this.#reads) return;
+      this.#page = { ...page, guests: inOrder(page.guests) };
+      setText(this.#counts, countWords(page));
+      this.draw();
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      setText(this.#counts, error.message);
+    }
+  }
+
+  #drawChoice() {
+    const count = this.#table.chosen.size;
+    this.#jobs.hidden = count === 0;
+    this.#all.hidden = !this.#page?.guests.length;
+    setText(this.#chosen, texts.guests.chosen({ count }));
+  }
+
+  /** @param {Guest[]} guests */
+  #choose(guests) {
+    this.#table.chosen = new Set(
+      guests.filter((one) => this.#table.mayChange(one)).map(({ number }) => number));
+    this.draw();
+  }
+
+  /** Also those whom the page does not show. */
+  #chooseAll() {
+    this.#status.follow(() => readGuests(this.#sale.id ?? '', this.#query), (guests) => {
+      this.#choose(guests);
+      return '';
+    });
+  }
+
+  /** As they are now, since another desk may have changed them. */
+  async #readChosen() {
+    const { chosen } = this.#table;
+    if (chosen.size === 0) return [];
+    const all = [...this.#page?.guests ?? [], ...await readGuests(this.#sale.id ?? '')];
+    const byNumber = new Map(all.map((guest) => [guest.number, guest]));
+    return inOrder([...byNumber.values()].filter(({ number }) => chosen.has(number)));
+  }
+
+  /** @param {import('./chosen_guests.js').Job} job */
+  #do(job) {
+    const { sale } = this.#sale;
+    if (sale === null) return;
+    this.#status.follow(async () => {
+      const words = await job(this.#model, sale, await this.#readChosen());
+      if (words !== null && job === askToRemove) this.#choose([]);
+      await this.#refresh();
+      return words ?? '';
+    }, (words) => words);
+  }
+
+  #print() {
+    this.#status.follow(async () => this.#links.make(await this.#readChosen(), this.#status),
+      (slips) => {
+        this.#showSlips(slips);
+        return texts.operators.cardsReady({ count: slips.length });
+      });
+  }
+
+  /** @param {import('../printing/cards_page.js').GuestCard[]} cards */
+  #showSlips(cards) {
+    this.#cards = cards;
+    if (cards.length > 0) this.#slips.show(cardsOf(cards, this.#model), cards[0].link);
+  }
+
+  /** @param {Guest | null} guest */
+  async #edit(guest) {
+    const { sale } = this.#sale;
+    if (sale === null) return;
+    const saved = await askForGuest(this.#model, sale, guest);
+    await this.#refresh();
+    if (guest !== null) this.#table.focus(guest);
+    if (saved === null) return;
+    this.#status.show(texts.guests.saved({ name: saved.name }), 'done');
+    if (saved.card) this.#showSlips([saved.card, ...this.#cards]);
+  }
+
+  /**
+   * A guest who lacks an entry or a paddle gets them in the same step.
+   * @param {Guest} guest
+   */
+  #checkIn(guest) {
+    const { sale } = this.#sale;
+    if (sale === null) return;
+    if (!guest.name || guest.limit === 0 || (sale.has_paddles && !guest.paddle)) {
+      this.#edit({ ...guest, checked_in: true });
+      return;
+    }
+    this.#status.follow(async (onRetry) => {
+      await changeGuests(sale.id, [{ account: guest.number, checked_in: true }], onRetry);
+      await this.#read();
+      this.#search.control.select();
+      if (this.#search.value === '') this.#table.focus(guest);
+      else this.#search.control.focus();
+    }, () => [texts.guests.hasArrived({ guest: guestWords(guest) }),
+      guest.table ? `${texts.guests.table} ${guest.table}` : ''].join(' '));
+  }
+
+  #refresh() {
+    this.#model.openWork?.refresh();
+    return Promise.all([this.#model.sales.refresh(), this.#read()]);
+  }
+}
+
+/**
+ * By name, and unused slips last.
+ * @param {Guest[]} guests
+ */
+function inOrder(guests) {
+  return [...guests].sort((a, b) => Number(!a.name) - Number(!b.name)
+    || (a.name ?? '').localeCompare(b.name ?? '') || a.number - b.number);
+}
+
+/** @param {Awaited<ReturnType<typeof readGuestPage>>} page */
+function countWords({ counts, guests, next }) {
+  if (guests.length === 0) return counts?.guests ? texts.desk.noGuest : texts.guests.none;
+  return [texts.guests.counts({
+    count: counts?.guests ?? 0, here: formatWhole(counts?.checked_in ?? 0),
+  }),
+    next === null ? '' : texts.guests.firstShown({ shown: formatWhole(guests.length) })].join(' ');
+}

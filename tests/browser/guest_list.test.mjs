@@ -1,0 +1,159 @@
+// The guest list's page, the paddles that people see, and copies of a sold lot.
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import { launchBrowser } from './dashboard_page.mjs';
+import { eventually, expectCount, SLOWNESS } from './expect.mjs';
+import { GalaRoom } from './gala_room.mjs';
+import { MailServer } from './mail_server.mjs';
+
+let browser;
+before(async () => { browser = await launchBrowser(); });
+after(() => browser?.close());
+
+function scenario(name, run, { withMail = false } = {}) {
+  test(name, { timeout: 90_000 * SLOWNESS }, async (t) => {
+    const mails = withMail ? await MailServer.launch() : null;
+    t.after(() => mails?.close());
+    const room = await GalaRoom.open(t, browser, 'en-GB', mails?.environment);
+    room.at = (key) => `#/operators/sales/${room.sale.id}/${key}`;
+    room.list = async (name, entry = {}) => {
+      const guest = await room.operator.invite(name, null);
+      await room.api('PATCH', 'guests', { guests: [{ account: guest.number, ...entry }] });
+      return guest;
+    };
+    room.lot = (name) => room.operator.createAuction({
+      name, starting_bid: 20, sale_id: room.sale.id,
+    });
+    room.expectGuests = (field, wanted) => eventually(async () => {
+      assert.deepEqual((await room.api('GET', 'guests')).guests.map((one) => one[field]), wanted);
+    });
+    await run(room, room.texts.guests, mails);
+  });
+}
+
+scenario('a paddle that has bid moves only after a question', async (room, words) => {
+  const ann = await room.list('Ann', { paddle: '101' });
+  await room.list('Bob', { paddle: '102' });
+  const lot = await room.lot('Vase');
+  await room.api('POST', 'open', {});
+  await ann.placeBid(lot.id, 20);
+  const desk = await room.visit('Cleo', 'clerk', room.at('guests'));
+  await desk.press('Bob');
+  await desk.fill({ paddle: '101' });
+  await desk.type('\n');
+  await desk.shows('dialog:last-of-type', 'Ann has already bid', 'will get paddle 102');
+  await desk.type('\n');
+  await expectCount(desk.dialog, 1);
+  await room.expectGuests('paddle', ['101', '102']);
+  await desk.press('Save');
+  await desk.press(words.movePaddle);
+  await room.expectGuests('paddle', ['102', '101']);
+});
+
+scenario('many guests get paddles, slips and invitations at once', async (room, words, mails) => {
+  const [zoe] = [await room.list('Zoe'), await room.list('Ann'),
+    await room.list('Bob', { paddle: '2' })];
+  await room.operator.request('PUT', `/api/accounts/${zoe.number}/email`,
+    { email: 'zoe@example.org' });
+  const desk = await room.visit('Cleo', 'clerk', room.at('guests'));
+  await desk.press(words.chooseAll);
+  await desk.press(words.change);
+  await desk.dialog.getByRole('combobox').selectOption('paddle');
+  await desk.fill({ paddle: '1' });
+  await desk.confirm('Save');
+  await room.expectGuests('paddle', ['3', '1', '2']);
+  await desk.shows('.guests-page', '2 guests were changed');
+  await desk.inspect('guests-chosen');
+  await desk.press(words.print);
+  await desk.shows('.cards', '1', 'Ann', '2', 'Bob', '3', 'Zoe');
+  await desk.press(words.invite);
+  await desk.shows('dialog', 'Invite 1 guest', '2 guests have no e-mail address');
+  await desk.confirm(words.invite);
+  await eventually(async () => assert.match(
+    String(await mails.texts('zoe@example.org')), /Your paddle is 3/), 40_000 * SLOWNESS);
+
+  await desk.fill({ search: 'zoe@' });
+  await expectCount(desk.part('.guest-table tbody tr'), 1);
+  await desk.press('Check in: Zoe (Paddle 3)');
+  await room.expectGuests('checked_in', [true, false, false]);
+}, { withMail: true });
+
+scenario('a paddle takes one request, and one off the list a question', async (room, words) => {
+  await room.list('Ann', { paddle: '101' });
+  const regular = await room.seat('Rita', '77');
+  const lot = await room.lot('Vase');
+  await room.api('POST', 'open', {});
+  const desk = await room.visit('Cleo', 'clerk', room.at('desk'));
+  const asked = [];
+  desk.page.on('request', (request) => {
+    if (/\/accounts\?(?!numbers)|\/guests\?paddle/.test(request.url())) asked.push(request.url());
+  });
+  const enter = async (bidder, amount) => {
+    await desk.fill({ lot: '1', bidder, amount });
+    await desk.type('\n');
+  };
+  await enter('101', '20');
+  await desk.shows('.desk-entries', 'Ann (Paddle 101)');
+  assert.equal(asked.length, 1, String(asked));
+  await enter('77', '30');
+  await desk.shows('dialog', 'not on the guest list', 'Rita');
+  await desk.confirm(words.useAccount({ name: 'Rita' }));
+  await eventually(async () => {
+    assert.equal((await room.server.auction(lot.id)).highest_bidder, `#${regular.number}`);
+  });
+});
+
+scenario('the room sees the paddle, or "Online", and never the account', async (room) => {
+  const lot = await room.lot('Vase');
+  await room.api('POST', 'open', {});
+  const phone = await room.visit('Ann', 'bidder', '#/account', 0);
+  await room.api('PATCH', 'guests',
+    { guests: [{ account: phone.number, paddle: '101', limit: 50 }] });
+  await phone.go(`#/auctions/${lot.id}`);
+  await phone.page.reload();
+  await phone.page.getByRole('button', { name: /^Bid / }).click();
+  await phone.shows('#account', 'Ann', '101');
+  await phone.shows('.bid-bidder', 'Ann (Paddle 101)');
+  await phone.page.context().clearCookies();
+  await (await room.operator.invite('Bob', null)).placeBid(lot.id, 40);
+  await phone.page.reload();
+  await eventually(async () => {
+    assert.deepEqual(await phone.part('.bid-bidder').allInnerTexts(), ['Online', 'Paddle 101']);
+  });
+});
+
+scenario('a rehearsal has the guest list with its paddles', async (room) => {
+  await room.list('Ann', { paddle: '101', table: '6', limit: 70 });
+  await room.lot('Vase');
+  const desk = await room.visit('Otto', 'operator', room.at(''));
+  await desk.chooseMore(room.texts.staff.rehearse);
+  await desk.confirm(room.texts.staff.makeCopy);
+  room.sale = (await room.operator.request('GET', '/api/sales')).sales.at(-1);
+  const { guests: [{ paddle, table, limit }] } = await room.api('GET', 'guests');
+  assert.deepEqual([room.sale.rehearsal, paddle, table, limit], [true, '101', '6', 70]);
+});
+
+scenario('the other bidders of a sold lot are sold or offered copies', async (room) => {
+  const [ann, bob, cy] = [await room.list('Ann', { paddle: '101' }),
+    await room.list('Bob', { paddle: '102' }), await room.list('Cy', { paddle: '103' })];
+  const lot = await room.lot('Dinner');
+  await room.api('POST', 'open', {});
+  for (const [i, guest] of [cy, bob, cy, bob, ann].entries()) await guest.placeBid(lot.id,
+    20 + 10 * i);
+  await room.api('POST', 'close', {});
+  const desk = await room.visit('Cleo', 'clerk', `#/auctions/${lot.id}`);
+  await desk.press(room.texts.copies.title);
+  await desk.shows('.copy-bidders', 'Bob (Paddle 102): €50.00', 'Cy (Paddle 103): €40.00');
+  await desk.inspect('copies');
+  await desk.press('Sell now: Bob (Paddle 102)');
+  await desk.shows('.copy-bidders', 'Sold as lot 1A');
+  await desk.press('Offer: Cy (Paddle 103)');
+  await desk.shows('.copy-bidders', 'Offered as lot 1B');
+  const { auctions } = await room.operator.request('GET', `/api/auctions?sale_id=${room.sale.id}`);
+  const offered = auctions.find(({ lot_number: number }) => number === '1B');
+  await cy.request('POST', `/api/auctions/${offered.id}/offer/accept`, {});
+  const { invoices } = await room.api('GET', 'invoices');
+  assert.deepEqual(invoices.map(({ total }) => total), [60, 50, 40]);
+});
