@@ -35,6 +35,7 @@ interface Lot extends Record<LotFieldName<'text' | 'note'>, string>, Required<Pi
   isVoided: boolean;
   cancelled: boolean;
   isSettled: boolean;
+  offer: NonNullable<NonNullable<Api.Auction['settlement']>['offer']> | null;
 }
 
 interface LiveLot extends Lot {

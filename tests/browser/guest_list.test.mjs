@@ -16,7 +16,7 @@ function scenario(name, run, { withMail = false } = {}) {
   test(name, { timeout: 90_000 * SLOWNESS }, async (t) => {
     const mails = withMail ? await MailServer.launch() : null;
     t.after(() => mails?.close());
-    const room = await GalaRoom.open(t, browser, 'en-GB', mails?.environment);
+    const room = await GalaRoom.open(t, browser, 'en-GB', mails ? { MAIL_URL: mails.url } : {});
     room.at = (key) => `#/operators/sales/${room.sale.id}/${key}`;
     room.list = async (name, entry = {}) => {
       const guest = await room.operator.invite(name, null);
@@ -24,7 +24,7 @@ function scenario(name, run, { withMail = false } = {}) {
       return guest;
     };
     room.lot = (name) => room.operator.createAuction({
-      name, starting_bid: 20, sale_id: room.sale.id,
+      name, starting_bid: 10, sale_id: room.sale.id,
     });
     room.expectGuests = (field, wanted) => eventually(async () => {
       assert.deepEqual((await room.api('GET', 'guests')).guests.map((one) => one[field]), wanted);
@@ -113,7 +113,7 @@ scenario('the room sees the paddle, or "Online", and never the account', async (
     { guests: [{ account: phone.number, paddle: '101', limit: 50 }] });
   await phone.go(`#/auctions/${lot.id}`);
   await phone.page.reload();
-  await phone.page.getByRole('button', { name: /^Bid / }).click();
+  await phone.page.getByRole('button', { name: /^Bid / }).first().click();
   await phone.shows('#account', 'Ann', '101');
   await phone.shows('.bid-bidder', 'Ann (Paddle 101)');
   await phone.page.context().clearCookies();
@@ -136,8 +136,12 @@ scenario('a rehearsal has the guest list with its paddles', async (room) => {
 });
 
 scenario('the other bidders of a sold lot are sold or offered copies', async (room) => {
-  const [ann, bob, cy] = [await room.list('Ann', { paddle: '101' }),
-    await room.list('Bob', { paddle: '102' }), await room.list('Cy', { paddle: '103' })];
+  const [ann, bob] = [await room.list('Ann', { paddle: '101' }),
+    await room.list('Bob', { paddle: '102' })];
+  const cy = await room.visit('Cy', 'bidder', '#/account');
+  cy.placeBid = (id, amount) => room.operator.request('POST', `/api/auctions/${id}/bid`,
+    { bidder: `#${cy.number}`, amount });
+  await room.api('PATCH', 'guests', { guests: [{ account: cy.number, paddle: '103' }] });
   const lot = await room.lot('Dinner');
   await room.api('POST', 'open', {});
   for (const [i, guest] of [cy, bob, cy, bob, ann].entries()) await guest.placeBid(lot.id,
@@ -151,9 +155,18 @@ scenario('the other bidders of a sold lot are sold or offered copies', async (ro
   await desk.shows('.copy-bidders', 'Sold as lot 1A');
   await desk.press('Offer: Cy (Paddle 103)');
   await desk.shows('.copy-bidders', 'Offered as lot 1B');
-  const { auctions } = await room.operator.request('GET', `/api/auctions?sale_id=${room.sale.id}`);
-  const offered = auctions.find(({ lot_number: number }) => number === '1B');
-  await cy.request('POST', `/api/auctions/${offered.id}/offer/accept`, {});
+  await desk.page.reload();
+  await desk.press(room.texts.copies.title);
+  await desk.shows('.copy-bidders', 'Sold as lot 1A', 'Offered as lot 1B');
+  await cy.go('#/mine/purchases');
+  await cy.part('.lot-offer').getByRole('button').first().click();
+  await cy.dialog.getByRole('button').last().click();
+  await expectCount(cy.part('.lot-offer'), 0);
   const { invoices } = await room.api('GET', 'invoices');
   assert.deepEqual(invoices.map(({ total }) => total), [60, 50, 40]);
+
+  const office = await room.visit('Otto', 'operator', room.at(''));
+  await office.chooseMore(room.texts.staff.copy);
+  await office.confirm(room.texts.staff.makeCopy);
+  assert.equal((await room.operator.request('GET', '/api/sales')).sales.at(-1).lot_count, 1);
 });

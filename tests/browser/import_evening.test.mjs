@@ -26,8 +26,8 @@ const { scenario } = scenarios({
   },
 });
 
-const guests = async () => (await operator.request('GET', '/api/accounts')).accounts
-  .filter(({ role }) => role === 'bidder');
+const guests = async () => (await operator.request('GET', `/api/sales/${sale.id}/guests`)).guests
+  .map((guest) => ({ ...guest, number: guest.account }));
 const paddles = async () => (await guests()).map(({ paddle, name }) => `${paddle} ${name}`);
 const lots = async () => (
   (await operator.request('GET', `/api/auctions?sale_id=${sale.id}`)).auctions);

@@ -225,13 +225,14 @@ scenario('a guest list makes cards, and a second one updates the guests', async 
   await expectUsable();
 
   await choose('Name;E-Mail;Limit\nBea Berg;bea@example.org;250\nCy Ott;cy@example.org;\nAnn;;600');
-  await expectResults('Changed', 'Name: Bea Holm → Bea Berg', 'Limit: £100.00 → £250.00', 'Changed',
-    'E-mail address: – → cy@example.org', 'Unchanged');
-  await press('Save 2 guests', '3 of 3 guests are saved.');
-  const { accounts } = await operator.request('GET', '/api/accounts');
-  assert.deepEqual(accounts.filter(({ role }) => role === 'bidder')
-    .map(({ name, email, limit }) => [name, email ?? null, limit]),
-  [['Ann', null, 600], ['Bea Berg', 'bea@example.org', 250], ['Cy Ott', 'cy@example.org', 100]]);
+  await expectResults('Changed', 'Name: Bea Holm → Bea Berg', 'Limit: £200.00 → £250.00', 'Changed',
+    'E-mail address: – → cy@example.org', 'Changed', 'Joins the guest list.');
+  await press('Save 3 guests', '3 of 3 guests are saved.');
+  const [, saleId] = /sales\/(\d+)/.exec(dashboard.page.url());
+  const { guests } = await operator.request('GET', `/api/sales/${saleId}/guests`);
+  assert.deepEqual(guests.map(({ name, email, limit, paddle }) => [name, email, limit, paddle]), [
+    ['Ann', null, 600, null], ['Bea Berg', 'bea@example.org', 250, '501'],
+    ['Cy Ott', 'cy@example.org', 200, '502']]);
 });
 
 scenario('bid sheets award lots, those with a warning only with consent', async (dashboard) => {

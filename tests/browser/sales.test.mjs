@@ -193,7 +193,7 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
     { reserve: null });
   await dashboard.chooseMore('Copy');
   await expectText(dialog, /lacks the reserves/);
-  await dialog.getByRole('checkbox').check();
+  await dialog.locator('[name="rehearsal"]').check();
   await expectText(dialog, /gets no reserves/);
   await press(dialog, 'Cancel');
   await chooseAndConfirm(dashboard, 'Discard');
@@ -389,7 +389,10 @@ scenario('the second sale begins with no total, lot 1 and whole limits', async (
   await dashboard.openPage('Edit the sale');
   await field(page, 'Seconds between').fill('0');
   await press(page, 'Save');
-  await pressAndConfirm(dashboard, 'Open the sale');
+  await press(page, 'Open the sale');
+  await dialog.getByLabel('Show it in the guests’ lists').check();
+  await finish(dashboard, 'Open the sale');
+  assert.equal((await sales()).at(-1).listed, true);
   await dashboard.openPage('Screens');
   await follow(dashboard, 'Projector');
   await expectText(screen, /Summer.*Vase\s+Lot 1/s);

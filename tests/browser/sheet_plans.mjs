@@ -22,8 +22,9 @@ const LOTS = lotsCalled(['1', 'Harp'], ['2', 'Oak stool'], ['2B', 'Kite']);
 const MODEL = { identity: { isOpenMode: false }, house: {}, sales: { all: [] } };
 
 async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], hasNames }) {
+  const guests = accounts.map(({ number, ...one }) => ({ ...one, account: number, listed: false }));
   const fetch = mock.method(globalThis, 'fetch', async () => (
-    new Response(JSON.stringify({ accounts, auctions: lots, next: null }))));
+    new Response(JSON.stringify({ accounts, guests, auctions: lots, next: null }))));
   await kind.load();
   fetch.mock.restore();
   const read = typeof sheet === 'string' ? readCsv(sheet, Infinity, nameTest(kind.fields)) : sheet;

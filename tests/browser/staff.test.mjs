@@ -303,7 +303,7 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   const refused = refusalsOf(dashboard);
   await page.getByRole('link', { name: 'Desk' }).click();
   await expectText(page.getByRole('navigation', { name: 'Operators' }).getByRole('link'),
-    'Print\nBid entry\nScreens\nCollection\nPeople\nCredits');
+    'Import guests\nPrint\nBid entry\nScreens\nCollection\nPeople\nCredits');
   await page.getByRole('link', { name: 'People' }).click();
   const people = rowsOf(dashboard, 'People');
   await expectText(people.filter({ hasText: 'Carl' }), /Clerk/);

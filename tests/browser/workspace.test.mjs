@@ -32,7 +32,8 @@ const expectAddress = ({ page }, hash) => (
 // made under paddle 300, which nobody has.
 async function openGala(t) {
   const room = await LiveRoom.open(t, browser(), server(), [
-    { name: 'Celadon vase', ...TIMED }, { name: 'Quilt', ...TIMED }, { name: 'Chess set', ...TIMED },
+    { name: 'Celadon vase', ...TIMED }, { name: 'Quilt', ...TIMED },
+    { name: 'Chess set', ...TIMED },
     { name: 'A weekend in a cottage' }, { name: 'Dinner for eight' },
   ], { name: 'Winter Gala' });
   room.api = (method, path, body) => room.operator.request(method, `/api/${path}`, body);
@@ -99,14 +100,14 @@ test('the sidebar has only the pages of the role and of the sale', OPTIONS, asyn
   const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock', ...TIMED }],
     { name: 'Fine art', fees: { premium: [{ percent: 20 }], commission: [{ percent: 10 }] } });
   const otto = await room.visit('Otto', 'operator', pathOf(room));
-  await expectText(sidebar(otto), 'Overview\nEdit the sale\nLots\nPrint\nBid entry\nScreens\n'
-    + 'Checkout\nCollection\nConsignors\nReport');
+  await expectText(sidebar(otto), 'Overview\nEdit the sale\nLots\nGuests\nPrint\nBid entry\n'
+    + 'Screens\nCheckout\nCollection\nConsignors\nReport');
   await expectText(otto.page.locator('.figure').first(), /^Sold so far\s+£0$/);
   assert.doesNotMatch(await otto.page.locator('body').innerText(), /gift|raised/i);
 
   const cleo = await room.visit('Cleo', 'clerk', pathOf(room));
-  await expectText(sidebar(cleo), 'Overview\nPrint\nBid entry\nScreens\nCheckout\nCollection\n'
-    + 'Consignors\nReport\nPeople\nCredits');
+  await expectText(sidebar(cleo), 'Overview\nGuests\nPrint\nBid entry\nScreens\nCheckout\n'
+    + 'Collection\nConsignors\nReport\nPeople\nCredits');
   await expectText(shown(cleo.page.locator('.page-actions')), 'Enter bids');
   await cleo.go(pathOf(room, 'lots'));
   await expectText(cleo.page.getByRole('main'), /This account may not open this page/);
@@ -123,7 +124,8 @@ test('all desks see the open work, and each entry leads to its remedy', OPTIONS,
   await expectText(work(page).locator('b'), 'Lot 4 is sold, but on no bill yet\n'
     + '1 pledge has an unknown paddle\n2 bills are not paid\n1 lot is not collected');
   await expectText(page.locator('.frame-badge'), '2');
-  await expectText(page.locator('.figure').nth(1), /^Guests here\s+1\s+of 2 · 2 have bid$/);
+  await expectText(page.locator('.figure').nth(1),
+    /^Guests here\s+1\s+of 2 · 2 have bid or ordered$/);
   await expectText(page.locator('.newest-bids'), /Quilt.*£65.*Celadon vase.*£180/s);
 
   await otto.chooseMore('Close the sale');
@@ -173,7 +175,8 @@ test('typed-ahead keys do not settle a bill that lacks a lot or a pledge', OPTIO
 
   await room.list([{ account: room.bob.number, paddle: '300' }]);
   await openBill('Bob Stone');
-  assert.match(await work(page).innerText(), /^A pledge of £250 was made under this guest’s paddle/);
+  assert.match(await work(page).innerText(),
+    /^A pledge of £250 was made under this guest’s paddle/);
   room.expectNoProblems();
 });
 

@@ -42,6 +42,8 @@ class Copies(GalaTest):
         accepted = self.copy(lot, self.bob, offer=True)["auction"]["id"]
         declined = self.copy(lot, self.cy, offer=True, price=55, seconds=600)["auction"]["id"]
         self.assertEqual(self.balance(self.bob), 0)
+        [offer] = self.ask("GET", "/settlement/me", headers=self.bob.headers)["offers"]
+        self.assertEqual((offer["auction_id"], offer["price"]), (accepted, 60))
         self.ask("POST", f"/auctions/{accepted}/offer/accept", {}, 409, self.cy.headers)
         self.ask("POST", f"/auctions/{accepted}/offer/accept", {}, 200, self.bob.headers)
         self.ask("POST", f"/auctions/{declined}/offer/decline", {}, 200, self.cy.headers)

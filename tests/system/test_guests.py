@@ -84,6 +84,7 @@ class Guests(GalaTest):
         for paddle, owner in ("2", 2), ("77", 3):
             page = self.page(f"paddle={paddle}")
             self.assertEqual((page["guests"], page["off_list"]["account"]), ([], owner))
+        self.assertNotIn("off_list", self.page("paddle=1"))
         self.enter({"account": 3})
         self.assertEqual(self.found("paddle=77"), [3])
         self.enter({"account": 2, "paddle": "77"})

@@ -40,6 +40,8 @@ class OpenWork(GalaTest):
                         paddle="101", amount=105)
         self.assertEqual(self.work(self.bob), {})
         self.act(lot, "finish")
+        self.assertEqual([bid["retracted_by"] for bid in self.lot(lot)["bids"]
+                          if "retracted_by" in bid], [self.bob.name])
         self.assertEqual(self.work(self.ann), {"unpaid": (1, 105), "uncollected": (1, None)})
         verified(self.proof(lot))
 

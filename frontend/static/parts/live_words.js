@@ -17,7 +17,7 @@ const ACTS = {
   open: texts.live.opened, floor: texts.live.floor, overrule: texts.live.overruled,
   sell: texts.live.knockedDown, pass: texts.live.passed, park: texts.live.parked,
   finish: texts.live.finished, pass_out: texts.live.passedOut, bid: texts.live.onlineBid,
-  ask: texts.live.newAsk, call: texts.live.warning,
+  ask: texts.live.newAsk, call: texts.live.warning, name: texts.live.named,
 };
 
 /** @param {Lot} lot */

@@ -64,6 +64,7 @@ export function readAuction(raw, before) {
     cancelled: raw.cancelled === true || rules?.outcome === 'CANCELLED',
     currency: rules?.currency ?? null, // null: the default currency
     isSettled: raw.settlement !== undefined, // or being settled
+    offer: raw.settlement?.offer ?? null, // the last one
   };
   for (const name of TEXT_FIELDS) auction[name] = text(raw[name]);
   return auction;

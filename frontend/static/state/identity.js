@@ -94,10 +94,12 @@ export class Identity {
     return (this.#entryIn(saleId) ?? this.account)?.limit ?? null;
   }
 
-  // The paddle that the user has in the sale, or outside sales for null. Null if there is none.
+  // The paddle that the user has in the sale, or null. Without a sale, and after a sale that
+  // the user was not a guest of, it is the account's own.
   paddleIn(sale) {
-    if (sale?.has_paddles) return this.#entryIn(sale.id)?.paddle ?? null;
-    return this.account?.paddle ?? null;
+    const entry = sale?.has_paddles ? this.#entryIn(sale.id) : undefined;
+    const isOfList = entry !== undefined || (sale?.has_paddles && sale.state !== 'CLOSED');
+    return (isOfList ? entry : this.account)?.paddle ?? null;
   }
 
   awaitsApproval(saleId) {

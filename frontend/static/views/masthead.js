@@ -97,7 +97,9 @@ export class Masthead {
     this.#account.href = account === null ? '#/in' : '#/account';
     setText(name, account === null ? texts.shell.signIn : account.name);
     const paddle = identity.paddleIn(this.#model.sales.current);
-    const hasNoPaddle = paddle === null && Boolean(account?.name);
+    // A guest would take the account's number for a paddle.
+    const hasNoPaddle = paddle === null && this.#model.sales.current?.has_paddles
+      && account?.role === 'bidder' && account.name !== '';
     const sign = account === null || hasNoPaddle ? '' : `#${account.number}`;
     setText(number, paddle && `#${paddle}` !== sign ? paddle : sign);
   }

@@ -35,7 +35,8 @@ class SettlementIndex {
     // Of an auction that is over. Nothing if it needs no settlement.
     static std::optional<Place> place_of(const Auction& auction) {
         const AuctionResult result = current_result(auction);
-        const bool is_untouched = auction.bids.empty() && result.winner.empty();
+        const bool has_offers = auction.settlement && !auction.settlement->offers.empty();
+        const bool is_untouched = auction.bids.empty() && result.winner.empty() && !has_offers;
         if (is_untouched || result.kind == AuctionResult::Kind::cancelled) return std::nullopt;
         return place_of(result.winner, auction.id);
     }

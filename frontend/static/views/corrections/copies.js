@@ -14,7 +14,8 @@ import { element, newId, replaceKeepingFocus } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen, winnerOf } from '../../state/auction.js';
+import { winnerOf } from '../../state/auction.js';
+import { isCopyOf } from '../../state/copies.js';
 import { ROOM } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
 import { bestBids } from './award.js';
@@ -83,14 +84,21 @@ export class CopiesDialog {
   }
 
   /**
-   * Another desk may have sold this bidder a copy. Copies have the title of their original.
+   * Another desk may have sold or offered this bidder a copy.
    * @param {string} bidder
    */
   #noteOn(bidder) {
-    const { id, name, sale_id: saleId } = this.#lot;
-    const copy = [...this.#model.store.auctions.values()].find((one) => one.id !== id
-      && one.sale_id === saleId && one.name === name && !isOpen(one) && winnerOf(one) === bidder);
-    return copy ? texts.copies.sold({ number: copy.lot_number ?? '' }) : this.#done.get(bidder);
+    const now = this.#model.clock.now();
+    for (const copy of this.#model.store.auctions.values()) {
+      if (!isCopyOf(copy, this.#lot)) continue;
+      const number = copy.lot_number ?? '';
+      const { offer } = copy;
+      if (winnerOf(copy) === bidder) return texts.copies.sold({ number });
+      if (offer?.bidder === bidder && !offer.answer && offer.ends_at > now) {
+        return texts.copies.offered({ number });
+      }
+    }
+    return this.#done.get(bidder);
   }
 
   /**

@@ -1,6 +1,6 @@
 // The guests who have signed up and have the limit 0, each with a button that approves.
 
-import { readGuests } from '../../connection/guests.js';
+import { changeGuests, readGuests } from '../../connection/guests.js';
 import { readAccounts } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
@@ -102,6 +102,10 @@ export class WaitingGuests {
     if (limit === undefined || limit === 0) return;
     this.#status.follow(async (onRetry) => {
       await write('PATCH', `api/accounts/${account.number}`, { limit }, onRetry);
+      const sale = this.#sale;
+      if (sale !== null && sale.state !== 'CLOSED') {
+        await changeGuests(sale.id, [{ account: account.number }], onRetry);
+      }
       await this.#limit.keep(limit, onRetry);
       this.#hasApproved = true;
       await this.#onApproved();

@@ -103,10 +103,13 @@ export function askToInvite(_, sale, guests) {
 /** @type {Job} */
 export function askToRemove(_, sale, guests) {
   const listed = guests.filter((guest) => guest.listed);
+  const active = listed.filter((guest) => guest.has_bid).length;
   let done = 0; // a second attempt goes on from here
   return askAndSend({
     title: texts.guests.removeTitle({ count: listed.length }), action: texts.guests.remove,
-    danger: true, content: [texts.guests.removeHint],
+    danger: true,
+    content: [texts.guests.removeHint, ...active > 0 ? [texts.guests.haveBids({ count: active })]
+      : []],
     send: async (_entries, onRetry, status) => {
       for (; done < listed.length; done += 1) {
         status.show(`${formatWhole(done)} / ${formatWhole(listed.length)}`, 'waiting');

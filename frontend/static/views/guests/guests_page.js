@@ -64,7 +64,7 @@ export class GuestsPage {
     this.#links = new SlipLinks(model);
     this.#waiting = new WaitingGuests(model, async () => {
       this.#model.openWork?.refresh();
-      await this.#waiting.refresh(0);
+      await Promise.all([this.#waiting.refresh(0), this.#read()]);
     });
     this.#table = new GuestTable(model.identity, {
       edit: (guest) => this.#edit(guest), checkIn: (guest) => this.#checkIn(guest),

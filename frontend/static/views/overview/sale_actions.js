@@ -7,7 +7,7 @@ import { discardSale, editSale, switchSale } from '../../connection/staff_reques
 import { localTimeOf } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { REFUSALS_SHOWN } from '../../limits.js';
-import { button, TimeField } from '../../parts/controls.js';
+import { button, check, TimeField } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { Menu } from '../../parts/menu.js';
@@ -154,12 +154,19 @@ export class SaleActions {
     const closes = action === 'close';
     const words = closes ? texts.staff.close : texts.staff.open;
     const work = closes ? await this.#openWork() : [];
+    // A copy of last year's sale begins unlisted.
+    const listed = check('listed', texts.staff.listed);
+    const isUnlisted = !closes && this.#sale?.listed === false && !this.#sale.rehearsal;
     await askAndSend({
       title: `${words}?`, action: words, danger: closes,
       content: [this.#title, closes ? texts.staff.closeWarning : texts.staff.openWarning,
         ...(closes && this.#sale?.live_lots ? [texts.clerk.closeWarning] : []), ...work,
+        ...(isUnlisted ? [texts.staff.unlisted, listed.root] : []),
         ...lotLines(closes ? lotsOf(this.#model, id).filter(isOpen) : [])],
-      send: (_, onRetry) => switchSale(id, action, onRetry),
+      send: async (_, onRetry) => {
+        if (listed.control.checked) await editSale(id, { listed: true }, onRetry);
+        return switchSale(id, action, onRetry);
+      },
     });
     this.#model.sales.refresh();
     this.#model.openWork?.refresh();

@@ -53,6 +53,7 @@ class AccountDialog {
     }), texts.operators.paddleHint);
     this.#paddle.root.hidden = state === 'deleted';
     this.#limit = new LimitField(limit === null ? '' : formatForField(limit));
+    this.#limit.setHint(`${texts.operators.limitHint} ${texts.guests.replacesOwn}`);
     this.#role = new RoleField(role);
     this.#limit.root.hidden = this.#isMerged;
     this.#role.root.hidden = !identity.isOperator || this.#isMerged;

@@ -14,6 +14,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { isOpen, isSold, readAuction } from '../../state/auction.js';
+import { isCopyOf, isLikeCopy } from '../../state/copies.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -181,10 +182,13 @@ async function lotsToCopy(saleId, which) {
     after = page.next;
   } while (after !== null);
   const passedOut = new Set(lots.flatMap(({ live }) => live?.passed_out ?? []));
-  return lots.filter((raw) => {
-    const lot = readAuction(raw, undefined);
+  const all = lots.map((raw) => readAuction(raw, undefined));
+  return lots.filter((_, i) => {
+    const lot = all[i];
     const isUnsold = !isOpen(lot) && !isSold(lot);
-    return !lot.cancelled && !passedOut.has(lot.id) && (which === 'all' || isUnsold);
+    const isCopy = passedOut.has(lot.id)
+      || (isLikeCopy(lot) && all.some((other) => isCopyOf(lot, other)));
+    return !lot.cancelled && !isCopy && (which === 'all' || isUnsold);
   });
 }
 

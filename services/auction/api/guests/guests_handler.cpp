@@ -133,7 +133,9 @@ class GuestsHandler : public JSONRequestHandler {
             holder_of_paddle(*book().sales().find(page.sale_id), accounts(), paddle);
         page.is_by_paddle = holder != house_account;
         if (page.is_by_paddle) return page.found.push_back(holder);
-        page.off_list = accounts().holder_of(accounts().with_paddle(paddle));
+        const AccountNumber owner = accounts().holder_of(accounts().with_paddle(paddle));
+        const Sale* const sale = book().sales().find(page.sale_id);
+        if (paddle_in(sale, accounts(), owner).empty()) page.off_list = owner;
     }
 
     // The account after this one that the page may have; 0: there is none.

@@ -54,7 +54,11 @@ std::vector<LiveBid> add_name_to_hammer(LiveLot& lot, const std::string& bidder)
     auto entry = lot.entries.rbegin();
     for (; entry->move.act != LiveAct::sell; ++entry) name_winner(entry->before, bidder);
     entry->move.bidder = bidder;
-    return name_winner(lot.now, bidder);
+    const std::string former = lot.now.leader;
+    std::vector<LiveBid> shown = name_winner(lot.now, bidder);
+    // A winner who was named by mistake must not count as a bidder afterwards.
+    if (former != room_bidder) shown.front().retracted_by = former;
+    return shown;
 }
 
 }  // namespace
