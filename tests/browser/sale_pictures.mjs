@@ -9,7 +9,7 @@ import { DashboardPage, launchBrowser } from './dashboard_page.mjs';
 import { eventually, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 
-const LAPTOP = { width: 1000, height: 780 };
+const LAPTOP = { width: 1_200, height: 780 };
 const PHONE = { width: 390, height: 760 };
 const LOT = 'Celadon baluster vase';
 
@@ -83,7 +83,7 @@ try {
   for (const { id } of auctions.filter(({ name }) => /cuckoo clock|rocking horse/.test(name))) {
     await operator.request('POST', `/api/auctions/${id}/close`, {});
   }
-  await desk.page.getByRole('link', { name: 'Checkout', exact: true }).click();
+  await desk.openPage('Checkout');
   await expectText(desk.page.locator('.party-list'), /Ann #/);
   await desk.page.keyboard.type(String(bidders[0].number));
   await desk.page.keyboard.press('Enter');
