@@ -201,12 +201,13 @@ test('a rehearsal is marked on every page of its sale', OPTIONS, async (t) => {
 // The rules of axe-core whose result depends on the size of the screen.
 const RULES_OF_LAYOUT = ['target-size', 'scrollable-region-focusable', 'link-name', 'button-name'];
 
-// What must be visible without scrolling. Of a long form, that is its first field.
+// What must be visible without scrolling.
 const IN_SIGHT = {
   overview: ['.button-primary', '.figure', '.work-list > li'],
-  edit: ['[name="name"]'],
+  edit: ['[name="name"]', '.button-primary'],
   lots: ['.button-primary', 'tbody tr'],
-  sell: ['#create-form input'],
+  sell: ['#create-form input', '.button-primary'],
+  guests: ['.button-primary', 'tbody tr'],
   items: ['.button-primary', 'tbody tr'],
   item_import: ['input[type="file"]'],
   guest_import: ['input[type="file"]'],
@@ -225,10 +226,10 @@ const IN_SIGHT = {
   consignors: ['[name="party"]'],
   report: ['.button-primary', '.work-list > li'],
   sales: ['.page-head .button', 'tbody tr'],
-  new: ['[name="name"]'],
+  new: ['[name="name"]', '.button-primary'],
   people: ['[name="search"]', 'tbody tr'],
   credits: ['.panel h3'],
-  house: ['form input'],
+  house: ['form input', '.button-primary'],
   setup: ['.tabs'],
   recovery: ['.button-primary'],
   reprint: ['.button-primary'],

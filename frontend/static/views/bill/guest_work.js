@@ -44,6 +44,20 @@ export class GuestWork {
   get isUnbilled() { return this.#entries.some(({ kind }) => UNBILLED.includes(kind)); }
 
   /**
+   * The bill's notes need not repeat a lot that has a row here.
+   * @template {Paper} Whole
+   * @param {Whole} paper
+   * @returns {Whole}
+   */
+  withoutShownLots(paper) {
+    if (!('leading_lots' in paper)) return paper;
+    const shown = new Set(
+      this.#entries.flatMap(({ lots = [] }) => lots.map((lot) => lot.auction_id)));
+    return { ...paper,
+      leading_lots: paper.leading_lots?.filter((lot) => !shown.has(lot.auction_id)) };
+  }
+
+  /**
    * @param {Paper} paper
    * @param {Api.Work[]} entries
    */

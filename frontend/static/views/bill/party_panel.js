@@ -326,7 +326,7 @@ export class PartyPanel {
     if (this.#shown === null) return;
     const { paper, path } = this.#shown;
     const { balance, currency } = paper;
-    const notes = this.#kind.notes(paper);
+    const notes = this.#kind.notes(this.#work.withoutShownLots(paper));
     const done = isBlank(paper) ? texts.checkout.nothing : texts.invoice.settled;
     setText(this.#name, partyWords(paper));
     setText(this.#balance, balanceWords(this.#isBuyer ? balance : -balance, currency)

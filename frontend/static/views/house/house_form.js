@@ -45,8 +45,9 @@ export class HouseForm {
       this.#name.root, this.#logo.root,
       element('div', { className: 'field-row' }, this.#currency.root, this.#accent.root),
       ...this.#texts.map(({ root }) => root), ...this.#billing.rows, ...this.#choices.rows,
-      element('button', { className: 'button button-primary', textContent: texts.selling.save }),
-      statusLine());
+      element('div', { className: 'form-end' },
+        element('button', { className: 'button button-primary', textContent: texts.selling.save }),
+        statusLine()));
     this.#form = form;
     this.#status = new FormStatus(form);
     form.addEventListener('submit', (event) => {

@@ -134,8 +134,12 @@ function askToVoid(saleId, order, words) {
 }
 
 /** @type {typeof askToVoid} */
-function askToAssign(saleId, { id, item_id: itemId, amount }, words) {
+function askToAssign(saleId, { id, item_id: itemId, amount, paddle }, words) {
   const field = new GuestField(() => saleId);
+  // The guest may have got this paddle since. Typing replaces it.
+  field.control.value = paddle ?? '';
+  field.control.addEventListener('focus', () => field.control.select(), { once: true });
+  field.draw();
   let warnedOf = 0; // the account that has this gift already, perhaps from the other spotter
   return askAndSend({
     title: texts.orders.assignTitle, action: texts.orders.assign, content: [words, field.root],

@@ -64,7 +64,8 @@ export class SaleForm {
       this.#name.root, row(this.#currency, this.#zone),
       row(this.#opens, this.#closes), this.#interval.root, this.#terms.root, this.#video.root,
       element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
-      this.#fees.root, this.#listed.root, this.#rehearsal.root, this.#button, statusLine());
+      this.#fees.root, this.#listed.root, this.#rehearsal.root,
+      element('div', { className: 'form-end' }, this.#button, statusLine()));
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
