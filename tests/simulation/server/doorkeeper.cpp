@@ -51,9 +51,10 @@ void Doorkeeper::act() {
 void Doorkeeper::demand(const std::string& method, const std::string& target, const json& body,
                         const HouseWriter::Then& then) {
     demanded_ = method + ' ' + target + ' ' + json_text(body);
-    writer_.write(method, target, body, [this, then](const json& answer) {
+    change_model_ = then;
+    writer_.write(method, target, body, [this](const json& answer) {
         demanded_.clear();
-        then(answer);
+        change_model_(answer);
     });
 }
 

@@ -55,6 +55,7 @@ class Doorkeeper {
     bool must_copy_ = false;
     std::map<std::string, List> lists_;  // by sale
     std::string demanded_;               // the write that is not accepted yet
+    HouseWriter::Then change_model_;     // once it is
 };
 
 }  // namespace gavel::server_simulation

@@ -47,6 +47,7 @@ class GuestsHandler : public JSONRequestHandler {
         std::set<AccountNumber> bidders;
         std::size_t size = 0;
         AccountNumber last = 0;  // that was looked at
+        std::optional<std::string> paddle = {};
         std::optional<GuestQuery> query = {};
         bool has_all_accounts = false;
         bool has_only_waiting = false;
@@ -84,30 +85,25 @@ class GuestsHandler : public JSONRequestHandler {
         });
     }
 
-    // Calls `then` when this node knows all people, with the bidders of the sale.
-    void with_bidders(SaleId id, const Responder& respond,
-                      const std::function<void(std::set<AccountNumber>)>& then) {
-        people_.when_complete(lifetime_.guard([=, this](bool is_complete) {
-            if (!is_complete) return respond(JSONResponse::error(people_are_missing()));
-            with_ledger(id, respond,
-                        [=, this](const Sale& sale) { then(bidders_.all(book(), sale)); });
-        }));
-    }
-
     void list_guests(const JSONRequest& request, const Responder& respond) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
         const auto page = std::make_shared<Page>(read_page(request));
-        const auto paddle = request.query("paddle");
-        const std::optional<std::string> exact =
-            paddle ? std::optional(normalize_name(std::string(*paddle))) : std::nullopt;
-        with_bidders(page->sale_id, respond, [=, this](std::set<AccountNumber> bidders) {
-            page->bidders = std::move(bidders);
-            if (exact) note_paddle(*page, *exact);
-            if (exact && (!page->query || !page->found.empty()))
-                return respond(answer(*page, false));
-            texts_.forget_deleted(accounts());
-            search(page, respond);
-        });
+        people_.when_complete(lifetime_.guard([this, page, respond](bool is_complete) {
+            if (!is_complete) return respond(JSONResponse::error(people_are_missing()));
+            with_ledger(page->sale_id, respond,
+                        [=, this](const Sale& sale) { begin_search(page, sale, respond); });
+        }));
+    }
+
+    void begin_search(const std::shared_ptr<Page>& page, const Sale& with_parties,
+                      const Responder& respond) {
+        page->bidders = bidders_.all(book(), with_parties);
+        if (page->paddle) {
+            note_paddle(*page, *page->paddle);
+            if (page->is_by_paddle || !page->query) return respond(answer(*page, false));
+        }
+        texts_.forget_deleted(accounts());
+        search(page, respond);
     }
 
     static Page read_page(const JSONRequest& request) {
@@ -125,6 +121,9 @@ class GuestsHandler : public JSONRequestHandler {
                               " bytes");
         }
         if (!typed.empty()) page.query.emplace(typed);
+        if (const auto paddle = request.query("paddle")) {
+            page.paddle = normalize_name(std::string(*paddle));
+        }
         return page;
     }
 

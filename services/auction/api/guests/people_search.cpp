@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "common/base/json.h"
+#include "services/contract/input.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {
