@@ -159,6 +159,7 @@ void Saleroom::read(const std::string& target,
                     const std::function<void(const std::string&)>& then) {
     const auto& nodes = world_.auction_nodes();
     const auto any = static_cast<std::size_t>(world_.queue().random(std::ssize(nodes)));
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
     world_.send(nodes[any], {"GET", target}, [then](const ServiceResult& result) {
         then(result.ok() && result.response.status == 200 ? result.response.body : "");
     });
