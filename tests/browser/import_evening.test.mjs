@@ -76,7 +76,7 @@ scenario('a workbook gives the lots that it shows, and a broken one none', async
 
   await choose(packed({ ...parts, 'xl/worksheets/1.xml': xml }));
   await expectSummary('New: 6', 'Starting bids: $10.00 to $40.00',
-    'Consignor Max Roth #6: 1. Harp, 2. Stool', 'Left out: line 6',
+    'Consignor Max Roth: 1. Harp, 2. Stool', 'Left out: line 6',
     'Hidden in the sheet, and left out: line 5', 'Left out above the names of the columns: “Gala”');
   await press('Sell 6 lots', '6 of 6 lots are for sale.');
   assert.deepEqual((await lots()).map(({ seller }) => seller ?? ''), ['#6', '#6', '', '', '', '']);
@@ -114,9 +114,9 @@ scenario('the amount of a sheet competes with the bids on an open lot', async (d
   }
   const { choose, press, expectResults } = await openImport(
     dashboard, operator, `#/operators/results?sale=${sale.id}`);
-  const outbid = (price) => `Outbid: Una #${una.number} has the highest bid, $${price}.00.`;
+  const outbid = (price) => `Outbid: Una has the highest bid, $${price}.00.`;
   await choose('Lot,Name,Bid\n4,Ida Voss,50\n5,Ida Voss,10');
-  await expectResults('Ready', `Una #${una.number} leads at $10.00.`,
+  await expectResults('Ready', 'Una leads at $10.00.',
     'The amount competes as a bid, so a higher maximum wins.', 'Left out', outbid(10));
   await press('Award 1 lot', '0 of 1 lots are sold as in the file.');
   await expectResults(outbid(55), 'Left out', outbid(10));

@@ -236,10 +236,11 @@ scenario('a guest list makes cards, and a second one updates the guests', async 
 });
 
 scenario('bid sheets award lots, those with a warning only with consent', async (dashboard) => {
+  await operator.request('PATCH', `/api/sales/${spring.id}/guests`,
+    { guests: [{ account: ann.number, paddle: '7' }] });
   const { form, choose, press, expectUsable } = await importAt(
     dashboard, `#/operators/results?sale=${spring.id}`);
-  await choose(`Lot,Winner,Winning bid\n1,Bea Berg,£55\n2,${ann.number},18\n3,,\n4,Nobody,5\n`
-    + '9,Ann,5');
+  await choose('Lot,Winner,Winning bid\n1,Bea Berg,£55\n2,7,18\n3,,\n4,Nobody,5\n9,Ann,5');
   await expectText(form.locator('[data-outcome="refused"]'), /^Winner “Nobody”: .*\nLot “9”: /);
   await expectUsable();
   await press('Award 1 lot', '1 of 4 lots are sold as in the file.');
