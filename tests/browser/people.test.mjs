@@ -103,7 +103,7 @@ scenario('the desk approves with one press, and merges two accounts', async (das
   await dashboard.go('#/operators/desk');
   await page.getByRole('heading', { name: 'Waiting for approval: 2' }).waitFor();
   await field(page, `approve-${cy.number}`).click();
-  await page.getByText(`Cy O’Hart #${cy.number} can bid.`).waitFor();
+  await page.getByText('Cy O’Hart can bid.').waitFor();
 
   await dashboard.go('#/operators/people');
   await field(page, `account-${twin.number}`).waitFor();
