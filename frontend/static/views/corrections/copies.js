@@ -1,4 +1,4 @@
-// Sells or offers copies of a sold lot to its other bidders, for a donor who gives a thing several
+// Sells or offers copies of a sold lot to its other bidders, when the house has the thing several
 // times. The dialog stays open, so that the desk can go down the list.
 
 import { findBidder } from '../../connection/paddles.js';
