@@ -8,6 +8,7 @@ import { Account } from './account.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
 import { eventually, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
+import { ACTS } from './live_room.mjs';
 
 const PADDLE_OF_OPERATOR = '900';
 const LAST_YEAR = [['Ann Lee', '101'], ['Bob Ray', '103'], ['Nadia Fox', '104'],
@@ -67,6 +68,16 @@ function withKeys(clerk) {
       for (const key of keys) await clerk.page.keyboard.press(key === '\x1b' ? 'Escape' : key);
       await ready();
     },
+    // The server gets these keys only after meanwhile() has run.
+    async keysAhead(keys, meanwhile) {
+      let release;
+      const released = new Promise((resolve) => { release = resolve; });
+      await clerk.page.route(ACTS, (route) => released.then(() => route.fallback()));
+      await clerk.page.keyboard.type(keys);
+      await meanwhile();
+      release();
+      await ready();
+    },
   });
 }
 
@@ -75,8 +86,12 @@ function withKeys(clerk) {
 async function callLots(room, clerk, phone, names) {
   await clerk.shows('.live-guide', ' N ');
   await clerk.keys('n');
-  await phone.placeBid((await lotOf(room, 'Vase')).id, 100);
-  await clerk.shows('.live-console', `${names[101]} (Paddle 101)`);
+  const vase = await lotOf(room, 'Vase');
+  await clerk.keysAhead(' w', () => phone.placeBid(vase.id, 100));
+  await clerk.keys('9000\n');
+  await clerk.shows('.live-halt', '€9,000', 'Not entered: Warning');
+  await clerk.keys('\x1b');
+  await clerk.shows('.live-console', `Paddle 101, ${names[101]}`);
   await clerk.keys('s');
   await clerk.keys('103\n');
   await clerk.keys('\nn');

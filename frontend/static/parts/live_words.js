@@ -48,7 +48,8 @@ export function leaderWords(lot) {
   if (!hasBids(lot)) return texts.lot.noBids;
   const source = SOURCES[lot.live.source ?? 'room'];
   return lot.highest_bidder === ROOM ? source
-    : `${source}: ${shortened(displayName(lot.highest_bidder, lot.sale_id), SALE_NAME_SHOWN)}`;
+    : `${source}: ${shortened(displayName(lot.highest_bidder, lot.sale_id, true),
+      SALE_NAME_SHOWN)}`;
 }
 
 /**

@@ -23,7 +23,8 @@ function accountNumberOf(bidder) {
 
 // "Ann #42" for "#42" if the name is known. Other names are returned as they are. In a sale, people
 // see the paddle instead of the account's number: "Ann (Paddle 101)", or "Online" without both.
-export function displayName(bidder, saleId = null) {
+// isPaddleFirst gives "Paddle 101, Ann", for a line whose end may be cut off.
+export function displayName(bidder, saleId = null, isPaddleFirst = false) {
   if (bidder === ROOM) return texts.live.roomBidder;
   const number = accountNumberOf(bidder);
   if (number === null) return bidder;
@@ -36,7 +37,8 @@ export function displayName(bidder, saleId = null) {
   if (paddle === number) return name ? `${name} ${bidder}` : bidder;
   if (!paddle) return name || (paddle === null ? texts.lot.onlineBidder : '…');
   const sign = `${texts.invoice.paddle} ${paddle}`;
-  return name ? `${name} (${sign})` : sign;
+  if (!name) return sign;
+  return isPaddleFirst ? `${sign}, ${name}` : `${name} (${sign})`;
 }
 
 // Returns at most `count` numbers without a name, which the caller reads.

@@ -269,8 +269,13 @@ function billsOf(winner) {
 }
 
 function personOf(winner) {
-  return winner.bidder.startsWith('#') ? { ...winner, number: Number(winner.bidder.slice(1)) }
-    : { number: null, name: winner.bidder };
+  if (!winner.bidder.startsWith('#')) return { number: null, name: winner.bidder };
+  // The paddle of the newest sale with a guest list replaces the account's own.
+  const lot = winner.lots.findLast(({ paddle }) => paddle !== undefined);
+  return {
+    ...winner, number: Number(winner.bidder.slice(1)),
+    ...lot && { paddle: lot.paddle, listed: true },
+  };
 }
 
 function nameOf(winner) {

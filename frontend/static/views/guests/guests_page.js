@@ -61,7 +61,7 @@ export class GuestsPage {
   constructor(model) {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.#enterSale());
-    this.#links = new SlipLinks(model);
+    this.#links = new SlipLinks(model, true);
     this.#waiting = new WaitingGuests(model, async () => {
       this.#model.openWork?.refresh();
       await Promise.all([this.#waiting.refresh(0), this.#read()]);

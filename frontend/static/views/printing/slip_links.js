@@ -1,4 +1,4 @@
-// New sign-in slips for accounts that exist. Their earlier slips go on working.
+// New sign-in slips for accounts that exist.
 
 import { RequestError } from '../../connection/requests.js';
 import { pause, write } from '../../connection/writes.js';
@@ -12,11 +12,16 @@ const MARGIN_SECONDS = 60;
 
 export class SlipLinks {
   #clock;
+  #keepsOthers;
   /** @type {Map<number, Api.Link>} by account; they are kept if the work is interrupted */
   #links = new Map();
 
-  /** @param {Model} model */
-  constructor({ clock }) {
+  /**
+   * @param {Model} model
+   * @param {boolean} keepsOthers the guests' unused slips and mailed links go on working
+   */
+  constructor({ clock }, keepsOthers) {
+    this.#keepsOthers = keepsOthers;
     this.#clock = clock;
   }
 
@@ -48,7 +53,8 @@ export class SlipLinks {
     for (let attempt = 1; ; attempt += 1) {
       try {
         /** @type {{answer: Api.Link}} */
-        const { answer } = await write('POST', 'api/links', { account, expires_at: end });
+        const { answer } = await write('POST', 'api/links',
+          { account, expires_at: end, keep_others: this.#keepsOthers });
         this.#links.set(account, answer);
         return answer;
       } catch (error) {

@@ -183,7 +183,7 @@ function isRunning(lot) {
 
 function leaderOf(lot) {
   const leader = winnerOf(lot) || lot.highest_bidder;
-  return leader === '' ? '' : displayName(leader, lot.sale_id);
+  return leader === '' ? '' : displayName(leader, lot.sale_id, true);
 }
 
 class ScreenRow {

@@ -18,7 +18,7 @@ export class ReprintPage {
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#links = new SlipLinks(model);
+    this.#links = new SlipLinks(model, false);
     this.#sale = new PageSale(model);
     const others = [
       ['poster', texts.operators.poster], ['labels', texts.room.labels],
