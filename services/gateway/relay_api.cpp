@@ -62,31 +62,35 @@ ServiceClient& RelayAPI::notifier() const {
     return *parts_.notifier;
 }
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 void RelayAPI::read_history(const JSONRequest& request, const Responder& respond) {
     read_from_service(parts_.history, "history service", "/events", request, respond);
 }
 
 void RelayAPI::read_notifications(const JSONRequest& request, const Responder& respond) {
     read_from_service(notifier(), "notifier service", "/notifications", request,
-                      Responder(noting_next_page(respond)));
+                      noting_next_page(respond));
 }
 
 void RelayAPI::read_transactions(const JSONRequest& request, const Responder& respond) {
     read_from_service(parts_.auctions, "auction service", "/transactions", request, respond);
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 // The service answers once it includes everything that clients of this gateway have seen.
 void RelayAPI::read_from_service(ServiceClient& service, const char* name, const std::string& path,
-                                 const JSONRequest& request, const Responder& respond) {
+                                 const JSONRequest& request,
+                                 std::function<void(Response)> respond) {
     const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);
     const auto index =
         std::max({min_index, parts_.writes.acknowledged_index(), parts_.view.index()});
     const auto target = with_query(path + "?min_index=" + std::to_string(index), request);
     const auto shown_index = std::to_string(parts_.view.last_event_index());
-    pass_on(service, name, forwarded(request, target, {}), [respond, shown_index](Response answer) {
-        if (answer.status == 200) answer.headers.set("Gavel-Index", shown_index);
-        respond(std::move(answer));
-    });
+    pass_on(service, name, forwarded(request, target, {}),
+            [respond = std::move(respond), shown_index](Response answer) {
+                if (answer.status == 200) answer.headers.set("Gavel-Index", shown_index);
+                respond(std::move(answer));
+            });
 }
 
 void RelayAPI::read_linearizable(const JSONRequest& request, const Responder& respond) {

@@ -43,7 +43,7 @@ class RelayAPI {
 
   private:
     void read_from_service(ServiceClient& service, const char* name, const std::string& path,
-                           const JSONRequest& request, const Responder& respond);
+                           const JSONRequest& request, std::function<void(Response)> respond);
     // Throws HTTPError 404 if there is none.
     ServiceClient& notifier() const;
 
