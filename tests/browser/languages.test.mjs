@@ -12,7 +12,7 @@ import { fillCatalogue } from './catalogue.mjs';
 import { eventually, expectCount } from './expect.mjs';
 import { FROM_SOURCES, GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
-import { textFilesOf } from './texts.mjs';
+import { textFilesOf, textsOf } from './texts.mjs';
 
 let operator;
 let lots; // with all kinds of rules and ends
@@ -56,6 +56,8 @@ async function makeLots() {
 // ---- Words -----------------------------------------------------------------------
 
 const ICU_SYNTAX = /(\{\w+\}|\{\w+, \w+,|(?:=\d|one|other) \{)/g;
+// Names of people, products and currencies, and the placeholders of a payment link.
+const NOT_TRANSLATED = /\b(Ida|Olga|Ann|Gavel|USD|zzz|UTC)\b|\{\w+\}/g;
 const wordsIn = (text) => text.toLowerCase().match(/\p{L}{2,}/gu) ?? [];
 
 // The words of all branches of the messages, without the names of arguments.
@@ -82,9 +84,9 @@ function textsOnPage() {
   return found.filter((text) => text.trim() !== '');
 }
 
-// Returns a function that waits until all requests but the event stream are answered. An answer may
-// lead to the next request.
-function untilAnswered(page) {
+// Returns a function that waits until all requests but the event stream are answered, and the page
+// no longer says that it is loading. An answer may lead to the next request.
+function untilAnswered(page, loading = textsOf('de').shell.loading) {
   const open = new Set();
   page.on('request', (request) => { if (!request.url().includes('/stream')) open.add(request); });
   for (const end of ['requestfinished', 'requestfailed']) {
@@ -92,9 +94,10 @@ function untilAnswered(page) {
   }
   return async () => {
     let quiet = 0;
-    await eventually(() => {
-      quiet = open.size === 0 ? quiet + 1 : 0;
-      assert.ok(quiet > 3, [...open].map((request) => request.url()).join(' '));
+    await eventually(async () => {
+      const isLoading = (await page.locator('body').innerText()).includes(loading);
+      quiet = open.size === 0 && !isLoading ? quiet + 1 : 0;
+      assert.ok(quiet > 3, [page.url(), ...[...open].map((request) => request.url())].join(' '));
     });
   };
 }
@@ -135,7 +138,8 @@ for (const [device, viewport, colorScheme] of [
         const written = await page.evaluate(textsOnPage);
         assert.ok(written.length > 5, place);
         for (const text of written) {
-          const wrong = wordsIn(text).filter((word) => english.includes(word));
+          const wrong = wordsIn(text.replace(NOT_TRANSLATED, ''))
+            .filter((word) => english.includes(word));
           if (wrong.length > 0) problems.push(`${place}: ${wrong.join(' ')} in “${text.trim()}”`);
         }
         const faults = withAxe ? await faultsOn(page) : [];
@@ -246,13 +250,10 @@ async function launchWithPseudoLanguage() {
   return launchWithLots({ STATIC_DIR: folder }).finally(() => rm(folder, { recursive: true }));
 }
 
-// Names of people, products and currencies, and the placeholders of a payment link.
-const NOT_TRANSLATED = /\b(Ida|Olga|Ann|Gavel|USD|zzz|UTC)\b|\{\w+\}/g;
-
 // It is the last scenario, since it replaces `operator` and `lots`.
 scenario('a language that is added as files has no untranslated or cut text', async (dashboard) => {
   const { page } = dashboard;
-  const answered = untilAnswered(page);
+  const answered = untilAnswered(page, inPseudoLanguage(textsOf('en').shell.loading));
   const [{ link }] = await operator.makeCards(1, 1_000, 'operator');
   await dashboard.go(new URL(link).hash);
   await page.getByRole('textbox', { name: inPseudoLanguage('Your name') }).fill('Ida');
@@ -260,7 +261,7 @@ scenario('a language that is added as files has no untranslated or cut text', as
   await expectCount(page.locator('#account:not([hidden])').filter({ hasText: 'Ida' }), 1);
   await expectCount(page.getByRole('button', { name: 'Κυπριακά', pressed: true }), 1);
   assert.match(await page.locator('meta[name="description"]').getAttribute('content'),
-    /^Create auctions/);
+    /^See the lots/);
   const { auctions } = await operator.request('GET', '/api/auctions');
   const categories = new Set(auctions.map(({ category }) => category)); // the house's own words
   const problems = [];
