@@ -74,6 +74,13 @@ inline constexpr std::int64_t clerk_undo_us = 60 * 1'000'000;  // a later undo b
 // Corrected lots whose bids a gateway sends past the bidding service. The oldest is dropped.
 inline constexpr std::size_t max_unscreened_lots = 1'000;
 
+// ---- The public page of a sale --------------------------------------------------------------
+// Its description has the limit of a lot's.
+inline constexpr std::size_t max_place_bytes = 300;          // a longer one: 400
+inline constexpr std::size_t max_sponsors = 60;              // more: 400
+inline constexpr std::size_t max_sponsor_name_bytes = 200;   // a longer one: 400
+inline constexpr std::size_t max_sponsor_url_bytes = 1'000;  // a longer one: 400
+
 // ---- Live sales -----------------------------------------------------------------------------
 inline constexpr std::int64_t max_lot_units = 1'000;       // more: 400
 inline constexpr std::size_t max_passed_out = 200;         // copies of one lot; a further one: 409
@@ -86,7 +93,9 @@ inline constexpr std::size_t max_item_name_bytes = 180;    // longer: 400; a lin
 inline constexpr std::size_t max_item_levels = 20;         // more: 400
 inline constexpr std::int64_t max_item_units = 1'000'000;  // in a stock or an order; more: 400
 inline constexpr std::size_t shown_givers = 20;            // of an item; the oldest is dropped
-inline constexpr std::size_t max_receipt_text_bytes = 2'000;  // longer: 400
+inline constexpr std::size_t max_receipt_text_bytes = 2'000;      // longer: 400
+inline constexpr std::size_t max_item_description_bytes = 4'000;  // longer: 400
+inline constexpr std::size_t max_level_text_bytes = 200;          // longer: 400
 
 // ---- The archive ----------------------------------------------------------------------------
 // Auctions leave the book so long after their end, unless the house has another setting. It is at
@@ -194,11 +203,15 @@ inline constexpr std::size_t max_transaction_page = 100;            // a higher 
 inline constexpr std::size_t max_waiting_for_locks = 10'000;  // bids on locked auctions; then 503
 
 // ---- Settings in the log --------------------------------------------------------------------
-inline constexpr std::size_t max_settings = 1'000;              // a new setting: 409
-inline constexpr std::size_t max_setting_name_bytes = 64;       // a longer name: 400
-inline constexpr std::size_t max_setting_value_bytes = 16'384;  // a longer value: 400
-inline constexpr std::size_t max_house_name_bytes = 200;        // a longer name: 400
-inline constexpr std::size_t max_house_text_bytes = 8'000;      // of its terms, for example; 400
+inline constexpr std::size_t max_settings = 1'000;               // a new setting: 409
+inline constexpr std::size_t max_setting_name_bytes = 64;        // a longer name: 400
+inline constexpr std::size_t max_setting_value_bytes = 16'384;   // a longer value: 400
+inline constexpr std::size_t max_house_name_bytes = 200;         // a longer name: 400
+inline constexpr std::size_t max_house_text_bytes = 8'000;       // of its terms, for example; 400
+inline constexpr std::size_t max_privacy_notice_bytes = 50'000;  // a longer one: 400
+// Of the house's profile as JSON; more: 400. Before format 24 it had the limit of other settings.
+inline constexpr std::size_t max_profile_bytes = 96 * 1'024;
+inline constexpr std::size_t max_mailed_logo_bytes = 100'000;  // mails leave a larger one out
 
 // ---- The log and its owner ------------------------------------------------------------------
 inline constexpr std::size_t max_batch_commands = 1'024;     // the others go into the next batch

@@ -320,7 +320,12 @@ class OpenAPI(SystemTest):
         created = self.walk("POST", "/api/auctions", 201,
                             {**sale, "name": "Vase", "starting_bid": 10, "reserve": 20})
         vase = {"auction_id": created.json["auction"]["id"]}
-        self.walk("PATCH", one, 200, {"name": "Rehearsal"}, **sale)
+        self.walk("PATCH", one, 200, {
+            "name": "Rehearsal", "description": "A story.", "place": "The hall", "goal": 500,
+            "starts_at": 2_000_000_000, "cover": None,
+            "sponsors": [{"name": "Bakery", "url": "https://bakery.example"}]}, **sale)
+        self.walk("PUT", one + "/screen", 200, {"show": "sponsors"}, **sale)
+        self.walk("GET", one, 200, query="?lot_ids=1", **sale)
         for step in ("open", "pause", "resume"):
             self.walk("POST", f"{one}/{step}", 200, {}, **sale)
         self.walk("POST", one + "/terms/accept", 200, {}, **sale)

@@ -106,6 +106,26 @@ class Completeness(RestoreTest):
         self.assertIn(" 2 new pictures", self.back_up(gavel))
         self.verify()
 
+    def test_the_pictures_of_a_sale_reach_a_backup_and_a_machine_that_joins(self):
+        gavel = self.platform()
+        cover, logo, image = pictures = [
+            gavel.call("POST", "/api/images", image_file(number)).json["hash"]
+            for number in range(3)]
+        sale = gavel.call("POST", "/api/sales", {
+            "name": "Gala", "currency": "EUR", "cover": cover,
+            "sponsors": [{"name": "Bakery", "logo": logo}]}, OPERATOR)
+        self.assert_answer(gavel.call("POST", f"/api/sales/{sale.json['sale']['id']}/items",
+                                      {"name": "Library", "image": image}, OPERATOR), 201)
+        self.assertIn(" 3 new pictures", self.back_up(gavel))
+        gavel.stop()
+        restored = self.restored()
+        second = self.joined(restored)
+        for number, picture in enumerate(pictures):
+            self.assert_picture(restored, picture, number)
+            wait_for(lambda: second.call("GET", f"/images/{picture}?here=1", headers=CLUSTER,
+                                         service="auction_service").status == 200,
+                     60, "the second machine has a copy")
+
     def test_an_erased_name_leaves_the_folder(self):
         gavel = self.platform()
         ann, erased = self.person(gavel, "Ann"), self.person(gavel, "Zebulon")

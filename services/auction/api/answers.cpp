@@ -217,6 +217,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "the orders of this item exclude the change: void them first"}};
         case OutcomeCode::levels_with_price:
             return {{400, "levels are for an appeal, which has no price"}};
+        case OutcomeCode::unfit_level_texts:
+            return {{400, "level_texts must have one text for each level; a text may be empty"}};
         case OutcomeCode::unfit_order:
             return {
                 {400,

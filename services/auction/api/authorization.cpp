@@ -117,7 +117,11 @@ class Authorization {
         for (const auto& change : guests.changes) check_desk(change.account);
     }
     void operator()(const CreateSale&) const { check(Right::operate, Relation::nobody); }
-    void operator()(const EditSale&) const { check(Right::operate, Relation::nobody); }
+    void operator()(const EditSale& edit) const {
+        const bool is_of_screen =
+            edit.screen && edit == EditSale{.sale_id = edit.sale_id, .screen = edit.screen};
+        check(is_of_screen ? Right::desk : Right::operate, Relation::nobody);
+    }
     void operator()(const SteerSale&) const { check(Right::operate, Relation::nobody); }
     void operator()(AcceptTerms& accept) const { check_bidder(Right::bid, accept.bidder); }
     void operator()(const SetItem&) const { check(Right::operate, Relation::nobody); }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <type_traits>
 #include <variant>
 
@@ -17,8 +18,25 @@ void append_hashes(const std::vector<LotImage>& images, std::vector<Digest>& has
     }
 }
 
-void append_logo(const SettingsTable& settings, std::vector<Digest>& hashes) {
-    if (const auto logo = digest_from_hex(profile_field(settings, "logo"))) hashes.push_back(*logo);
+void append_hash(const std::optional<Digest>& image, std::vector<Digest>& hashes) {
+    if (image) hashes.push_back(*image);
+}
+
+void append_hashes(const std::vector<Sponsor>& sponsors, std::vector<Digest>& hashes) {
+    for (const Sponsor& sponsor : sponsors) append_hash(sponsor.logo, hashes);
+}
+
+void append_hashes(const Announcement& announcement, std::vector<Digest>& hashes) {
+    append_hash(announcement.cover, hashes);
+    append_hashes(announcement.sponsors, hashes);
+}
+
+void append_hashes_outside_lots(const AuctionBook& book, std::vector<Digest>& hashes) {
+    append_hash(digest_from_hex(profile_field(book.settings(), "logo")), hashes);
+    for (const auto& [id, sale] : book.sales().all()) {
+        append_hashes(sale.details.announcement, hashes);
+        for (const auto& [number, item] : sale.items) append_hash(item.details.image, hashes);
+    }
 }
 
 }  // namespace
@@ -34,6 +52,16 @@ std::vector<Digest> images_in(const Action& action) {
             const bool has_images = known.amendment && known.amendment->images;
             if (has_images) append_hashes(*known.amendment->images, hashes);
         }
+        if constexpr (std::is_same_v<T, CreateSale>) {
+            append_hashes(known.details.announcement, hashes);
+        }
+        if constexpr (std::is_same_v<T, EditSale>) {
+            if (known.cover) append_hash(*known.cover, hashes);
+            if (known.sponsors) append_hashes(*known.sponsors, hashes);
+        }
+        if constexpr (std::is_same_v<T, SetItem>) {
+            if (known.image) append_hash(*known.image, hashes);
+        }
     };
     std::visit(read, action);
     if (const auto* prepare = std::get_if<PrepareTransaction>(&action)) {
@@ -46,7 +74,7 @@ NamedImages named_images(const AuctionBook& book, std::uint64_t from, std::size_
     // Below this come the numbers of auctions, above it positions in archived_images().
     constexpr std::uint64_t archive = 1ULL << 62;
     NamedImages page;
-    if (from == 0) append_logo(book.settings(), page.hashes);
+    if (from == 0) append_hashes_outside_lots(book, page.hashes);
     if (from < archive) {
         const auto& auctions = book.auctions();
         auto auction = std::partition_point(

@@ -10,12 +10,12 @@
 
 namespace gavel::auction {
 
-// The images that the action gives to an auction.
+// The images that the action gives to an auction, a sale or an item.
 std::vector<Digest> images_in(const Action& action);
 
-// Some of the images that the house and its auctions name: the logo, then those of the auctions in
-// the book, then those of auctions that have left it. An auction that leaves between two pages is
-// on one of them.
+// Some of the images that the house names: its logo and those of sales and items, then those of the
+// auctions in the book, then those of auctions that have left it. An auction that leaves between
+// two pages is on one of them.
 struct NamedImages {
     std::vector<Digest> hashes;
     std::uint64_t next = 0;  // `from` for the next page; 0: this is the last one

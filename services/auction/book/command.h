@@ -206,7 +206,7 @@ struct FinishTransaction {
 struct SetSetting {
     enum class When : std::uint8_t { always = 0, is_new = 1, exists = 2 };
     std::string name;          // 1 to limits::max_setting_name_bytes
-    std::string value;         // at most limits::max_setting_value_bytes; "" deletes the setting
+    std::string value;         // at most limits::max_profile_bytes; "" deletes the setting
     When when = When::always;  // otherwise the command is ignored
     bool operator==(const SetSetting&) const = default;
 };
@@ -240,6 +240,14 @@ struct EditSale {
     std::optional<Fees> fees = {};
     std::optional<std::string> video_url = {};
     std::optional<std::int64_t> guest_limit_units = {};
+    // The members of Announcement.
+    std::optional<std::string> description = {};
+    std::optional<std::optional<Digest>> cover = {};
+    std::optional<std::string> place = {};
+    std::optional<std::int64_t> starts_at_us = {};
+    std::optional<std::int64_t> goal_units = {};
+    std::optional<std::vector<Sponsor>> sponsors = {};
+    std::optional<ScreenChoice> screen = {};
     bool operator==(const EditSale&) const = default;
 };
 
@@ -508,6 +516,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_dated_cards = 22;
     static constexpr std::uint8_t rules_with_guests = 23;
     static constexpr std::uint8_t rules_with_copies = 23;
+    static constexpr std::uint8_t rules_with_long_profiles = 24;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

@@ -169,8 +169,10 @@ enum class OutcomeCode : std::uint8_t {
     guests_full,
     too_many_invitations,
     needs_price,  // the buyer of a copy has not bid on the original
+
+    unfit_level_texts,  // their number is not that of the levels
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::needs_price;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::unfit_level_texts;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -264,6 +266,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::items_full:
         case OutcomeCode::has_orders:
         case OutcomeCode::levels_with_price:
+        case OutcomeCode::unfit_level_texts:
         case OutcomeCode::unfit_order:
         case OutcomeCode::price_changed:
         case OutcomeCode::sold_out:

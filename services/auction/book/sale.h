@@ -13,6 +13,7 @@
 #include "services/auction/book/auction.h"
 #include "services/auction/book/guests/guest_list.h"
 #include "services/auction/book/ledger/ledger.h"
+#include "services/auction/book/presentation.h"
 
 namespace gavel::auction {
 
@@ -34,6 +35,8 @@ struct SaleDetails {
     std::string video_url = {};  // of a live sale; "": none
     // The limit that the desk's forms propose for guests. No rule reads it.
     std::optional<std::int64_t> guest_limit_units = {};
+    Announcement announcement = {};
+    ScreenChoice screen = {};
     bool operator==(const SaleDetails&) const = default;
 };
 

@@ -30,6 +30,10 @@ bool is_invoice_text(const std::string& text) {
     return text.size() <= limits::max_invoice_text_bytes;
 }
 
+bool is_house_text(const std::string& text) {
+    return text.size() <= limits::max_house_text_bytes;
+}
+
 struct TextField {
     const char* name;
     std::size_t max_bytes;
@@ -72,6 +76,11 @@ const FormattedField optional_fields[] = {
     {"gift_receipt_text",
      [](const std::string& text) { return text.size() <= limits::max_receipt_text_bytes; },
      "a text of at most 2000 bytes"},
+    {"contact", is_house_text, "a text of at most 8000 bytes"},
+    {"legal_notice", is_house_text, "a text of at most 8000 bytes"},
+    {"privacy_notice",
+     [](const std::string& text) { return text.size() <= limits::max_privacy_notice_bytes; },
+     "a text of at most 50000 bytes"},
     {"payment_link", is_payment_link, "an https:// URL of at most 500 bytes without blanks"},
     {"tax_exemption", is_invoice_text, "a text of at most 200 bytes"},
     {"account_holder", is_invoice_text, "a text of at most 200 bytes"},
@@ -109,9 +118,9 @@ std::string read_profile(const nlohmann::json& object) {
         profile[name] = value;
     }
     std::string text = json_text(profile);
-    if (text.size() > limits::max_setting_value_bytes) {
+    if (text.size() > limits::max_profile_bytes) {
         throw bad_request("the texts of a house have at most " +
-                          std::to_string(limits::max_setting_value_bytes) + " bytes together");
+                          std::to_string(limits::max_profile_bytes) + " bytes together");
     }
     return text;
 }

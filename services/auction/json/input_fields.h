@@ -95,6 +95,14 @@ class Fields {
         return *field;
     }
 
+    // For a change in which an absent field stays, and null gives it the default of its type.
+    template <class Value>
+    void take(const char* name, std::optional<Value>& wanted, const auto& read) const {
+        if (!object_.contains(name)) return;
+        Value& value = wanted.emplace();
+        if (const auto field = find(name)) value = read(*field);
+    }
+
     // Refuses all other fields, and names the most similar known one.
     void allow_only(std::initializer_list<std::string_view> known) const {
         allow_only(std::span(known.begin(), known.size()));

@@ -57,6 +57,16 @@ DutchFall read_dutch(const Field& field) {
             fields.at("interval_seconds").whole_number()};
 }
 
+std::string read_line(const Field& field, std::size_t max_bytes) {
+    const nlohmann::json line = normalize_name(field.text());
+    return Field{line, field.name}.text(max_bytes);
+}
+
+Digest read_image_hash(const Field& field) {
+    if (const auto digest = digest_from_hex(field.text())) return *digest;
+    throw bad_request(field.name + " must be a SHA-256 of 64 lower-case hexadecimal digits");
+}
+
 std::vector<LotImage> read_images(const Field& field) {
     if (!field.value.is_array() || field.value.size() > limits::max_images) {
         throw bad_request("images must be a list of at most " + std::to_string(limits::max_images));
@@ -64,12 +74,7 @@ std::vector<LotImage> read_images(const Field& field) {
     std::vector<LotImage> images;
     for (const auto& item : field.value) {
         const Fields image(Field{item, "an image"});
-        const auto read_hash = [&image](const char* name) {
-            const Field hash = image.at(name);
-            if (const auto digest = digest_from_hex(hash.text())) return *digest;
-            throw bad_request(hash.name + " must be a SHA-256 of 64 lower-case hexadecimal digits");
-        };
-        images.push_back({read_hash("large"), read_hash("small")});
+        images.push_back({read_image_hash(image.at("large")), read_image_hash(image.at("small"))});
     }
     return images;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,9 @@ struct Field;  // input_fields.h
 Increments read_increments(const Field& field);
 SoftClose read_soft_close(const Field& field);
 DutchFall read_dutch(const Field& field);
+// Line breaks and repeated blanks become one blank. The result may be empty.
+std::string read_line(const Field& field, std::size_t max_bytes);
+Digest read_image_hash(const Field& field);
 std::vector<LotImage> read_images(const Field& field);
 Format read_format(const Field& field);
 BuyNowPolicy read_policy(const Field& field);

@@ -10,6 +10,7 @@
 #include "services/auction/json/input_fields.h"
 #include "services/auction/json/lot_fields.h"
 #include "services/auction/json/lot_values.h"
+#include "services/auction/json/presentation_json.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {
@@ -77,6 +78,7 @@ EditSale read_sale_fields(const json& object) {
     if (object.contains("guest_limit")) {
         edit.guest_limit_units = read_limit_units(object["guest_limit"], "guest_limit");
     }
+    read_announcement(object, edit);
     return edit;
 }
 
@@ -95,7 +97,8 @@ CreateSale read_new_sale(const json& object) {
     const Fields fields(object);
     fields.allow_only({"name", "currency", "time_zone", "opens_at", "closes_at", "interval_seconds",
                        "listed", "rehearsal", "defaults", "terms", "fees", "video_url",
-                       "guest_limit"});
+                       "guest_limit", "description", "cover", "place", "starts_at", "goal",
+                       "sponsors"});
     const EditSale given = read_sale_fields(object);
     if (!given.name) throw bad_request("name is required");
     if (!given.currency) throw bad_request("currency is required");
@@ -112,13 +115,20 @@ CreateSale read_new_sale(const json& object) {
              .terms = given.terms.value_or(""),
              .fees = given.fees.value_or(Fees()),
              .video_url = given.video_url.value_or(""),
-             .guest_limit_units = given.guest_limit_units}};
+             .guest_limit_units = given.guest_limit_units,
+             .announcement = {.description = given.description.value_or(""),
+                              .cover = given.cover.value_or(std::nullopt),
+                              .place = given.place.value_or(""),
+                              .starts_at_us = given.starts_at_us.value_or(0),
+                              .goal_units = given.goal_units.value_or(0),
+                              .sponsors = given.sponsors.value_or(std::vector<Sponsor>())}}};
 }
 
 EditSale read_sale_edit(const json& object) {
     Fields(object).allow_only({"name", "currency", "time_zone", "opens_at", "closes_at",
                                "interval_seconds", "listed", "defaults", "terms", "fees",
-                               "video_url", "guest_limit"});
+                               "video_url", "guest_limit", "description", "cover", "place",
+                               "starts_at", "goal", "sponsors"});
     if (object.empty()) throw bad_request("give at least one field of the sale");
     return read_sale_fields(object);
 }

@@ -87,10 +87,11 @@ constexpr RoutePolicy with_secret_in_path(RoutePolicy changed) {
 constexpr std::string_view of_lot =
     "starting_bid closes_at seller currency increments buy_now_price buy_now_policy "
     "hammer_tax_percent value";
-constexpr std::string_view of_item = "price levels stock max_per_buyer goal value tax_percent";
+constexpr std::string_view of_item =
+    "price levels stock max_per_buyer goal value tax_percent available_in_preview admits";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
-    "guest_limit";
+    "guest_limit starts_at goal";
 constexpr std::string_view of_house =
     "currency time_zone bidder_names staff_sign_in iban bic account_holder payment_link tax_number";
 
@@ -131,6 +132,8 @@ std::vector<Route> rest_routes() {
         {"GET", "/api/sales/<sale_id>", anybody, unaudited, &RelayAPI::read_secret},
         {"PATCH", "/api/sales/<sale_id>", operators, audited(of_sale), &RelayAPI::write},
         {"DELETE", "/api/sales/<sale_id>", operators, audited(), &RelayAPI::write},
+        {"PUT", "/api/sales/<sale_id>/screen", by_log(desk), audited("show item level"),
+         &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/open", operators, audited(), &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/pause", operators, audited(), &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/resume", operators, audited(), &RelayAPI::write},
@@ -387,9 +390,11 @@ std::function<ClientLimit(const JSONRequest&)> limits_of_routes() {
     return [rows](const JSONRequest& request) {
         const std::string_view path = request.path();
         if (const auto* const row = rows->find(request.method(), path)) return row->policy.limit;
-        // Wrong calls of the API count, too. Other paths are metrics and the dashboard's files.
+        // Wrong calls of the API count, too, and so do the pages that list lots. Other paths are
+        // metrics, the page of one lot, and the dashboard's files.
         const bool is_of_api = path.starts_with(api_path) || path.starts_with("/auction.");
-        return is_of_api ? ClientLimit::rate : ClientLimit::none;
+        const bool lists_lots = path.starts_with("/sales/") || path == "/sitemap.xml";
+        return is_of_api || lists_lots ? ClientLimit::rate : ClientLimit::none;
     };
 }
 

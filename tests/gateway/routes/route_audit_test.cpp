@@ -132,8 +132,9 @@ json members_of(const json& document, const Route& route) {
 TEST_CASE("audit: a route shows each number and choice of its request, unless there is a reason") {
     const std::set<std::string> secret{"reserve",  "max_amount", "bids", "passkey",
                                        "passkeys", "keys",       "data", "settings"};
-    const std::set<std::string> without_effect_on_money{"language", "images", "estimate_low",
-                                                        "estimate_high"};
+    const std::set<std::string> without_effect_on_money{
+        "language", "images",   "estimate_low", "estimate_high",
+        "cover",    "sponsors", "image",        "level_texts"};
     const json document = Rehearsal(AccessMode::open).openapi();
     for (const Route& route : public_routes()) {
         const Audit& audit = route.policy.audit;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -26,6 +27,10 @@ void Doorkeeper::act() {
     if (!demanded_.empty()) return world_.report(Check::guests_are_kept, demanded_ + " is refused");
     if (guests_.size() < 4) return create_guests();
     if (gala_.empty()) return create_sale();
+    if (!sold_ticket_.empty()) {
+        return demand("DELETE", std::exchange(sold_ticket_, ""), json::object(),
+                      [](const json&) {});
+    }
     EventQueue& queue = world_.queue();
     if (std::exchange(must_copy_, false) && !lists_[gala_].empty()) {
         json copy = json::array();
@@ -37,7 +42,9 @@ void Doorkeeper::act() {
     }
     const AccountNumber guest = any_guest();
     const AccountNumber other = any_guest();
-    const std::int64_t choice = queue.random(10);
+    const std::int64_t choice = queue.random(12);
+    if (choice == 10) return announce();
+    if (choice == 11) return sell_ticket(guest);
     if (choice == 0) return rehearsal_.empty() ? create_sale() : discard_rehearsal();
     if (choice == 1) return erase(guest);
     if (choice < 4 && guest != other) return merge(guest, other);
@@ -85,6 +92,33 @@ void Doorkeeper::create_sale() {
 void Doorkeeper::discard_rehearsal() {
     demand("DELETE", "/sales/" + rehearsal_, json::object(),
            [this](const json&) { lists_.erase(std::exchange(rehearsal_, "")); });
+}
+
+void Doorkeeper::announce() {
+    EventQueue& queue = world_.queue();
+    if (queue.happens(0.5)) {
+        const std::string show = screen_ == "lots" ? "thanks" : "lots";
+        return demand("PUT", "/sales/" + gala_ + "/screen", {{"show", show}},
+                      [this, show](const json&) { screen_ = show; });
+    }
+    const std::string place = "Hall " + std::to_string(queue.random(100));
+    demand("PATCH", "/sales/" + gala_, {{"place", place}, {"sponsors", {{{"name", place}}}}},
+           [this, place](const json&) { place_ = place; });
+}
+
+// The next act voids the order, so that the buyer owes nothing and can be erased. She stays listed.
+void Doorkeeper::sell_ticket(AccountNumber guest) {
+    const std::string items = "/sales/" + gala_ + "/items";
+    if (!has_ticket_) {
+        return demand("POST", items, {{"name", "Ticket"}, {"price", 5}, {"admits", true}},
+                      [this](const json&) { has_ticket_ = true; });
+    }
+    demand("POST", items + "/1/orders", {{"bidder", name_of_account(guest)}},
+           [this, guest, items](const json& answer) {
+               ++world_.statistics().workload["tickets sold"];
+               lists_[gala_].try_emplace(guest);
+               sold_ticket_ = items + "/1/orders/" + text_member(answer.at("order"), "id");
+           });
 }
 
 json Doorkeeper::any_changes() {
@@ -158,6 +192,11 @@ void Doorkeeper::check() const {
     if (!is_idle()) return world_.report(Check::progress, "the doorkeeper waits for an outcome");
     if (!demanded_.empty()) return world_.report(Check::guests_are_kept, demanded_ + " is refused");
     for (const auto& [sale, list] : lists_) check_list(sale, list);
+    const auto gala = gala_.empty() ? std::nullopt : world_.read("g1:8000", "/api/sales/" + gala_);
+    if (gala && (text_member(gala->at("sale"), "place") != place_ ||
+                 gala->at("sale").at("screen").at("show") != screen_)) {
+        world_.report(Check::writes_take_effect, "this is not the gala: " + json_text(*gala));
+    }
 }
 
 void Doorkeeper::check_list(const std::string& sale, const List& list) const {

@@ -37,6 +37,8 @@ class Doorkeeper {
     void create_guests();
     void create_sale();
     void discard_rehearsal();
+    void announce();
+    void sell_ticket(AccountNumber guest);
     void change(const std::string& sale, const nlohmann::json& changes);
     nlohmann::json any_changes();
     void merge(AccountNumber guest, AccountNumber into);
@@ -53,6 +55,10 @@ class Doorkeeper {
     std::string gala_;
     std::string rehearsal_;  // "": there is none
     bool must_copy_ = false;
+    bool has_ticket_ = false;  // the gala's first item
+    std::string sold_ticket_;  // the path of an order that is not voided yet
+    std::string place_;        // of the gala
+    std::string screen_ = "auto";
     std::map<std::string, List> lists_;  // by sale
     std::string demanded_;               // the write that is not accepted yet
     HouseWriter::Then change_model_;     // once it is

@@ -31,8 +31,8 @@ void LiveCashier::begin(const std::string& sale_id, const std::string& consigned
 void LiveCashier::act() {
     EventQueue& queue = world_.queue();
     if (items_ < 2) {
-        const json seat{
-            {"name", "Seat"}, {"price", 9.99}, {"stock", 12}, {"value", 4}, {"tax_percent", 7}};
+        const json seat{{"name", "Seat"}, {"price", 9.99},    {"stock", 12},
+                        {"value", 4},     {"tax_percent", 7}, {"admits", true}};
         return writer_.write("POST", sale_ + "/items", items_ == 0 ? seat : json{{"name", "Roof"}},
                              [this](const json&) { ++items_; });
     }

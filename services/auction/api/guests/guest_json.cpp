@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/items/tickets.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/input_fields.h"
 #include "services/contract/names.h"
@@ -101,6 +102,7 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
     row.flag("invited", guest != nullptr && guest->is_invited);
     row.flag("listed", guest != nullptr);
     row.flag("has_bid", has_bid);
+    if (const std::int64_t tickets = tickets_of(sale, number)) row.number("tickets", tickets);
 }
 
 void append_own_entries(std::string& out, const AuctionBook& book, AccountNumber number) {

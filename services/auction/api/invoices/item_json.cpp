@@ -4,7 +4,8 @@
 
 #include "common/base/text.h"
 #include "services/auction/api/invoices/sale_object.h"
-#include "services/contract/names.h"
+#include "services/auction/json/lot_values.h"
+#include "services/auction/json/presentation_json.h"
 
 namespace gavel::auction {
 namespace {
@@ -17,9 +18,9 @@ std::int64_t read_unit_count(const Field& field, std::int64_t least) {
 }
 
 std::string read_one_line(const Field& field, std::size_t max_bytes) {
-    const nlohmann::json line = normalize_name(field.text());
-    if (line == "") throw bad_request(field.name + " is required");
-    return Field{line, field.name}.text(max_bytes);
+    std::string line = read_line(field, max_bytes);
+    if (line.empty()) throw bad_request(field.name + " is required");
+    return line;
 }
 
 std::vector<std::int64_t> read_levels(const Field& field) {
@@ -32,29 +33,44 @@ std::vector<std::int64_t> read_levels(const Field& field) {
     return levels;
 }
 
+std::vector<std::string> read_level_texts(const Field& field) {
+    if (!field.value.is_array() || field.value.size() > limits::max_item_levels) {
+        throw bad_request("level_texts must be a list with one text for each level");
+    }
+    std::vector<std::string> texts;
+    for (const auto& text : field.value) {
+        texts.push_back(read_line({text, "a text of level_texts"}, limits::max_level_text_bytes));
+    }
+    return texts;
+}
+
 }  // namespace
 
 SetItem read_item_fields(const nlohmann::json& object) {
     const Fields fields(object);
-    fields.allow_only(
-        {"name", "price", "levels", "stock", "max_per_buyer", "goal", "value", "tax_percent"});
-    const auto take = [&](const char* name, auto& member, const auto& of_field) {
-        if (!object.contains(name)) return;
-        auto& value = member.emplace();
-        if (const auto field = fields.find(name)) value = of_field(*field);
-    };
+    fields.allow_only({"name", "price", "levels", "stock", "max_per_buyer", "goal", "value",
+                       "tax_percent", "description", "image", "level_texts", "available_in_preview",
+                       "admits"});
+    const auto flag = [](const Field& field) { return field.flag(); };
     const auto amount = [](const Field& field) { return field.money().units; };
     SetItem change;
     if (object.contains("name"))
         change.name = read_one_line(fields.at("name"), limits::max_item_name_bytes);
-    take("price", change.price, amount);
-    take("levels", change.levels, &read_levels);
-    take("stock", change.stock, [](const Field& field) { return read_unit_count(field, 0); });
-    take("max_per_buyer", change.max_per_buyer,
-         [](const Field& field) { return read_unit_count(field, 1); });
-    take("goal", change.goal, amount);
-    take("value", change.value, &read_units_or_zero);
-    take("tax_percent", change.tax, &read_percent);
+    fields.take("price", change.price, amount);
+    fields.take("levels", change.levels, &read_levels);
+    fields.take("stock", change.stock,
+                [](const Field& field) { return read_unit_count(field, 0); });
+    fields.take("max_per_buyer", change.max_per_buyer,
+                [](const Field& field) { return read_unit_count(field, 1); });
+    fields.take("goal", change.goal, amount);
+    fields.take("value", change.value, &read_units_or_zero);
+    fields.take("tax_percent", change.tax, &read_percent);
+    fields.take("description", change.description,
+                [](const Field& field) { return field.text(limits::max_item_description_bytes); });
+    fields.take("image", change.image, &read_image_hash);
+    fields.take("level_texts", change.level_texts, &read_level_texts);
+    fields.take("available_in_preview", change.is_available_in_preview, flag);
+    fields.take("admits", change.admits, flag);
     return change;
 }
 
@@ -105,6 +121,13 @@ void append_item(std::string& out, const Sale& sale, ItemId id) {
     if (details.goal != 0) members.units("goal", details.goal);
     if (details.value) members.units("value", *details.value);
     if (details.tax != 0) members.percent("tax_percent", details.tax);
+    if (!details.description.empty()) members.text("description", details.description);
+    if (details.image) append_image(members, "image", details.image);
+    if (!details.level_texts.empty()) {
+        members.begin("level_texts") += json_text(nlohmann::json(details.level_texts));
+    }
+    if (details.is_available_in_preview) members.flag("available_in_preview", true);
+    if (details.admits) members.flag("admits", true);
     members.number("count", item.count);
     members.units("total", item.total);
     members.begin("givers") += '[';

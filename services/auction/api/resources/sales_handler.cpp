@@ -1,3 +1,6 @@
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <utility>
 
 #include "common/base/json_writer.h"
@@ -7,14 +10,42 @@
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/input_fields.h"
+#include "services/auction/json/presentation_json.h"
 #include "services/auction/json/sale_input.h"
 
 namespace gavel::auction {
 namespace {
 
-// Terms are long, so lists leave them out.
-void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, bool with_terms,
+// Lists leave out the long texts.
+enum class Extent : std::uint8_t { in_list, whole, with_lot_ids };
+
+void append_item_sums(JSONMembers& members, const Sale& sale) {
+    Units total = 0;
+    std::int64_t appeals = 0;
+    std::int64_t tickets = 0;
+    for (const auto& [id, item] : sale.items) {
+        total += item.total;
+        appeals += item.details.is_appeal() ? 1 : 0;
+        tickets += item.details.admits ? 1 : 0;
+    }
+    members.number("item_count", static_cast<std::int64_t>(sale.items.size()));
+    append_units(members.begin("items_total"), total, sale.details.currency);
+    members.number("appeal_count", appeals);
+    members.number("ticket_count", tickets);
+}
+
+void append_lot_ids(std::string& out, const Sale& sale) {
+    out += '[';
+    for (const Sale::Lot& lot : sale.lots) {
+        out += out.back() == '[' ? "\"" : ",\"";
+        out += std::to_string(lot.id) + '"';
+    }
+    out += ']';
+}
+
+void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, Extent extent,
                  bool is_for_staff) {
+    const bool is_whole = extent != Extent::in_list;
     const SaleDetails& details = sale.details;
     JSONObject members(out);
     const auto time_or_null = [&members](const char* name, std::int64_t unix_us) {
@@ -36,7 +67,7 @@ void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, boo
     members.flag("rehearsal", details.is_rehearsal);
     members.begin("defaults") += details.defaults.empty() ? "{}" : details.defaults;
     append_fees(members.begin("fees"), details.fees, details.currency, is_for_staff);
-    if (with_terms) members.text("terms", details.terms);
+    if (is_whole) members.text("terms", details.terms);
     members.text("state", to_string(sale.state));
     members.number("lot_count", static_cast<std::int64_t>(sale.lots.size()));
     members.number("open_lots", sales.open_lots(sale.id));
@@ -44,14 +75,14 @@ void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, boo
     members.number("live_lots", sales.live_lots(sale.id));
     text_or_null("on_block", sale.on_block == 0 ? "" : std::to_string(sale.on_block));
     text_or_null("video_url", details.video_url);
-    Units items_total = 0;
-    for (const auto& [id, item] : sale.items) items_total += item.total;
     if (is_for_staff && details.guest_limit_units) {
         append_limit(members, *details.guest_limit_units, "guest_limit");
     }
     members.flag("has_paddles", sale.guests.has_paddles());
-    members.number("item_count", static_cast<std::int64_t>(sale.items.size()));
-    append_units(members.begin("items_total"), items_total, details.currency);
+    append_item_sums(members, sale);
+    append_announcement(members, details, is_whole);
+    if (is_whole) append_screen(members.begin("screen"), details);
+    if (extent == Extent::with_lot_ids) append_lot_ids(members.begin("lot_ids"), sale);
 }
 
 void check_time_zone(const std::string& zone) {
@@ -74,6 +105,8 @@ class SalesHandler : public JSONRequestHandler {
         route("PATCH", "/sales/<sale_id>", internal(AnsweredBy::leader), &SalesHandler::edit_sale);
         route("DELETE", "/sales/<sale_id>", internal(AnsweredBy::leader),
               &SalesHandler::steer_sale<SaleStep::discard>);
+        route("PUT", "/sales/<sale_id>/screen", internal(AnsweredBy::leader),
+              &SalesHandler::choose_screen);
         route("POST", "/sales/<sale_id>/open", internal(AnsweredBy::leader),
               &SalesHandler::steer_sale<SaleStep::open>);
         route("POST", "/sales/<sale_id>/pause", internal(AnsweredBy::leader),
@@ -110,12 +143,34 @@ class SalesHandler : public JSONRequestHandler {
         const bool is_for_staff = is_by_staff(request);
         std::string body = R"({"sales":[)";
         for (const auto& [id, sale] : sales().all())
-            append_sale(body, sale, sales(), false, is_for_staff);
-        return JSONResponse::rendered(200, body + "]}");
+            append_sale(body, sale, sales(), Extent::in_list, is_for_staff);
+        body += R"(],"has_lots_without_sale":)";
+        return JSONResponse::rendered(200, body + (has_lots_without_sale() ? "true}" : "false}"));
+    }
+
+    // Of those in the book. It searches them again only after a lot has come or left.
+    bool has_lots_without_sale() {
+        const AuctionBook& book = submitter_.house().live().book();
+        const auto& lots = book.auctions();
+        if (searched_.created != book.created_count() || searched_.in_book != lots.size()) {
+            searched_ = {book.created_count(), lots.size(),
+                         std::any_of(lots.begin(), lots.end(),
+                                     [](const auto& lot) { return lot->sale_id() == 0; })};
+        }
+        return searched_.has_found;
     }
 
     Response get_sale(const JSONRequest& request) {
-        return sale_answer(sale_id_of(request), 200, is_by_staff(request));
+        const bool wants_ids = request.query_number("lot_ids", 1).value_or(0) == 1;
+        return sale_answer(sale_id_of(request), 200, is_by_staff(request),
+                           wants_ids ? Extent::with_lot_ids : Extent::whole);
+    }
+
+    void choose_screen(const JSONRequest& request, const Responder& respond) {
+        submitter_.submit(
+            request,
+            EditSale{.sale_id = sale_id_of(request), .screen = read_screen(request.object())},
+            render_sale(request, 200), respond);
     }
 
     void edit_sale(const JSONRequest& request, const Responder& respond) {
@@ -165,15 +220,23 @@ class SalesHandler : public JSONRequestHandler {
         };
     }
 
-    Response sale_answer(SaleId id, int status, bool is_for_staff) const {
+    Response sale_answer(SaleId id, int status, bool is_for_staff,
+                         Extent extent = Extent::whole) const {
         const Sale* const sale = sales().find(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
         std::string body = R"({"sale":)";
-        append_sale(body, *sale, sales(), true, is_for_staff);
+        append_sale(body, *sale, sales(), extent, is_for_staff);
         return JSONResponse::rendered(status, body + '}');
     }
 
+    struct LastSearch {
+        std::uint64_t created = 0;
+        std::size_t in_book = 0;
+        bool has_found = false;
+    };
+
     Submitter& submitter_;
+    LastSearch searched_;
 };
 
 }  // namespace

@@ -39,6 +39,13 @@ SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     set(details.fees, edit.fees);
     set(details.video_url, edit.video_url);
     if (edit.guest_limit_units) details.guest_limit_units = edit.guest_limit_units;
+    set(details.announcement.description, edit.description);
+    set(details.announcement.cover, edit.cover);
+    set(details.announcement.place, edit.place);
+    set(details.announcement.starts_at_us, edit.starts_at_us);
+    set(details.announcement.goal_units, edit.goal_units);
+    set(details.announcement.sponsors, edit.sponsors);
+    set(details.screen, edit.screen);
     return details;
 }
 
@@ -54,6 +61,9 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const SaleDetails
                                       bool has_new_end) {
     if (!details.currency.can_express({details.fees.lot_fee_units}))
         return OutcomeCode::fee_too_fine;
+    for (const std::int64_t units : {details.announcement.goal_units, details.screen.level_units}) {
+        if (!details.currency.can_express({units})) return OutcomeCode::too_fine;
+    }
     if (details.closes_at_us == 0) return std::nullopt;
     const std::int64_t end_us = book.public_clock().to_log_us(details.closes_at_us);
     if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= book.time_us())) {
@@ -106,6 +116,10 @@ Outcome AuctionBook::decide(const CreateSale& create, const Command&) {
 Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
     Sale* const sale = sales_.find_mutable(edit.sale_id);
     if (sale == nullptr) return sale_outcome(edit.sale_id, OutcomeCode::no_such_sale);
+    const bool shows_item = edit.screen && edit.screen->show == ScreenChoice::Show::item;
+    if (shows_item && !sale->items.contains(edit.screen->item)) {
+        return sale_outcome(sale->id, OutcomeCode::no_such_item);
+    }
     const SaleDetails& now = sale->details;
     SaleDetails details = sale_after(edit, now);
     const bool moves_ends = details.closes_at_us != now.closes_at_us ||

@@ -169,14 +169,37 @@ void require_interval(std::int64_t seconds, const auto& codec) {
                   "the interval of a sale is out of range");
 }
 
+void fields(Is<Sponsor> auto& sponsor, auto& codec) {
+    codec(sponsor.name, sponsor.logo, sponsor.url);
+}
+
+void fields(Is<Announcement> auto& announcement, auto& codec) {
+    codec.numbered(field<1, 24>(announcement.description),   //
+                   field<2, 24>(announcement.cover),         //
+                   field<3, 24>(announcement.place),         //
+                   field<4, 24>(announcement.starts_at_us),  //
+                   field<5, 24>(announcement.goal_units),    //
+                   field<6, 24>(announcement.sponsors));
+    require_time(announcement.starts_at_us, codec);
+    require_units(announcement.goal_units, 0, codec);
+}
+
+void fields(Is<ScreenChoice> auto& screen, auto& codec) {
+    codec(screen.show, screen.item, screen.level_units);
+    codec.require(screen.show <= ScreenChoice::Show::thanks, "a screen has an unknown content");
+    require_units(screen.level_units, 0, codec);
+}
+
 void fields(Is<SaleDetails> auto& details, auto& codec) {
     codec(details.name, details.currency, details.time_zone, details.opens_at_us,
           details.closes_at_us, details.interval_seconds, details.is_listed, details.is_rehearsal);
-    codec.numbered(field<1, 19>(details.defaults),   //
-                   field<2, 19>(details.terms),      //
-                   field<3, 19>(details.fees),       //
-                   field<4, 21>(details.video_url),  //
-                   field<5, 23>(details.guest_limit_units));
+    codec.numbered(field<1, 19>(details.defaults),           //
+                   field<2, 19>(details.terms),              //
+                   field<3, 19>(details.fees),               //
+                   field<4, 21>(details.video_url),          //
+                   field<5, 23>(details.guest_limit_units),  //
+                   field<6, 24>(details.announcement),       //
+                   field<7, 24>(details.screen));
     require_limit(details.guest_limit_units.value_or(0), codec);
     require_time(details.opens_at_us, codec);
     require_time(details.closes_at_us, codec);

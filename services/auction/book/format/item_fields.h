@@ -12,13 +12,21 @@ void require_quantity(std::int64_t quantity, const auto& codec) {
 
 void fields(Is<ItemDetails> auto& details, auto& codec) {
     codec(details.name);
-    codec.numbered(field<1, 21>(details.price),          //
-                   field<2, 21>(details.levels),         //
-                   field<3, 21>(details.stock),          //
-                   field<4, 21>(details.max_per_buyer),  //
-                   field<5, 21>(details.goal),           //
-                   field<6, 21>(details.value),          //
-                   field<7, 21>(details.tax));
+    codec.numbered(field<1, 21>(details.price),                     //
+                   field<2, 21>(details.levels),                    //
+                   field<3, 21>(details.stock),                     //
+                   field<4, 21>(details.max_per_buyer),             //
+                   field<5, 21>(details.goal),                      //
+                   field<6, 21>(details.value),                     //
+                   field<7, 21>(details.tax),                       //
+                   field<8, 24>(details.description),               //
+                   field<9, 24>(details.image),                     //
+                   field<10, 24>(details.level_texts),              //
+                   field<11, 24>(details.is_available_in_preview),  //
+                   field<12, 24>(details.admits));
+    codec.require(
+        details.level_texts.empty() || details.level_texts.size() == details.levels.size(),
+        "an item does not have one text for each level");
     require_units(details.price, 0, codec);
     require_percent(details.tax, codec);
 }
@@ -43,15 +51,20 @@ void fields(Is<Order> auto& order, auto& codec) {
 
 void fields(Is<SetItem> auto& change, auto& codec) {
     codec(change.sale_id, change.item);
-    codec.numbered(field<1, 21>(change.name),           //
-                   field<2, 21>(change.price),          //
-                   field<3, 21>(change.levels),         //
-                   field<4, 21>(change.stock),          //
-                   field<5, 21>(change.max_per_buyer),  //
-                   field<6, 21>(change.goal),           //
-                   field<7, 21>(change.value),          //
-                   field<8, 21>(change.tax),            //
-                   field<9, 21>(change.removes));
+    codec.numbered(field<1, 21>(change.name),                      //
+                   field<2, 21>(change.price),                     //
+                   field<3, 21>(change.levels),                    //
+                   field<4, 21>(change.stock),                     //
+                   field<5, 21>(change.max_per_buyer),             //
+                   field<6, 21>(change.goal),                      //
+                   field<7, 21>(change.value),                     //
+                   field<8, 21>(change.tax),                       //
+                   field<9, 21>(change.removes),                   //
+                   field<10, 24>(change.description),              //
+                   field<11, 24>(change.image),                    //
+                   field<12, 24>(change.level_texts),              //
+                   field<13, 24>(change.is_available_in_preview),  //
+                   field<14, 24>(change.admits));
     require_units(change.price.value_or(0), 0, codec);
     require_percent(change.tax.value_or(0), codec);
 }

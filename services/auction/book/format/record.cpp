@@ -259,18 +259,27 @@ void fields(Is<CreateSale> auto& create, auto& codec) {
 
 void fields(Is<EditSale> auto& edit, auto& codec) {
     codec(edit.sale_id);
-    codec.numbered(field<1, 19>(edit.name),              //
-                   field<2, 19>(edit.currency),          //
-                   field<3, 19>(edit.time_zone),         //
-                   field<4, 19>(edit.opens_at_us),       //
-                   field<5, 19>(edit.closes_at_us),      //
-                   field<6, 19>(edit.interval_seconds),  //
-                   field<7, 19>(edit.is_listed),         //
-                   field<8, 19>(edit.defaults),          //
-                   field<9, 19>(edit.terms),             //
-                   field<10, 19>(edit.fees),             //
-                   field<11, 21>(edit.video_url),        //
-                   field<12, 23>(edit.guest_limit_units));
+    codec.numbered(field<1, 19>(edit.name),                //
+                   field<2, 19>(edit.currency),            //
+                   field<3, 19>(edit.time_zone),           //
+                   field<4, 19>(edit.opens_at_us),         //
+                   field<5, 19>(edit.closes_at_us),        //
+                   field<6, 19>(edit.interval_seconds),    //
+                   field<7, 19>(edit.is_listed),           //
+                   field<8, 19>(edit.defaults),            //
+                   field<9, 19>(edit.terms),               //
+                   field<10, 19>(edit.fees),               //
+                   field<11, 21>(edit.video_url),          //
+                   field<12, 23>(edit.guest_limit_units),  //
+                   field<13, 24>(edit.description),        //
+                   field<14, 24>(edit.cover),              //
+                   field<15, 24>(edit.place),              //
+                   field<16, 24>(edit.starts_at_us),       //
+                   field<17, 24>(edit.goal_units),         //
+                   field<18, 24>(edit.sponsors),           //
+                   field<19, 24>(edit.screen));
+    require_time(edit.starts_at_us.value_or(0), codec);
+    require_units(edit.goal_units.value_or(0), 0, codec);
     require_limit(edit.guest_limit_units.value_or(0), codec);
     require_time(edit.opens_at_us.value_or(0), codec);
     require_time(edit.closes_at_us.value_or(0), codec);
@@ -441,11 +450,19 @@ void fields(Is<FinishTransaction> auto& finish, auto& codec) {
     require_participants(finish.acknowledged, codec);
 }
 
-void fields(Is<SetSetting> auto& change, auto& codec) {
+template <class Codec>
+void fields(Is<SetSetting> auto& change, Codec& codec) {
     codec(change.name, change.value, change.when);
     require_length(change.name, limits::max_setting_name_bytes, codec);
-    codec.require(change.value.size() <= limits::max_setting_value_bytes &&
-                      change.when <= SetSetting::When::exists,
+    if constexpr (!Codec::reads) {
+        if (change.value.size() > limits::max_setting_value_bytes) {
+            codec.need(Command::rules_with_long_profiles);
+        }
+    }
+    const std::size_t max_bytes = codec.version >= Command::rules_with_long_profiles
+                                      ? limits::max_profile_bytes
+                                      : limits::max_setting_value_bytes;
+    codec.require(change.value.size() <= max_bytes && change.when <= SetSetting::When::exists,
                   "a setting is too long or has an unknown condition");
 }
 

@@ -22,7 +22,8 @@ namespace gavel::auction {
 // 22: issued gift receipts; discounts and refunds of a line; stricter live acts; cards with the
 //     time of the charge
 // 23: guest lists; the live act `name`; copies of any sold lot
-inline constexpr std::uint8_t format_version = 23;
+// 24: announcements and screens of sales; stories and pictures of items, tickets; long profiles
+inline constexpr std::uint8_t format_version = 24;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

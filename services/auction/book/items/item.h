@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/crypto.h"
 #include "services/auction/book/auction.h"
 
 // Things that many can have without bidding: gifts to an appeal, seats, tickets. Amounts are in
@@ -26,6 +27,11 @@ struct ItemDetails {
     std::int64_t goal = 0;                   // 0: none
     std::optional<std::int64_t> value = {};  // of one unit, for gift receipts
     Percent tax = 0;
+    std::string description = {};
+    std::optional<Digest> image = {};
+    std::vector<std::string> level_texts = {};  // what each level pays for; none, or one for each
+    bool is_available_in_preview = false;
+    bool admits = false;  // it is a ticket: its buyer joins the guest list
 
     bool is_appeal() const { return price == 0; }
     bool operator==(const ItemDetails&) const = default;
@@ -76,6 +82,12 @@ struct SetItem {
     std::optional<std::optional<std::int64_t>> value = {};
     std::optional<Percent> tax = {};
     bool removes = false;
+    std::optional<std::string> description = {};
+    std::optional<std::optional<Digest>> image = {};
+    // If only `levels` is given, each amount that stays keeps its text.
+    std::optional<std::vector<std::string>> level_texts = {};
+    std::optional<bool> is_available_in_preview = {};
+    std::optional<bool> admits = {};
     bool operator==(const SetItem&) const = default;
 };
 

@@ -2,15 +2,31 @@
 #include <utility>
 
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/items/tickets.h"
 
 // The part of AuctionBook that creates, changes and removes the items of a sale.
 namespace gavel::auction {
 namespace {
 
+// The texts that the item has for these amounts.
+std::vector<std::string> texts_of_levels(const ItemDetails& details,
+                                         const std::vector<std::int64_t>& levels) {
+    std::vector<std::string> texts(levels.size());
+    for (std::size_t i = 0; i < levels.size(); ++i) {
+        for (std::size_t old = 0; old < details.level_texts.size(); ++old) {
+            if (details.levels[old] == levels[i]) texts[i] = details.level_texts[old];
+        }
+    }
+    return texts;
+}
+
 ItemDetails item_after(const SetItem& change, ItemDetails details) {
     const auto take = [](auto& value, const auto& wanted) {
         if (wanted) value = *wanted;
     };
+    if (change.levels && !details.level_texts.empty()) {
+        details.level_texts = texts_of_levels(details, *change.levels);
+    }
     take(details.name, change.name);
     take(details.price, change.price);
     take(details.levels, change.levels);
@@ -19,6 +35,11 @@ ItemDetails item_after(const SetItem& change, ItemDetails details) {
     take(details.goal, change.goal);
     take(details.value, change.value);
     take(details.tax, change.tax);
+    take(details.description, change.description);
+    take(details.image, change.image);
+    take(details.level_texts, change.level_texts);
+    take(details.is_available_in_preview, change.is_available_in_preview);
+    take(details.admits, change.admits);
     return details;
 }
 
@@ -49,6 +70,9 @@ OutcomeCode check_item(const Sale& sale, const Item& item, const ItemDetails& af
         if (!sale.details.currency.can_express({amount})) return OutcomeCode::too_fine;
     }
     if (!after.is_appeal() && !after.levels.empty()) return OutcomeCode::levels_with_price;
+    if (!after.level_texts.empty() && after.level_texts.size() != after.levels.size()) {
+        return OutcomeCode::unfit_level_texts;
+    }
     const bool loses_orders = (change.removes || after.is_appeal() != item.details.is_appeal()) &&
                               has_order_of(sale.ledger, change.item);
     return loses_orders || after.stock.value_or(item.count) < item.count ? OutcomeCode::has_orders
@@ -75,6 +99,7 @@ Outcome AuctionBook::decide(const SetItem& change, const Command&) {
     if (after.value != before.details.value && sale->ledger.issues_receipts) {
         change_payers_of(sale->ledger, id, last_index_);
     }
+    if (after.admits && !before.details.admits) admit_buyers_of(*sale, accounts_, id);
     sale->items[id].details = std::move(after);
     if (change.removes) sale->items.erase(id);
     sales_.watch(sale->id);

@@ -4,6 +4,7 @@
 #include "common/base/mutant.h"
 #include "services/auction/book/decisions/own_papers.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/items/tickets.h"
 #include "services/auction/book/ledger/billing.h"
 #include "services/auction/book/ledger/changes.h"
 #include "services/auction/book/ledger/reductions.h"
@@ -71,7 +72,9 @@ std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& it
 std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const Order& order,
                                               const AccountTable& accounts) {
     const bool is_own = order.by.empty();
-    if (is_own && sale.state != SaleState::open) {
+    const bool is_early = sale.state == SaleState::preview &&
+                          sale.items.at(order.item).details.is_available_in_preview;
+    if (is_own && sale.state != SaleState::open && !is_early) {
         return sale.state == SaleState::paused ? OutcomeCode::sale_paused : OutcomeCode::sale_state;
     }
     const AccountNumber account = account_named(order.bidder);
@@ -183,6 +186,7 @@ void Billing::charge_order(Sale& sale, OrderId id, bool shows_name, const Contex
         item.givers[id] = order.bidder;
         if (item.givers.size() > limits::shown_givers) item.givers.erase(item.givers.begin());
     }
+    if (item.details.admits) admit_buyer(sale, context.accounts, order.bidder);
     Party& buyer = sale.ledger.change(order.bidder, context.index);
     buyer.free_lines.push_back({item.details.is_appeal() ? LineKind::gift : LineKind::item,
                                 ++buyer.last_free_line, order.amount, item.details.tax,
