@@ -52,7 +52,7 @@ class Inboxes:
     def link_for(self, address: str) -> str:
         mail: Any = email.message_from_bytes(self._mails[address].get(timeout=WAIT_S),
                                              policy=email.policy.default)
-        return re.findall(r"\S+/#/in/\S+", mail.get_body().get_content())[0]
+        return re.findall(r"\S+/#/in/\S+", mail.get_body(("plain",)).get_content())[0]
 
 
 def wait_for(condition: Callable[[], bool], what: str) -> None:

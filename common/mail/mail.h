@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,6 +30,14 @@ struct MailServer {
     static MailServer parse(const std::string& text, const std::string& own_host = "");
 };
 
+// A picture inside a mail, so that showing it needs no request.
+struct MailPicture {
+    static constexpr const char* content_id = "logo@gavel.invalid";  // for cid: URLs, RFC 2392
+
+    std::string type;  // like image/jpeg
+    std::string bytes;
+};
+
 struct Mail {
     std::string to;
     std::string subject;
@@ -38,6 +47,8 @@ struct Mail {
     std::string sender_name = {};
     // Unix time until which somebody waits for it, and after which it is useless; 0: nobody does.
     std::int64_t awaited_until_us = 0;
+    std::string html = {};  // the same content as `text`; "": there is only the text
+    std::shared_ptr<const MailPicture> picture = nullptr;  // that `html` shows
 };
 
 enum class MailResult : std::uint8_t {

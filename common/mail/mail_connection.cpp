@@ -55,6 +55,8 @@ Lines headers_of(const MailServer& server, const Mail& mail, std::int64_t unix_s
     lines.add("Date: " + utc_text(unix_seconds, "%a, %d %b %Y %H:%M:%S +0000"));
     lines.add("Message-ID: <" + mail.id + server.from.substr(server.from.find('@')) + ">");
     lines.add("Auto-Submitted: auto-generated");  // RFC 3834: no automatic replies
+    // libcurl adds the boundary.
+    if (!mail.html.empty()) lines.add("Content-Type: multipart/alternative");
     for (const auto& [name, value] : mail.headers) {
         lines.add(std::string(name).append(": ").append(value));
     }
@@ -69,6 +71,32 @@ std::string with_crlf(std::string_view text) {
         lines += c;
     }
     return lines;
+}
+
+void add_text(curl_mime* whole, std::string_view content, const char* type) {
+    curl_mimepart* const part = curl_mime_addpart(whole);
+    const std::string text = with_crlf(content);
+    curl_mime_data(part, text.data(), text.size());
+    curl_mime_type(part, type);
+    curl_mime_encoder(part, "quoted-printable");
+}
+
+// With a picture the HTML is the first part of a multipart/related (RFC 2387).
+void add_html(CURL* curl, curl_mime* whole, const Mail& mail) {
+    constexpr const char* type = "text/html; charset=utf-8";
+    if (mail.picture == nullptr) return add_text(whole, mail.html, type);
+    curl_mimepart* const both = curl_mime_addpart(whole);
+    curl_mime* const related = curl_mime_init(curl);
+    add_text(related, mail.html, type);
+    curl_mimepart* const picture = curl_mime_addpart(related);
+    curl_mime_data(picture, mail.picture->bytes.data(), mail.picture->bytes.size());
+    curl_mime_type(picture, mail.picture->type.c_str());
+    curl_mime_encoder(picture, "base64");
+    const std::string id = std::string("Content-ID: <") + MailPicture::content_id + '>';
+    curl_slist* const headers = curl_slist_append(nullptr, "Content-Disposition: inline");
+    curl_mime_headers(picture, curl_slist_append(headers, id.c_str()), 1);
+    if (curl_mime_subparts(both, related) != CURLE_OK) curl_mime_free(related);
+    curl_mime_type(both, R"(multipart/related; type="text/html")");
 }
 
 int stop_if_cancelled(void* cancelled, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
@@ -260,11 +288,8 @@ MailConnection::Dialogue MailConnection::transfer(const Mail& mail, std::int64_t
     recipients.add("<" + mail.to + ">");
     const std::unique_ptr<curl_mime, decltype(&curl_mime_free)> body(curl_mime_init(curl),
                                                                      &curl_mime_free);
-    curl_mimepart* const part = curl_mime_addpart(body.get());
-    const std::string text = with_crlf(mail.text);
-    curl_mime_data(part, text.data(), text.size());
-    curl_mime_type(part, "text/plain; charset=utf-8");
-    curl_mime_encoder(part, "quoted-printable");
+    add_text(body.get(), mail.text, "text/plain; charset=utf-8");
+    if (!mail.html.empty()) add_html(curl, body.get(), mail);
 
     curl_easy_setopt(curl, CURLOPT_URL, server.url.c_str());
     curl_easy_setopt(curl, CURLOPT_USE_SSL, server.needs_tls ? CURLUSESSL_ALL : CURLUSESSL_TRY);

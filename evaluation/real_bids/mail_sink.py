@@ -41,7 +41,7 @@ class MailSink(socketserver.ThreadingTCPServer):
             unparsed, self._unparsed = self._unparsed, []
         for content in unparsed:
             mail: Any = email.message_from_bytes(content, policy=email.policy.default)
-            names = re.findall(r'You have won "(.*?)"', mail.get_body().get_content())
+            names = re.findall(r'You have won "(.*?)"', mail.get_body(("plain",)).get_content())
             self._wins.update((mail["To"].addresses[0].addr_spec, name) for name in names)
         return self._wins
 

@@ -357,42 +357,40 @@ void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std:
 void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
     if (draft->lots.empty() && draft->papers.empty() && draft->debts.empty())
         return draft->respond(delivery_answer("skipped", "it is no longer true"));
-    parts_.directory.ask(
-        "GET", "/house", nullptr, draft->respond, [this, draft](const json& profile) {
-            const Holder& holder = draft->holder;
-            std::vector<MailedLot> lots = draft->debts;
-            for (const auto& [id, lot] : draft->lots) lots.push_back(lot);
-            if (draft->is_push) {
-                // A newer message about the lot replaces one that the phone has not fetched.
-                const std::string topic =
-                    lots.size() == 1 ? std::to_string(lots.front().auction_id) : draft->id;
-                const auto message_in = [&](const std::string& language) {
-                    return PushMessage{
-                        push_text({parts_.public_url, profile, language, holder.text("region")},
-                                  draft->kind, lots),
-                        sha256_text(topic).substr(0, 32), push_lifetime_seconds};
-                };
-                return parts_.pushes.send(holder, draft->served, message_in, draft->respond);
-            }
-            const MailedLink link{MailedLink::Use::message,
-                                  parts_.host.wall_clock_us() + limits::message_link_us,
-                                  holder.account, holder.revocations, holder.generation};
-            const Letterhead head(parts_.public_url, profile, holder.text("language"),
-                                  holder.text("region"));
-            const std::string secret = link.secret(parts_.links);
-            const auto papers_mail = draft->kind == Notice::Kind::gift_receipt ? &gift_receipts_mail
-                                     : draft->kind == Notice::Kind::invitation ? &invitation_mail
-                                                                               : &invoices_mail;
-            Mail mail = lots.empty()
-                            ? papers_mail(head, draft->papers, secret, holder.text("key"))
-                            : lots_mail(head, draft->kind, lots, secret, holder.text("key"));
-            mail.to = holder.address_for_messages();
-            mail.id = draft->id;
-            mailer().send(std::move(mail),
-                          lifetime_.guard([this, draft](const MailOutcome& outcome) {
-                              draft->respond(delivery_answer(outcome, mailer()));
-                          }));
-        });
+    parts_.directory.read_house(draft->respond, [this, draft](const House& house) {
+        const json& profile = house.profile;
+        const Holder& holder = draft->holder;
+        std::vector<MailedLot> lots = draft->debts;
+        for (const auto& [id, lot] : draft->lots) lots.push_back(lot);
+        if (draft->is_push) {
+            // A newer message about the lot replaces one that the phone has not fetched.
+            const std::string topic =
+                lots.size() == 1 ? std::to_string(lots.front().auction_id) : draft->id;
+            const auto message_in = [&](const std::string& language) {
+                return PushMessage{
+                    push_text({parts_.public_url, profile, language, holder.text("region")},
+                              draft->kind, lots),
+                    sha256_text(topic).substr(0, 32), push_lifetime_seconds};
+            };
+            return parts_.pushes.send(holder, draft->served, message_in, draft->respond);
+        }
+        const MailedLink link{MailedLink::Use::message,
+                              parts_.host.wall_clock_us() + limits::message_link_us, holder.account,
+                              holder.revocations, holder.generation};
+        const Letterhead head(parts_.public_url, profile, holder.text("language"),
+                              holder.text("region"), house.logo);
+        const std::string secret = link.secret(parts_.links);
+        const auto papers_mail = draft->kind == Notice::Kind::gift_receipt ? &gift_receipts_mail
+                                 : draft->kind == Notice::Kind::invitation ? &invitation_mail
+                                                                           : &invoices_mail;
+        Mail mail = lots.empty() ? papers_mail(head, draft->papers, secret, holder.text("key"))
+                                 : lots_mail(head, draft->kind, lots, secret, holder.text("key"));
+        mail.to = holder.address_for_messages();
+        mail.id = draft->id;
+        mailer().send(std::move(mail), lifetime_.guard([this, draft](const MailOutcome& outcome) {
+            draft->respond(delivery_answer(outcome, mailer()));
+        }));
+    });
 }
 
 // ---- Reminders ---------------------------------------------------------------------------------
@@ -449,8 +447,8 @@ Response DeliveryHandler::describe_server(const JSONRequest&) {
 void DeliveryHandler::send_test(const JSONRequest& request, const Responder& respond) {
     mailer();
     const auto write = [this, respond, email = read_email(request.object()),
-                        language = read_language(request.object())](const json& profile) {
-        Mail mail = test_mail({parts_.public_url, profile, language});
+                        language = read_language(request.object())](const House& house) {
+        Mail mail = test_mail({parts_.public_url, house.profile, language, "", house.logo});
         mail.to = email;
         mail.id = base64url(parts_.host.random_bytes(limits::salt_bytes));
         mailer().resume();
@@ -461,7 +459,7 @@ void DeliveryHandler::send_test(const JSONRequest& request, const Responder& res
                       {"result", is_sent ? "the server has accepted the mail" : outcome.reason}}));
         });
     };
-    parts_.directory.ask("GET", "/house", nullptr, respond, write);
+    parts_.directory.read_house(respond, write);
 }
 
 // Operators get this mail even if they have turned off the mails about lots.
@@ -471,9 +469,9 @@ void DeliveryHandler::report_backup(const JSONRequest& request, const Responder&
     const auto account = parse_id(text_member(request.object(), "account"));
     if (!account) throw bad_request("account must be like \"42\"");
     const auto write = [this, respond, reason = text_member(request.object(), "reason")](
-                           const Holder& holder, const json& profile) {
-        Mail mail =
-            backup_failure_mail({parts_.public_url, profile, holder.text("language")}, reason);
+                           const Holder& holder, const House& house) {
+        Mail mail = backup_failure_mail(
+            {parts_.public_url, house.profile, holder.text("language"), "", house.logo}, reason);
         mail.to = holder.text("email");
         if (mail.to.empty()) return respond(delivery_answer("skipped", "there is no address"));
         mail.id = base64url(parts_.host.random_bytes(limits::salt_bytes));
@@ -482,7 +480,7 @@ void DeliveryHandler::report_backup(const JSONRequest& request, const Responder&
         }));
     };
     parts_.directory.read(*account, respond, [this, respond, write](const Holder& holder) {
-        parts_.directory.ask("GET", "/house", nullptr, respond, std::bind_front(write, holder));
+        parts_.directory.read_house(respond, std::bind_front(write, holder));
     });
 }
 

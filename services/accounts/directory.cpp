@@ -20,6 +20,16 @@ Directory::UseObject with_holder(Directory::UseHolder then) {
     };
 }
 
+void answering_errors(const Responder& respond, const std::function<void()>& work) {
+    try {
+        work();
+    } catch (const HTTPError& error) {
+        respond(JSONResponse::error(error));
+    } catch (const nlohmann::json::exception&) {
+        respond(JSONResponse::error(502, "the auction service's answer cannot be read"));
+    }
+}
+
 std::string person_path(AccountNumber account) {
     return "/people/" + std::to_string(account);
 }
@@ -57,17 +67,42 @@ void Directory::ask(const char* method, const std::string& target, const nlohman
         if (!result.ok() || result.response.status >= 300) {
             return respond(passed_back(std::move(result), "auction service"));
         }
-        try {
-            const std::string& text = result.response.body;
-            then(text.empty() ? nlohmann::json::object() : parse_json(text));
-        } catch (const HTTPError& error) {
-            respond(JSONResponse::error(error));
-        } catch (const nlohmann::json::exception&) {
-            respond(JSONResponse::error(502, "the auction service's answer cannot be read"));
-        }
+        const std::string& text = result.response.body;
+        answering_errors(respond,
+                         [&] { then(text.empty() ? nlohmann::json::object() : parse_json(text)); });
     };
     (target.starts_with("/people") ? people_ : auctions_)
         .send(std::move(request), lifetime_.guard(use));
+}
+
+// A mail does not wait for a logo that cannot be read. The next one asks for it again.
+void Directory::read_house(const Responder& respond, std::function<void(const House&)> then) {
+    const auto use = [this, respond, then = std::move(then)](const nlohmann::json& profile) {
+        const std::string hash = text_member(profile, "logo");
+        if (hash.empty()) return then({profile});
+        if (hash == logo_hash_) return then({profile, logo_});
+        ServiceRequest request = by_house("GET", "/images/" + hash, "");
+        request.idempotent = true;
+        request.timeout_ms = limits::probe_timeout_ms;
+        const auto use_logo = [=, this](const ServiceResult& result) {
+            keep_logo(hash, result);
+            answering_errors(respond, [&] {
+                then({profile, hash == logo_hash_ ? logo_ : nullptr});
+            });
+        };
+        auctions_.send(std::move(request), lifetime_.guard(use_logo));
+    };
+    ask("GET", "/house", nullptr, respond, use);
+}
+
+void Directory::keep_logo(const std::string& hash, const ServiceResult& result) {
+    const Response& image = result.response;
+    if (!result.ok() || (image.status != 200 && image.status != 410)) return;
+    logo_hash_ = hash;
+    logo_ = nullptr;
+    if (image.status != 200 || image.body.size() > limits::max_mailed_logo_bytes) return;
+    logo_ = std::make_shared<const MailPicture>(
+        MailPicture{std::string(image.headers.find("Content-Type").value_or("")), image.body});
 }
 
 void Directory::read(AccountNumber account, const Responder& respond, UseHolder then) {

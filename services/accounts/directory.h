@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
 #include "common/http/client/service_client.h"
+#include "common/mail/mail.h"
 #include "common/runtime/lifetime.h"
 #include "services/contract/account.h"
 
@@ -27,6 +29,12 @@ struct Holder {
     std::string text(const char* member) const;
     // The address for mails about lots; "" if the person has none, or wants none.
     std::string address_for_messages() const;
+};
+
+// The sender of mails.
+struct House {
+    nlohmann::json profile = nlohmann::json::object();
+    std::shared_ptr<const MailPicture> logo = nullptr;  // null also if it cannot be read now
 };
 
 // Asks the auction service, which has the people and the lots. If a request fails, or `then` throws
@@ -55,13 +63,19 @@ class Directory {
     void summarize(const std::vector<AccountNumber>& accounts, bool only_public,
                    const Responder& respond, UseObject then);
 
+    void read_house(const Responder& respond, std::function<void(const House&)> then);
+
     // Any request that may be repeated. A null body is none.
     void ask(const char* method, const std::string& target, const nlohmann::json& body,
              const Responder& respond, UseObject then);
 
   private:
+    void keep_logo(const std::string& hash, const ServiceResult& result);
+
     ServiceClient& auctions_;
     ServiceClient& people_;
+    std::string logo_hash_;
+    std::shared_ptr<const MailPicture> logo_;  // of that hash; null: it is gone or too large
     Lifetime lifetime_;
 };
 

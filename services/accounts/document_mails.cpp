@@ -183,6 +183,10 @@ std::string gift_receipt_text(const Letterhead& head, const nlohmann::json& rece
     return text + (thanks.empty() ? "" : '\n' + thanks + '\n') + '\n' + goods_text(head, receipt);
 }
 
+MailButton invoices_button(const Letterhead& head, const std::string& link_secret) {
+    return {head.say("link.invoices"), head.say("button.invoices"), "in/purchases/" + link_secret};
+}
+
 }  // namespace
 
 Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
@@ -195,7 +199,7 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
     // An invoice with an open balance has the instructions itself.
     return head.payment_mail(
         head.say("subject.document", {{"document", title}, {"house", head.house}}), text, "",
-        head.say("link.invoices"), "purchases/" + link_secret, unsubscribe_key);
+        invoices_button(head, link_secret), unsubscribe_key);
 }
 
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
@@ -207,8 +211,7 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
     const bool corrects = !receipts.back().value("replaces", nlohmann::json::array()).empty();
     const char* const subject = corrects ? "subject.correctedGiftReceipt" : "subject.giftReceipt";
     return head.payment_mail(head.say(subject, {{"house", head.house}}), text, "",
-                             head.say("link.invoices"), "purchases/" + link_secret,
-                             unsubscribe_key);
+                             invoices_button(head, link_secret), unsubscribe_key);
 }
 
 }  // namespace gavel::accounts

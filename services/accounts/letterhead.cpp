@@ -7,19 +7,48 @@
 
 #include "common/http/network_address.h"
 #include "common/http/url.h"
+#include "common/texts/html.h"
+#include "services/accounts/mail_html.h"
 #include "services/contract/input.h"
 #include "services/contract/mail_texts.h"
 #include "services/contract/names.h"
 
 namespace gavel::accounts {
+namespace {
+
+Mail mail_of(const Letterhead& head, const MailContent& content, const std::string& plain_text) {
+    Mail mail;
+    mail.subject = content.subject;
+    mail.text = plain_text + "\n\n" + head.house + "\n";
+    mail.sender_name = head.house;
+    mail.html = mail_html(head, content);
+    mail.picture = head.logo;
+    return mail;
+}
+
+Mail with_unsubscribe(const Letterhead& head, MailContent content, const std::string& plain_text,
+                      const std::string& key) {
+    content.unsubscribe_url = head.public_url + "/#/unsubscribe/" + key;
+    Mail mail = mail_of(
+        head, content,
+        plain_text + '\n' + head.say("link.unsubscribe") + "\n\n" + content.unsubscribe_url);
+    mail.headers = {{"List-Unsubscribe", "<" + head.public_url + "/api/unsubscribe/" + key + ">"},
+                    {"List-Unsubscribe-Post", "List-Unsubscribe=One-Click"}};
+    return mail;
+}
+
+}  // namespace
 
 Letterhead::Letterhead(std::string of_public_url, const nlohmann::json& profile,
-                       const std::string& of_language, const std::string& region)
+                       const std::string& of_language, const std::string& region,
+                       std::shared_ptr<const MailPicture> of_logo)
     : public_url(std::move(of_public_url)),
       house(normalize_name(text_member(profile, "name"))),
       currency(text_member(profile, "currency")),
       time_zone(text_member(profile, "time_zone")),
-      language(mail_texts().language_for(of_language)) {
+      language(mail_texts().language_for(of_language)),
+      accent(readable_accent(text_member(profile, "accent"))),
+      logo(std::move(of_logo)) {
     const auto scheme_end = public_url.find("://");
     if (house.empty() && scheme_end != std::string::npos) house = public_url.substr(scheme_end + 3);
     if (currency.empty()) currency = "USD";
@@ -53,19 +82,22 @@ std::string Letterhead::amount(Money money, const std::string& code) const {
 }
 
 Mail Letterhead::signed_mail(std::string subject, const std::string& text) const {
-    Mail mail;
-    mail.subject = std::move(subject);
-    mail.text = text + "\n\n" + house + "\n";
-    mail.sender_name = house;
-    return mail;
+    return mail_of(*this, {std::move(subject), text}, text);
 }
 
-Mail Letterhead::linked_mail(std::string subject, const std::string& text,
-                             const std::string& about_link, const std::string& link,
+Mail Letterhead::button_mail(std::string subject, const MailButton& button,
+                             const std::string& last_words) const {
+    const std::string url = public_url + "/#/" + button.place;
+    return mail_of(*this, {std::move(subject), button.about, button.label, url, last_words},
+                   button.about + "\n\n" + url + (last_words.empty() ? "" : "\n\n" + last_words));
+}
+
+Mail Letterhead::linked_mail(std::string subject, const std::string& text, const MailButton& button,
                              const std::string& unsubscribe_key) const {
-    return with_unsubscribe(std::move(subject),
-                            text + '\n' + about_link + "\n\n" + public_url + "/#/in/" + link + '\n',
-                            unsubscribe_key);
+    const std::string words = text + '\n' + button.about;
+    const std::string url = public_url + "/#/" + button.place;
+    return with_unsubscribe(*this, {std::move(subject), words, button.label, url},
+                            words + "\n\n" + url + '\n', unsubscribe_key);
 }
 
 // At localhost the reader is the one who tries Gavel out.
@@ -78,25 +110,11 @@ bool Letterhead::is_out_of_reach() const {
 }
 
 Mail Letterhead::payment_mail(std::string subject, const std::string& text,
-                              const std::string& instructions, const std::string& about_link,
-                              const std::string& link, const std::string& unsubscribe_key) const {
-    if (!is_out_of_reach()) {
-        return linked_mail(std::move(subject), text, about_link, link, unsubscribe_key);
-    }
-    return with_unsubscribe(std::move(subject),
-                            instructions.empty() ? text : text + '\n' + instructions,
-                            unsubscribe_key);
-}
-
-Mail Letterhead::with_unsubscribe(std::string subject, const std::string& text,
-                                  const std::string& unsubscribe_key) const {
-    Mail mail =
-        signed_mail(std::move(subject), text + '\n' + say("link.unsubscribe") + "\n\n" +
-                                            public_url + "/#/unsubscribe/" + unsubscribe_key);
-    mail.headers = {
-        {"List-Unsubscribe", "<" + public_url + "/api/unsubscribe/" + unsubscribe_key + ">"},
-        {"List-Unsubscribe-Post", "List-Unsubscribe=One-Click"}};
-    return mail;
+                              const std::string& instructions, const MailButton& button,
+                              const std::string& unsubscribe_key) const {
+    if (!is_out_of_reach()) return linked_mail(std::move(subject), text, button, unsubscribe_key);
+    const std::string words = instructions.empty() ? text : text + '\n' + instructions;
+    return with_unsubscribe(*this, {std::move(subject), words}, words, unsubscribe_key);
 }
 
 }  // namespace gavel::accounts

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <initializer_list>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
@@ -11,12 +12,20 @@
 
 namespace gavel::accounts {
 
+// The one link of a mail that leads into the dashboard.
+struct MailButton {
+    std::string about;  // the sentence before it
+    std::string label;  // in HTML
+    std::string place;  // the end of the address, after "/#/"
+};
+
 // Who writes a mail, and how its reader wants texts, amounts and dates. Pure.
 struct Letterhead {
     // `profile` is the house's, and may be empty. The language and the region are the reader's. In
     // place of "" they are the house's language and the country of its time zone.
     Letterhead(std::string of_public_url, const nlohmann::json& profile,
-               const std::string& of_language, const std::string& region = "");
+               const std::string& of_language, const std::string& region = "",
+               std::shared_ptr<const MailPicture> of_logo = nullptr);
 
     // The message of this key in mail_texts().
     std::string say(std::string_view key,
@@ -25,18 +34,18 @@ struct Letterhead {
     std::string amount(Money money, const std::string& code) const;
 
     Mail signed_mail(std::string subject, const std::string& text) const;
-    // Ends with the sentence `about_link`, a link that signs the reader in, and a link and headers
-    // to unsubscribe (RFC 8058).
-    Mail linked_mail(std::string subject, const std::string& text, const std::string& about_link,
-                     const std::string& link, const std::string& unsubscribe_key) const;
+    Mail button_mail(std::string subject, const MailButton& button,
+                     const std::string& last_words = "") const;
+    // Ends with the button, and a link and headers to unsubscribe (RFC 8058).
+    Mail linked_mail(std::string subject, const std::string& text, const MailButton& button,
+                     const std::string& unsubscribe_key) const;
 
     // True if the dashboard's address works only in the house's Wi-Fi.
     bool is_out_of_reach() const;
     // A mail about what the reader owes. It is linked_mail(), unless the link would not work from
     // home: then it ends with `instructions`, and has no link that signs in.
     Mail payment_mail(std::string subject, const std::string& text, const std::string& instructions,
-                      const std::string& about_link, const std::string& link,
-                      const std::string& unsubscribe_key) const;
+                      const MailButton& button, const std::string& unsubscribe_key) const;
 
     std::string public_url;  // of the dashboard
     std::string house;       // its name, or else its host
@@ -45,10 +54,8 @@ struct Letterhead {
     std::string payment;   // the house's instructions and bank account; perhaps ""
     std::string language;  // of the texts
     std::string locale;    // of amounts and dates
-
-  private:
-    Mail with_unsubscribe(std::string subject, const std::string& text,
-                          const std::string& unsubscribe_key) const;
+    std::string accent;    // as readable_accent() gives it
+    std::shared_ptr<const MailPicture> logo;  // null: none
 };
 
 }  // namespace gavel::accounts

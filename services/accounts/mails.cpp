@@ -137,9 +137,9 @@ Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, Accoun
             ? head.say("signIn.link", {{"house", head.house}})
             : head.say("signIn.linkToAccount",
                        {{"house", head.house}, {"account", name_of_account(account)}});
-    return head.signed_mail(head.say("signIn.subject", {{"house", head.house}}),
-                            about_link + "\n\n" + head.public_url + "/#/in/" + link_secret +
-                                "\n\n" + head.say("signIn.notRequested"));
+    return head.button_mail(head.say("signIn.subject", {{"house", head.house}}),
+                            {about_link, head.say("button.signIn"), "in/" + link_secret},
+                            head.say("signIn.notRequested"));
 }
 
 Mail former_address_mail(const Letterhead& head, AccountNumber account) {
@@ -154,9 +154,9 @@ Mail test_mail(const Letterhead& head) {
 }
 
 Mail backup_failure_mail(const Letterhead& head, const std::string& reason) {
-    return head.signed_mail(head.say("backup.subject", {{"house", head.house}}),
-                            head.say("backup.text", {{"reason", reason}}) + "\n\n" +
-                                head.public_url + "/#/operators/setup/backup");
+    return head.button_mail(head.say("backup.subject", {{"house", head.house}}),
+                            {head.say("backup.text", {{"reason", reason}}),
+                             head.say("button.backup"), "operators/setup/backup"});
 }
 
 Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
@@ -169,7 +169,8 @@ Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& 
     if (!paddle.empty()) text += '\n' + head.say("invitation.paddle", {{"paddle", paddle}});
     if (!table.empty()) text += '\n' + head.say("invitation.table", {{"table", table}});
     return head.linked_mail(head.say("invitation.subject", {{"sale", sale}}), text + '\n',
-                            head.say("link.sale"), link_secret, unsubscribe_key);
+                            {head.say("link.sale"), head.say("button.sale"), "in/" + link_secret},
+                            unsubscribe_key);
 }
 
 Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& lots,
@@ -192,15 +193,17 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
     const char* const about_link = is_purchase        ? "link.purchases"
                                    : lots.size() == 1 ? "link.lot"
                                                       : "link.firstLot";
+    const MailButton button{head.say(about_link),
+                            head.say(is_purchase ? "button.purchases" : "button.lot"),
+                            "in/" + place + '/' + link_secret};
     if (kind == Kind::unpaid || kind == Kind::won) {
         const std::string instructions =
             head.payment.empty() ? head.say("lot.askHowToPay", {{"house", head.house}}) + '\n'
                                  : head.say("lot.howToPay") + '\n' + head.payment;
-        return head.payment_mail(subject_about(head, kind, lots), text, instructions,
-                                 head.say(about_link), place + "/" + link_secret, unsubscribe_key);
+        return head.payment_mail(subject_about(head, kind, lots), text, instructions, button,
+                                 unsubscribe_key);
     }
-    return head.linked_mail(subject_about(head, kind, lots), text, head.say(about_link),
-                            place + "/" + link_secret, unsubscribe_key);
+    return head.linked_mail(subject_about(head, kind, lots), text, button, unsubscribe_key);
 }
 
 std::string push_text(const Letterhead& head, Kind kind, std::vector<MailedLot> lots) {

@@ -90,11 +90,12 @@ void SignInHandler::choose_link(MailedLink link, const Responder& respond) {
 
 void SignInHandler::send_link(const MailedLink& link, const Responder& respond) {
     const auto write = [this, link, respond](const std::string& secret) {
-        parts_.directory.ask("GET", "/house", nullptr, respond, [=, this](const json& profile) {
+        parts_.directory.read_house(respond, [=, this](const House& house) {
             const std::string lot =
                 link.auction_id == 0 ? "" : std::to_string(link.auction_id) + '/';
-            Mail mail = sign_in_mail({parts_.public_url, profile, link.language}, lot + secret,
-                                     link.use == Use::new_address ? link.account : house_account);
+            Mail mail = sign_in_mail(
+                {parts_.public_url, house.profile, link.language, "", house.logo}, lot + secret,
+                link.use == Use::new_address ? link.account : house_account);
             mail.to = link.email;
             mail.awaited_until_us = link.expires_us;
             parts_.mails->send(std::move(mail));
@@ -120,18 +121,19 @@ void SignInHandler::send_link(const MailedLink& link, const Responder& respond) 
 
 void SignInHandler::inform_former_address(const Holder& before) {
     if (parts_.mails == nullptr || before.text("email").empty()) return;
-    const auto write = [this, before](const json& profile) {
-        Mail mail = former_address_mail({parts_.public_url, profile, before.text("language")},
-                                        before.account);
+    const auto write = [this, before](const House& house) {
+        Mail mail = former_address_mail(
+            {parts_.public_url, house.profile, before.text("language"), "", house.logo},
+            before.account);
         mail.to = before.text("email");
         mail.awaited_until_us = parts_.host.wall_clock_us() + limits::message_keep_us;
         parts_.mails->send(std::move(mail));
     };
     const Responder without_profile(lifetime_.guard([write](const Response& answer) {
-        if (answer.status != 204) write(json::object());
+        if (answer.status != 204) write({});
     }));
-    parts_.directory.ask("GET", "/house", nullptr, without_profile, [=](const json& profile) {
-        write(profile);
+    parts_.directory.read_house(without_profile, [=](const House& house) {
+        write(house);
         without_profile(no_content());
     });
 }

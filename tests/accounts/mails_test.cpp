@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
@@ -36,6 +37,30 @@ TEST_CASE("a mail has the reader's language, or else that of the house, and the 
     CHECK(mail.text.starts_with("Dieser Link meldet Sie mit dem Konto #42 bei Town Hall an."));
     const Letterhead unnamed("https://auctions.example.org", nlohmann::json::object(), "");
     CHECK(test_mail(unnamed).subject == "Test mail from auctions.example.org");
+}
+
+TEST_CASE("the HTML of a mail has one button, loads nothing, and keeps users' text as text") {
+    const auto logo = std::make_shared<const MailPicture>(MailPicture{"image/jpeg", "bytes"});
+    const Letterhead head("https://x.example", {{"name", "<Hill>"}, {"accent", "#ffffff"}}, "en",
+                          "", logo);
+    const Mail mail =
+        lots_mail(head, Notice::Kind::outbid, {{7, "<img src=x> https://evil.example", {600'000}}},
+                  "LINK", "KEY");
+    const auto count = [&html = mail.html](const std::string& part) {
+        int found = 0;
+        for (auto at = html.find(part); at != std::string::npos; at = html.find(part, at + 1))
+            ++found;
+        return found;
+    };
+    CHECK(mail.picture == logo);
+    CHECK(count("<img") == 1);
+    CHECK(count(R"(src="cid:)") == 1);
+    CHECK(count("href=") == 2);
+    CHECK(count(R"(href="https://x.example/#/in/7/LINK")") == 1);
+    CHECK(count(R"(href="https://x.example/#/unsubscribe/KEY")") == 1);
+    CHECK(count("&lt;Hill&gt;") == 1);
+    CHECK(count(R"(bgcolor="#6b6b6b")") ==
+          1);  // the accent, dark enough for the button's white text
 }
 
 TEST_CASE("a reminder has the payment instructions instead of a link that works only in the hall") {

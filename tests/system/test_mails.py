@@ -12,7 +12,7 @@ from email.message import EmailMessage
 
 from harness.accounts import Person, people, sign_in
 from harness.command import run_gavel
-from harness.gavel_process import OPERATOR, Platform
+from harness.gavel_process import OPERATOR, ROOT, Platform
 from harness.machines import MachinesTest, ask_node, files_with, leader_of
 from harness.mail_server import MailServer, link_in, text_of
 from harness.program import main
@@ -483,6 +483,29 @@ class Content(MailsTest):
         self.assertIn(f"{local:%d.%m.%Y um %H:%M} Uhr (+03)", text_of(mail))
         self.act(gavel, lot, "close")
         self.assertIn("for KWD\u00a012.345.", text_of(self.about(BOB, "Won: Vase")))
+
+    def test_a_mail_is_also_html_with_the_logo_one_button_and_nothing_remote(self):
+        gavel = self.gavel
+        logo = (ROOT / "evaluation/catalogue/rocking-horse-480.webp").read_bytes()
+        stored = gavel.call("POST", "/api/images", logo, OPERATOR).json["hash"]
+        house = {"name": "Hill <School>", "logo": stored, "accent": "#7a1230"}
+        self.assert_answer(gavel.call("PUT", "/api/house", house, OPERATOR), 200)
+        name = "<img src=//a.example> https://b.example"
+        self.sell(gavel, name, self.guest(gavel, ANN))
+        for mail, buttons in (self.server.mail_to(ANN), 1), (self.about(ANN, f"Won: {name}"), 2):
+            self.assertEqual([part.get_content_type() for part in mail.walk()], [
+                "multipart/alternative", "text/plain", "multipart/related", "text/html",
+                "image/webp"])
+            *_, html, picture = mail.walk()
+            self.assertEqual(picture.get_content(), logo)
+            page = html.get_content()
+            self.assertEqual(re.findall(r'<img [^>]*src="cid:([^"]*)', page),
+                             [picture["Content-ID"].strip("<>")])
+            self.assertEqual((page.count("<img"), page.count("url(")), (1, 0))
+            self.assertRegex(page, "(?s)Hill &lt;School&gt;.*#7a1230")
+            links = re.findall(r'href="([^"]*)', page)
+            self.assertEqual(len(links), buttons, "a notice also has the link that unsubscribes")
+            self.assertEqual([link for link in links if link not in text_of(mail)], [])
 
     def test_reminders_count_the_mails_and_name_the_unreachable(self):
         gavel = self.gavel
