@@ -27,4 +27,4 @@ add_custom_command(OUTPUT ${embedding}
 gavel_embedding_library(gavel_manual ${embedding})
 
 gavel_library(gavel_frontend NORMAL FOLDER .
-  LINKS gavel_http_client gavel_texts gavel_dashboard gavel_manual)
+  LINKS gavel_http_client gavel_texts gavel_zones gavel_dashboard gavel_manual)

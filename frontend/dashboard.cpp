@@ -1,15 +1,13 @@
 #include "frontend/dashboard.h"
 
 #include <algorithm>
-#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "common/base/bytes.h"
-#include "common/base/crypto.h"
 #include "common/base/json.h"
 #include "common/http/url.h"
-#include "common/texts/formatting.h"
+#include "common/texts/html.h"
 #include "frontend/html.h"
 
 namespace gavel::frontend {
@@ -37,24 +35,28 @@ std::string_view name_without_hash(std::string_view path) {
     return path.substr(0, path.find_first_of("-."));
 }
 
-// True for a colour like #1a2b3c on which white text can be read. The page has the same rule in
-// isDarkEnough(); tests/browser/first_visit.test.mjs compares the two.
-bool is_usable_accent(const std::string& colour) {
-    const auto bytes =
-        colour.size() == 7 && colour[0] == '#' ? from_hex(colour.substr(1)) : std::nullopt;
-    if (!bytes) return false;
-    const auto light = [&bytes](std::size_t i) {
-        const double part = static_cast<unsigned char>((*bytes)[i]) / 255.0;
-        return part <= 0.04045 ? part / 12.92 : std::pow((part + 0.055) / 1.055, 2.4);
-    };
-    return 0.2126 * light(0) + 0.7152 * light(1) + 0.0722 * light(2) <= 0.18;
+// The frame of a document if the house serves its own index.html, which has no place for one.
+constexpr std::string_view plain_frame =
+    "<!doctype html>\n<html lang=\"{{language}}\">\n<meta charset=\"utf-8\">\n{{head}}"
+    "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+    "<title>{{title}}</title>\n<main>{{document}}</main>\n</html>\n";
+
+// The legal texts can be longer than all else in the page, which reads them when it shows them.
+json without_long_texts(const json& house) {
+    json profile = house;
+    for (const char* name : {"legal_notice", "privacy_notice"}) {
+        if (text_in(house, name).empty()) continue;
+        profile.erase(name);
+        profile["left_out"].push_back(name);
+    }
+    return profile;
 }
 
-// In a <script> element "</script>" would end it, and "<!--" would keep it from ending.
-std::string for_script_element(std::string_view json_value) {
-    std::string text;
-    for (const char c : json_value) c == '<' ? text += "\\u003c" : text += c;
-    return text;
+// The script of the page reads the address from this element.
+std::string base_of(const Document& document) {
+    if (document.root.empty()) return "";
+    return R"(<base href=")" + document.root + R"(" data-address=")" + escaped(document.address) +
+           "\">\n";
 }
 
 // Replaces each {{name}} by value_of(name). The values are not searched for further places.
@@ -81,8 +83,9 @@ Dashboard::Dashboard(StaticFiles files)
         // A name from the fallback would be that of another language.
         const bool has_name =
             guest_texts_.find(language, "shell.languageName").language == language;
+        guest_text_paths_[language] = add_texts(guest_texts_, language, "texts");
         languages[language] = {{"name", has_name ? text(language, "shell.languageName") : language},
-                               {"guests", add_texts(guest_texts_, language, "texts")},
+                               {"guests", guest_text_paths_[language]},
                                {"staff", add_texts(staff_texts, language, "staff_texts")}};
     }
     languages_ = json_text(languages);
@@ -140,35 +143,41 @@ std::string Dashboard::language_for(std::string_view accept_language) const {
     return language.empty() ? Catalogue::source_language : language;
 }
 
-std::string Dashboard::text(std::string_view language, std::string_view key) const {
-    return format_message(guest_texts_.find(language, key), {});
+std::string Dashboard::text(std::string_view language, std::string_view key,
+                            std::initializer_list<MessageArgument> arguments) const {
+    return format_message(guest_texts_.find(language, key), arguments);
 }
 
 bool Dashboard::has_places() const {
     return files_.find("/")->plain.bytes.find("{{") != std::string::npos;
 }
 
-Dashboard::Page Dashboard::index(const std::string& language, const std::string& house) const {
-    json profile = try_parse_json(house);
-    if (!profile.is_object()) profile = nullptr;
-    const std::string name = text_in(profile, "name");
-    const std::string logo = text_in(profile, "logo");
-    const std::string accent = text_in(profile, "accent");
-    const std::string style = is_usable_accent(accent) ? ":root{--house:" + accent + '}' : "";
+Dashboard::Page Dashboard::page(const std::string& language, const json& house,
+                                const Document& document) const {
+    const std::string name = text_in(house, "name");
+    const std::string logo = text_in(house, "logo");
+    const std::string accent = readable_accent(text_in(house, "accent"));
+    const std::string style = accent.empty() ? "" : ":root{--house:" + accent + '}';
+    const auto texts = guest_text_paths_.find(language);
     const std::map<std::string, std::string> values{
         {"language", escaped(language)},
+        {"head", base_of(document) + document.head},
+        {"title", document.title},
+        {"document", document.body},
         {"house", name.empty() ? "Gavel" : escaped(name)},
         {"logo", logo.empty() ? "hidden" : "src=\"api/images/" + percent_encode(logo) + '"'},
         {"accent_class", style.empty() ? "" : "has-accent"},
         {"accent_style", style.empty() ? "" : "<style>" + style + "</style>"},
-        {"profile", for_script_element(json_text(profile))},
-        {"texts", escaped(text_in(try_parse_json(languages_)[language], "guests"))},
+        {"profile", for_script_element(json_text(without_long_texts(house)))},
+        {"texts", texts == guest_text_paths_.end() ? "" : escaped(texts->second)},
         {"languages", for_script_element(languages_)}};
-    std::string html = filled(files_.find("/")->plain.bytes, [&](const std::string& place) {
+    const std::string_view index = files_.find("/")->plain.bytes;
+    const bool fits = document.root.empty() || index.find("{{document}}") != std::string::npos;
+    std::string html = filled(fits ? index : plain_frame, [&](const std::string& place) {
         const auto value = values.find(place);
         return value != values.end() ? value->second : escaped(text(language, place));
     });
-    return {StaticFile::of("index.html", std::move(html)), content_security_policy(style)};
+    return {std::move(html), content_security_policy(style, !document.root.empty())};
 }
 
 }  // namespace gavel::frontend

@@ -1,17 +1,21 @@
 #pragma once
 
 #include <functional>
+#include <initializer_list>
 #include <map>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 
 #include "common/http/static_files.h"
 #include "common/texts/catalogue.h"
+#include "common/texts/formatting.h"
+#include "frontend/documents.h"
 
 namespace gavel::frontend {
 
-// The dashboard's files, and those that follow from them: index.html for a house and a language,
-// and the texts of each language with their fallbacks (README.md). Immutable; any thread.
+// The dashboard's files, and those that follow from them: index.html around a document, and the
+// texts of each language with their fallbacks (README.md). Immutable; any thread.
 class Dashboard {
   public:
     // Throws std::runtime_error if a file of texts is malformed.
@@ -26,17 +30,19 @@ class Dashboard {
 
     // One that has texts, for an Accept-Language header.
     std::string language_for(std::string_view accept_language) const;
-    // The text of a message without arguments; "" for an unknown key.
-    std::string text(std::string_view language, std::string_view key) const;
+    // The text of a message; "" for an unknown key.
+    std::string text(std::string_view language, std::string_view key,
+                     std::initializer_list<MessageArgument> arguments = {}) const;
 
     struct Page {
-        StaticFile file;
+        std::string html;
         std::string policy;  // its Content-Security-Policy
     };
     // False if index.html has no places to fill, so that it is the same for all.
     bool has_places() const;
-    // `house` is the response to GET /api/house, or "".
-    Page index(const std::string& language, const std::string& house) const;
+    // `house` is the response to GET /api/house, or null.
+    Page page(const std::string& language, const nlohmann::json& house,
+              const Document& document) const;
 
   private:
     // Returns the path of the file, relative to the page.
@@ -47,6 +53,7 @@ class Dashboard {
     Catalogue guest_texts_;
     std::map<std::string, StaticFile, std::less<>> text_files_;  // by path
     std::string languages_;  // JSON: the name and the two files of each language
+    std::map<std::string, std::string> guest_text_paths_;  // by language
 };
 
 }  // namespace gavel::frontend

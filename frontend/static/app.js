@@ -18,6 +18,7 @@ import { Store } from './state/store.js';
 import { WatchList } from './state/watch_list.js';
 import { fillTexts, texts } from './texts/texts.js';
 import { AuctionList } from './views/auction/auction_list.js';
+import { EventPage } from './views/event/event_page.js';
 import { ConnectionBadge, Masthead } from './views/masthead.js';
 import { Views } from './views/views.js';
 
@@ -30,6 +31,8 @@ const sales = new Sales(store, readSales);
 const standings = new Standings(store, identity);
 const watchList = new WatchList(store, standings);
 identity.listen(() => store.redrawPeople());
+identity.listen(() => sales.prefer(identity.saleIds));
+sales.prefer(identity.saleIds);
 sales.listen(drawEverything);
 earlyMe.then((me) => { if (me !== null) identity.update(me); });
 
@@ -62,7 +65,8 @@ const scope = new Scope(model);
 const badge = new ConnectionBadge(() => stream.reconnect());
 const masthead = new Masthead(model);
 const list = new AuctionList(model, requestDraw);
-const views = new Views(model, requestDraw, drawEverything, list);
+const eventPage = new EventPage(model, drawEverything);
+const views = new Views(model, requestDraw, drawEverything, list, eventPage);
 
 let deferred = null; // null until the first auctions are on the screen
 const earlyNotices = []; // wait for `deferred`
@@ -83,12 +87,14 @@ function requestDraw() {
 }
 
 function draw() {
-  scope.update(addressIn(location.hash).path, !list.root.hidden);
+  // What the server has written stays until the page can show the same.
+  if (store.loaded) document.getElementById('document')?.remove();
+  scope.update(addressIn(location.hash).path, !list.root.hidden || !eventPage.root.hidden);
   const changes = store.takeChanges();
   if (redrawAll) changes.all = true;
   redrawAll = false;
   views.draw(changes);
-  const outbid = masthead.draw(store.auction(views.auctionId));
+  const outbid = masthead.draw(store.auction(views.auctionId), views.section);
   setText(document.querySelector('title'),
     texts.shell.title({ outbid, view: views.title, house: house.name }));
   if (store.loaded && !deferredRequested) loadDeferred();
@@ -98,7 +104,7 @@ function draw() {
 function lotsOnScreen() {
   const { auctionId } = views;
   const isLotPage = auctionId !== null && addressIn(location.hash).path[0] === 'auctions';
-  return isLotPage ? { ids: [auctionId], dependsOnAll: false } : list.screen;
+  return isLotPage ? { ids: [auctionId], dependsOnAll: false } : eventPage.screen ?? list.screen;
 }
 
 function drawEverything() {

@@ -15,6 +15,7 @@ import { element } from './parts/element.js';
 import { Rates } from './state/rates.js';
 import { chooseLanguage, language, LANGUAGES } from './texts/texts.js';
 import { LiveAlerts } from './views/live/live_alerts.js';
+import { BillReminder } from './views/mine/own_bills.js';
 import { Notices, NotificationSwitch } from './views/notices/notices.js';
 import { OwnNotices } from './views/notices/own_notices.js';
 import { LotActions } from './views/auction/lot_actions.js';
@@ -50,6 +51,7 @@ export class DeferredFeatures {
     const notices = new Notices();
     this.#ownNotices = new OwnNotices(model, notices, openId);
     alertOfLiveLots(model, notices);
+    new BillReminder(model);
     offerLanguages();
     this.#focus = new ScreenFocus(model, screen, (text) => this.handleNotice(text));
   }

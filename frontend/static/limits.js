@@ -221,7 +221,9 @@ export const VIDEO_URL_BYTES = 2_000;
 // ---- Appeals and fixed prices ----------------------------------------------------
 export const ITEMS_POLL_MS = 3_000;
 export const ITEM_NAME_BYTES = 180;
+export const ITEM_DESCRIPTION_BYTES = 4_000;
 export const ITEM_LEVELS = 20;
+export const LEVEL_TEXT_BYTES = 200;
 export const ITEM_UNITS = 1_000_000;
 export const ORDERS_AHEAD = 500;
 // The server remembers an idempotency key for a day, so an older entry might count twice.
@@ -252,6 +254,7 @@ export const TRANSACTIONS_SHOWN = 50;
 export const NOTICES_LISTED = 50;
 export const HOUSE_NAME_BYTES = 200;
 export const HOUSE_TEXT_BYTES = 8_000;
+export const PRIVACY_NOTICE_BYTES = 50_000;
 export const CODES_A_REQUEST = 100;
 export const MARKS_A_REQUEST = 1_000;
 export const LABELS_AT_ONCE = 1_000;
@@ -278,3 +281,18 @@ export const DESK_ENTRIES_SHOWN = 20;
 export const UNDO_SECONDS = 60;
 // For lots that end together; also in screen.css.
 export const SCREEN_COLUMNS = 3;
+
+// A sale's public page.
+export const DESCRIPTION_BYTES = 10_000;
+export const PLACE_BYTES = 300;
+export const SPONSORS = 60;
+export const SPONSOR_NAME_BYTES = 200;
+export const SPONSOR_URL_BYTES = 1_000;
+export const EVENT_LOTS_SHOWN = 8;
+export const EVENT_POLL_MS = 60_000;
+// "My lots" shows so many of each kind, and as many more after each press.
+export const OWN_LOTS_SHOWN = 30;
+// The projector shows so many sponsors at once. While lots run, they get one page in so many.
+export const SCREEN_SPONSORS = 6;
+export const SCREEN_SPONSORS_EVERY = 6;
+export const PADDLES_AT_ONCE = 1_000;

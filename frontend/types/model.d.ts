@@ -16,6 +16,15 @@ interface Model {
   openWork?: import('../static/connection/open_work.js').OpenWorkWatch;
 }
 
+/** The result of Store.takeChanges(), or `all` alone. */
+interface Changes {
+  all: boolean;
+  people?: boolean;
+  ids?: Set<string>;
+  arrived?: boolean;
+  ends?: boolean;
+}
+
 /** The result of readAuction(). A missing text is ''. */
 interface Lot extends Record<LotFieldName<'text' | 'note'>, string>, Required<Pick<Api.Auction,
   'id' | 'lot_number' | 'lot' | 'images' | 'starting_bid' | 'current_bid' | 'highest_bidder'

@@ -8,10 +8,10 @@ cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/embed.cmake)
 
 file(GLOB entries RELATIVE ${SOURCES} ${SOURCES}/app.js ${SOURCES}/entries/*.js ${SOURCES}/styles/*.css)
-# These keep their names: browsers, the page of a shared link or the server look for them.
+# These keep their names: browsers, the manual or the server look for them.
 file(GLOB copied RELATIVE ${SOURCES} ${SOURCES}/*.svg ${SOURCES}/*.webmanifest ${SOURCES}/fonts/*.woff2
      ${SOURCES}/texts/*.json ${SOURCES}/texts/staff/*.json)
-list(APPEND copied open_lot.js outdated_page.js service_worker.js styles/page.css styles/tokens.css)
+list(APPEND copied outdated_page.js service_worker.js styles/page.css styles/tokens.css)
 
 file(REMOVE_RECURSE ${BUNDLE})
 # scripts/lint checks the sources against the supported browsers, so their syntax stays as it is.

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { isDarkEnough } from '../../frontend/static/state/house.js';
+import { readableAccent } from '../../frontend/static/state/house.js';
 import { Account } from './account.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
@@ -72,13 +72,15 @@ test('the house has its name and colour before any script runs', async () => {
   }
 });
 
-test('the server and the page agree on the colours that are too light', async () => {
+test('the server and the page darken the same colours in the same way', async () => {
   const verdicts = new Set();
-  for (const accent of ['#757575', '#767676', '#ec0000', '#ee0000', '#008800', '#008A00', '#0000ff']) {
+  for (const accent of ['#757575', '#6a6a6a', '#ee0000', '#008A00', '#0000ff', '#ffee00', '#ffffff']) {
     await operator.request('PUT', '/api/house', { accent });
-    const page = await (await fetch(server().dashboardUrl)).text();
-    assert.equal(page.includes('has-accent'), isDarkEnough(accent), accent);
-    verdicts.add(isDarkEnough(accent));
+    await eventually(async () => { // the page goes without the house if that is slow to read
+      const page = await (await fetch(server().dashboardUrl)).text();
+      assert.equal(/--house:(#\w+)/.exec(page)?.[1], readableAccent(accent), accent);
+    });
+    verdicts.add(readableAccent(accent) === accent);
   }
   assert.equal(verdicts.size, 2);
 });

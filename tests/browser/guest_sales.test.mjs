@@ -120,7 +120,7 @@ scenario('a guest follows a sale from its preview, with its own numbers, terms a
     await operator.request('DELETE', `/api/sales/${rehearsal}`);
     await expectText(page.locator('.auction-page > .empty'), /^There is no such lot/);
     await dashboard.go('#/mine');
-    await expectText(page.locator('.card-name'), 'Quilt');
+    await expectText(page.locator('.mine .card-name'), 'Quilt');
   }, { viewport: { width: 390, height: 664 } });
 
 scenario('no page chooses a forgotten rehearsal, in any state of the real sale',

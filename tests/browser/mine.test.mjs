@@ -39,12 +39,10 @@ scenario('“My lots” and “My bids” include bids from other browsers',
     await standings();
     await expectText(dashboard.page.locator('#outbid-count'), '1');
     await eventually(async () => assert.match(await dashboard.page.title(), /^\(1\) /));
-    await dashboard.show(/^Won/);
-    await expectCount(dashboard.cards, 1);
     await dashboard.page.reload();
-    await expectText(dashboard.card('Won long ago').locator('.badge-standing'), 'Won');
-    await dashboard.show(/^All/);
     await standings();
+    await expectText(dashboard.page.locator('.mine'),
+      /You are outbid.*Outbid long ago.*You lead.*Led.*Yours.*Won long ago.*Lost long ago/s);
     await dashboard.page.getByRole('link', { name: 'My bids', exact: true }).click();
     await expectCount(dashboard.ownBids, 4);
     await expectText(dashboard.ownBids.first(), /^Led\s+Leading\s+Bid \$10\.00/);

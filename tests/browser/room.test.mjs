@@ -70,8 +70,7 @@ scenario('an operator describes the house, and every visitor sees it', async (da
   await form.getByLabel('Currency').fill('eur');
   await form.getByLabel('Colour').fill('#ffee00');
   await form.getByLabel('Payment and collection').fill('Cash or card, at the desk <b>until ten</b>.');
-  await button(form, 'Save').click();
-  await expectText(form, /hard to read/);
+  await expectText(form, /too light to read, so Gavel uses a darker shade/);
   await form.getByLabel('Colour').fill('#7a1f2b');
   await button(form, 'Save').click();
   await expectText(form.getByRole('status').last(), 'Saved.');

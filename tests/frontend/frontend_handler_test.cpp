@@ -31,17 +31,17 @@ void check_secured_as_part(const RecordedAnswer& answer) {
     CHECK(answer.header("Cross-Origin-Resource-Policy") == "same-origin");
 }
 
-void check_secured(const RecordedAnswer& answer) {
+void check_secured(const RecordedAnswer& answer, const std::string& base = "'none'") {
     check_secured_as_part(answer);
     const std::string policy = answer.header("Content-Security-Policy");
-    for (const char* part :
-         {"default-src 'none';", "script-src 'self';", "style-src 'self';", "font-src 'self';",
-          "connect-src 'self';", "frame-ancestors 'none';", "base-uri 'none';",
-          "form-action 'none';", "require-trusted-types-for 'script';",
-          "trusted-types service-worker", "manifest-src 'self';"}) {
+    for (const char* part : {"default-src 'none';", "script-src 'self';", "style-src 'self';",
+                             "font-src 'self';", "connect-src 'self';", "frame-ancestors 'none';",
+                             "form-action 'none';", "require-trusted-types-for 'script';",
+                             "trusted-types service-worker", "manifest-src 'self';"}) {
         CAPTURE(part);
         CHECK(policy.find(part) != std::string::npos);
     }
+    CHECK(policy.find("base-uri " + base + ';') != std::string::npos);
     CHECK(policy.find("unsafe") == std::string::npos);
     CHECK(answer.header("X-Frame-Options") == "DENY");
     CHECK(answer.header("Referrer-Policy") == "no-referrer");
@@ -186,18 +186,19 @@ TEST_CASE("a lot's link answers with Open Graph data in which markup is text") {
     frontend.gateway.answer(200, R"({"auction":{"id":"12","name":"<b>\"Jug\" & 'lid'</b>",
         "description":"\"><script>","current_bid":62.5,"currency":"GBP",
         "images":[{"large":"abc","small":"def"}]}})");
+    frontend.gateway.fail(ServiceFailure::timed_out);  // the house
     CHECK(page->status() == 200);
     CHECK(page->header("Content-Type") == "text/html; charset=utf-8");
-    check_secured(*page);
+    check_secured(*page, "'self'");
     const std::string name = "&lt;b&gt;&quot;Jug&quot; &amp; &#39;lid&#39;&lt;/b&gt;";
     for (const std::string& part :
-         {"<title>" + name + "</title>", "\"og:title\" content=\"" + name + "\"",
+         {"<title>" + name + " – Gavel</title>", "\"og:title\" content=\"" + name + "\"",
           std::string(R"("og:description" content="£62.50 · &quot;&gt;&lt;script&gt;")"),
           std::string(R"("og:url" content="https://x.example/gavel/lots/12")"),
           std::string(R"("og:image" content="https://x.example/gavel/api/images/abc")"),
           std::string(R"("product:price:amount" content="62.5")"),
           std::string(R"("product:price:currency" content="GBP")"),
-          std::string(R"(<a href="../#/auctions/12">)")}) {
+          std::string(R"(<base href="../")"), std::string(R"( href="#/auctions/12">)")}) {
         CAPTURE(part);
         CHECK(page->body().find(part) != std::string::npos);
     }
@@ -207,15 +208,16 @@ TEST_CASE("the link of an unknown lot is 404 with a link to all lots") {
     Frontend frontend;
     const auto unknown = ask(frontend.handler, "GET", "/lots/9");
     frontend.gateway.answer(404, R"({"error":"auction not found"})");
+    frontend.gateway.answer(200, "{}");  // the house
     CHECK(unknown->status() == 404);
-    CHECK(unknown->body().find(R"(<a href="../#/auctions">)") != std::string::npos);
-    check_secured(*unknown);
+    CHECK(unknown->body().find(R"( href="#/auctions">)") != std::string::npos);
+    check_secured(*unknown, "'self'");
     CHECK(ask(frontend.handler, "POST", "/lots/9")->status() == 405);
     for (const char* target : {"/lots/", "/lots/x", "/lots/1/2", "/lots/%31", "/lots/-1"}) {
         CAPTURE(target);
         CHECK(ask(frontend.handler, "GET", target)->status() == 404);
     }
-    CHECK(frontend.gateway.requests().size() == 1);
+    CHECK(frontend.gateway.requests().size() == 2);
 }
 
 TEST_CASE("the dashboard's files have security headers") {

@@ -2,6 +2,14 @@
 // of the page, so that the first view is early and right. This file imports nothing, and index.html
 // loads it first.
 
+// A page that the server has written, such as /lots/12, becomes the dashboard at the same place.
+// This comes first, since other code reads the address.
+const base = document.querySelector('base');
+if (base !== null) {
+  base.setAttribute('href', base.href); // so that it does not follow the new address
+  history.replaceState(history.state, '', base.href + base.dataset.address);
+}
+
 // saleId: null for the lots of all sales and those without one. isQuick: a ping each second.
 export function streamPath(saleId, isQuick = false) {
   const sale = saleId === null ? '' : `&sale_id=${saleId}`;
@@ -63,7 +71,8 @@ export const earlyMe = fetch('api/me', { cache: 'no-store' })
 
 let earlySales = fetchSales();
 
-// Resolves with the sales, or with null after an error. The first call gets the early answer.
+// Resolves with the answer to GET /api/sales, or with null after an error. The first call gets the
+// early answer.
 export function readSales() {
   const sales = earlySales ?? fetchSales();
   earlySales = null;
@@ -74,6 +83,6 @@ function fetchSales() {
   return fetch('api/sales', { cache: 'no-store' })
     // During an upgrade the gateway may not know sales yet.
     .then((response) => (response.status === 404 ? { sales: [] } : response.json()))
-    .then(({ sales }) => (Array.isArray(sales) ? sales : null))
+    .then((answer) => (Array.isArray(answer.sales) ? answer : null))
     .catch(() => null);
 }

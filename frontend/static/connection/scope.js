@@ -25,7 +25,7 @@ export class Scope {
   /**
    * Call this before each draw.
    * @param {string[]} path of the address
-   * @param {boolean} showsList true if the list of lots is open
+   * @param {boolean} showsList true if the list of lots, or a sale's public page, is open
    */
   update([section], showsList) {
     const { sales, stream, store, identity, backlog } = this.#model;

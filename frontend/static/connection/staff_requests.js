@@ -104,6 +104,15 @@ export async function editSale(id, fields, onRetry) {
 }
 
 /**
+ * @param {string} saleId
+ * @param {Api.Screen} screen what its projectors show from now on
+ * @param {() => void} onRetry
+ */
+export function chooseScreen(saleId, screen, onRetry) {
+  return send('PUT', `${salePath(saleId)}/screen`, screen, onRetry);
+}
+
+/**
  * @param {string} id
  * @param {string} action open, pause, resume or close
  * @param {() => void} onRetry

@@ -4,7 +4,6 @@
 // of splitting off each part that an entry shares with it.
 import '../app.js';
 
-export { findMine } from '../connection/own_bids.js';
 export { followWrites } from '../connection/own_writes.js';
 export { DeferredFeatures } from '../deferred.js';
 export { AccountPage } from '../views/account/account_page.js';
@@ -15,6 +14,7 @@ export { AuctionPage } from '../views/auction/auction_page.js';
 export { HistoryPage } from '../views/history/history_page.js';
 export { ItemsPage } from '../views/items/items_page.js';
 export { PhonePage } from '../views/live/phone_page.js';
+export { MinePage } from '../views/mine/mine_page.js';
 export { BidsPage } from '../views/receipts/bids_page.js';
 export { VerifyPage } from '../views/receipts/verify_page.js';
 export { AboutPage } from '../views/room/about_page.js';

@@ -174,6 +174,25 @@ const dayIn = lazily((to, timeZone) => {
   }
 });
 
+const eventTime = lazily((to, timeZone, withYear, withZone) => new Intl.DateTimeFormat(to, {
+  weekday: 'long', day: 'numeric', month: 'long', hour: 'numeric', minute: '2-digit', timeZone,
+  year: withYear ? 'numeric' : undefined, timeZoneName: withZone ? 'short' : undefined,
+}));
+
+// The time at the place of an event. It names the zone if the device's clock shows another time.
+export function formatEventTime(unixSeconds, timeZone) {
+  const date = dateOf(unixSeconds);
+  if (date === null) return '';
+  const withYear = date.getFullYear() !== new Date().getFullYear();
+  const written = (zone, withZone) => eventTime(zone, withYear, withZone).format(date);
+  const here = written(undefined, false);
+  try {
+    return written(timeZone, false) === here ? here : written(timeZone, true);
+  } catch {
+    return written(undefined, true); // the browser lacks this zone
+  }
+}
+
 // timeZone: undefined for that of the device.
 export function formatDay(unixSeconds, timeZone) {
   const date = dateOf(unixSeconds);

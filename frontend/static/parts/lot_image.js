@@ -1,12 +1,15 @@
 // An image of a lot in a frame of 4:3. Without an image, or if it cannot be loaded, the frame shows
-// the first letter of the lot's name.
+// the lot's name in the house's colour; a small frame shows its number or first letter.
 
+import { shortened } from '../format/text.js';
 import { texts } from '../texts/texts.js';
-import { element, setText } from './element.js';
+import { element, setData } from './element.js';
 
 // The longest sides of an image's two files.
 const SMALL_PX = 480;
 const LARGE_PX = 1600;
+const TITLE_SHOWN = 70;
+const NUMBER_SHOWN = 3;
 
 const phone = matchMedia('(max-width: 40rem), (max-height: 30rem)'); // upright, or on its side
 
@@ -32,8 +35,10 @@ export class LotImage {
   }
 
   // auction: its name and images. index: that of the image.
-  draw({ name = '', images = [] }, index = 0) {
-    setText(this.#placeholder, firstLetterOf(name));
+  draw({ name = '', images = [], lot_number: number = '' }, index = 0) {
+    setData(this.#placeholder, 'letter', number.length <= NUMBER_SHOWN && number
+      ? number : firstLetterOf(name));
+    setData(this.#placeholder, 'title', shortened(name, TITLE_SHOWN));
     const image = images[index];
     const isSmall = this.#isInList && phone.matches;
     const wanted = image === undefined ? '' : sourcesOf(image, isSmall);

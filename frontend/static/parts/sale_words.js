@@ -1,6 +1,6 @@
 // The name, the state and the address of a sale, as guests see them.
 
-import { formatFullTime } from '../format/locale.js';
+import { formatEventTime, formatFullTime } from '../format/locale.js';
 import { texts } from '../texts/texts.js';
 import { hashOf } from './router.js';
 
@@ -9,6 +9,33 @@ import { hashOf } from './router.js';
 /** @param {string | null} chosen see Sales.chosen */
 export function listHashOf(chosen) {
   return hashOf(chosen === null ? ['auctions'] : ['sales', chosen]);
+}
+
+/**
+ * @param {Sale} sale
+ * @param {'event' | 'give'} page
+ */
+export function saleHashOf({ id }, page) {
+  return hashOf(['sales', id, page]);
+}
+
+/**
+ * The name of the tab with a sale's items.
+ * @param {Sale} sale
+ */
+export function itemsTabOf({ appeal_count: appeals, ticket_count: tickets }) {
+  if (appeals) return texts.items.give;
+  return tickets ? texts.items.tickets : texts.items.buy;
+}
+
+/**
+ * "Saturday 6 February at 19:00 · The Great Hall"; '' if the sale has neither.
+ * @param {Sale} sale
+ * @param {Model['house']} house
+ */
+export function whenAndWhere({ starts_at: start, place, time_zone: zone }, { profile }) {
+  return [start && formatEventTime(start, zone ?? profile.time_zone ?? undefined), place]
+    .filter(Boolean).join(' · ');
 }
 
 /** @param {{name: string, rehearsal?: boolean}} sale */

@@ -16,6 +16,8 @@ export function onMissingName(listener) {
   if (missing.size > 0) listener();
 }
 
+export const NAME_PENDING = '…';
+
 // The number in "#42" as text, or null for the name of a person.
 function accountNumberOf(bidder) {
   return NUMBER.exec(bidder)?.[1] ?? null;
@@ -35,7 +37,7 @@ export function displayName(bidder, saleId = null, isPaddleFirst = false) {
   }
   const paddle = saleId ? paddleIn(saleId, number) : number;
   if (paddle === number) return name ? `${name} ${bidder}` : bidder;
-  if (!paddle) return name || (paddle === null ? texts.lot.onlineBidder : '…');
+  if (!paddle) return name || (paddle === null ? texts.lot.onlineBidder : NAME_PENDING);
   const sign = `${texts.invoice.paddle} ${paddle}`;
   if (!name) return sign;
   return isPaddleFirst ? `${sign}, ${name}` : `${name} (${sign})`;

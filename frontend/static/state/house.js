@@ -3,6 +3,7 @@
 
 const IN_PAGE = JSON.parse(globalThis.document?.getElementById('profile')?.textContent ?? 'null');
 const COLOUR = /^#[0-9a-f]{6}$/i;
+export const USUAL_ACCENT = '#1f4266'; // --house in tokens.css
 const HASH = /^[0-9a-f]{64}$/;
 
 export class House {
@@ -16,6 +17,11 @@ export class House {
   get profile() { return this.#profile; }
   get name() { return this.#profile.name || 'Gavel'; }
   get currency() { return this.#profile.currency; }
+
+  // True if this text of the profile is not empty. The first response leaves long ones out.
+  has(name) {
+    return this.#profile[name] !== '' || this.#profile.left_out.includes(name);
+  }
 
   // listener() is called after any change.
   listen(listener) {
@@ -39,6 +45,10 @@ function readProfile(raw) {
     terms: text(raw?.terms),
     payment: text(raw?.payment),
     opening_hours: text(raw?.opening_hours),
+    contact: text(raw?.contact),
+    legal_notice: text(raw?.legal_notice),
+    privacy_notice: text(raw?.privacy_notice),
+    left_out: raw?.left_out ?? [],
     address: text(raw?.address),
     tax_number: text(raw?.tax_number),
     payment_link: text(raw?.payment_link),
@@ -57,15 +67,24 @@ function readProfile(raw) {
   };
 }
 
-// The contrast to white must be 4.5 (WCAG 2.2, 1.4.3), since buttons have white text. The server
-// has the same rule for the first response.
-const BRIGHTEST = 0.18;
+// White text on the accent, and text in it on the light backgrounds, need a contrast of 4.5 (WCAG
+// 2.2, 1.4.3). The server has the same rule for the first response and for mails.
+const BRIGHTEST = 0.15;
 
-// colour: as #1a2b3c.
-export function isDarkEnough(colour) {
-  const [red, green, blue] = [1, 3, 5].map((from) => {
-    const part = parseInt(colour.slice(from, from + 2), 16) / 255;
+// colour: as #1a2b3c. Returns the same hue, darkened as far as necessary.
+export function readableAccent(colour) {
+  const given = [1, 3, 5].map((from) => parseInt(colour.slice(from, from + 2), 16));
+  let channels = given;
+  for (let percent = 99; luminanceOf(channels) > BRIGHTEST; percent -= 1) {
+    channels = given.map((channel) => Math.floor((channel * percent) / 100));
+  }
+  return `#${channels.map((channel) => channel.toString(16).padStart(2, '0')).join('')}`;
+}
+
+function luminanceOf(channels) {
+  const [red, green, blue] = channels.map((channel) => {
+    const part = channel / 255;
     return part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4;
   });
-  return 0.2126 * red + 0.7152 * green + 0.0722 * blue <= BRIGHTEST;
+  return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
 }

@@ -41,6 +41,12 @@ export class Identity {
   // this session.
   get account() { return this.#me.account; }
 
+  // The sales in which a guest is on the list, has bid or has ordered.
+  get saleIds() {
+    if (this.account?.role !== 'bidder') return [];
+    return [...this.account.guest_of, ...this.account.commitments].map(({ sale_id: id }) => id);
+  }
+
   // The ways to sign in that the server has: link, passkey, email, provider.
   get ways() { return this.#me.ways; }
   // True if people can make their own accounts.

@@ -4,7 +4,7 @@
 /** @typedef {(identity: Model['identity']) => boolean} Right */
 /**
  * @typedef {object} Page
- * @property {string} view the class that its entry exports; '' for the list of lots
+ * @property {string} view the class that its entry exports, or that app.js makes; '' for the list
  * @property {string[]} styles
  * @property {'guests' | 'staff'} [entry] the file in entries/; 'guests' if it is missing
  * @property {Right} [may] everybody may open a page without it
@@ -20,14 +20,15 @@ const bids = (identity) => identity.mayBid;
  */
 export const PAGES = {
   'auctions/*': { view: 'AuctionPage', styles: ['auction_page'], section: 'auctions' },
+  'sales/*/event': { view: 'EventPage', styles: [], section: 'event' },
   'sales/*/live': { view: 'PhonePage', styles: ['auction_page', 'live'], section: 'auctions' },
-  'sales/*/give': { view: 'ItemsPage', styles: ['items'], section: 'auctions' },
+  'sales/*/give': { view: 'ItemsPage', styles: ['items'], section: 'give' },
   'mine/bids': { view: 'BidsPage', styles: ['tables'], may: bids },
   'mine/purchases': { view: 'PurchasesPage', styles: ['tables', 'invoices'], may: bids },
-  mine: { view: '', styles: [], may: bids },
+  mine: { view: 'MinePage', styles: ['mine'], may: bids },
   history: { view: 'HistoryPage', styles: ['tables'] },
   verify: { view: 'VerifyPage', styles: ['tables'] },
-  about: { view: 'AboutPage', styles: ['tables'] },
+  about: { view: 'AboutPage', styles: [] },
   in: { view: 'SignInPage', styles: ['account'] },
   account: { view: 'AccountPage', styles: ['account'], may: ({ account }) => account !== null },
   unsubscribe: { view: 'UnsubscribePage', styles: ['account'] },

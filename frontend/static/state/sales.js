@@ -22,6 +22,9 @@ export class Sales {
   /** @type {string | null} */
   #chosen = null;
   #loaded = false;
+  #hasLooseLots = false;
+  /** @type {string[]} the sales in which the user takes part */
+  #own = [];
   #asked = 0;
   #answered = 0; // the newest request with an answer
   /** @type {ReturnType<typeof setTimeout> | null} */
@@ -31,7 +34,7 @@ export class Sales {
 
   /**
    * @param {import('./store.js').Store} store
-   * @param {() => Promise<Sale[] | null>} read resolves with null if the server cannot be reached
+   * @param {() => Promise<Api.Sales | null>} read resolves with null without a connection
    */
   constructor(store, read) {
     this.#read = read;
@@ -49,6 +52,9 @@ export class Sales {
 
   /** Oldest first, also those that are not listed. */
   get all() { return this.#all; }
+
+  /** True if the house has lots without a sale. */
+  get hasLooseLots() { return this.#hasLooseLots; }
 
   /** A sale's id, NO_SALE, or null while the user has not chosen. */
   get chosen() { return this.#chosen; }
@@ -73,6 +79,14 @@ export class Sales {
     this.#notify();
   }
 
+  /** @param {string[]} ids of the sales in which the user is a guest, has bid or has ordered */
+  prefer(ids) {
+    this.#own = ids;
+    const before = this.#featured;
+    this.#feature();
+    if (this.#featured !== before) this.#notify();
+  }
+
   /** @param {() => void} listener is called after any change */
   listen(listener) {
     this.#listeners.add(listener);
@@ -94,13 +108,22 @@ export class Sales {
       return;
     }
     this.#answered = question;
-    const all = answer.filter(isSale);
-    if (this.#loaded && JSON.stringify(all) === JSON.stringify(this.#all)) return;
+    const all = answer.sales.filter(isSale);
+    const hasLooseLots = answer.has_lots_without_sale ?? true; // an earlier release does not say
+    const isSame = hasLooseLots === this.#hasLooseLots
+      && JSON.stringify(all) === JSON.stringify(this.#all);
+    if (this.#loaded && isSame) return;
     this.#loaded = true;
+    this.#hasLooseLots = hasLooseLots;
     this.#all = all;
     this.#byId = new Map(all.map((sale) => [sale.id, sale]));
-    this.#featured = defaultSale(all);
+    this.#feature();
     this.#notify();
+  }
+
+  #feature() {
+    this.#featured = this.#all.findLast((sale) => (
+      isRunning(sale) && !sale.rehearsal && this.#own.includes(sale.id))) ?? defaultSale(this.#all);
   }
 
   /**
@@ -108,7 +131,7 @@ export class Sales {
    * @param {Lot} after
    */
   #isOutdatedBy(before, after) {
-    if (after.sale_id === null) return false;
+    if (after.sale_id === null) return this.#all.length > 0 && !this.#hasLooseLots && !before;
     if (before === undefined) return this.#loaded && !this.#byId.has(after.sale_id);
     return before.rules?.state !== after.rules?.state
       || before.corrections.length !== after.corrections.length;
@@ -134,6 +157,30 @@ function isSale(raw) {
     && /^[A-Z]{3}$/.test(raw.currency);
 }
 
+/** @param {Sale} sale */
+function isRunning({ state }) {
+  return state === 'OPEN' || state === 'PAUSED';
+}
+
+/**
+ * True if the organiser has given the sale a public page.
+ * @param {Sale | null} sale
+ */
+export function isAnnounced(sale) {
+  return Boolean(sale?.has_description || sale?.cover || sale?.place || sale?.starts_at);
+}
+
+/**
+ * A sale does not say whether it is for a charity. One with a buyer's premium counts as commercial,
+ * unless it has an appeal, or the house has a text for gift receipts.
+ * @param {Sale | null | undefined} sale
+ * @param {Model['house']} house
+ */
+export function isForCharity(sale, house) {
+  return Boolean(sale?.appeal_count || house.profile.gift_receipt_text)
+    || !sale?.fees?.premium?.some(({ percent }) => percent > 0);
+}
+
 /**
  * The sale that a page shows unless the user chooses another. It is a rehearsal only if the house
  * has no real sale. Guests get a listed sale: the newest that is open or paused, else the next in
@@ -151,7 +198,7 @@ export function defaultSale(all, states) {
   }
   const listed = sales.filter((sale) => sale.listed);
   const opening = (/** @type {Sale} */ sale) => sale.opens_at ?? Number.MAX_VALUE;
-  return listed.findLast(({ state }) => state === 'OPEN' || state === 'PAUSED')
+  return listed.findLast(isRunning)
     ?? listed.filter(({ state }) => state === 'PREVIEW').sort((a, b) => opening(a) - opening(b))[0]
     ?? listed.at(-1) ?? null;
 }

@@ -6,14 +6,17 @@ import { shortened } from '../format/text.js';
 import { formatMoney, formatTime, formatWhole } from '../format/locale.js';
 import { setData, setText } from '../parts/element.js';
 import { pathOf } from '../parts/lot_image.js';
-import { listHashOf } from '../parts/sale_words.js';
-import { isDarkEnough } from '../state/house.js';
+import { itemsTabOf, listHashOf, saleHashOf } from '../parts/sale_words.js';
+import { readableAccent, USUAL_ACCENT } from '../state/house.js';
 import { mayOpen, PAGES } from '../state/pages.js';
+import { isAnnounced } from '../state/sales.js';
 import { texts } from '../texts/texts.js';
 
 const NAME_SHOWN = 24;
 // Longer names of a house are set in smaller type.
 const LONG_HOUSE = 20;
+// In a sale these leave the navigation for the footer, since guests do not need them.
+const RARE_SECTIONS = ['sell', 'history', 'operators'];
 
 export class Masthead {
   #links = document.querySelectorAll('.nav a');
@@ -23,8 +26,11 @@ export class Masthead {
   #house = document.getElementById('house');
   #logo = document.getElementById('logo');
   #staff = document.querySelector('.nav [data-section="operators"]');
-  #toList = document.querySelectorAll('.brand, .nav [data-section="auctions"]');
+  #brand = document.querySelector('.brand');
+  #nav = document.querySelector('.nav');
+  #footer = document.querySelector('.footer-links');
   #about = document.getElementById('about');
+  #rareDrawn = '';
   #model;
 
   constructor(model) {
@@ -49,18 +55,46 @@ export class Masthead {
   }
 
   // Returns the number of auctions in which the user was outbid. lot: the one whose page is open.
-  draw(lot) {
+  draw(lot, section) {
+    this.open(section); // that of the front page is known only with the sales
     const { identity, sales, house } = this.#model;
     const where = lot ?? identity.limitScope(sales.current, house.currency);
     const left = sales.loaded ? identity.leftFor(where) : null;
     setText(this.#account.lastElementChild,
       left === null ? '' : texts.shell.amountLeft({ amount: formatMoney(left, where.currency) }));
-    const hash = listHashOf(sales.chosen);
-    for (const link of this.#toList) if (link.hash !== hash) link.href = hash;
+    this.#drawSaleLinks(lot === undefined ? sales.current : sales.find(lot.sale_id) ?? null);
     const { outbid } = this.#model.standings.count();
     this.#outbid.parentElement.hidden = outbid === 0;
     setText(this.#outbid, outbid === 0 ? '' : formatWhole(outbid));
     return outbid;
+  }
+
+  // sale: the one that the page is about, or null.
+  #drawSaleLinks(sale) {
+    const { sales, identity } = this.#model;
+    const isOther = sale !== null && sale !== sales.current;
+    const list = listHashOf(isOther ? sale.id : sales.chosen);
+    const event = sale && saleHashOf(sale, 'event');
+    const give = sale?.item_count ? saleHashOf(sale, 'give') : null;
+    const hashes = { auctions: list, event, give };
+    const lead = (link, hash) => { if (hash !== null && link.hash !== hash) link.href = hash; };
+    lead(this.#brand, isAnnounced(sale) ? event : list);
+    for (const link of this.#links) {
+      const { section } = link.dataset;
+      if (!(section in hashes)) continue;
+      link.hidden = hashes[section] === null;
+      lead(link, hashes[section]);
+      if (section === 'give' && give !== null) setText(link, itemsTabOf(sale));
+    }
+    const isRare = (section) => sale !== null && (section === 'history' || !identity.account);
+    const drawn = RARE_SECTIONS.map(isRare).join();
+    if (drawn === this.#rareDrawn) return;
+    this.#rareDrawn = drawn;
+    for (const link of this.#links) {
+      const { section } = link.dataset;
+      if (!RARE_SECTIONS.includes(section)) continue;
+      (isRare(section) ? this.#footer : this.#nav).append(link);
+    }
   }
 
   #drawHouse() {
@@ -70,15 +104,21 @@ export class Masthead {
     this.#logo.hidden = profile.logo === null;
     if (profile.logo !== null) this.#logo.src = pathOf(profile.logo);
     this.#about.hidden = ['terms', 'payment', 'opening_hours'].every((key) => profile[key] === '');
+    for (const link of this.#footer.querySelectorAll('[data-part]')) {
+      link.hidden = !this.#model.house.has(link.dataset.part);
+    }
     const { documentElement: page } = document;
-    const hasAccent = profile.accent !== null && isDarkEnough(profile.accent);
+    const hasAccent = profile.accent !== null;
     page.classList.toggle('has-accent', hasAccent);
-    page.style.setProperty('--house', hasAccent ? profile.accent : '');
+    page.style.setProperty('--house', hasAccent ? readableAccent(profile.accent) : USUAL_ACCENT);
   }
 
   #drawIdentity() {
     const { identity } = this.#model;
-    for (const link of this.#links) link.hidden = !mayOpen(PAGES[link.dataset.section], identity);
+    for (const link of this.#links) {
+      const page = PAGES[link.dataset.section];
+      if (page !== undefined) link.hidden = !mayOpen(page, identity);
+    }
     const isClerk = identity.isAtDesk && !identity.isOperator;
     setText(this.#staff, isClerk ? texts.shell.desk : texts.shell.operators);
     const choosesName = identity.isOpenMode && identity.account === null;

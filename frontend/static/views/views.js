@@ -1,11 +1,14 @@
 // Shows one view at a time, if the user may open it. The code and the styles of all views but
-// the list are loaded when they are first needed.
+// the list and a sale's public page are loaded when they are first needed.
 
 import { importEntry, retryLater } from '../connection/modules.js';
 import { loadStyle } from '../parts/load_style.js';
 import { ScrollMemory } from '../parts/scroll_memory.js';
 import { mayOpen, pageAt, PAGES } from '../state/pages.js';
+import { isAnnounced } from '../state/sales.js';
 import { texts } from '../texts/texts.js';
+
+const EVENT_PAGE = PAGES['sales/*/event'];
 
 export class Views {
   #model;
@@ -20,12 +23,14 @@ export class Views {
   #memory;
   #page = null; // that the address and the user's rights lead to; null while it is being loaded
   #shows = 0;
+  #isFrontAnEvent = null; // decided once for each visit of the front page
 
-  constructor(model, requestDraw, drawEverything, list) {
+  constructor(model, requestDraw, drawEverything, list, event) {
     this.#model = model;
     this.#requestDraw = requestDraw;
     this.#drawEverything = drawEverything;
-    this.#made.set('', list);
+    this.#made.set('', list).set(EVENT_PAGE.view, event);
+    this.#main.append(event.root);
     this.#memory = new ScrollMemory(requestDraw);
   }
 
@@ -33,7 +38,7 @@ export class Views {
 
   // The section of the navigation that the address belongs to.
   get section() {
-    return pageAt(this.#address, this.#model.identity).section ?? this.#address.path[0];
+    return this.#ownPageAt(this.#address).section ?? this.#address.path[0];
   }
 
   // The auction whose page is open, or null.
@@ -44,6 +49,7 @@ export class Views {
 
   // before: the address until now, if there is one.
   open(address, before) {
+    this.#isFrontAnEvent = null;
     return this.#show(address, this.#memory.enter(before));
   }
 
@@ -106,9 +112,17 @@ export class Views {
     this.#open?.tick();
   }
 
+  // Whatever the user's rights are. The front page is the list, unless its sale has a public page.
+  #ownPageAt(address) {
+    const { identity, sales } = this.#model;
+    if (address.path.length > 0) return pageAt(address, identity);
+    if (sales.loaded) this.#isFrontAnEvent ??= isAnnounced(sales.featured);
+    return this.#isFrontAnEvent ? EVENT_PAGE : pageAt(address, identity);
+  }
+
   #pageAt(address) {
     const { identity } = this.#model;
-    let page = pageAt(address, identity);
+    let page = this.#ownPageAt(address);
     if (page === PAGES.operators && mayOpen(page, identity)) {
       page = this.#frame?.pageAt(address) ?? page;
     }

@@ -22,6 +22,10 @@ declare module '*/images.js' {
   function uploadImage(file: Blob, onProgress: (share: number) => void): Promise<Api.ImageHash>;
 }
 
+declare module '*/own_bids.js' {
+  function findMine(model: Model): Promise<void>;
+}
+
 declare module '*/poll.js' {
   class Poll<Answer = unknown> {
     constructor(path: string, options: {
@@ -47,6 +51,7 @@ declare module '*/reads.js' {
   function readTaggedAuction(id: string): Promise<{ auction: AuctionWithBids; tag: string | null }>;
   function readLeanAuction(id: string): Promise<Api.Auction>;
   function readSale(id: string): Promise<With<Api.Sale, 'terms'>>;
+  function readCodes(paths: string[]): Promise<{ path: string; link: string; qr: Api.QrCode }[]>;
   function readAccounts(): Promise<Account[]>;
 }
 
@@ -102,6 +107,7 @@ declare module '*/stream.js' {
     widen(): void;
     reconnect(): void;
   }
+  function onceReconnected(listener: () => void): void;
   function onReconnect(listener: (hasGap: boolean) => void): () => void;
 }
 

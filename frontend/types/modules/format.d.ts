@@ -39,6 +39,8 @@ declare module '*/locale.js' {
   function decimalsOf(currency: string | null): number;
   function formatChoices(items: string[]): string;
   function formatDay(unixSeconds: number, timeZone: string | undefined): string;
+  function formatEventTime(unixSeconds: number, timeZone: string | undefined): string;
+  function formatRelative(seconds: number): string;
   function formatFullTime(unixSeconds: number): string;
   function formatTime(unixSeconds: number): string;
   function formatMoney(amount: number, currency?: string | null): string;

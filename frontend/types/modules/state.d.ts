@@ -11,6 +11,7 @@ declare module '*/auction.js' {
   function isOpen(auction: Lot): boolean;
   function hasBids(auction: Lot): boolean;
   function isSold(auction: Lot): boolean;
+  function voidedAt(auction: Lot, identity: Model['identity']): number;
   function winnerOf(auction: Lot): string;
   function lotNumberOf(auction: Lot): string;
   function numberKey(number: string): string;
@@ -55,11 +56,13 @@ declare module '*/identity.js' {
 
 declare module '*/list_order.js' {
   function byCatalogue(a: Lot, b: Lot): number;
+  function inOrder(lots: Lot[], sort: 'number' | 'ending'): Lot[];
   function matcher(search: string): (lot: Lot) => boolean;
 }
 
 declare module '*/receipts.js' {
   type Offer = { auction_id: string; bidder: string; amount: number; time: number };
+  function highestOffer(auctionId: string, bidder: string, since?: number): number | null;
   function offersOf(bidder: string): Offer[];
   function addOffers(offers: Offer[]): void;
 }
@@ -69,6 +72,7 @@ declare module '*/raised.js' {
 }
 
 declare module '*/rules.js' {
+  function incrementAt(price: number, increments?: Api.Increments | null): number;
   function isPaused(lot: Lot): boolean;
   function isScheduled(lot: Lot): boolean;
   function isSealed(lot: Lot): boolean;
@@ -83,6 +87,7 @@ declare module '*/standings.js' {
   class Standings {
     has(id: string): boolean;
     join(id: string): void;
+    of(auction: Lot): 'leading' | 'outbid' | 'waiting' | 'won' | 'lost' | null;
   }
 }
 

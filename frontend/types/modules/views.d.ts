@@ -17,6 +17,12 @@ declare module '*/sign_in_ways.js' {
 }
 
 declare module '*/auction_card.js' {
+  class AuctionCard {
+    constructor(auctionId: string, model: Model);
+    readonly root: HTMLElement;
+    draw(auction: Lot): void;
+    tick(): void;
+  }
   function stageOf(auction: Lot): string;
   function stateOf(auction: Lot): string;
 }
@@ -54,14 +60,14 @@ declare module '*/account_fields.js' {
 declare module '*/cards_page.js' {
   type GuestCard = Api.Card & Pick<Api.AccountChange, 'name' | 'limit'>;
   class CardsPage {}
-  function cardsOf(accounts: GuestCard[], model: Model): HTMLElement;
+  function cardsOf(accounts: GuestCard[], model: Model, sale: Api.Sale | null): HTMLElement;
 }
 
 declare module '*/print_panel.js' {
   class PrintPanel {
     constructor(hint?: string);
     readonly root: HTMLElement;
-    show(content: Node, link: string): void;
+    show(content: Node, link: string | null): void;
     clear(): void;
   }
   class PrintForm {
@@ -69,7 +75,8 @@ declare module '*/print_panel.js' {
     readonly root: HTMLElement;
     readonly status: import('*/form_status.js').FormStatus;
   }
-  function houseLine(model: Pick<Model, 'house'>): HTMLElement;
+  function houseLine(model: Pick<Model, 'house'>, sale?: Api.Sale | null): HTMLElement;
+  function isOfThisComputer(link: string): boolean;
 }
 
 declare module '*/table_panel.js' {
@@ -80,7 +87,7 @@ declare module '*/table_panel.js' {
 
 declare module '*/image_field.js' {
   class ImageField {
-    constructor(options?: { title?: string; most?: number });
+    constructor(options?: { title?: string; most?: number; types?: string[] });
     readonly root: HTMLElement;
     images: Api.LotImage[];
     ready(): Promise<unknown>;

@@ -16,16 +16,19 @@ const OPTIONAL = [
   [/^css\.at-rules\.font-face\.(size-adjust|.*-override)$|_preventScroll_/, /./],
   [/_alpha_parameter|imageSmoothingQuality/, /shrink_image/],
   // MDN's entry is about flex layout, and these are grids.
-  [/align-content\.start/, /(auction_page|auctions|parts)\.css/],
+  [/align-content\.start/, /(auction_page|auctions|cards|event|parts)\.css/],
+  [/place-self\.(start|end)/, /parts\.css/],
   // The declaration before has a prefix, or an older unit.
   [/user-select|hyphens|text-size-adjust|units_dynamic/, /(account|page)\.css/],
-  // Lists keep the one column that phones have.
-  [/^css\.[\w-]+\.container/, /(auction_page|auctions|forms)\.css/],
+  // Pages keep the one column that phones have, and a lot without a picture shows its number.
+  [/^css\.[\w-]+\.container/, /(auction_page|auctions|event|forms|parts)\.css/],
+  // A gap stays above the cover.
+  [/selectors\.has/, /event\.css/],
   // The browser's own margins apply.
   [/^css\.[\w-]+\.page$/, /./],
   // The code tests for these first.
   [/Notification|push/i, /(push|notices|service_worker)\.js/],
-  [/Navigator\.share/, /auction_actions/],
+  [/Navigator\.share/, /share_link/],
   [/fullscreen/i, /(auctioneer|screen)_page/],
   [/wakeLock/i, /wake_lock/],
   // The preview disables its links itself, and the form sends nothing while it loads.

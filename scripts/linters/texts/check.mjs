@@ -135,7 +135,9 @@ async function checkPage() {
   for (const path of [`${PAGE}/index.html`,
     ...ts.sys.readDirectory('frontend', ['.cpp'], [], [], 1)]) {
     const keys = /(?:data-(?:text|label|placeholder)="|\{\{|language, ")(\w+\.\w+)/g;
-    for (const [, key] of readFileSync(path, 'utf8').matchAll(keys)) use(path, key, false, []);
+    const code = readFileSync(path, 'utf8');
+    for (const [, key] of code.matchAll(keys)) use(path, key, false, []);
+    for (const [, key] of code.matchAll(/say\(site, "(\w+\.\w+)"/g)) use(path, key, false, null);
   }
   for (const key of await keysOfLotFields()) use(`${PAGE}/state/lot_fields.js`, key, true, null);
   checkUnused(GUEST_TEXTS, used);

@@ -8,7 +8,7 @@ import { formatMoney, formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { ConfirmedAction } from '../../parts/confirmed_action.js';
-import { element, setText } from '../../parts/element.js';
+import { element } from '../../parts/element.js';
 import { costWords } from '../../parts/fee_words.js';
 import { Field } from '../../parts/field.js';
 import { displayName } from '../../state/account_names.js';
@@ -116,34 +116,4 @@ function closingResult(auction) {
   return auction.rules?.reserve_met === false ? texts.actions.closeReserve({ leader })
     : texts.actions.closeSold(
       { leader, price: formatMoney(auction.current_bid, auction.currency) });
-}
-
-// Shares the lot's link, which shows its image and price in chats. Where the browser has no dialog
-// for this it copies the link, and without access to the clipboard, as on plain HTTP, it shows it.
-export class ShareLink {
-  #url;
-  #button = element('button', {
-    className: 'text-button', type: 'button', textContent: texts.lot.share,
-  });
-  #status = element('span', { className: 'share-status data' });
-
-  constructor(id) {
-    this.#url = new URL(`lots/${encodeURIComponent(id)}`, document.baseURI).href;
-    this.#status.setAttribute('role', 'status');
-    this.root = element('div', { className: 'share' }, this.#button, this.#status);
-    this.#button.addEventListener('click', () => this.#share());
-  }
-
-  async #share() {
-    try {
-      if (navigator.share !== undefined) {
-        await navigator.share({ url: this.#url });
-        return;
-      }
-      await navigator.clipboard.writeText(this.#url);
-      setText(this.#status, texts.lot.copied);
-    } catch (error) {
-      if (error.name !== 'AbortError') setText(this.#status, this.#url); // the user has cancelled
-    }
-  }
 }

@@ -5,6 +5,7 @@ import { shortened } from '../../format/text.js';
 import { SOON_SECONDS, TEXT_SHOWN } from '../../limits.js';
 import { element, newId, setData, setText } from '../../parts/element.js';
 import { LotImage } from '../../parts/lot_image.js';
+import { notesOf } from '../../parts/lot_notes.js';
 import { hashOf } from '../../parts/router.js';
 import { standingWordOf } from '../../parts/standing.js';
 import { WatchButton } from '../../parts/watch_button.js';
@@ -13,7 +14,7 @@ import { fallenPrice, isPaused, isScheduled, isSealed } from '../../state/rules.
 import { texts } from '../../texts/texts.js';
 
 // The widths of a card in auctions.css.
-const IMAGE_SIZES = '(min-width: 68rem) 20rem, (min-width: 40rem) 46vw, 92vw';
+const IMAGE_SIZES = '(min-width: 68rem) 20rem, 46vw';
 const LONG_PRICE = 13;
 
 export class AuctionCard {
@@ -23,6 +24,7 @@ export class AuctionCard {
   #number = element('span', { className: 'card-number data' });
   #time = element('span', { className: 'time-left' });
   #link = element('a', { className: 'data' });
+  #note = element('p', { className: 'card-note data' }); // for a tile whose name is its picture
   #price = element('span', { className: 'price' });
   #standing = element('span', { className: 'badge badge-standing' });
   #state = element('span', { className: 'card-state' });
@@ -36,7 +38,7 @@ export class AuctionCard {
     const name = element('h3', { className: 'card-name', id: newId('auction') }, this.#link);
     const words = element('div', { className: 'card-words' },
       element('p', { className: 'card-line' }, this.#number, this.#time),
-      name,
+      name, this.#note,
       element('p', { className: 'card-line' }, this.#price, this.#standing, this.#state));
     this.root = element('article', { className: 'card' },
       this.#image.root, words, this.#watch.root);
@@ -51,6 +53,7 @@ export class AuctionCard {
     this.#image.draw(auction);
     setText(this.#number, numberOf(auction) || shortened(auction.category, TEXT_SHOWN));
     if (before?.name !== auction.name) setText(this.#link, shortened(auction.name, TEXT_SHOWN));
+    setText(this.#note, auction.images.length > 0 ? '' : notesOf(auction)[0] ?? auction.category);
     setData(this.root, 'status', auction.status);
     setData(this.root, 'picture', String(auction.images.length > 0));
     const standing = this.#model.standings.of(auction);

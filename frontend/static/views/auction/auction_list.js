@@ -1,12 +1,10 @@
-// The list of lots: those of a sale, those without one, or those of the user. The address contains
-// the sale, the search, the choice and the order.
+// The list of lots: those of a sale, or those without one. The address contains the sale, the
+// search, the choice and the order.
 
-import { importEntry } from '../../connection/modules.js';
 import { ServerSearch } from '../../connection/server_search.js';
 import { element, newId, setData, setText } from '../../parts/element.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
 import { saleNameOf } from '../../parts/sale_words.js';
-import { STANDING_WORDS } from '../../parts/standing.js';
 import { VirtualGrid } from '../../parts/virtual_grid.js';
 import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
@@ -15,7 +13,6 @@ import {
   categoryKey, countCategories, FIRST_SORT, inCategory, inOrder, LIVE_SORTS, matcher, SORTS,
 } from '../../state/list_order.js';
 import { NO_SALE } from '../../state/sales.js';
-import { STANDINGS } from '../../state/standings.js';
 import { texts } from '../../texts/texts.js';
 import { AuctionCard } from './auction_card.js';
 import { SaleHead } from './sale_head.js';
@@ -23,7 +20,7 @@ import { SaleHead } from './sale_head.js';
 const ALL = 'all';
 const IN_CATEGORY = 'in ';
 const CATEGORY_SHOWN = 40;
-const CHOICES = [ALL, ...STANDINGS, 'watching', 'selling'];
+const CHOICES = [ALL, 'watching'];
 const POINTED_AT_MS = 3_000;
 
 export class AuctionList {
@@ -43,7 +40,6 @@ export class AuctionList {
   #serverSearch;
   #path = ['auctions'];
   #chosenSort = null; // null: the usual order of this list
-  #isMine = null; // null before the first open()
   #choice = ALL; // a name of #choices
   #choiceNodes = new Map(); // by name
   #listed = []; // ids in the order on the page
@@ -74,7 +70,6 @@ export class AuctionList {
       this.#choice = target.value;
       this.#applyQuery();
     });
-    model.identity.listen((renamed) => { if (renamed && this.#isMine) this.#findMine(); });
     this.#newAuctions.addEventListener('click', () => {
       scrollTo({ top: 0 });
       this.#reorder();
@@ -88,13 +83,12 @@ export class AuctionList {
 
   // See ScreenFocus. Only the order of the catalogue is independent of bids and ends.
   get screen() {
-    if (this.#root.hidden || this.#isMine !== false) return null;
+    if (this.#root.hidden) return null;
     return { ids: this.#grid.ids, dependsOnAll: this.#sort.value !== 'number' };
   }
 
   get title() {
     const { current, chosen } = this.#model.sales;
-    if (this.#isMine) return texts.shell.mine;
     if (current !== null) return saleNameOf(current);
     return chosen === NO_SALE ? texts.sales.without : texts.list.title;
   }
@@ -102,11 +96,9 @@ export class AuctionList {
   // isReturn: the user comes back to an earlier page, and finds the list in the order that it had.
   open({ path, query }, isReturn) {
     const before = this.#query;
-    this.#isMine = path[0] === 'mine';
     const saleId = path[0] === 'sales' ? path[1] ?? null : null;
-    this.#path = saleId === null ? [this.#isMine ? 'mine' : 'auctions'] : ['sales', saleId];
-    if (this.#isMine) this.#findMine();
-    else this.#model.sales.choose(saleId);
+    this.#path = saleId === null ? ['auctions'] : ['sales', saleId];
+    this.#model.sales.choose(saleId);
     this.#search.value = query.get('q') ?? '';
     this.#chosenSort = Object.hasOwn(SORTS, query.get('sort')) ? query.get('sort') : null;
     this.#drawHead();
@@ -128,12 +120,11 @@ export class AuctionList {
   draw(changes) {
     const { store } = this.#model;
     if (changes.all && this.#drawHead()) this.#reorder();
-    if (!this.#isMine) this.#serverSearch.ask(this.#search.value, this.#category);
+    this.#serverSearch.ask(this.#search.value, this.#category);
     this.#truncated.hidden = !this.#isTruncated;
     if (changes.all || changes.arrived || changes.ends) this.#outdated = true;
     const hasChanged = changes.people || changes.ids.size > 0;
-    // Any change can make a lot one of the user's.
-    if (hasChanged && (this.#isMine || LIVE_SORTS.has(this.#sort.value))) this.#outdated = true;
+    if (hasChanged && LIVE_SORTS.has(this.#sort.value)) this.#outdated = true;
     const wait = this.#orderedAt + REORDER_MS - performance.now();
     const isNow = wait <= 0 || changes.all || changes.arrived;
     if (this.#outdated && isNow && !this.#keepsOrder) this.#reorder();
@@ -145,7 +136,7 @@ export class AuctionList {
     this.#empty.hidden = lots.length > 0;
     if (lots.length === 0) setText(this.#empty, this.#emptyMessage());
     this.#drawNewAuctions();
-    if (changes.people || (this.#isMine && hasChanged)) this.#drawChoices();
+    if (changes.people) this.#drawChoices();
   }
 
   tick() {
@@ -159,14 +150,14 @@ export class AuctionList {
     setData(this.#root, 'sale', current?.id ?? '');
     setText(this.#title, this.title);
     const kind = current === null && chosen === null ? 'auctions' : 'sale';
-    setData(this.#root, 'kind', this.#isMine ? 'mine' : kind);
-    this.#saleHead.draw(!this.#isMine);
+    setData(this.#root, 'kind', kind);
+    this.#saleHead.draw();
     this.#sort.value = this.#chosenSort ?? this.#usualSort;
     return before !== this.#root.dataset.sale;
   }
 
   get #usualSort() {
-    return this.#isMine || this.#model.sales.current === null ? FIRST_SORT : 'number';
+    return this.#model.sales.current === null ? FIRST_SORT : 'number';
   }
 
   get #category() {
@@ -175,13 +166,13 @@ export class AuctionList {
 
   get #isTruncated() {
     const { sales, backlog } = this.#model;
-    return !this.#isMine && backlog?.lacks(sales.current?.id ?? null) === true;
+    return backlog?.lacks(sales.current?.id ?? null) === true;
   }
 
   // True if the address names a sale that does not exist, or is not read yet.
   get #isSaleUnknown() {
     const { current, chosen } = this.#model.sales;
-    return !this.#isMine && current === null && chosen !== null && chosen !== NO_SALE;
+    return current === null && chosen !== null && chosen !== NO_SALE;
   }
 
   // Those of the current sale, or those without a sale.
@@ -223,14 +214,14 @@ export class AuctionList {
   }
 
   #reorder() {
-    setData(this.#root, 'choice', this.#choice);
     this.#drawChoices();
     const lots = this.#found;
     this.#listed = inOrder(lots, this.#sort.value).map(({ id }) => id);
-    // All cards have the same height, so large pictures leave a gap for each lot without one.
-    const all = this.#isMine ? lots : this.#lots;
-    const hasPictures = 2 * all.filter(({ images }) => images.length > 0).length > all.length;
-    setData(this.#gridRoot, 'layout', hasPictures ? 'tiles' : 'rows');
+    // A lot without a picture has its name on a tile. Too many of those are better read as rows.
+    const all = this.#lots;
+    const pictured = all.filter(({ images }) => images.length > 0).length;
+    const isEnough = this.#model.sales.current === null ? 2 * pictured > all.length : pictured > 0;
+    setData(this.#gridRoot, 'layout', isEnough ? 'tiles' : 'rows');
     this.#listedIds = new Set(this.#listed);
     this.#orderedAt = performance.now();
     this.#outdated = false;
@@ -239,35 +230,15 @@ export class AuctionList {
   // The lots of the choice that match the search.
   get #found() {
     const matches = matcher(this.#search.value);
-    if (this.#isMine) return this.#chosen.filter(matches);
     this.#serverSearch.ask(this.#search.value, this.#category);
     return this.#chosen.filter((lot) => matches(lot) || this.#serverSearch.found.has(lot.id));
   }
 
   get #chosen() {
-    const { standings, watchList } = this.#model;
-    const choice = this.#choice;
     const wanted = this.#category;
     if (wanted !== null) return inCategory(this.#lots, wanted);
-    if (choice === 'selling') return this.#sold;
-    if (choice === 'watching') {
-      return this.#isMine ? watchList.auctions.filter(({ id }) => !standings.has(id))
-        : this.#lots.filter(({ id }) => watchList.has(id));
-    }
-    if (STANDINGS.includes(choice)) {
-      return standings.auctions.filter((lot) => standings.of(lot) === choice);
-    }
-    return this.#isMine ? watchList.auctions : this.#lots;
-  }
-
-  get #sold() {
-    const { store, identity } = this.#model;
-    return [...store.auctions.values()].filter((lot) => identity.sells(lot));
-  }
-
-  // Finds lots on which the user has bid with another browser.
-  #findMine() {
-    importEntry('guests').then((module) => module?.findMine(this.#model));
+    if (this.#choice === ALL) return this.#lots;
+    return this.#lots.filter(({ id }) => this.#model.watchList.has(id));
   }
 
   #drawAgainIn(ms) {
@@ -285,22 +256,10 @@ export class AuctionList {
 
   // [name, words, count] of each choice that has lots.
   get #choices() {
-    const { standings, watchList } = this.#model;
-    if (!this.#isMine) {
-      const lots = this.#lots;
-      const watched = lots.filter(({ id }) => watchList.has(id)).length;
-      const rest = [['watching', texts.list.watching, watched], ...categoriesOf(lots)];
-      return [[ALL, texts.list.all, lots.length], ...rest];
-    }
-    const marked = watchList.auctions.length;
-    const counts = standings.count();
-    const bidOn = STANDINGS.reduce((sum, name) => sum + counts[name], 0);
-    return [
-      [ALL, texts.list.all, marked],
-      ...STANDINGS.map((name) => [name, STANDING_WORDS[name], counts[name]]),
-      ['watching', texts.list.watching, marked - bidOn],
-      ['selling', texts.list.selling, this.#sold.length],
-    ];
+    const lots = this.#lots;
+    const watched = lots.filter(({ id }) => this.#model.watchList.has(id)).length;
+    const rest = [['watching', texts.list.watching, watched], ...categoriesOf(lots)];
+    return [[ALL, texts.list.all, lots.length], ...rest];
   }
 
   #drawChoices() {
@@ -322,17 +281,14 @@ export class AuctionList {
   }
 
   #emptyMessage() {
-    const { store, sales, identity, backlog } = this.#model;
+    const { store, sales, backlog } = this.#model;
     if (sales.loaded && this.#isSaleUnknown) return texts.sales.missing;
     if (!store.loaded || !sales.loaded) return texts.list.waiting;
-    if (!this.#isMine && this.#lots.length === 0) {
+    if (this.#lots.length === 0) {
       const isComplete = !store.truncated || backlog?.has(sales.current?.id ?? null);
       return isComplete || this.#isTruncated ? texts.list.none : texts.list.waiting;
     }
-    if (store.auctions.size === 0) return texts.list.none;
-    if (!this.#isMine || this.#search.value !== '') return texts.list.noMatch;
-    if (identity.name === '') return texts.list.noName;
-    return this.#choice === ALL ? texts.list.noneOfMine : texts.list.noMatch;
+    return texts.list.noMatch;
   }
 }
 

@@ -2,24 +2,24 @@
 
 import { BidList } from '../../connection/bid_list.js';
 import { auctionPath } from '../../connection/writes.js';
-import { formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { unitWords } from '../../parts/live_words.js';
+import { notesOf, worthOf } from '../../parts/lot_notes.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
+import { ShareLink } from '../../parts/share_link.js';
 import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
 import { isOpen, voidedAt } from '../../state/auction.js';
 import { feesOf } from '../../state/fees.js';
-import { NOTES } from '../../state/lot_fields.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
 import { NO_SALE } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { LotActions } from './lot_actions.js';
-import { AuctionActions, ShareLink } from './auction_actions.js';
+import { AuctionActions } from './auction_actions.js';
 import { numberOf } from './auction_card.js';
 import { AuctionPrice, AuctionTime } from './auction_facts.js';
 import { BidForm } from './bid_form.js';
@@ -101,13 +101,6 @@ export class AuctionPage {
   }
 }
 
-function estimateOf({ estimate_low: low, estimate_high: high, currency }) {
-  const [from, to] = [low, high].map((amount) => amount && formatMoney(amount, currency));
-  if (from === null) return to === null ? '' : texts.lot.estimateUpTo({ amount: to });
-  if (to === null) return texts.lot.estimateFrom({ amount: from });
-  return texts.lot.estimate({ range: from === to ? from : `${from} – ${to}` });
-}
-
 class Parts {
   #id;
   #model;
@@ -115,7 +108,7 @@ class Parts {
   #number = element('p', { className: 'lot-number data' });
   #estimate = element('p', { className: 'lot-note' });
   #units = element('p', { className: 'lot-note' });
-  #notes = NOTES.map(() => element('p', { className: 'lot-note data' }));
+  #notes = element('p', { className: 'lot-note data' });
   #watch;
   #standing;
   #price;
@@ -172,8 +165,8 @@ class Parts {
       this.#gallery.root,
       element('div', { className: 'lot-side' },
         element('div', { className: 'lot-line' }, this.#number, this.#watch.root,
-          new ShareLink(id).root),
-        heading, ...this.#notes, this.#estimate, this.#units, this.#sale),
+          new ShareLink(() => `lots/${encodeURIComponent(id)}`).root),
+        heading, this.#notes, this.#estimate, this.#units, this.#sale),
       this.#details,
     ];
   }
@@ -195,13 +188,9 @@ class Parts {
   draw(auction, changes) {
     setText(this.#number,
       [numberOf(auction), auction.category].filter((text) => text !== '').join(' · '));
-    const value = auction.value
-      && texts.lot.value({ amount: formatMoney(auction.value, auction.currency) });
-    setText(this.#estimate, [estimateOf(auction), value].filter(Boolean).join(' · '));
+    setText(this.#estimate, worthOf(auction).join(' · '));
     setText(this.#units, unitWords(auction, auction.rules?.price ?? auction.current_bid));
-    for (const [i, name] of NOTES.entries()) {
-      setText(this.#notes[i], auction[name] === '' ? '' : texts.lot[name]({ name: auction[name] }));
-    }
+    setText(this.#notes, notesOf(auction).join(' · '));
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);

@@ -11,10 +11,8 @@ export class SaleHead {
   #links = element('ul');
   #others = element('details', { className: 'other-sales' },
     element('summary', { textContent: texts.sales.others }), this.#links);
-  #items = element('a', { className: 'button button-primary' }, texts.sales.items);
   #drawn = '';
-  root = element('div', { className: 'sale-head', hidden: true },
-    this.#items, this.#state, this.#others);
+  root = element('div', { className: 'sale-head', hidden: true }, this.#state, this.#others);
 
   /** @param {import('../../state/sales.js').Sales} sales */
   constructor(sales) {
@@ -23,15 +21,13 @@ export class SaleHead {
     this.#links.addEventListener('click', () => { this.#others.open = false; });
   }
 
-  /** @param {boolean} isWanted false for the list of the user's own lots */
-  draw(isWanted) {
-    const { all, current } = this.#sales;
+  draw() {
+    const { all, current, hasLooseLots } = this.#sales;
     const links = all.filter((sale) => sale.listed && sale !== current).reverse()
       .map((sale) => [sale.id, saleNameOf(sale)]);
-    if (current !== null) links.push([NO_SALE, texts.sales.without]);
-    this.root.hidden = !isWanted || links.length === 0;
-    this.#items.hidden = !current?.item_count;
-    this.#items.href = `${listHashOf(current?.id ?? null)}/give`;
+    if (current !== null && hasLooseLots) links.push([NO_SALE, texts.sales.without]);
+    this.root.hidden = current === null && links.length === 0;
+    this.#others.hidden = links.length === 0;
     const sentences = current === null ? [] : [
       saleStateOf(current), current.listed ? '' : texts.sales.unlisted];
     setText(this.#state, sentences.join(' ').trim());

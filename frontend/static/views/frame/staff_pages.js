@@ -1,6 +1,7 @@
 // The table of all pages in the staff's frame. The addresses, the rights, the sidebar, the headings
 // and the links to the manual all come from it.
 
+import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { RUNNING } from './sale_field.js';
 
@@ -51,14 +52,11 @@ const hasItems = (sale) => Boolean(sale?.item_count);
 const hasLiveLots = (sale) => Boolean(sale?.live_lots);
 
 /**
- * A sale does not say whether it is for a charity. One with a buyer's premium counts as commercial,
- * unless it has items, or the house has a text for gift receipts.
  * @param {Api.Sale | null} sale
  * @param {Model} model
  */
 export function mayHaveGifts(sale, { house }) {
-  return sale !== null && (hasItems(sale) || Boolean(house.profile.gift_receipt_text)
-    || !sale.fees?.premium?.some(({ percent }) => percent > 0));
+  return sale !== null && (hasItems(sale) || isForCharity(sale, house));
 }
 
 /**
@@ -107,6 +105,11 @@ export const STAFF_PAGES = {
     name: texts.staff.editTitle, view: 'SaleForm', styles: ['forms', 'tiers'], may: operator,
     group: 'prepare', help: OF_LOTS, applies: isSale, withoutSale: 'desk',
   },
+  page: {
+    name: texts.announcing.title, view: 'AnnouncementForm', styles: ['forms', 'announcement'],
+    may: operator, group: 'prepare', help: 'event.html', applies: isSale, withoutSale: 'desk',
+    states: COMING_FIRST,
+  },
   lots: {
     name: texts.operators.lots, view: 'LotsPage', styles: LISTS, may: operator, group: 'prepare',
     help: OF_LOTS, applies: isSale, withoutSale: 'sell',
@@ -117,8 +120,8 @@ export const STAFF_PAGES = {
     applies: (sale) => sale?.state !== 'CLOSED',
   },
   items: {
-    name: texts.orders.itemsPage, view: 'SaleItemsPage', styles: LISTS, may: operator,
-    group: 'prepare', help: OF_GIFTS, applies: mayHaveGifts, withoutSale: 'desk',
+    name: texts.orders.itemsPage, view: 'SaleItemsPage', styles: [...LISTS, 'forms'],
+    may: operator, group: 'prepare', help: OF_GIFTS, applies: mayHaveGifts, withoutSale: 'desk',
   },
   item_import: {
     name: texts.orders.import, view: 'ItemImportPage', styles: ['forms'], may: operator,
@@ -146,6 +149,10 @@ export const STAFF_PAGES = {
     name: texts.operators.cards, view: 'CardsPage', styles: ['cards'], may: desk, group: 'prepare',
     help: OF_GUESTS, under: 'print', states: CLOSED_LAST,
   },
+  paddles: {
+    name: texts.room.paddles, view: 'PaddlesPage', styles: ['cards'], may: desk, group: 'prepare',
+    help: 'event.html#paper', under: 'print', states: CLOSED_LAST, applies: isSale,
+  },
   poster: {
     name: texts.operators.poster, view: 'PosterPage', styles: ['cards'], may: desk,
     group: 'prepare', help: OF_GUESTS, under: 'print', states: CLOSED_LAST,
@@ -168,8 +175,8 @@ export const STAFF_PAGES = {
     help: OF_GIFTS, applies: hasItems, states: CLOSED_LAST, fits: hasItems,
   },
   screens: {
-    name: texts.frame.screens, view: 'ScreensPage', styles: [], may: deskOrOpenMode, group: 'run',
-    help: OF_BIDS,
+    name: texts.frame.screens, view: 'ScreensPage', styles: ['items'], may: deskOrOpenMode,
+    group: 'run', help: 'event.html#the-projector',
   },
   auctioneer: {
     name: texts.clerk.auctioneer, view: 'AuctioneerPage', styles: ['screen', 'live', 'items'],

@@ -71,6 +71,7 @@ export class GuestTable {
       guest.state === 'suspended' && texts.operators.suspended,
       guest.state === 'deleted' && texts.operators.deleted,
       !guest.listed && texts.guests.notListed, guest.invited && texts.guests.invited,
+      guest.tickets && texts.guests.tickets({ count: guest.tickets }),
     ].flatMap((words) => (
       words ? [' ', element('span', { className: 'badge', textContent: words })] : []));
     const email = element('span',

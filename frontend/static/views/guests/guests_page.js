@@ -197,7 +197,9 @@ export class GuestsPage {
   /** @param {import('../printing/cards_page.js').GuestCard[]} cards */
   #showSlips(cards) {
     this.#cards = cards;
-    if (cards.length > 0) this.#slips.show(cardsOf(cards, this.#model), cards[0].link);
+    if (cards.length > 0) {
+      this.#slips.show(cardsOf(cards, this.#model, this.#sale.sale), cards[0].link);
+    }
   }
 
   /** @param {Guest | null} guest */

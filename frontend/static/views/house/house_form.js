@@ -4,18 +4,16 @@ import { readHouse } from '../../connection/reads.js';
 import { Refresh } from '../../connection/refresh.js';
 import { write } from '../../connection/writes.js';
 import { bytesOf } from '../../format/text.js';
-import { HOUSE_NAME_BYTES, HOUSE_TEXT_BYTES } from '../../limits.js';
+import { HOUSE_NAME_BYTES, HOUSE_TEXT_BYTES, PRIVACY_NOTICE_BYTES } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
-import { isDarkEnough } from '../../state/house.js';
+import { readableAccent, USUAL_ACCENT } from '../../state/house.js';
 import { texts } from '../../texts/staff_texts.js';
-import { ImageField } from '../selling/image_field.js';
+import { PictureField } from '../selling/picture_field.js';
 import { HouseBilling } from './house_billing.js';
 import { HouseChoices } from './house_choices.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
-
-const USUAL_ACCENT = '#1f4266'; // of tokens.css
 
 export class HouseForm {
   #house;
@@ -25,11 +23,17 @@ export class HouseForm {
   }), texts.selling.currencyHint);
   #accent = new Field(texts.room.accent, element('input', { type: 'color', name: 'accent' }),
     texts.room.accentHint);
-  #logo = new ImageField({ title: texts.room.logo, most: 1 });
+  #logo = new PictureField(texts.room.logo, 'logo');
   #texts = [
     textField('opening_hours', texts.room.openingHours, 2),
     textField('payment', texts.room.payment, 3),
     textField('terms', texts.room.terms, 8),
+  ];
+  // Nodes of earlier releases refuse these unless they are null.
+  #notices = [
+    textField('contact', texts.room.contact, 2, texts.room.contactHint),
+    textField('legal_notice', texts.room.legalNotice, 3, texts.room.legalNoticeHint),
+    textField('privacy_notice', texts.room.privacyNotice, 3, texts.room.privacyNoticeHint),
   ];
   #billing = new HouseBilling();
   #choices = new HouseChoices();
@@ -44,12 +48,14 @@ export class HouseForm {
     const form = element('form', { className: 'house-form', noValidate: true },
       this.#name.root, this.#logo.root,
       element('div', { className: 'field-row' }, this.#currency.root, this.#accent.root),
-      ...this.#texts.map(({ root }) => root), ...this.#billing.rows, ...this.#choices.rows,
+      ...[...this.#texts, ...this.#notices].map(({ root }) => root),
+      ...this.#billing.rows, ...this.#choices.rows,
       element('div', { className: 'form-end' },
         element('button', { className: 'button button-primary', textContent: texts.selling.save }),
         statusLine()));
     this.#form = form;
     this.#status = new FormStatus(form);
+    this.#accent.control.addEventListener('input', () => this.#explainAccent());
     form.addEventListener('submit', (event) => {
       event.preventDefault();
       if (this.#check()) this.#save();
@@ -85,11 +91,20 @@ export class HouseForm {
     this.#name.control.value = profile.name;
     this.#currency.control.value = profile.currency ?? '';
     this.#accent.control.value = profile.accent ?? USUAL_ACCENT;
-    this.#logo.images = profile.logo === null ? [] : [{ large: profile.logo, small: profile.logo }];
-    for (const { control } of this.#texts) control.value = profile[control.name];
+    this.#explainAccent();
+    this.#logo.hash = profile.logo;
+    for (const { control } of [...this.#texts, ...this.#notices]) {
+      control.value = profile[control.name];
+    }
     this.#billing.show(profile);
     this.#choices.show(profile);
     this.#status.show('');
+  }
+
+  #explainAccent() {
+    const { value } = this.#accent;
+    this.#accent.setHint(readableAccent(value) === value ? texts.room.accentHint
+      : texts.room.accentDarkened);
   }
 
   #check() {
@@ -101,9 +116,8 @@ export class HouseForm {
       this.#billing.check(),
       this.#currency.showProblem(/^([A-Za-z]{3})?$/.test(this.#currency.value.trim())
         ? null : texts.selling.currencyWanted),
-      this.#accent.showProblem(isDarkEnough(this.#accent.value)
-        ? null : texts.room.accentTooBright),
-      ...this.#texts.map((field) => isShort(field, HOUSE_TEXT_BYTES)),
+      ...[...this.#texts, ...this.#notices].map((field) => isShort(field,
+        field.control.name === 'privacy_notice' ? PRIVACY_NOTICE_BYTES : HOUSE_TEXT_BYTES)),
     ].every((isRight) => isRight);
   }
 
@@ -124,14 +138,16 @@ export class HouseForm {
       name: this.#name.value.trim(),
       currency: this.#currency.value.trim().toUpperCase() || null,
       accent: accent === USUAL_ACCENT ? null : accent,
-      logo: this.#logo.images[0]?.small ?? null,
+      logo: this.#logo.hash,
       ...Object.fromEntries(this.#texts.map(({ control }) => [control.name, control.value.trim()])),
+      ...Object.fromEntries(this.#notices.map(({ control }) => (
+        [control.name, control.value.trim() || null]))),
       ...this.#billing.values,
       ...this.#choices.values,
     };
   }
 }
 
-function textField(name, label, rows) {
-  return new Field(label, element('textarea', { name, rows }));
+function textField(name, label, rows, hint = '') {
+  return new Field(label, element('textarea', { name, rows }), hint);
 }

@@ -27,7 +27,7 @@ export class GuestImportPage {
     this.#limit.setHint(texts.importing.limitHint);
     this.#form = new ImportForm(new GuestImport(model, this.#limit, (made) => {
       cards.push(...made);
-      panel.show(cardsOf(cards, model), cards[0].link);
+      panel.show(cardsOf(cards, model, this.#sale.sale), cards[0].link);
     }, () => this.#sale.sale), 'guest-import');
     this.root = element('div', { className: 'view sheet print-view' }, this.#form.root, panel.root);
   }

@@ -22,6 +22,15 @@ export function costOf({ price = 0 }, quantity) {
   return Number((price * quantity).toFixed(AMOUNT_DECIMALS));
 }
 
+/**
+ * What this gift pays for; '' unless it is a level with a text.
+ * @param {Api.Item} item
+ * @param {number} amount
+ */
+export function levelTextOf({ levels = [], level_texts: words = [] }, amount) {
+  return words[levels.indexOf(amount)] ?? '';
+}
+
 /** @param {Api.Item} item */
 export function stockWords({ left }) {
   if (left === undefined) return '';

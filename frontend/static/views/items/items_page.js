@@ -7,38 +7,50 @@ import { ITEMS_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
-import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
+import { Story } from '../../parts/paragraphs.js';
+import { Picture } from '../../parts/picture.js';
+import { itemsTabOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
-import { isAppeal, ItemProgress, thanksWords } from './item_progress.js';
+import { isAppeal, ItemProgress, levelTextOf, thanksWords } from './item_progress.js';
 import { askToOrder } from './order_dialog.js';
 
 export class ItemsPage {
-  title = texts.sales.items;
   #model;
   #saleId = '';
   #saleReadAt = 0;
   #items = new ItemWatch(() => this.draw());
   /** @type {Map<string, ItemCard>} */
   #cards = new Map();
-  #back = element('a', { className: 'back data' });
+  #areTicketsFirst = false;
+  #sale = element('p', { className: 'label data' });
+  #heading = element('h2', { className: 'page-title' });
   #note = element('p', { className: 'lead', role: 'status' });
   #signIn = element('a',
     { className: 'button button-primary', href: '#/in', textContent: texts.items.signIn });
   #list = element('div', { className: 'item-cards' });
   #bill = element('a', { href: '#/mine/purchases', textContent: texts.items.seeBill });
-  root = element('div', { className: 'view sheet items-view' }, this.#back,
-    element('h2', { className: 'page-title', textContent: this.title }), this.#note, this.#signIn,
-    this.#list, this.#bill);
+  root = element('div', { className: 'view sheet items-view' }, this.#sale, this.#heading,
+    this.#note, this.#signIn, this.#list, this.#bill);
 
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
   }
 
-  /** @param {{path: string[]}} address */
-  open({ path: [, id] }) {
+  get title() {
+    const sale = this.#model.sales.find(this.#saleId);
+    if (sale === undefined) return texts.items.buy;
+    const hasBoth = sale.appeal_count && sale.appeal_count !== sale.item_count;
+    return hasBoth ? texts.sales.items : itemsTabOf(sale);
+  }
+
+  /** @param {{path: string[], query: URLSearchParams}} address */
+  open({ path: [, id], query }) {
     this.#saleId = id;
-    this.#back.href = listHashOf(id);
+    this.#areTicketsFirst = query.get('first') === 'tickets';
+    this.#cards.clear();
+    this.#list.replaceChildren();
+    this.#items.follow(null);
     this.#items.follow(id);
     this.#model.sales.choose(id);
     this.#readSale();
@@ -58,7 +70,8 @@ export class ItemsPage {
   draw() {
     const { sales, identity } = this.#model;
     const sale = sales.find(this.#saleId);
-    setText(this.#back, `← ${sale ? saleNameOf(sale) : texts.shell.lots}`);
+    setText(this.#sale, sale ? saleNameOf(sale) : '');
+    setText(this.#heading, this.title);
     setText(this.#note, this.#noteOn(sale));
     this.#signIn.hidden = identity.mayBid || identity.account !== null;
     this.#bill.hidden = !identity.mayBid || identity.account === null;
@@ -68,7 +81,9 @@ export class ItemsPage {
       this.#cards.delete(id);
     }
     if (sale === undefined) return;
-    for (const item of this.#items.all) {
+    const isFirst = (/** @type {Api.Item} */ item) => (
+      Number(this.#areTicketsFirst ? item.admits === true : isAppeal(item)));
+    for (const item of [...this.#items.all].sort((a, b) => isFirst(b) - isFirst(a))) {
       const card = this.#cards.get(item.id) ?? new ItemCard(identity, () => this.#items.refresh());
       if (!this.#cards.has(item.id)) this.#list.append(card.root);
       this.#cards.set(item.id, card);
@@ -88,8 +103,16 @@ export class ItemsPage {
     if (state === 'loading' || !this.#model.sales.loaded) return texts.shell.loading;
     if (sale === undefined) return texts.sales.missing;
     if (all.length === 0) return texts.items.none;
-    return sale.state === 'OPEN' ? '' : texts.items.notOpen;
+    return all.some((item) => isAvailable(sale, item)) ? '' : texts.items.notOpen;
   }
+}
+
+/**
+ * @param {Api.Sale} sale
+ * @param {Api.Item} item
+ */
+function isAvailable({ state }, { available_in_preview: isEarly = false }) {
+  return state === 'OPEN' || (state === 'PREVIEW' && isEarly);
 }
 
 class ItemCard {
@@ -99,12 +122,15 @@ class ItemCard {
   #shown = null;
   #offer = '';
   #name = element('h3', { className: 'data' });
+  #picture = new Picture('item-picture');
+  #story = new Story();
   #progress = new ItemProgress();
   #facts = element('p', { className: 'note data' });
   #buttons = element('div', { className: 'item-levels' });
   #status = statusLine();
   root = element('section', { className: 'panel item-card' },
-    this.#name, this.#progress.root, this.#facts, this.#buttons, this.#status);
+    this.#picture.root, this.#name, this.#story.root, this.#progress.root, this.#status,
+    this.#buttons, this.#facts);
 
   /**
    * @param {Model['identity']} identity
@@ -124,23 +150,34 @@ class ItemCard {
     const { levels = [], value, max_per_buyer: most, tax_percent: tax } = item;
     const money = (/** @type {number} */ amount) => formatMoneyBriefly(amount, sale.currency);
     setText(this.#name, item.name);
+    this.#picture.draw(item.image);
+    this.#story.draw(item.description ?? '');
     this.#progress.draw(item, sale.currency);
     setText(this.#facts, [
       value && texts.lot.value({ amount: money(value) }),
       most && texts.items.most({ count: formatWhole(most) }),
       tax && texts.items.plusTax({ rate: formatPercent(tax) }), thanksWords(item, sale.id),
+      sale.state === 'PREVIEW' && !isAvailable(sale, item) && texts.items.later,
     ].filter(Boolean).join(' · '));
-    this.#buttons.hidden = sale.state !== 'OPEN' || item.left === 0 || !this.#identity.mayBid;
+    const canOrder = isAvailable(sale, item) && item.left !== 0 && this.#identity.mayBid;
     // Others give all the time, and a button must not be replaced under a finger.
-    const offer = String([isAppeal(item), ...levels.map(money)]);
+    const offer = JSON.stringify([canOrder, isAppeal(item), levels.map(money), item.level_texts]);
     if (offer === this.#offer) return;
     this.#offer = offer;
+    const hasTexts = Boolean(item.level_texts?.some(Boolean));
+    this.#buttons.classList.toggle('has-texts', hasTexts);
+    // A visitor who cannot give yet still learns what each level pays for.
+    this.#buttons.hidden = !canOrder && !hasTexts;
     const primary = 'button button-primary';
-    this.#buttons.replaceChildren(
-      ...levels.map((level) => button(money(level), () => this.#order(level), primary)),
-      levels.length > 0 ? button(texts.items.otherAmount, () => this.#order())
-        : button(isAppeal(item) ? texts.items.give : texts.items.buy, () => this.#order(),
-          primary));
+    const rows = levels.map((level) => {
+      const amount = canOrder ? button(money(level), () => this.#order(level), primary)
+        : element('b', { textContent: money(level) });
+      return hasTexts ? element('p', {}, amount,
+        element('span', { className: 'data', textContent: levelTextOf(item, level) })) : amount;
+    });
+    const other = levels.length > 0 ? button(texts.items.otherAmount, () => this.#order())
+      : button(isAppeal(item) ? texts.items.give : texts.items.buy, () => this.#order(), primary);
+    this.#buttons.replaceChildren(...rows, canOrder ? other : '');
   }
 
   /** @param {number} [level] */
@@ -154,7 +191,13 @@ class ItemCard {
     if (this.#identity.account !== null) updateIdentitySoon(this.#identity);
     const { amount, quantity } = placed.answer.order;
     const sum = formatMoneyBriefly(amount, sale.currency);
-    showStatus(this.#status, isAppeal(item) ? texts.items.given({ amount: sum })
-      : texts.items.bought({ count: formatWhole(quantity), amount: sum }), 'done');
+    const effect = levelTextOf(item, amount);
+    showStatus(this.#status, [
+      isAppeal(item) ? texts.items.given({ amount: sum })
+        : texts.items.bought({ count: formatWhole(quantity), amount: sum }),
+      effect && `${sum} – ${effect}`,
+      item.admits && this.#identity.account !== null && texts.items.admitted,
+    ].filter(Boolean).join('\n'), 'done');
+    this.#status.scrollIntoView({ block: 'nearest' });
   }
 }

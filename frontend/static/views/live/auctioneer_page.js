@@ -1,5 +1,6 @@
 // The screen on the rostrum, readable from two metres.
 
+import { shortened } from '../../format/text.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { askWords, titleOf } from '../../parts/live_words.js';
@@ -7,9 +8,11 @@ import { WakeLock } from '../../parts/wake_lock.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
 import { Block } from './block.js';
-import { LotBoard } from './lot_board.js';
+import { fitText, LotBoard } from './lot_board.js';
 import { Pulse } from './pulse.js';
 import { StaffFlags } from './staff_flags.js';
+
+const DESCRIPTION_SHOWN = 700;
 
 export class AuctioneerPage {
   title = texts.clerk.auctioneer;
@@ -19,6 +22,7 @@ export class AuctioneerPage {
   #saleId = null;
   #wakeLock = new WakeLock();
   #board = new LotBoard('12vw');
+  #description = element('p', { className: 'live-description data' });
   #flags = new StaffFlags();
   #empty = element('p', { className: 'screen-empty', textContent: texts.clerk.noLot });
   #next = element('p', { className: 'live-next data' });
@@ -28,6 +32,7 @@ export class AuctioneerPage {
   constructor(model) {
     this.#block = new Block(model);
     this.#pulse = new Pulse(model);
+    this.#board.root.append(this.#description);
     /** @type {HTMLElement} */
     this.root = element('div', { className: 'view screen' },
       element('div', { className: 'live-wall live-rostrum' },
@@ -56,6 +61,8 @@ export class AuctioneerPage {
     const { current, coming: [next] } = this.#block;
     this.#empty.hidden = current !== null;
     this.#board.draw(current);
+    setText(this.#description, shortened(current?.description ?? '', DESCRIPTION_SHOWN));
+    fitText(this.#description);
     setText(this.#next, next === undefined ? ''
       : texts.clerk.next({ lot: titleOf(next), ask: askWords(next) }));
     this.tick();

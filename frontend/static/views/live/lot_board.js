@@ -1,21 +1,34 @@
 // The current lot, as all four screens show it. live.css gives each its own sizes.
 
 import { shortened } from '../../format/text.js';
-import { SALE_NAME_SHOWN } from '../../limits.js';
+import { TEXT_SHOWN } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
 import {
   askWords, callWords, isKnockedDown, leaderWords, priceWords, unitWords,
 } from '../../parts/live_words.js';
 import { LotImage } from '../../parts/lot_image.js';
+import { factsOf } from '../../parts/lot_notes.js';
 import { hasBids } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
 
 const SIGNS_AT_FULL_SIZE = 6.5;
+const LETTERS_AT_FULL_SIZE = 50;
+
+/**
+ * Sets --fit, by which a style sheet shrinks a long title so that it takes no more room.
+ * @param {HTMLElement} node
+ */
+export function fitText(node) {
+  const letters = node.textContent?.length ?? 0;
+  const fit = Math.min(1, Math.sqrt(LETTERS_AT_FULL_SIZE / letters)).toFixed(2);
+  if (node.style.getPropertyValue('--fit') !== fit) node.style.setProperty('--fit', fit);
+}
 
 export class LotBoard {
   #image;
   #number = element('p', { className: 'live-number data' });
   #name = element('h3', { className: 'live-name data' });
+  #facts = element('p', { className: 'live-facts data' });
   #priceLabel = element('dt');
   #price = element('dd', { className: 'live-price' });
   #ask = element('dd', { className: 'live-ask' });
@@ -29,7 +42,7 @@ export class LotBoard {
     this.#image = new LotImage({ sizes, isFirst: true, isInList: true });
     this.#call.setAttribute('role', 'status');
     this.root = element('section', { className: 'live-board', hidden: true }, this.#image.root,
-      element('div', { className: 'live-title' }, this.#number, this.#name),
+      element('div', { className: 'live-title' }, this.#number, this.#name, this.#facts),
       element('div', { className: 'live-state' },
         element('dl', { className: 'live-amounts' },
           element('div', {}, this.#priceLabel, this.#price), this.#asking),
@@ -45,7 +58,10 @@ export class LotBoard {
     const counts = isOnBlock || isSold;
     this.#image.draw(lot);
     setText(this.#number, texts.lot.number({ id: lot.lot_number }));
-    setText(this.#name, shortened(lot.name, SALE_NAME_SHOWN));
+    setText(this.#name, shortened(lot.name, TEXT_SHOWN));
+    fitText(this.#name);
+    setText(this.#facts, factsOf(lot));
+    setData(this.root, 'picture', String(lot.images.length > 0));
     setText(this.#priceLabel, isSold ? texts.lot.soldFor : texts.lot.highestBid);
     setText(this.#price, hasBids(lot) ? priceWords(lot) : '–');
     this.#asking.hidden = !isOnBlock;

@@ -6,7 +6,6 @@ import { shortened } from '../../format/text.js';
 import { NOTICE_MS, NOTICES_SHOWN, NOTIFICATION_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
-import { STANDINGS } from '../../state/standings.js';
 import { texts } from '../../texts/texts.js';
 
 const NAME_SHOWN = 80;
@@ -91,7 +90,7 @@ export class Notices {
 // The page that lists the lots of a merged notice.
 function listOf(kind) {
   if (kind === 'offered') return hashOf(['mine', 'purchases']);
-  return hashOf(['mine'], { show: STANDINGS.includes(kind) ? kind : null });
+  return hashOf(['mine']);
 }
 
 export class Notice {

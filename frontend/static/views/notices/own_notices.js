@@ -8,7 +8,7 @@ import { shortened } from '../../format/text.js';
 import { NOTICES_REMEMBERED } from '../../limits.js';
 import { dueWords } from '../../parts/fee_words.js';
 import { hashOf } from '../../parts/router.js';
-import { displayName } from '../../state/account_names.js';
+import { displayName, NAME_PENDING } from '../../state/account_names.js';
 import { hasBids, isSold, winnerOf } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
 
@@ -90,8 +90,9 @@ export class OwnNotices {
 
   #showOutbid(auction) {
     const leader = nameOf(auction.highest_bidder, auction);
-    this.#notices.show('outbid', auction,
-      texts.notices.outbidWords({ price: priceOf(auction), leader }));
+    const price = priceOf(auction);
+    this.#notices.show('outbid', auction, leader === NAME_PENDING
+      ? texts.notices.outbidPrice({ price }) : texts.notices.outbidWords({ price, leader }));
   }
 
   #showOverruled({ id, amount }) {

@@ -11,6 +11,7 @@ import { PercentField } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { readOptional } from '../selling/catalogue_fields.js';
 import { changesOf, countIn, ITEM_FIELDS, LABELS, problemsOf, splitLevels } from './item_fields.js';
+import { ItemPresentation } from './item_presentation.js';
 
 /**
  * @param {Api.Sale} sale
@@ -19,16 +20,27 @@ import { changesOf, countIn, ITEM_FIELDS, LABELS, problemsOf, splitLevels } from
  */
 export function askForItem({ id, currency }, isAppeal, item) {
   const form = formOf(item, currency);
+  const presentation = new ItemPresentation(item, isAppeal, currency);
+  form.levels.control.addEventListener('input', () => presentation.showLevels(
+    splitLevels(form.levels.value).flatMap((text) => readAmount(text, { currency }).amount ?? [])));
   const pair = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
     element('div', { className: 'item-pair' }, ...fields.map(({ root }) => root)));
   return askAndSend({
     title: isAppeal ? texts.orders.appeal : texts.orders.fixed, action: texts.account.save,
-    content: [form.name.root, ...(isAppeal ? [form.levels.root, form.goal.root] : [
-      pair(form.price, form.tax_percent), pair(form.stock, form.max_per_buyer), form.value.root,
-    ])],
-    read: () => readForm(form, isAppeal, currency),
+    content: [form.name.root, ...isAppeal
+      ? [form.levels.root, presentation.levelTexts, form.goal.root]
+      : [pair(form.price, form.tax_percent), pair(form.stock, form.max_per_buyer), form.value.root],
+    ...presentation.nodes],
+    read: () => {
+      const fields = readForm(form, isAppeal, currency);
+      return presentation.check() ? fields : null;
+    },
     send: async (fields, onRetry) => {
-      const changes = changesOf(fields, item);
+      const presented = await presentation.read();
+      if (presented === null) return null;
+      const changes = changesOf({ ...fields, ...presented }, item);
+      // Without them the server would keep each text with its former amount.
+      if (changes.levels && presented.level_texts) changes.level_texts = presented.level_texts;
       return Object.keys(changes).length === 0 ? {} : saveItem(id, item?.id, changes, onRetry);
     },
   });

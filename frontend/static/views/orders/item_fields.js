@@ -5,13 +5,19 @@ import { bytesOf } from '../../format/text.js';
 import { ITEM_LEVELS, ITEM_NAME_BYTES, ITEM_UNITS } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
-/** @type {Record<keyof Api.ItemFields, string>} */
+/** The fields that present an item to guests. Files do not have them. */
+const PRESENTATION = /** @type {const} */ ([
+  'description', 'image', 'level_texts', 'available_in_preview', 'admits',
+]);
+/** @typedef {Exclude<keyof Api.ItemFields, typeof PRESENTATION[number]>} Column */
+
+/** @type {Record<Column, string>} */
 export const LABELS = {
   name: texts.operators.name, price: texts.orders.price, levels: texts.orders.levels,
   stock: texts.orders.stock, max_per_buyer: texts.orders.most, goal: texts.orders.goal,
   value: texts.items.value, tax_percent: texts.checkout.lineRate,
 };
-export const ITEM_FIELDS = /** @type {(keyof Api.ItemFields)[]} */ (Object.keys(LABELS));
+export const ITEM_FIELDS = /** @type {Column[]} */ (Object.keys(LABELS));
 
 /**
  * A comma separates levels only before a blank, since amounts have commas, too.
@@ -59,7 +65,8 @@ export function problemsOf({ name = '', price, levels, stock, max_per_buyer: mos
  * @returns {Api.ItemFields}
  */
 export function changesOf(fields, item) {
-  return Object.fromEntries(ITEM_FIELDS.filter((name) => (
-    fields[name] !== undefined && String(fields[name] ?? '') !== String(item?.[name] ?? '')
+  const written = (/** @type {unknown} */ value) => JSON.stringify(value ?? '');
+  return Object.fromEntries([...ITEM_FIELDS, ...PRESENTATION].filter((name) => (
+    fields[name] !== undefined && written(fields[name]) !== written(item?.[name])
   )).map((name) => [name, fields[name]]));
 }

@@ -15,6 +15,7 @@ import { PageSale, saleHash } from '../frame/page_sale.js';
 import { GuestField } from '../guest_fields/guest_field.js';
 import { isAppeal, ItemProgress } from '../items/item_progress.js';
 import { QuantityField } from '../items/order_dialog.js';
+import { CalledLevel } from './called_level.js';
 import { OrderList, sumWords } from './order_list.js';
 import { OrderQueue } from './order_queue.js';
 
@@ -42,6 +43,8 @@ export class OrdersPage {
   #empty = element('p', { className: 'empty' });
   #progress = new ItemProgress();
   #screen = element('a', { target: '_blank', textContent: texts.orders.onProjector });
+  /** @type {CalledLevel} */
+  #called = new CalledLevel(() => this.#guest.control.focus({ preventScroll: true }));
   #levels = element('div', { className: 'item-levels' });
   #amount = new AmountField(texts.orders.level, { name: 'amount' });
   #quantity = new QuantityField();
@@ -57,7 +60,8 @@ export class OrdersPage {
       this.#action(texts.desk.undo, () => this.#queue.undo())),
     this.#spoken, this.#entries);
   #body = element('div', { className: 'orders', hidden: true }, this.#form,
-    element('div', {}, this.#progress.root, this.#screen, this.#keys, this.#list.root));
+    element('div', {}, this.#progress.root, this.#screen, this.#called.root, this.#keys,
+      this.#list.root));
 
   /** @param {Model} model */
   constructor(model) {
@@ -75,6 +79,7 @@ export class OrdersPage {
       event.preventDefault();
       this.#submit();
     });
+    this.#amount.control.addEventListener('change', () => this.#callLevel());
     onReconnect(() => this.#queue.sendAgain());
   }
 
@@ -150,6 +155,14 @@ export class OrdersPage {
   #setLevel(text) {
     this.#amount.control.value = text;
     this.#amount.clear();
+    this.#callLevel();
+  }
+
+  #callLevel() {
+    const [{ sale }, item] = [this.#sale, this.#item];
+    if (sale === null || item === undefined) return;
+    this.#called.call(sale.id, item.id,
+      isAppeal(item) ? this.#amount.peek({ currency: sale.currency }) : 0);
   }
 
   #submit() {
@@ -181,6 +194,7 @@ export class OrdersPage {
       this.#guest.control.setSelectionRange(0, this.#guest.value.length);
       return false;
     }
+    if (isSetting) this.#callLevel();
     if (isSetting || text === '') return true;
     this.#queue.add({ sale, item, who: text, fields });
     this.#quantity.control.value = '1';

@@ -6,7 +6,7 @@ import { write } from '../../connection/writes.js';
 import { daysAfter } from '../../format/dates.js';
 import { formatWhole, locale } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
-import { CARD_DAYS, CARDS_AT_ONCE } from '../../limits.js';
+import { CARD_DAYS, CARDS_AT_ONCE, SALE_NAME_SHOWN } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { qrCode } from '../../parts/qr_code.js';
@@ -73,7 +73,7 @@ export class CardsPage {
       const { paddle: last } = made.at(-1);
       if (first !== '') this.#first.control.value = paddlesFrom(last, 2)[1];
       const accounts = made.map((account) => ({ ...account, limit }));
-      this.#result.show(cardsOf(accounts, this.#model), accounts[0].link);
+      this.#result.show(cardsOf(accounts, this.#model, this.#sale.sale), accounts[0].link);
       return texts.operators.cardsReady({ count });
     }, this.#limit);
   }
@@ -111,27 +111,28 @@ function paddlesFrom(first, count) {
 }
 
 // accounts: each with its number, paddle, link, qr and limit, and perhaps a name.
-export function cardsOf(accounts, model) {
+export function cardsOf(accounts, model, sale) {
   // The last day on which a card works until midnight.
   const lastDay = new Date(daysAfter(model.clock.now(), CARD_DAYS - 1) * 1_000)
     .toLocaleDateString(locale(), { dateStyle: 'medium' });
   const wordsOf = ({ name }) => (name ? texts.operators.namedCardText : texts.operators.cardText);
   const cards = element('ol', { className: 'cards' }, ...accounts.map((account) => card(account,
     `${withLimit(wordsOf(account), account.limit, model)} ${
-      texts.operators.cardUntil({ day: lastDay })}`, model)));
+      texts.operators.cardUntil({ day: lastDay })}`, houseLine(model, sale))));
   cards.setAttribute('aria-label', texts.operators.cards);
   return cards;
 }
 
-function card({ number, paddle, link, qr, name }, textContent, model) {
-  return element('li', { className: 'guest-card' },
+function card({ number, paddle, link, qr, name }, textContent, head) {
+  return element('li', { className: 'guest-card' }, head,
     qrCode(qr, texts.operators.codeOf({ number })),
-    element('div', { className: 'guest-card-words' }, houseLine(model),
+    element('div', { className: 'guest-card-words' },
       element('strong', {
         className: 'data', textContent: ownPaddleOf({ number, paddle }) ?? `#${number}`,
       }),
       paddle === null ? element('p', { textContent: texts.account.withoutPaddle }) : '',
-      ...(name ? [element('p', { className: 'data', textContent: shortened(name, 40) })] : []),
-      element('p', { textContent }),
-      element('p', { className: 'guest-card-link', textContent: link })));
+      name ? element('p', { className: 'data', textContent: shortened(name, SALE_NAME_SHOWN) })
+        : '',
+      element('p', { textContent })),
+    element('p', { className: 'guest-card-link', textContent: link }));
 }

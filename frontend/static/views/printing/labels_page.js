@@ -1,28 +1,29 @@
-// Prints labels for the lots, and sheets on which guests without a phone write their bids.
+// Prints the papers of lots: labels, sheets on which guests without a phone write their bids,
+// display sheets, and the catalogue.
 
-import { readCodes } from '../../connection/reads.js';
-import { formatFullTime, formatMoney } from '../../format/locale.js';
-import { shortened } from '../../format/text.js';
-import { BID_SHEET_LINES, CODES_A_REQUEST, LABELS_AT_ONCE, TEXT_SHOWN } from '../../limits.js';
+import { readCodes, readSale } from '../../connection/reads.js';
+import { CODES_A_REQUEST, LABELS_AT_ONCE } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { finderByNumber } from '../../parts/lot_entries.js';
-import { pathOf } from '../../parts/lot_image.js';
-import { qrCode } from '../../parts/qr_code.js';
 import { isOpen, lotNumberOf } from '../../state/auction.js';
 import { byCatalogue } from '../../state/list_order.js';
-import { incrementAt } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
 import { lotsOf } from '../frame/sale_field.js';
+import { bidSheet, catalogue, displaySheet, label } from './lot_papers.js';
 import { houseLine, PrintForm, PrintPanel } from './print_panel.js';
+
+const PAPERS = { labels: label, sheets: bidSheet, displays: displaySheet };
 
 export class LabelsPage {
   #model;
   #sale;
   #kind = new Field(texts.room.print, element('select', { name: 'kind' },
     element('option', { value: 'labels', textContent: texts.room.labels }),
-    element('option', { value: 'sheets', textContent: texts.room.sheets })));
+    element('option', { value: 'sheets', textContent: texts.room.sheets }),
+    element('option', { value: 'displays', textContent: texts.room.displays }),
+    element('option', { value: 'catalogue', textContent: texts.room.catalogue })));
   #lots = new Field(texts.room.lots, element('input', { name: 'lots', autocomplete: 'off' }),
     texts.room.lotsHint);
   #form;
@@ -55,16 +56,32 @@ export class LabelsPage {
     const { backlog } = this.#model;
     const isLoading = !backlog?.has(this.#sale.id) && !backlog?.lacks(this.#sale.id);
     if (!this.#lots.showProblem(isLoading ? texts.room.lotsLoading : null)) return;
-    const lots = all
-      .filter((lot) => (wanted.length === 0 ? isOpen(lot) : isAmong(lotNumberOf(lot), wanted)))
-      .sort(byCatalogue).slice(0, LABELS_AT_ONCE);
-    if (!this.#lots.showProblem(lots.length === 0 ? texts.room.noSuchLots : null)) return;
-    this.#form.status.follow(() => codesOf(lots), (codes) => {
-      const make = this.#kind.value === 'sheets' ? sheet : label;
-      const nodes = lots.map((lot, i) => make(lot, codes[i].qr, this.#model));
-      this.#result.show(element('ol', { className: this.#kind.value }, ...nodes), codes[0].link);
-      return texts.room.prepared({ count: lots.length });
-    });
+    const kind = this.#kind.value;
+    const chosen = all
+      .filter((lot) => (wanted.length === 0 ? isOpen(lot) : isAmong(lotNumberOf(lot), wanted)));
+    // Only the auctioneer takes bids on a live lot.
+    const fitting = chosen.filter((lot) => kind !== 'sheets' || lot.live === null);
+    const lots = fitting.sort(byCatalogue).slice(0, LABELS_AT_ONCE);
+    const problem = chosen.length === 0 ? texts.room.noSuchLots : texts.room.onlyLiveLots;
+    if (!this.#lots.showProblem(lots.length === 0 ? problem : null)) return;
+    const live = chosen.length - fitting.length;
+    this.#form.status.follow(() => this.#make(kind, lots), () => [
+      texts.room.prepared({ count: lots.length }),
+      live > 0 ? texts.room.liveLeftOut({ count: live }) : '',
+      fitting.length > lots.length ? texts.room.moreToPrint : '',
+    ].filter(Boolean).join(' '));
+  }
+
+  async #make(kind, lots) {
+    const { sale } = this.#sale;
+    if (kind === 'catalogue') {
+      this.#result.show(catalogue(lots, sale && await readSale(sale.id), this.#model), null);
+      return;
+    }
+    const codes = await codesOf(lots);
+    const nodes = lots.map((lot, i) => (
+      PAPERS[kind](lot, codes[i].qr, houseLine(this.#model, sale))));
+    this.#result.show(element('ol', { className: kind }, ...nodes), codes[0].link);
   }
 }
 
@@ -96,49 +113,4 @@ function isAmong(text, wanted) {
   const whole = parseInt(text, 10);
   return wanted.some(({ from, to, number }) => (
     number === text || (from <= whole && whole <= to)));
-}
-
-function label(lot, qr, model) {
-  const number = lotNumberOf(lot);
-  return element('li', { className: 'guest-card lot-label' },
-    qrCode(qr, texts.room.codeOf({ id: number })),
-    element('div', { className: 'guest-card-words' }, houseLine(model),
-      element('strong', { textContent: number }), ...wordsOf(lot)));
-}
-
-function sheet(lot, qr, model) {
-  const number = lotNumberOf(lot);
-  const picture = lot.images.slice(0, 1).map(({ small }) => (
-    element('img', { src: pathOf(small), alt: '' })));
-  const lines = Array.from({ length: BID_SHEET_LINES }, () => (
-    element('tr', {}, element('td'), element('td'))));
-  return element('li', { className: 'bid-sheet' },
-    element('header', {}, ...picture,
-      element('div', {}, houseLine(model),
-        element('strong', { textContent: texts.lot.number({ id: number }) }), ...wordsOf(lot),
-        element('p', { textContent: stepWords(lot) })),
-      qrCode(qr, texts.room.codeOf({ id: number }))),
-    element('table', {},
-      element('thead', {}, element('tr', {},
-        element('th', { textContent: texts.room.sheetBidder }),
-        element('th', { textContent: texts.room.sheetAmount }))),
-      element('tbody', {}, ...lines)));
-}
-
-// Paper has one step: that at the starting bid.
-function stepWords({ starting_bid: start, rules, currency }) {
-  const step = incrementAt(start, rules?.increments);
-  return step === 0 ? '' : texts.room.sheetStep({ amount: formatMoney(step, currency) });
-}
-
-function wordsOf(lot) {
-  const start = texts.room.startsAt({ amount: formatMoney(lot.starting_bid, lot.currency) });
-  const end = lot.closing_time > 0 ? texts.room.endsAt({ time: formatFullTime(lot.closing_time) })
-    : '';
-  return [
-    element('p', {
-      className: 'lot-label-name data', textContent: shortened(lot.name, TEXT_SHOWN),
-    }),
-    element('p', { textContent: start }), element('p', { textContent: end }),
-  ];
 }

@@ -71,15 +71,15 @@ export class PosterPage {
       return write('POST', 'api/links', fields, onRetry);
     };
     this.#form.status.follow(request, ({ answer }) => {
-      this.#result.show(poster(answer, limit, this.#model), answer.link);
+      this.#result.show(poster(answer, limit, this.#model, this.#sale.sale), answer.link);
       this.#links.update();
       return texts.operators.posterReady;
     }, this.#limit);
   }
 }
 
-function poster({ qr, link }, limit, model) {
-  return element('div', { className: 'poster' }, houseLine(model),
+function poster({ qr, link }, limit, model, sale) {
+  return element('div', { className: 'poster' }, houseLine(model, sale),
     element('strong', { textContent: texts.operators.posterTitle }),
     qrCode(qr, texts.operators.posterCode),
     element('p', { textContent: withLimit(texts.operators.posterText, limit, model) }),

@@ -3,6 +3,8 @@
 
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { pictureOf } from '../../parts/picture.js';
+import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
 import { limitWords } from '../frame/sale_field.js';
 
@@ -38,7 +40,7 @@ export class PrintPanel {
       element('div', { className: 'panel-head' }, this.#words, print), this.#content);
   }
 
-  // link: one of the links that the codes contain.
+  // link: one of the links that the codes contain; null without codes.
   show(content, link) {
     this.root.hidden = false;
     setText(this.#words, problemOf(link) ?? this.#hint);
@@ -53,7 +55,7 @@ export class PrintPanel {
 
 // Returns what is wrong with the links of this server for guests with phones, or null.
 function problemOf(link) {
-  return isOfThisComputer(link) ? texts.operators.onlyHere : null;
+  return link !== null && isOfThisComputer(link) ? texts.operators.onlyHere : null;
 }
 
 // Such a link works on the server's own computer only.
@@ -67,7 +69,9 @@ export function withLimit(words, limit, model) {
   return `${words} ${texts.operators.spendUpTo({ amount: limitWords(model, limit) })}`;
 }
 
-// The name of the house, for anything printed.
-export function houseLine({ house }) {
-  return element('p', { className: 'print-house data', textContent: house.profile.name });
+// The logo and the names of the house and the sale, for anything printed.
+export function houseLine({ house: { profile } }, sale = null) {
+  const textContent = [profile.name, sale && saleNameOf(sale)].filter(Boolean).join(' · ');
+  return element('p', { className: 'print-house' }, pictureOf(profile.logo),
+    element('span', { className: 'data', textContent }));
 }

@@ -1,10 +1,16 @@
-// The auction house: its opening hours, payment and terms.
+// The auction house: how to reach it, its opening hours, payment and terms, and its legal notices.
 
+import { readHouse } from '../../connection/reads.js';
+import { Refresh } from '../../connection/refresh.js';
 import { element, setText } from '../../parts/element.js';
+import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { Story } from '../../parts/paragraphs.js';
 import { texts } from '../../texts/texts.js';
 
 const SECTIONS = {
-  opening_hours: texts.room.openingHours, payment: texts.room.payment, terms: texts.room.terms,
+  contact: texts.room.contact, opening_hours: texts.room.openingHours, payment: texts.room.payment,
+  terms: texts.room.terms, legal_notice: texts.room.legalNotice,
+  privacy_notice: texts.room.privacyNotice,
 };
 
 export class AboutPage {
@@ -12,6 +18,9 @@ export class AboutPage {
   #model;
   #name = element('h2', { className: 'page-title data' });
   #sections;
+  #only = null; // the section that the address names
+  #status = statusLine();
+  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
   #edit = element('a', {
     className: 'button', href: '#/operators/house', textContent: texts.room.edit,
   });
@@ -19,30 +28,42 @@ export class AboutPage {
   constructor(model) {
     this.#model = model;
     this.#sections = Object.entries(SECTIONS).map(([key, textContent]) => {
-      const words = element('p', { className: 'house-text data' });
+      const story = new Story();
+      story.root.classList.add('house-text');
       const root = element('section', { className: 'panel' },
-        element('h3', { textContent }), words);
-      return { key, words, root };
+        element('h3', { textContent }), story.root);
+      return { key, story, root };
     });
-    this.root = element('div', { className: 'view sheet' }, this.#name,
+    this.root = element('div', { className: 'view sheet' }, this.#name, this.#status,
       ...this.#sections.map(({ root }) => root), element('p', {}, this.#edit));
     model.house.listen(() => this.draw());
   }
 
-  open() {
+  open({ path: [, part] }) {
+    this.#only = Object.hasOwn(SECTIONS, part) ? part : null;
+    this.#refresh.open();
     this.draw();
   }
 
-  close() {}
+  close() {
+    this.#refresh.close();
+  }
+
   tick() {}
 
   draw() {
     const { house, identity } = this.#model;
     setText(this.#name, house.name);
-    for (const { key, words, root } of this.#sections) {
-      root.hidden = house.profile[key] === '';
-      setText(words, house.profile[key]);
+    for (const { key, story, root } of this.#sections) {
+      root.hidden = !house.has(key) || (this.#only !== null && key !== this.#only);
+      story.draw(house.profile[key]);
     }
     this.#edit.hidden = !identity.isOperator;
+  }
+
+  // The first response of the page leaves the legal notices out.
+  async #read() {
+    this.#model.house.update(await readHouse());
+    showStatus(this.#status, '', 'none');
   }
 }

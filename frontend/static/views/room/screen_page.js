@@ -1,21 +1,20 @@
 // The page for a projector. It shows the lots that end next, a few at a time, and each lot alone in
 // its last minute, in letters that people can read from far away. Lots that end together share the
 // screen. All of them belong to one sale: that of the address, or else the one that guests see.
-// A live lot on the block covers them, and so does the item that the address names.
+// A live lot on the block covers them, and so does what the desk or the address has chosen.
 
-import { readCodes } from '../../connection/reads.js';
-import { RequestError } from '../../connection/requests.js';
-import { onceReconnected } from '../../connection/stream.js';
+import { SaleWatch } from '../../connection/sale_watch.js';
 import {
   formatMoneyBriefly, formatRemaining, formatTime, formatWhole,
 } from '../../format/locale.js';
 import {
-  SCREEN_COLUMNS, SCREEN_CONTROLS_MS, SCREEN_LAST_SECONDS, SCREEN_LOTS, SCREEN_PAGE_SECONDS,
-  SCREEN_PAGES, SCREEN_RESULT_SECONDS,
+  POLL_MS, SCREEN_COLUMNS, SCREEN_CONTROLS_MS, SCREEN_LAST_SECONDS, SCREEN_LOTS,
+  SCREEN_PAGE_SECONDS, SCREEN_PAGES, SCREEN_RESULT_SECONDS, SCREEN_SPONSORS_EVERY,
 } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { LotImage } from '../../parts/lot_image.js';
-import { qrCode } from '../../parts/qr_code.js';
+import { factsOf } from '../../parts/lot_notes.js';
+import { Picture } from '../../parts/picture.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { WakeLock } from '../../parts/wake_lock.js';
 import { displayName } from '../../state/account_names.js';
@@ -23,16 +22,25 @@ import { isOpen, isSold, winnerOf } from '../../state/auction.js';
 import { byCatalogue, inOrder } from '../../state/list_order.js';
 import { raisedBy } from '../../state/raised.js';
 import { isPaused, isScheduled } from '../../state/rules.js';
+import { isAnnounced, isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { numberOf, priceOf, stateOf, timeOf } from '../auction/auction_card.js';
 import { AppealBoard } from './appeal_board.js';
+import { MessageBoard } from './message_board.js';
+import { CodeFigure, ScreenCodes } from './screen_codes.js';
+import { fitText } from '../live/lot_board.js';
 import { Projector } from '../live/projector.js';
-import { isOfThisComputer } from '../printing/print_panel.js';
 import { lotsOf } from '../frame/sale_field.js';
+
+const AUTOMATIC = { show: 'auto' };
+const MESSAGES = ['welcome', 'sponsors', 'thanks'];
+// A longer name of a lot gets two lines in the list.
+const LONG_NAME = 38;
 
 export class ScreenPage {
   title = texts.room.screen;
   #model;
+  #logo = new Picture('screen-logo');
   #house = element('h2', { className: 'screen-house data' });
   #raised = element('p', { className: 'screen-raised' });
   #clock = element('p', { className: 'screen-clock' });
@@ -40,12 +48,15 @@ export class ScreenPage {
   #list = element('ol', { className: 'screen-lots' });
   #empty = element('p', { className: 'screen-empty', textContent: texts.room.noLots });
   #page = element('p', { className: 'screen-page' });
-  #code = element('div', { className: 'screen-code', hidden: true });
+  #codes = new ScreenCodes();
+  #code = new CodeFigure();
+  #message;
+  #whole = new SaleWatch(() => this.draw(), POLL_MS);
   #last = new LastMinute();
   #saleId = null; // of the address
   #itemId = null; // likewise
-  #currency = null;
-  #appeal = new AppealBoard(() => this.draw());
+  #sale = null;
+  #appeal = new AppealBoard(this.#codes, () => this.draw());
   #lots = [];
   #listed = []; // the lots of all pages
   #projector;
@@ -55,6 +66,7 @@ export class ScreenPage {
   constructor(model) {
     this.#model = model;
     this.#projector = new Projector(model);
+    this.#message = new MessageBoard(model, this.#codes);
     const fullScreen = element('button', {
       className: 'button', type: 'button', textContent: texts.room.fullScreen,
     });
@@ -62,12 +74,13 @@ export class ScreenPage {
     const leave = element('a', {
       className: 'button', href: '#/auctions', textContent: texts.room.leave,
     });
-    this.root = element('div', { className: 'view screen' },
-      element('header', { className: 'screen-head' }, this.#house, this.#raised, this.#clock),
+    this.root = element('div', { className: 'view screen screen-room' },
+      element('header', { className: 'screen-head' },
+        this.#logo.root, this.#house, this.#raised, this.#clock),
       this.#appeal.root,
       element('div', { className: 'screen-main' }, this.#list, this.#empty,
-        element('aside', { className: 'screen-side' }, this.#code, this.#page)),
-      this.#last.root, this.#projector.root,
+        element('aside', { className: 'screen-side' }, this.#code.root, this.#page)),
+      this.#last.root, this.#projector.root, this.#message.root,
       element('div', { className: 'screen-controls' }, fullScreen, leave));
     this.root.addEventListener('pointermove', () => this.#showControls());
     this.root.addEventListener('focusin', () => this.#showControls());
@@ -79,7 +92,6 @@ export class ScreenPage {
     this.#showControls();
     this.#wakeLock.hold();
     this.#model.sales.refresh();
-    if (this.#code.hidden) this.#drawCode();
   }
 
   close() {
@@ -87,13 +99,20 @@ export class ScreenPage {
     this.#wakeLock.release();
     this.#projector.close();
     this.#appeal.follow(null);
+    this.#whole.follow(null);
     if (document.fullscreenElement === this.root) document.exitFullscreen();
   }
 
   draw() {
     const { sales, house } = this.#model;
-    const sale = sales.find(this.#saleId) ?? sales.current;
+    const listed = sales.find(this.#saleId) ?? sales.current;
+    this.#whole.follow(listed?.id ?? null);
+    const sale = listed && (this.#whole.sale ?? listed);
+    this.#sale = sale;
+    if (sales.loaded) this.#codes.follow(sale?.id ?? null);
+    this.#logo.draw(house.profile.logo);
     setText(this.#house, sale === null ? house.name : `${house.name} · ${saleNameOf(sale)}`);
+    fitText(this.#house);
     const lots = lotsOf(this.#model, sale?.id ?? null);
     this.#lots = lots;
     const open = lots.filter((lot) => isOpen(lot) && !isScheduled(lot));
@@ -102,26 +121,37 @@ export class ScreenPage {
       .slice(0, SCREEN_LOTS * SCREEN_PAGES);
     this.#empty.hidden = this.#listed.length > 0;
     this.#list.hidden = !this.#empty.hidden;
-    this.#currency = sale?.currency ?? null;
     this.#appeal.follow(sale?.id ?? null);
     const { total } = this.#appeal;
-    const ofItems = total > 0 ? [{ currency: this.#currency, price: total }] : [];
+    const ofItems = total > 0 ? [{ currency: sale.currency, price: total }] : [];
     const raised = raisedBy(lots, ofItems).map(({ currency, amount }) => (
       formatMoneyBriefly(amount, currency)));
     this.#raised.hidden = raised.length === 0;
-    setText(this.#raised, texts.room.raised({ amount: raised.slice(0, 2).join(' + ') }));
+    const amount = raised.slice(0, 2).join(' + ');
+    setText(this.#raised, isForCharity(sale, house) ? texts.room.raised({ amount })
+      : texts.room.sold({ amount }));
     this.tick();
   }
 
   tick() {
     const now = this.#model.clock.now();
     setText(this.#clock, formatTime(now));
-    this.#projector.draw(this.#lots[0]?.sale_id ?? null, now);
-    setData(this.root, 'appeal', this.#appeal.draw(this.#model.sales.find(this.#saleId)
-      ?? this.#model.sales.current, this.#itemId,
-      this.#listed.some((lot) => isRunning(lot) && !lot.live)));
+    const sale = this.#sale;
+    const scan = this.#model.identity.isOpenMode ? texts.room.scan : texts.room.scanToSee;
+    this.#code.draw(this.#codes.find('join'), scan);
+    this.#projector.draw(this.#lots[0]?.sale_id ?? null, now, sale?.sponsors ?? []);
+    const choice = this.#choice;
+    const hasRunningLots = this.#listed.some((lot) => isRunning(lot) && !lot.live);
+    const appeal = this.#appeal.draw(sale, choice,
+      hasRunningLots || choice.show === 'lots' || sale?.state === 'CLOSED');
+    setData(this.root, 'appeal', appeal);
     const last = this.#lastAt(now);
     this.#last.draw(last.length === 1 ? last[0] : null, now);
+    const isFree = last.length === 0 && appeal === 'strip' && this.#projector.root.hidden;
+    const show = choice.show === 'auto' && isFree ? this.#showAt(now, hasRunningLots) : choice.show;
+    setData(this.root, 'show', show);
+    this.#message.draw(MESSAGES.includes(show) ? show : null, sale,
+      { total: this.#raised.hidden ? '' : this.#raised.textContent, scan, now });
     setData(this.root, 'kind', last.length === 1 ? 'last' : 'lots');
     const listed = last.length > 1 ? last : this.#listed;
     // With n columns a row can be an n-th as wide and as high.
@@ -155,17 +185,26 @@ export class ScreenPage {
     return open.length === 1 ? open : last;
   }
 
-  async #drawCode() {
-    try {
-      const [{ link, qr }] = await readCodes(['/']);
-      if (isOfThisComputer(link)) return;
-      const words = this.#model.identity.isOpenMode ? texts.room.scan : texts.room.scanToSee;
-      this.#code.replaceChildren(qrCode(qr, words), element('p', { textContent: words }));
-      this.#code.hidden = false;
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      if (error.isTemporary) onceReconnected(() => this.#drawCode());
+  // The item of the address, or else the desk's choice. A choice that the desk has forgotten must
+  // not hide the lot that the auctioneer calls.
+  get #choice() {
+    const chosen = this.#sale?.screen ?? AUTOMATIC;
+    if (this.#itemId !== null && chosen.item !== this.#itemId) {
+      return { show: 'item', item: this.#itemId };
     }
+    if (this.#itemId !== null) return chosen;
+    const isEmpty = chosen.show === 'sponsors' && !this.#sale.sponsors?.length;
+    return this.#projector.isCalling || isEmpty ? AUTOMATIC : chosen;
+  }
+
+  // What the screen shows by itself while no lot or appeal needs all of it.
+  #showAt(now, hasRunningLots) {
+    const sale = this.#sale;
+    if (sale?.state === 'CLOSED') return 'thanks';
+    const isTurn = Math.floor(now / SCREEN_PAGE_SECONDS) % SCREEN_SPONSORS_EVERY === 0;
+    const isPause = !hasRunningLots && this.#projector.isBetweenLots;
+    if (sale?.sponsors?.length > 0 && (isTurn || isPause)) return 'sponsors';
+    return sale?.state === 'PREVIEW' && isAnnounced(sale) ? 'welcome' : 'auto';
   }
 
   #showControls() {
@@ -208,6 +247,7 @@ class ScreenRow {
     this.#image.draw(lot);
     setText(this.#number, numberOf(lot));
     setText(this.#name, lot.name);
+    setData(this.root, 'long', String(lot.name.length > LONG_NAME));
     setText(this.#leader, leaderOf(lot) || stateOf(lot));
     setText(this.#price, formatMoneyBriefly(priceOf(lot, now), lot.currency));
     const left = lot.closing_time - now;
@@ -222,6 +262,7 @@ class LastMinute {
   #image = new LotImage({ sizes: '50vw', isFirst: true });
   #number = element('p', { className: 'screen-number' });
   #name = element('h3', { className: 'data' });
+  #facts = element('p', { className: 'screen-facts data' });
   #price = element('p', { className: 'screen-price' });
   #leader = element('p', { className: 'screen-leader data' });
   #time = element('p', { className: 'time-left' });
@@ -229,7 +270,7 @@ class LastMinute {
   constructor() {
     this.root = element('section', { className: 'screen-last', hidden: true }, this.#image.root,
       element('div', { className: 'screen-words' },
-        this.#number, this.#name, this.#price, this.#leader, this.#time));
+        this.#number, this.#name, this.#facts, this.#price, this.#leader, this.#time));
   }
 
   // lot: null if no lot is near its end.
@@ -240,6 +281,9 @@ class LastMinute {
     this.#image.draw(lot);
     setText(this.#number, numberOf(lot));
     setText(this.#name, lot.name);
+    fitText(this.#name);
+    setText(this.#facts, factsOf(lot));
+    setData(this.root, 'picture', String(lot.images.length > 0));
     setText(this.#price, formatMoneyBriefly(priceOf(lot, now), lot.currency));
     const leader = leaderOf(lot);
     setText(this.#leader, isSold(lot) ? texts.room.soldTo({ winner: leader })

@@ -32,6 +32,7 @@ import { noteRehearsal } from './next_steps.js';
 const UNFINISHED = 'gavel.copy';
 const OF_SALE = /** @type {const} */ ([
   'currency', 'time_zone', 'interval_seconds', 'listed', 'defaults', 'terms', 'fees', 'video_url',
+  'description', 'cover', 'place', 'goal', 'sponsors',
 ]);
 const OF_LOT = fieldsWhere(({ ofSale }) => !ofSale);
 const KEY_WITH_OTHER_CONTENT = 422; // the lot was copied, and its original has changed since
@@ -95,10 +96,11 @@ export function askToCopy({ clock }, source, isRehearsal) {
       const { key } = unfinished;
       const original = await readSale(source.id);
       const lots = await lotsToCopy(source.id, entries.which);
-      const sale = await createSale({
+      const sale = await createCopy({
         ...membersOf(original, OF_SALE), ...membersOf({ closes_at: closes }, ['closes_at']),
         name: entries.name, rehearsal: entries.rehearsal,
-        ...entries.rehearsal ? { guest_limit: original.guest_limit } : { listed: false },
+        ...entries.rehearsal ? { guest_limit: original.guest_limit, starts_at: original.starts_at }
+          : { listed: false },
       }, onRetry, key);
       if (entries.items !== false) await copyItems(original, sale, onRetry, key);
       if (entries.guests !== false) await copyGuests(original, sale, onRetry);
@@ -125,6 +127,21 @@ export function askToCopy({ clock }, source, isRehearsal) {
 }
 
 /**
+ * If an operator has removed one of its pictures, the copy has none.
+ * @param {Api.NewSale} fields
+ * @param {OnRetry} onRetry
+ * @param {string} key
+ */
+function createCopy(fields, onRetry, key) {
+  return createSale(fields, onRetry, key).catch((/** @type {RequestError} */ error) => {
+    if (error.code !== 'unknown_image') throw error;
+    const sponsors = fields.sponsors?.map(({ name, url }) => ({ name, url }));
+    return createSale({ ...fields, cover: null, sponsors }, onRetry, key);
+  });
+}
+
+/**
+ * Next year's tickets are not on sale until the organiser says so.
  * @param {Sale} source
  * @param {Sale} copy
  * @param {OnRetry} onRetry
@@ -132,10 +149,14 @@ export function askToCopy({ clock }, source, isRehearsal) {
  */
 async function copyItems(source, copy, onRetry, key) {
   for (const item of source.item_count ? await readItems(source.id) : []) {
-    await saveItem(copy.id, undefined, changesOf(item), onRetry, `${key}-item-${item.id}`)
-      .catch((/** @type {RequestError} */ error) => {
-        if (error.status !== KEY_WITH_OTHER_CONTENT) throw error;
-      });
+    const fields = changesOf(copy.rehearsal ? item : { ...item, available_in_preview: null });
+    const save = (/** @type {Api.ItemFields} */ given) => (
+      saveItem(copy.id, undefined, given, onRetry, `${key}-item-${item.id}`));
+    await save(fields).catch((/** @type {RequestError} */ error) => {
+      if (error.code === 'unknown_image') return save({ ...fields, image: null });
+      if (error.status !== KEY_WITH_OTHER_CONTENT) throw error;
+      return null;
+    });
   }
 }
 

@@ -1,11 +1,12 @@
-// The pages Print and Screens, which only lead to other pages.
+// The pages Print and Screens, which lead to other pages. Screens also steers the projectors.
 
 import { element } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
-import { listHashOf } from '../../parts/sale_words.js';
+import { listHashOf, saleHashOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { isOffered, STAFF_PAGES } from '../frame/staff_pages.js';
+import { ScreenChoice } from './screen_choice.js';
 
 /** @typedef {{name: string, hint: string, href: string, isShown: boolean}} Link */
 
@@ -31,6 +32,8 @@ class LinkPage {
     this.#sale.open(address);
   }
 
+  get sale() { return this.#sale.sale; }
+
   close() {}
   tick() {}
 
@@ -49,6 +52,7 @@ export class PrintPage extends LinkPage {
   constructor(model) {
     super(model, (sale) => [
       linkTo('cards', texts.frame.slipsHint, sale, model),
+      linkTo('paddles', texts.frame.paddlesHint, sale, model),
       linkTo('labels', texts.frame.labelsHint, sale, model),
       linkTo('poster', texts.frame.posterHint, sale, model),
     ]);
@@ -56,6 +60,9 @@ export class PrintPage extends LinkPage {
 }
 
 export class ScreensPage extends LinkPage {
+  #identity;
+  #choice = new ScreenChoice();
+
   /** @param {Model} model */
   constructor(model) {
     super(model, (sale) => {
@@ -72,8 +79,22 @@ export class ScreensPage extends LinkPage {
       }, {
         name: texts.frame.givePage, hint: texts.frame.giveHint,
         href: hashOf(['sales', id ?? '', 'give']), isShown: Boolean(sale?.item_count),
+      }, {
+        name: texts.announcing.open, hint: texts.frame.eventHint,
+        href: sale === null ? '' : saleHashOf(sale, 'event'), isShown: sale !== null,
       }];
     });
+    this.#identity = model.identity;
+    this.root.append(this.#choice.root);
+  }
+
+  close() {
+    this.#choice.follow(null);
+  }
+
+  draw() {
+    super.draw();
+    this.#choice.follow(this.#identity.isAtDesk ? this.sale : null);
   }
 }
 

@@ -4,6 +4,7 @@
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
+import { isAnnounced } from '../../state/sales.js';
 import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
@@ -164,6 +165,8 @@ function stepsOfSale(sale, all, hasGuests) {
   } : { words: texts.staff.stepDiscard, href: saleHash(rehearsal.id, 'overview'), isDone: false };
   return [
     { words: texts.staff.stepLots, href: pageOf('sell'), isDone: Boolean(sale?.lot_count) },
+    { words: texts.announcing.step, href: pageOf('page'), isDone: isAnnounced(sale ?? null),
+      without: texts.announcing.without },
     { words: texts.staff.stepGuests, href: pageOf('cards') ?? '#/operators/cards',
       isDone: hasGuests },
     ...(sale?.rehearsal ? [] : [rehearse]),

@@ -31,9 +31,12 @@ export class ImageField {
   #dragged = null;
   #waiting = []; // resolve functions of ready()
   #most;
+  #types;
 
-  constructor({ title = texts.selling.images, most = IMAGES_A_LOT } = {}) {
+  // types: see shrinkImage().
+  constructor({ title = texts.selling.images, most = IMAGES_A_LOT, types } = {}) {
     this.#most = most;
+    this.#types = types;
     this.#problem.setAttribute('role', 'alert');
     this.#status.setAttribute('role', 'status');
     this.#add = element('li', { className: 'image-add' });
@@ -107,7 +110,8 @@ export class ImageField {
     for (const file of taken) {
       const tile = new Tile(this.#actions, { file });
       this.#tiles.push(tile);
-      this.#shrinking = this.#shrinking.then(() => tile.shrink()).then(() => { tile.upload(); });
+      this.#shrinking = this.#shrinking.then(() => tile.shrink(this.#types))
+        .then(() => { tile.upload(); });
     }
     if (taken.length > 0) this.#update();
   }
@@ -229,9 +233,9 @@ class Tile {
   get isBusy() { return this.#state === 'busy'; }
   get hasFailed() { return this.#state === 'failed'; }
 
-  async shrink() {
+  async shrink(types) {
     try {
-      this.#files = await shrinkImage(this.#file, (canvas) => this.#view.append(canvas));
+      this.#files = await shrinkImage(this.#file, (canvas) => this.#view.append(canvas), types);
     } catch (error) {
       this.#fail(problemOf(error));
     }

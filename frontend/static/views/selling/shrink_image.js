@@ -20,15 +20,16 @@ export class ImageProblem extends Error {
 }
 
 // Returns two files: { large, small }. Throws an ImageProblem. onDecoded(canvas) gets the small
-// image as soon as it can be shown, since encoding takes as long as everything before.
-export async function shrinkImage(file, onDecoded = () => {}) {
+// image as soon as it can be shown, since encoding takes as long as everything before. types:
+// those of the files, the best first.
+export async function shrinkImage(file, onDecoded = () => {}, types = TYPES) {
   if (file.size > IMAGE_FILE_BYTES) throw new ImageProblem('tooLarge');
   const bitmap = await decoded(file);
   const large = scaled(bitmap, LARGE);
   bitmap.close(); // frees its memory at once: 100 MB for 24 megapixels
   const small = scaled(large, SMALL);
   onDecoded(small);
-  const [largeFile, smallFile] = await Promise.all([encoded(large), encoded(small)]);
+  const [largeFile, smallFile] = await Promise.all([encoded(large, types), encoded(small, types)]);
   return { large: largeFile, small: smallFile };
 }
 
@@ -64,8 +65,8 @@ function scaled(source, longest) {
 }
 
 // Browsers that cannot encode a type return a PNG.
-async function encoded(canvas) {
-  for (const type of TYPES) {
+async function encoded(canvas, types) {
+  for (const type of types) {
     for (const quality of QUALITIES) {
       const file = await new Promise((resolve) => { canvas.toBlob(resolve, type, quality); });
       if (file?.type !== type) break;

@@ -9,6 +9,7 @@ import { button } from '../../parts/button.js';
 import { element, replaceKeepingFocus } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { FormStatus, showStatus, statusLine } from '../../parts/form_status.js';
+import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { askForAddress } from './address_dialog.js';
 import {
@@ -126,6 +127,8 @@ export class OwnPapers {
     if (invoice.merged_into) {
       titles.unshift(texts.account.formerAccount({ account: invoice.bidder }));
     }
+    /** @type {[string, () => Promise<unknown>]} */
+    const donation = [texts.invoice.donate, () => askForDonation(invoice)];
     const { payment, opening_hours: hours } = model.house.profile;
     return section(invoice, invoice.needs_issue ? [...titles, texts.invoice.preliminary] : titles,
       balanceWords(balance, currency, texts.settlement.allPaid),
@@ -139,7 +142,7 @@ export class OwnPapers {
       invoice.payments.length + documents.length === 0 ? '' : paymentsTable(invoice, model),
       ...textBlock(balance > 0 ? payment : ''), ...textBlock(hours),
       this.#actions(invoice, 'invoice', () => invoicePages(invoice, model),
-        [texts.invoice.donate, () => askForDonation(invoice)]));
+        ...isForCharity(model.sales.find(invoice.sale_id), model.house) ? [donation] : []));
   }
 
   /** @param {Invoice} invoice */

@@ -47,7 +47,7 @@ export class ReprintPage {
       return this.#links.make(guests, this.#form.status);
     }, (slips) => {
       if (slips.length === 0) return texts.setup.noGuests;
-      this.#result.show(cardsOf(slips, this.#model), slips[0].link);
+      this.#result.show(cardsOf(slips, this.#model, this.#sale.sale), slips[0].link);
       return texts.operators.cardsReady({ count: slips.length });
     });
   }

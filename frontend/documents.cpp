@@ -1,0 +1,389 @@
+#include "frontend/documents.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <initializer_list>
+#include <nlohmann/json.hpp>
+#include <string_view>
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/http/url.h"
+#include "common/texts/formatting.h"
+#include "common/texts/html.h"
+#include "common/zones/time_zone.h"
+#include "frontend/dashboard.h"
+#include "frontend/html.h"
+
+// The URLs in a body are relative to the dashboard's folder, since each page has a <base>.
+
+namespace gavel::frontend {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t summary_bytes = 300;
+constexpr const char* without_sale = "none";  // in place of a sale's id, as in the page
+
+std::string say(const Site& site, std::string_view key,
+                std::initializer_list<MessageArgument> arguments = {}) {
+    return site.dashboard.text(site.language, key, arguments);
+}
+
+// ---- Values -------------------------------------------------------------------------------------
+
+const json& list_in(const json& object, const char* name) {
+    static const json empty = json::array();
+    const auto found = object.find(name);
+    return found != object.end() && found->is_array() ? *found : empty;
+}
+
+double number_in(const json& object, const char* name) {
+    const auto found = object.find(name);
+    return found != object.end() && found->is_number() ? found->get<double>() : 0;
+}
+
+bool is_true(const json& object, const char* name) {
+    const auto found = object.find(name);
+    return found != object.end() && *found == true;
+}
+
+std::string house_name(const Site& site) {
+    const std::string name = text_in(site.house, "name");
+    return name.empty() ? "Gavel" : name;
+}
+
+std::string image_path(const std::string& hash) {
+    return "api/images/" + percent_encode(hash);
+}
+
+// Those of the parts that are not empty.
+std::string joined(std::initializer_list<std::string> parts) {
+    std::string text;
+    for (const std::string& part : parts) {
+        if (!part.empty()) text.append(text.empty() ? "" : " · ").append(part);
+    }
+    return text;
+}
+
+// The beginning of a text in one line.
+std::string summary_of(std::string text) {
+    if (text.size() > summary_bytes) {
+        std::size_t end = summary_bytes;
+        while ((text[end] & 0xc0) == 0x80) --end;  // within a character of UTF-8
+        text = text.substr(0, end) + "…";
+    }
+    std::replace(text.begin(), text.end(), '\n', ' ');
+    return text;
+}
+
+std::string sale_name(const Site& site, const json& sale) {
+    if (sale.is_null()) return say(site, "sales.without");
+    const std::string name = text_in(sale, "name");
+    return is_true(sale, "rehearsal") ? say(site, "sales.rehearsal", {{"name", name}}) : name;
+}
+
+std::string zone_of(const Site& site, const json& sale) {
+    const std::string zone = text_in(sale, "time_zone");
+    return zone.empty() ? text_in(site.house, "time_zone") : zone;
+}
+
+// "" if the sale has no start.
+std::string start_as(const Site& site, const json& sale, const char* format) {
+    const auto start = static_cast<std::int64_t>(number_in(sale, "starts_at"));
+    return start == 0 ? "" : local_time_text(start, zone_of(site, sale), format);
+}
+
+// A crawler does not tell its country, so dates are written as in that of the event.
+std::string when_and_where(const Site& site, const json& sale) {
+    const std::string day = start_as(site, sale, "%Y-%m-%d");
+    if (day.empty()) return text_in(sale, "place");
+    const std::string region = region_of_zone(zone_of(site, sale));
+    const bool keeps_language = region.empty() || site.language.find('-') != std::string::npos;
+    const std::string locale = keeps_language ? site.language : site.language + '-' + region;
+    return joined(
+        {format_day(locale, day) + ", " + format_time(locale, start_as(site, sale, "%H:%M")),
+         text_in(sale, "place")});
+}
+
+// Amounts without a currency are shown in dollars on all pages.
+std::string currency_of(const json& lot) {
+    const std::string currency = text_in(lot, "currency");
+    return currency.empty() ? "USD" : currency;
+}
+
+// After the end it is the price that the winner pays.
+json price_of(const json& lot) {
+    return lot.value(lot.contains("price") ? "price" : "current_bid", json(0));
+}
+
+std::string price_text(const Site& site, const json& lot) {
+    const json price = price_of(lot);
+    const Money amount = money_from_double(price.is_number() ? price.get<double>() : 0).money;
+    return format_amount(site.language, amount, currency_of(lot));
+}
+
+bool is_open(const json& lot) {
+    return text_in(lot, "status") == "OPEN";
+}
+
+std::string price_label(const Site& site, const json& lot) {
+    const bool has_bids = number_in(lot, "bid_count") > 0;
+    if (is_open(lot)) return has_bids ? say(site, "lot.highestBid") : say(site, "lot.startingBid");
+    const std::string outcome = text_in(lot, "outcome");
+    const bool is_sold =
+        outcome.empty() ? has_bids && !is_true(lot, "cancelled") : outcome == "SOLD";
+    return is_sold ? say(site, "lot.soldFor") : say(site, "lot.unsold");
+}
+
+std::string number_text(const Site& site, const json& lot) {
+    const std::string number = text_in(lot, "lot_number");
+    return number.empty() ? "" : say(site, "lot.number", {{"id", number}});
+}
+
+// ---- Markup -------------------------------------------------------------------------------------
+
+// "" for an empty text.
+std::string element(const std::string& tag, const std::string& text,
+                    const std::string& classes = "data") {
+    if (text.empty()) return "";
+    return '<' + tag + R"( class=")" + classes + R"(">)" + escaped(text) + "</" + tag + ">\n";
+}
+
+std::string link(const std::string& url, const std::string& text,
+                 const std::string& classes = "data") {
+    return R"(<a class=")" + classes + R"(" href=")" + escaped(url) + R"(">)" + escaped(text) +
+           "</a>";
+}
+
+std::string image(const std::string& hash) {
+    return hash.empty() ? "" : R"(<img alt="" src=")" + image_path(hash) + "\">\n";
+}
+
+std::string story(const std::string& text, Links links) {
+    if (text.empty()) return "";
+    return R"(<div class="story data">)" + paragraphs_html(text, links) + "</div>\n";
+}
+
+std::string meta(const char* attribute, const char* name, const std::string& value) {
+    if (value.empty()) return "";
+    return std::string("<meta ") + attribute + "=\"" + name + R"(" content=")" + escaped(value) +
+           "\">\n";
+}
+
+// What chats (https://ogp.me) and search engines show of a page.
+struct Preview {
+    std::string path;  // in the dashboard's folder
+    std::string title;
+    std::string summary;
+    std::string image = {};  // a hash; "": the house's logo
+    const char* type = "website";
+    bool is_indexed = true;
+};
+
+std::string head_of(const Site& site, const Preview& preview) {
+    const std::string url = site.public_url + '/' + preview.path;
+    const std::string picture = preview.image.empty() ? text_in(site.house, "logo") : preview.image;
+    std::string head =
+        meta("name", "description", preview.summary) + meta("property", "og:type", preview.type) +
+        meta("property", "og:site_name", house_name(site)) +
+        meta("property", "og:title", preview.title) +
+        meta("property", "og:description", preview.summary) + meta("property", "og:url", url);
+    if (!picture.empty()) {
+        head += meta("property", "og:image", site.public_url + '/' + image_path(picture)) +
+                meta("property", "og:image:alt", preview.title);
+    }
+    if (!preview.image.empty()) head += meta("property", "twitter:card", "summary_large_image");
+    if (!preview.is_indexed) return head + meta("name", "robots", "noindex");
+    return head + R"(<link rel="canonical" href=")" + escaped(url) + "\">\n";
+}
+
+// In the vocabulary of https://schema.org. `thing` has the members of its type.
+std::string structured_data(const Site& site, const Preview& preview, const json& source,
+                            json thing) {
+    thing["@context"] = "https://schema.org";
+    thing["name"] = preview.title;
+    thing["url"] = site.public_url + '/' + preview.path;
+    thing["description"] = text_in(source, "description");
+    if (!preview.image.empty()) thing["image"] = site.public_url + '/' + image_path(preview.image);
+    return R"(<script type="application/ld+json">)" + for_script_element(json_text(thing)) +
+           "</script>\n";
+}
+
+Document document_of(const Site& site, const Preview& preview, std::string address,
+                     const std::string& content) {
+    const bool is_in_folder = preview.path.find('/') != std::string::npos;
+    const std::string house = house_name(site);
+    return {.title = escaped(preview.title == house ? house : preview.title + " – " + house),
+            .head = head_of(site, preview),
+            .body = R"(<div id="document" class="event">)" + content +
+                    R"(<p class="event-links">)" + link("sales/", say(site, "event.allSales")) +
+                    ' ' + link("about", say(site, "room.about")) + "</p></div>",
+            .root = is_in_folder ? "../" : "./",
+            .address = std::move(address)};
+}
+
+// ---- A sale -------------------------------------------------------------------------------------
+
+json event_data(const Site& site, const json& sale) {
+    const std::string start = start_as(site, sale, "%Y-%m-%dT%H:%M:%S%Ez");
+    if (start.empty()) return {{"@type", "CollectionPage"}};
+    const std::string place = text_in(sale, "place");
+    const json location = place.empty()
+                              ? json{{"@type", "VirtualLocation"}, {"url", site.public_url}}
+                              : json{{"@type", "Place"}, {"name", place}, {"address", place}};
+    return {{"@type", "Event"},
+            {"startDate", start},
+            {"location", location},
+            {"organizer",
+             {{"@type", "Organization"}, {"name", house_name(site)}, {"url", site.public_url}}}};
+}
+
+std::string lots_html(const Site& site, const json& sale, const json& page) {
+    std::string html = element("h3", say(site, "list.title")) + R"(<ol class="document-list">)";
+    for (const json& lot : list_in(page, "auctions")) {
+        if (sale.is_null() && lot.contains("sale_id")) continue;
+        const std::string title = joined({number_text(site, lot), text_in(lot, "name")});
+        html.append("<li>").append(link("lots/" + text_in(lot, "id"), title));
+        html.append(" <span>").append(escaped(price_text(site, lot))).append("</span></li>\n");
+    }
+    return html + "</ol>\n";
+}
+
+std::string sponsors_html(const Site& site, const json& sale) {
+    std::string html;
+    for (const json& sponsor : list_in(sale, "sponsors")) {
+        const std::string name = text_in(sponsor, "name");
+        const std::string url = text_in(sponsor, "url");
+        html.append("<li>").append(is_link(url) ? link(url, name) : escaped(name)).append("</li>");
+    }
+    if (html.empty()) return "";
+    return element("h3", say(site, "event.sponsors")) + R"(<ol class="document-list">)" + html +
+           "</ol>\n";
+}
+
+// `address` is that of a lot or sale that never exists, so that the script says the same.
+Document missing_document(const Site& site, const std::string& sentence, const char* address) {
+    Document document = document_of(
+        site, {.path = "sales/", .title = sentence, .summary = "", .is_indexed = false}, address,
+        element("h2", sentence) + "<p>" + link("#/auctions", say(site, "lot.back")) + "</p>\n");
+    document.status = 404;
+    return document;
+}
+
+}  // namespace
+
+bool is_indexed(const json& sale) {
+    return sale.is_null() || (is_true(sale, "listed") && !is_true(sale, "rehearsal"));
+}
+
+Document front_document(const Site& site) {
+    const std::string name = house_name(site);
+    return {.title = escaped(name),
+            .head = head_of(site, {"", name, say(site, "shell.description")}),
+            .body = "<noscript><p>" + link("sales/", say(site, "event.allSales")) + " · " +
+                    link("about", say(site, "room.about")) + "</p></noscript>"};
+}
+
+Document about_document(const Site& site) {
+    std::string content = element("h2", house_name(site));
+    for (const auto& [member, heading] :
+         {std::pair("contact", say(site, "room.contact")),
+          std::pair("opening_hours", say(site, "room.openingHours")),
+          std::pair("payment", say(site, "room.payment")),
+          std::pair("terms", say(site, "room.terms")),
+          std::pair("legal_notice", say(site, "room.legalNotice")),
+          std::pair("privacy_notice", say(site, "room.privacyNotice"))}) {
+        const std::string text = story(text_in(site.house, member), Links::as_anchors);
+        if (!text.empty()) content.append(element("h3", heading)).append(text);
+    }
+    return document_of(site, {"about", say(site, "room.about"), ""}, "#/about", content);
+}
+
+Document sales_document(const Site& site, const json& list) {
+    const std::string title = say(site, "event.allSales");
+    std::string content = element("h2", title) + R"(<ol class="document-list">)";
+    const json& sales = list_in(list, "sales");
+    for (auto sale = sales.rbegin(); sale != sales.rend(); ++sale) {
+        if (!is_indexed(*sale)) continue;
+        content.append("<li>").append(
+            link("sales/" + text_in(*sale, "id"), sale_name(site, *sale)));
+        content.append(" <span>")
+            .append(escaped(when_and_where(site, *sale)))
+            .append("</span></li>\n");
+    }
+    // A node of an earlier release does not say it.
+    if (list.value("has_lots_without_sale", json(true)) == true) {
+        content += "<li>" + link(std::string("sales/") + without_sale, sale_name(site, nullptr)) +
+                   "</li>\n";
+    }
+    return document_of(site, {"sales/", title, ""}, "#/", content + "</ol>\n");
+}
+
+Document sale_document(const Site& site, const json& sale, const json& page,
+                       const std::string& after) {
+    const std::string id = sale.is_null() ? without_sale : text_in(sale, "id");
+    const std::string path = "sales/" + id;
+    const std::string facts = when_and_where(site, sale);
+    const std::string description = text_in(sale, "description");
+    const Preview preview{.path = after.empty() ? path : path + "?after=" + after,
+                          .title = sale_name(site, sale),
+                          .summary = joined({facts, summary_of(description)}),
+                          .image = text_in(sale, "cover"),
+                          .is_indexed = is_indexed(sale)};
+    std::string content = R"(<header class="event-hero">)" + image(preview.image) + "<div>" +
+                          element("h2", preview.title) + element("p", facts) + "</div></header>\n" +
+                          story(description, Links::as_anchors) + lots_html(site, sale, page);
+    if (const std::string next = text_in(page, "next"); !next.empty()) {
+        content += "<p>" + link(path + "?after=" + next, say(site, "event.moreLots")) + "</p>\n";
+    }
+    Document document = document_of(site, preview, "#/" + path + (sale.is_null() ? "" : "/event"),
+                                    content + sponsors_html(site, sale));
+    document.head += structured_data(site, preview, sale, event_data(site, sale));
+    return document;
+}
+
+// Strangers can sell lots, so a URL in a description does not become a link.
+Document lot_document(const Site& site, const json& lot, const json& sale) {
+    const std::string id = text_in(lot, "id");
+    const std::string price = price_text(site, lot);
+    const std::string description = text_in(lot, "description");
+    const json& images = list_in(lot, "images");
+    const Preview preview{.path = "lots/" + id,
+                          .title = text_in(lot, "name"),
+                          .summary = joined({price, summary_of(description)}),
+                          .image = images.empty() ? "" : text_in(images.front(), "large"),
+                          .type = "product",
+                          .is_indexed = is_indexed(sale)};
+    const std::string address = "#/auctions/" + id;
+    const std::string sale_id = sale.is_null() ? without_sale : text_in(sale, "id");
+    // The small file, since a phone that has scanned a label is on the hall's network.
+    const std::string content =
+        "<p>" + link("sales/" + sale_id, sale_name(site, sale)) + "</p>\n" +
+        (images.empty() ? "" : image(text_in(images.front(), "small"))) +
+        element("p", number_text(site, lot), "label") + element("h2", preview.title) +
+        element("p", price_label(site, lot), "label") + element("p", price, "document-price") +
+        story(description, Links::as_text) + "<p>" +
+        link(address, say(site, "event.openLot"), "button button-primary") + "</p>\n";
+    Document document = document_of(site, preview, address, content);
+    const json offer{{"@type", "Offer"},
+                     {"price", price_of(lot)},
+                     {"priceCurrency", currency_of(lot)},
+                     {"availability",
+                      is_open(lot) ? "https://schema.org/InStock" : "https://schema.org/SoldOut"}};
+    document.head += meta("property", "product:price:amount", json_text(price_of(lot))) +
+                     meta("property", "product:price:currency", currency_of(lot)) +
+                     structured_data(site, preview, lot, {{"@type", "Product"}, {"offers", offer}});
+    return document;
+}
+
+Document missing_lot_document(const Site& site) {
+    return missing_document(site, say(site, "lot.missing"), "#/auctions/0");
+}
+
+Document missing_sale_document(const Site& site) {
+    return missing_document(site, say(site, "sales.missing"), "#/sales/0");
+}
+
+}  // namespace gavel::frontend

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "common/http/client/service_client.h"
+#include "common/http/json_request.h"
+
+// What the frontend's requests to the gateway have in common.
+
+namespace gavel::frontend {
+
+// Tells the gateway who the client of this request is.
+void name_client(const JSONRequest& request, Headers& headers);
+
+// A read for the client of this request.
+ServiceRequest question_for(const JSONRequest& request, std::string target,
+                            std::int64_t timeout_ms);
+
+Response answer_for_failure(ServiceFailure failure);
+
+}  // namespace gavel::frontend

@@ -1,0 +1,163 @@
+// "My lots": what the user owes, where she is outbid, what she leads, and what is hers.
+
+import { findMine } from '../../connection/own_bids.js';
+import { formatMoneyBriefly } from '../../format/locale.js';
+import { OWN_LOTS_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
+import { element, setText } from '../../parts/element.js';
+import { voidedAt } from '../../state/auction.js';
+import { inOrder } from '../../state/list_order.js';
+import { highestOffer } from '../../state/receipts.js';
+import { texts } from '../../texts/texts.js';
+import { CardList } from '../auction/card_list.js';
+import { OwnBills } from './own_bills.js';
+
+/** In the order of the page. */
+const HEADINGS = {
+  outbid: texts.mine.outbid, leading: texts.mine.leading, waiting: texts.mine.sealed,
+  won: texts.mine.yours, watching: texts.list.watching, selling: texts.list.selling,
+  lost: texts.mine.lost,
+};
+/** @typedef {keyof typeof HEADINGS} Kind */
+
+export class MinePage {
+  title = texts.shell.mine;
+  #model;
+  #bills;
+  /** @type {Map<string, Group>} by kind */
+  #groups = new Map();
+  #orders = element('ol', { className: 'own-orders' });
+  #ordersDrawn = '';
+  #empty = element('p', { className: 'empty' });
+
+  /**
+   * @param {Model} model
+   * @param {() => void} _requestDraw
+   * @param {() => void} drawEverything
+   */
+  constructor(model, _requestDraw, drawEverything) {
+    this.#model = model;
+    this.#bills = new OwnBills(model, drawEverything);
+    for (const kind of /** @type {Kind[]} */ (Object.keys(HEADINGS))) {
+      this.#groups.set(kind, new Group(model, kind, drawEverything));
+    }
+    this.#groups.get('won')?.root.append(this.#orders);
+    const notify = document.getElementById('notify-place') ?? element('div');
+    notify.hidden = false;
+    /** @type {HTMLElement} */
+    this.root = element('div', { className: 'view mine' },
+      element('h2', { textContent: this.title }), this.#bills.root, this.#empty,
+      ...[...this.#groups.values()].map(({ root }) => root),
+      element('p', { className: 'event-links' },
+        element('a', { href: '#/mine/bids', textContent: texts.list.ownBids }),
+        element('a', { href: '#/mine/purchases', textContent: texts.settlement.purchases })),
+      notify);
+    model.identity.listen((renamed) => { if (renamed && !this.root.hidden) this.open(); });
+  }
+
+  open() {
+    this.#bills.open();
+    findMine(this.#model); // bids from another browser
+  }
+
+  close() {
+    this.#bills.close();
+    for (const group of this.#groups.values()) group.draw([], { all: true });
+  }
+
+  tick() {
+    for (const { cards } of this.#groups.values()) cards.tick();
+  }
+
+  /** @param {Changes} changes */
+  draw(changes) {
+    const { store, identity, standings, watchList } = this.#model;
+    const marked = watchList.auctions;
+    const sold = identity.maySell
+      ? [...store.auctions.values()].filter((lot) => identity.sells(lot)) : [];
+    for (const [kind, group] of this.#groups) {
+      group.draw(kind === 'selling' ? sold
+        : marked.filter((lot) => (standings.of(lot) ?? 'watching') === kind), changes);
+    }
+    this.#drawOrders();
+    const isEmpty = [...this.#groups.values()].every(({ root }) => root.hidden);
+    const reason = identity.name === '' ? texts.list.noName : texts.list.noneOfMine;
+    const words = store.loaded ? reason : texts.list.waiting;
+    setText(this.#empty, isEmpty ? words : '');
+  }
+
+  // Gifts, tickets and other orders of the sales that are not settled and over.
+  #drawOrders() {
+    const rows = this.#bills.invoices
+      .filter(({ balance, sale_id: id }) => (
+        balance > 0 || this.#model.sales.find(id)?.state !== 'CLOSED'))
+      .flatMap(({ lines, currency }) => lines.filter((line) => line.order_id !== undefined)
+        .map(({ id, kind, text = '', amount }) => ({
+          kind, text, currency,
+          amount: lines.filter(({ reduces }) => reduces?.line === id)
+            .reduce((sum, discount) => sum + discount.amount, amount),
+        })))
+      .filter(({ amount }) => amount > 0);
+    const group = this.#groups.get('won');
+    if (group !== undefined && rows.length > 0) group.root.hidden = false;
+    if (JSON.stringify(rows) === this.#ordersDrawn) return;
+    this.#ordersDrawn = JSON.stringify(rows);
+    this.#orders.replaceChildren(...rows.map(({ kind, text, amount, currency }) => element('li', {},
+      element('span', {
+        className: 'data', textContent: kind === 'gift' ? texts.mine.gift({ name: text }) : text,
+      }),
+      element('b', { className: 'amount', textContent: formatMoneyBriefly(amount, currency) }))));
+  }
+}
+
+class Group {
+  #model;
+  #kind;
+  #most = OWN_LOTS_SHOWN;
+  #more;
+
+  /**
+   * @param {Model} model
+   * @param {Kind} kind
+   * @param {() => void} drawEverything
+   */
+  constructor(model, kind, drawEverything) {
+    this.#model = model;
+    this.#kind = kind;
+    this.cards = new CardList(model, 'rows');
+    this.#more = button(texts.mine.showMore, () => {
+      this.#most += OWN_LOTS_SHOWN;
+      drawEverything();
+    });
+    this.root = element('section', { hidden: true },
+      element('h3', { textContent: HEADINGS[kind] }), this.cards.root, this.#more);
+    this.root.dataset.kind = kind;
+  }
+
+  /**
+   * @param {Lot[]} lots
+   * @param {Changes} changes
+   */
+  draw(lots, changes) {
+    this.root.hidden = lots.length === 0;
+    this.#more.hidden = lots.length <= this.#most;
+    this.cards.draw(inOrder(lots, 'ending').slice(0, this.#most), changes,
+      (card, lot) => this.#decorate(card, lot));
+  }
+
+  /**
+   * @param {HTMLElement} card
+   * @param {Lot} lot
+   */
+  #decorate(card, lot) {
+    if (this.#kind !== 'outbid' && this.#kind !== 'leading') return;
+    const note = card.querySelector('.own-note')
+      ?? card.appendChild(element('span', { className: 'own-note' }));
+    const { identity } = this.#model;
+    const most = highestOffer(lot.id, identity.name, voidedAt(lot, identity)) ?? 0;
+    const maximum = most > lot.current_bid
+      ? texts.mine.maximum({ amount: formatMoneyBriefly(most, lot.currency) }) : '';
+    // The whole card is the link.
+    setText(note, this.#kind === 'outbid' ? texts.mine.bidAgain : maximum);
+  }
+}

@@ -1,0 +1,62 @@
+// Lets the projectors follow the level that this desk enters. It is off at first, since a second
+// clerk who is still typing the last level must not change the room's screen.
+
+import { RequestError } from '../../connection/requests.js';
+import { chooseScreen } from '../../connection/staff_requests.js';
+import { check } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
+import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { texts } from '../../texts/staff_texts.js';
+
+export class CalledLevel {
+  #box = check('projector', texts.projector.followLevel);
+  #status = statusLine();
+  /** @type {{saleId: string, screen: Api.Screen} | null} */
+  #called = null;
+  #sent = '';
+  #sending = Promise.resolve();
+  root = element('div', {}, this.#box.root, this.#status);
+
+  /** @param {() => void} onSwitch */
+  constructor(onSwitch) {
+    this.#box.control.addEventListener('change', () => {
+      if (this.#called !== null) {
+        const { saleId, screen } = this.#called;
+        this.#send(saleId, this.#box.control.checked ? screen : { show: 'auto' });
+      }
+      onSwitch();
+    });
+  }
+
+  /**
+   * @param {string} saleId
+   * @param {string} item
+   * @param {number} level 0: none
+   */
+  call(saleId, item, level) {
+    if (saleId !== this.#called?.saleId) this.#box.control.checked = false;
+    this.#called = { saleId, screen: { show: 'item', item, level: level || undefined } };
+    if (this.#box.control.checked) this.#send(saleId, this.#called.screen);
+  }
+
+  /**
+   * One after the other, so that the last level stays.
+   * @param {string} saleId
+   * @param {Api.Screen} screen
+   */
+  #send(saleId, screen) {
+    const wanted = JSON.stringify([saleId, screen]);
+    if (wanted === this.#sent) return;
+    this.#sent = wanted;
+    this.#sending = this.#sending.then(async () => {
+      try {
+        await chooseScreen(saleId, screen, () => {});
+        showStatus(this.#status, '', 'none');
+      } catch (error) {
+        if (!(error instanceof RequestError)) throw error;
+        this.#sent = '';
+        showError(this.#status, error);
+      }
+    });
+  }
+}

@@ -1,0 +1,182 @@
+// The form of a sale's public page, beside a preview of it.
+
+import { readSale } from '../../connection/reads.js';
+import { Refresh } from '../../connection/refresh.js';
+import { editSale } from '../../connection/staff_requests.js';
+import { formatForField } from '../../format/amounts.js';
+import { localTimeOf, readLocalTime } from '../../format/dates.js';
+import { bytesOf } from '../../format/text.js';
+import { DESCRIPTION_BYTES, PLACE_BYTES } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { textInput, TimeField } from '../../parts/controls.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { saleHashOf } from '../../parts/sale_words.js';
+import { texts } from '../../texts/staff_texts.js';
+import { EventIntro, SponsorList } from '../event/event_parts.js';
+import { UnsavedChanges } from '../frame/unsaved_changes.js';
+import { readOptional } from '../selling/catalogue_fields.js';
+import { PictureField } from '../selling/picture_field.js';
+import { SponsorFields } from './sponsor_fields.js';
+
+/**
+ * @typedef {Pick<Api.Sale, 'cover' | 'starts_at' | 'place' | 'goal' | 'description' | 'sponsors'>}
+ *   Entries
+ */
+
+export class AnnouncementForm {
+  #sales;
+  #id = '';
+  /** @type {Api.Sale | null} as it was read */
+  #sale = null;
+  /** @type {Entries} */
+  #before = {};
+  #cover = new PictureField(texts.announcing.cover, 'photograph');
+  #start = new TimeField(texts.announcing.start, 'starts_at', texts.announcing.startHint);
+  #place = new Field(texts.announcing.place, textInput('place'));
+  #story = new Field(texts.announcing.story, element('textarea', { name: 'description', rows: 8 }),
+    texts.announcing.storyHint);
+  #goal = new AmountField(texts.orders.goal, { name: 'goal' }, texts.announcing.goalHint);
+  #sponsors = new SponsorFields();
+  #form = element('form', { className: 'house-form', noValidate: true }, this.#cover.root,
+    element('div', { className: 'field-row' }, this.#start.root, this.#place.root),
+    this.#story.root, this.#goal.root, this.#sponsors.root,
+    element('div', { className: 'form-end' },
+      element('button', { className: 'button button-primary', textContent: texts.selling.save }),
+      statusLine()));
+  #status = new FormStatus(this.#form);
+  #unsaved = new UnsavedChanges(this.#form, () => this.#load());
+  #loading = statusLine();
+  #refresh = new Refresh(() => this.#read(), (error) => showError(this.#loading, error));
+  #intro;
+  #sponsorList = new SponsorList();
+  #address = element('a', { className: 'data' });
+  #reach = element('span');
+  #open = element('a', { className: 'button', textContent: texts.announcing.open });
+  #body;
+  actions = element('div', { className: 'page-actions' }, this.#open);
+
+  /** @param {Model} model */
+  constructor({ sales, house }) {
+    this.#sales = sales;
+    this.#intro = new EventIntro(house, 'h3');
+    this.#body = element('div', { className: 'announcement', hidden: true }, this.#form,
+      element('section', { ariaLabel: texts.selling.preview },
+        element('p', { className: 'note' }, texts.announcing.share, ' ', this.#address, ' ',
+          this.#reach),
+        element('div', { className: 'event' }, this.#intro.root, this.#sponsorList.root)));
+    this.root = element('div', { className: 'view' },
+      this.#loading, this.#unsaved.root, this.#body);
+    this.#form.addEventListener('input', () => this.#drawPreview());
+    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      if (this.#check()) this.#save();
+    });
+  }
+
+  /** @param {import('../frame/page_sale.js').Address} address */
+  open({ saleId }) {
+    this.#id = saleId ?? '';
+    if (!this.#unsaved.resume(this.#id)) this.#load();
+  }
+
+  close() {
+    this.#refresh.close();
+  }
+
+  tick() {}
+  draw() {}
+
+  #load() {
+    this.#body.hidden = true;
+    this.#status.show('');
+    showStatus(this.#loading, texts.shell.loading, 'waiting');
+    this.#refresh.open();
+  }
+
+  async #read() {
+    const sale = await readSale(this.#id);
+    if (sale.id !== this.#id) return;
+    this.#refresh.close();
+    showStatus(this.#loading, '', 'none');
+    this.#fill(sale);
+  }
+
+  /** @param {Api.Sale} sale */
+  #fill(sale) {
+    this.#sale = sale;
+    for (const field of [this.#start, this.#place, this.#story, this.#goal]) field.clear();
+    this.#cover.hash = sale.cover ?? null;
+    this.#start.control.value = sale.starts_at ? localTimeOf(sale.starts_at) : '';
+    this.#place.control.value = sale.place ?? '';
+    this.#story.control.value = sale.description ?? '';
+    this.#goal.control.value = sale.goal ? formatForField(sale.goal, sale.currency) : '';
+    this.#sponsors.sponsors = sale.sponsors ?? [];
+    this.#before = this.#entriesIn(sale);
+    this.#open.href = saleHashOf(sale, 'event');
+    this.#address.href = new URL(`sales/${sale.id}`, document.baseURI).href;
+    setText(this.#address, this.#address.href);
+    setText(this.#reach, sale.listed && !sale.rehearsal ? '' : texts.announcing.notIndexed);
+    this.#body.hidden = false;
+    this.#drawPreview();
+  }
+
+  /**
+   * What cannot be read counts as empty.
+   * @param {Api.Sale} sale
+   * @returns {Entries}
+   */
+  #entriesIn({ currency }) {
+    return {
+      cover: this.#cover.hash, starts_at: readLocalTime(this.#start.value).at ?? null,
+      place: this.#place.value.trim() || null, goal: this.#goal.peek({ currency }) || null,
+      description: this.#story.value.trim(), sponsors: this.#sponsors.sponsors,
+    };
+  }
+
+  #drawPreview() {
+    const sale = this.#sale;
+    if (sale === null) return;
+    const entries = this.#entriesIn(sale);
+    this.#intro.draw({ ...sale, ...entries, has_description: entries.description !== '' },
+      sale.total + (sale.items_total ?? 0));
+    this.#sponsorList.draw(entries.sponsors ?? []);
+  }
+
+  /** Returns false after showing the problems. */
+  #check() {
+    const isShort = (/** @type {Field} */ field, /** @type {number} */ most) => (
+      field.showProblem(bytesOf(field.value.trim()).length > most ? texts.selling.tooLong : null));
+    const isRight = [
+      this.#cover.check(), this.#start.read(0) !== undefined, isShort(this.#place, PLACE_BYTES),
+      isShort(this.#story, DESCRIPTION_BYTES),
+      readOptional(this.#goal, this.#sale?.currency ?? null) !== undefined, this.#sponsors.check(),
+    ].every(Boolean);
+    /** @type {HTMLElement | null} */ (this.#form.querySelector('[aria-invalid]'))?.focus();
+    if (!isRight) this.#status.show(texts.announcing.notSaved, 'refused');
+    return isRight;
+  }
+
+  // It sends only what has changed, so that it keeps what another desk has saved meanwhile.
+  #save() {
+    const sale = this.#sale;
+    if (sale === null) return;
+    this.#status.follow(async (onRetry) => {
+      await Promise.all([this.#cover.ready(), this.#sponsors.ready()]);
+      if (!this.#check()) return null;
+      const before = new Map(Object.entries(this.#before));
+      const changes = Object.entries(this.#entriesIn(sale))
+        .filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name)));
+      return changes.length === 0 ? sale : editSale(sale.id, Object.fromEntries(changes), onRetry);
+    }, (saved) => {
+      if (saved === null) return texts.announcing.notSaved;
+      if (saved.id === this.#id) {
+        this.#unsaved.forget();
+        this.#fill(saved);
+      }
+      this.#sales.refresh();
+      return texts.account.saved;
+    });
+  }
+}
