@@ -1,5 +1,6 @@
 #include "services/runner/demo.h"
 
+#include <cstdint>
 #include <map>
 #include <stdexcept>
 #include <utility>
@@ -23,11 +24,45 @@ std::string_view file(const std::string& name) {
     throw std::runtime_error("this executable was built without evaluation/catalogue/" + name);
 }
 
+// Without the member `german`, which has the texts of the other language.
+json in_language(json sample, const Options& options) {
+    if (options.language == "de") sample.update(json(sample.at("german")));
+    sample.erase("german");
+    return sample;
+}
+
 // Uploads each picture and creates each account at its first use.
 class Filler {
   public:
     explicit Filler(const GatewayClient& gateway)
         : gateway_(gateway), has_accounts_(gateway.call("GET", "/api/me").at("access") != "open") {}
+
+    // A rehearsal, so that the house can discard it. Returns its id.
+    std::string open_sale(json sale, const std::string& key) {
+        sale["currency"] = "USD";
+        sale["rehearsal"] = true;
+        sale["cover"] = picture(sale.at("cover")).at("large");
+        std::string id =
+            gateway_.call("POST", "/api/sales", json_text(sale), key).at("sale").at("id");
+        gateway_.call("POST", "/api/sales/" + id + "/open", "{}", key);
+        return id;
+    }
+
+    // The bidders of `lot` place the item's orders.
+    void create_item(const std::string& sale, json item, const json& lot, const std::string& key) {
+        const json orders = item.at("orders");
+        item.erase("orders");
+        item["image"] = picture(item.at("image")).at("large");
+        const std::string items = "/api/sales/" + sale + "/items";
+        const std::string id =
+            gateway_.call("POST", items, json_text(item), key).at("item").at("id");
+        const std::string path = items + '/' + id + "/orders";
+        for (std::size_t i = 0; i < orders.size(); ++i) {
+            json order = orders[i];
+            order["bidder"] = bidder(lot.at("bids").at(i).at(0));
+            gateway_.call("POST", path, json_text(order), key + '-' + std::to_string(i));
+        }
+    }
 
     // With its key, a repeated request creates no second lot.
     void create(json lot, const std::string& key) {
@@ -39,7 +74,6 @@ class Filler {
                 {{"bidder", bidder(bid.at(0))}, {is_live ? "max_amount" : "amount", bid.at(1)}});
         }
         lot.erase("bids");
-        lot.erase("german");
         if (lot.contains("images")) {
             for (json& image : lot["images"]) image = picture(image);
         }
@@ -91,17 +125,6 @@ class Filler {
     std::size_t bids_ = 0;
 };
 
-// A rehearsal, so that the house can discard it. Returns its id.
-std::string open_sale(const GatewayClient& gateway, const Options& options,
-                      const std::string& key) {
-    const json sale{{"name", options.language == "de" ? "Musterauktion" : "Sample sale"},
-                    {"currency", "USD"},
-                    {"rehearsal", true}};
-    std::string id = gateway.call("POST", "/api/sales", json_text(sale), key).at("sale").at("id");
-    gateway.call("POST", "/api/sales/" + id + "/open", "{}", key);
-    return id;
-}
-
 }  // namespace
 
 std::string fill(const GatewayClient& gateway, const Options& options) {
@@ -113,16 +136,25 @@ std::string fill(const GatewayClient& gateway, const Options& options) {
     }
     const json lots = parse_json(file("lots.json"));
     const std::size_t count = options.count == 0 ? lots.size() : options.count;
+    const json event = parse_json(file("event.json"));
+    json announcement = in_language(event.at("sale"), options);
+    constexpr std::int64_t day_s = 86'400;
+    constexpr std::int64_t evening_s = 19LL * 3'600;
+    announcement["time_zone"] = "UTC";
+    announcement["starts_at"] = (options.now_s / day_s + 1) * day_s + evening_s;
     Filler filler(gateway);
     std::string sale;
     for (std::size_t position = 0; position < count; ++position) {
         if (position % limits::max_sale_lots == 0) {
-            sale = open_sale(gateway, options, "demo-" + std::to_string(position));
+            sale = filler.open_sale(announcement, "demo-" + std::to_string(position));
         }
-        json lot = lots.at(position % lots.size());
+        json lot = in_language(lots.at(position % lots.size()), options);
         lot["sale_id"] = sale;
-        if (options.language == "de") lot.update(json(lot.at("german")));
         filler.create(std::move(lot), "demo-" + std::to_string(position));
+    }
+    for (std::size_t i = 0; i < event.at("items").size(); ++i) {
+        filler.create_item(sale, in_language(event["items"][i], options), lots.front(),
+                           "demo-item-" + std::to_string(i));
     }
     return "created " + std::to_string(count) + " sample lots with " + filler.summary();
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -11,9 +12,10 @@ namespace gavel::demo {
 struct Options {
     std::size_t count = 0;  // of lots; the catalogue repeats if it has fewer. 0: each lot once
     std::string language = "en";  // or "de"
+    std::int64_t now_s = 0;       // Unix time; the event is on the next day
 };
 
-// Creates the lots of the sample catalogue (evaluation/catalogue) with their pictures and bids.
+// Creates the sample event (evaluation/catalogue): its page, items, lots, pictures and bids.
 // With ACCESS=accounts each bidder gets an account. Returns a sentence about the result. Blocks.
 // Throws std::runtime_error, and has changed nothing, if the installation has a lot.
 std::string fill(const GatewayClient& gateway, const Options& options);

@@ -312,6 +312,7 @@ int run(std::vector<std::string> arguments) {
     command->add_option("URL", url)->required();
 
     command = add("demo", "fill an installation that has no lots with a sample catalogue", [&] {
+        sample.now_s = wall_clock_us() / 1'000'000;
         if (!wants_credits) return fill_with_demo(sample);
         std::cout << demo::credits();
     });
