@@ -41,7 +41,7 @@ class Filler {
     std::string open_sale(json sale, const std::string& key) {
         sale["currency"] = "USD";
         sale["rehearsal"] = true;
-        sale["cover"] = picture(sale.at("cover")).at("large");
+        sale["cover"] = upload(sale.at("cover"));
         std::string id =
             gateway_.call("POST", "/api/sales", json_text(sale), key).at("sale").at("id");
         gateway_.call("POST", "/api/sales/" + id + "/open", "{}", key);
@@ -96,14 +96,15 @@ class Filler {
 
   private:
     json picture(const std::string& name) {
-        const auto upload = [this](const std::string& path) {
-            return gateway_.call("POST", "/api/images", std::string(file(path))).at("hash");
-        };
         json& hashes = pictures_[name];
         if (hashes.is_null()) {
             hashes = {{"large", upload(name + ".webp")}, {"small", upload(name + "-480.webp")}};
         }
         return hashes;
+    }
+
+    json upload(const std::string& path) {
+        return gateway_.call("POST", "/api/images", std::string(file(path))).at("hash");
     }
 
     // The name itself, or its account as in "#42".

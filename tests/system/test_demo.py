@@ -37,6 +37,11 @@ class Demo(SystemTest):
             [(one["name"], one["live"]["stage"], name_of(one["highest_bidder"]))
              for one in auctions[-3:]],
             [(lot["name"], "UPCOMING", lot["bids"][-1][0]) for lot in LOTS[-3:]])
+        self.assertEqual(gavel.call("GET", f"/api/images/{sale['cover']}").body,
+                         (CATALOGUE / "lights.webp").read_bytes())
+        items = gavel.call("GET", f"/api/sales/{sale['id']}/items").json["items"]
+        self.assertEqual([(item.get("admits", False), "levels" in item, item["count"] > 0)
+                          for item in items], [(True, False, True), (False, True, True)])
         self.assertTrue(auctions[0].get("images"), "the first lot has a picture")
         for auction, lot in zip(auctions, LOTS):
             self.assertEqual(
