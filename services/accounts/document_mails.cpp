@@ -169,11 +169,12 @@ std::string gift_receipt_text(const Letterhead& head, const nlohmann::json& rece
     if (receipt.at("lines").empty()) return text + own_line(head.say("receipt.noGift"));
     for (const auto& line : receipt.at("lines")) {
         const std::string day = day_text(head, line, "date");
+        const double value = line.at("value").is_null() ? 0 : line["value"].get<double>();
         text +=
-            own_line(head.say(line.at("value") > 0 ? "line.giftWithValue" : "line.gift",
+            own_line(head.say(value > 0 ? "line.giftWithValue" : "line.gift",
                               {{"line", (day.empty() ? "" : day + ", ") + line_text(head, line)},
                                {"amount", sum(line.at("amount"))},
-                               {"value", sum(line.at("value"))},
+                               {"value", sum(value)},
                                {"gift", sum(line.at("gift"))}}));
     }
     if (receipt.at("discount") != 0)

@@ -72,6 +72,13 @@ class Receipts(ReceiptsTest):
         self.refund(self.anns, 100)
         self.assertRegex(self.mailed(3)[2], r"(?s)Replaces: Gift receipt G2.*certifies no gift")
 
+    def test_a_receipt_with_an_item_without_a_value_is_mailed(self) -> None:
+        self.order(self.item(name="Raffle", price=75), bidder=self.ann.name)
+        self.order(self.appeal, bidder=self.ann.name, amount=50)
+        self.pay(self.anns, 125)
+        self.assertRegex(self.mailed(1)[0],
+                         r"(?s)Raffle: £75\.00, gift £0\.00\n.*Your gift: £50\.00")
+
     def test_the_money_of_a_consignor_is_no_gift(self) -> None:
         [consignor] = people(self.gavel, 1, "seller")
         self.sold(self.gala, self.ann, 1000, value=200, seller=consignor.name)
