@@ -316,9 +316,9 @@ void DeliveryHandler::read_invitation(const std::shared_ptr<Draft>& draft) {
     const auto read_guest = [this, draft, sale](const json& answer) {
         const std::string target = sale + "/guests?level=linearizable&q=" +
                                    percent_encode(name_of_account(draft->holder.account));
-        const auto note = [this, draft, name = answer.at("sale").at("name")](const json& page) {
+        const auto note = [this, draft, event = answer.at("sale")](const json& page) {
             for (json guest : page.at("guests")) {
-                guest["sale_name"] = name;
+                guest["sale"] = event;
                 if (guest.at("listed") == true) draft->papers.push_back(std::move(guest));
             }
             send(draft);

@@ -19,7 +19,7 @@ std::string masthead_html(const Letterhead& head) {
     std::string html = R"(<p style="margin:0 0 24px;font:20px Georgia,serif">)";
     if (head.logo != nullptr) {
         html += std::string(R"(<img alt="" height="48" src="cid:)") + MailPicture::content_id +
-                R"(" style="height:48px;margin-right:12px;vertical-align:middle">)";
+                R"(" style="display:block;height:48px;margin-bottom:8px">)";
     }
     return html + escaped(head.house) + "</p>\n";
 }

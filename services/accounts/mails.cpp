@@ -46,15 +46,19 @@ bool has_fees(const std::vector<MailedLot>& lots) {
     return fees > 0;
 }
 
-// With a blank before it. The zone's rules are those of the machine, which are newer than ICU's.
+// The zone's rules are those of the machine, which are newer than ICU's.
+std::string time_text(const Letterhead& head, const char* key, std::int64_t unix_s,
+                      const std::string& zone) {
+    const auto local = [&](const char* format) { return local_time_text(unix_s, zone, format); };
+    return head.say(key, {{"day", format_day(head.locale, local("%Y-%m-%d"))},
+                          {"time", format_time(head.locale, local("%H:%M"))},
+                          {"zone", local("%Z")}});
+}
+
+// With a blank before it.
 std::string end_text(const Letterhead& head, const MailedLot& lot) {
     if (lot.closing_time == 0) return "";
-    const auto local = [&](const char* format) {
-        return local_time_text(lot.closing_time, head.time_zone, format);
-    };
-    return ' ' + head.say("lot.end", {{"day", format_day(head.locale, local("%Y-%m-%d"))},
-                                      {"time", format_time(head.locale, local("%H:%M"))},
-                                      {"zone", local("%Z")}});
+    return ' ' + time_text(head, "lot.end", lot.closing_time, head.time_zone);
 }
 
 // Without line breaks, so that sellers cannot add paragraphs to the mail.
@@ -162,10 +166,18 @@ Mail backup_failure_mail(const Letterhead& head, const std::string& reason) {
 Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
                      const std::string& link_secret, const std::string& unsubscribe_key) {
     const nlohmann::json& guest = guests.front();
-    const std::string sale = text_member(guest, "sale_name");
+    const nlohmann::json& event = guest.at("sale");
+    const std::string sale = text_member(event, "name");
+    const std::string place = text_member(event, "place");
     const std::string paddle = text_member(guest, "paddle");
     const std::string table = text_member(guest, "table");
     std::string text = head.say("invitation.text", {{"house", head.house}, {"sale", sale}});
+    if (const auto start = event.value("starts_at", nlohmann::json()); start.is_number()) {
+        const std::string zone = text_member(event, "time_zone");
+        text += '\n' + time_text(head, "invitation.start", start.get<std::int64_t>(),
+                                 zone.empty() ? head.time_zone : zone);
+    }
+    if (!place.empty()) text += '\n' + head.say("invitation.place", {{"place", place}});
     if (!paddle.empty()) text += '\n' + head.say("invitation.paddle", {{"paddle", paddle}});
     if (!table.empty()) text += '\n' + head.say("invitation.table", {{"table", table}});
     return head.linked_mail(head.say("invitation.subject", {{"sale", sale}}), text + '\n',

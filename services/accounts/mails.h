@@ -56,7 +56,7 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
                         const std::string& link_secret, const std::string& unsubscribe_key);
 
-// The same for one entry of a guest list, with its `sale_name`.
+// The same for one entry of a guest list, with its `sale`.
 Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
                      const std::string& link_secret, const std::string& unsubscribe_key);
 

@@ -219,13 +219,15 @@ class Server(MailsTest):
         gavel = self.machine()
         ann, bob = self.guest(gavel, ANN), self.guest(gavel, BOB)
         for name, guest in ("Rehearsal", bob), ("Gala", ann):
-            fields = {"name": name, "currency": "GBP", "rehearsal": guest is bob}
+            fields = {"name": name, "currency": "GBP", "rehearsal": guest is bob,
+                      "place": "The hall", "starts_at": 1_940_695_200, "time_zone": "Europe/London"}
             sale = gavel.call("POST", "/api/sales", fields, OPERATOR).json["sale"]["id"]
             entry = {"account": guest.number, "paddle": "104", "invite": True}
             self.assert_answer(gavel.call("PATCH", f"/api/sales/{sale}/guests",
                                           {"guests": [entry]}, OPERATOR), 200)
         text = text_of(self.about(ANN, "Your invitation to Gala"))
-        self.assertRegex(text, r"(?s)Your paddle is 104\..*/#/in/")
+        self.assertRegex(text, r"(?s)2031 at (19:00|7:00.PM) BST\.\nPlace: The hall\n"
+                               r"Your paddle is 104\..*/#/in/")
         self.assertEqual({mail["account"] for mail in self.wait_outbox(gavel, waiting=0)["mails"]}
                          - {ann.number}, set())
 
