@@ -341,8 +341,7 @@ scenario('sellers sell and close their own auctions, and cannot bid on them',
       await expectText(other.standing, 'You won: pay $9 at the desk.');
     });
     await dashboard.go('#/mine');
-    await dashboard.show(/^Selling/);
-    await expectCount(dashboard.cards, 1);
+    await expectText(dashboard.page.locator('[data-kind="selling"] .card-name'), 'Of Sue');
     await dashboard.go(`#/auctions/${others.id}`);
     await expectText(dashboard.price, '$5.00');
     await expectCount(button(dashboard.sale, 'Close the lot'), 0);

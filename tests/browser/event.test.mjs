@@ -18,6 +18,7 @@ const COTTAGE = 'A week in a cottage in Cornwall for six, with breakfast and a b
 const STORY = 'An evening of <b>dinner</b> and bidding. All of it pays for a library.\n\n'
   + 'See (https://school.example/a?b="c"&d), http://x.example/Gala_(event).\n'
   + 'Write to mailto:office@school.example! javascript:alert(1) https://';
+const CHARITY = /gift|\bgiv(e|ing)|rais(e|ed)|dona|donor|charit|appeal|sponsor/i;
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
 
 async function upload({ page }, group, name) {
@@ -222,6 +223,11 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
   await t.test('the projector follows the level, but a called lot comes first', async () => {
     await cleo.go(staffPage('orders'));
     await cleo.page.getByLabel(/The projector follows/).check();
+    await cleo.type('*50\n');
+    await wall.shows('.screen', 'Now: €50');
+    await cleo.page.reload();
+    await cleo.page.getByLabel(/The projector follows/).and(cleo.part(':checked')).waitFor();
+    await cleo.part('[name="bidder"]').focus();
     await cleo.type('*250\n');
     await wall.shows('.screen', 'A new library', '€250', 'Now: €250 – fills a shelf with books',
       'Ann', 'Give by phone');
@@ -235,10 +241,13 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
     await act('floor', { amount: 525 });
     await wall.shows('.live-projector', COTTAGE, 'Donated by Harbour Cottages', 'Value: €900.00');
     await inspectScreen(wall, 'wall-live');
-    await cleo.page.getByLabel(/The projector follows/).uncheck();
     await cleo.go(staffPage('auctioneer'));
     await cleo.shows('.live-rostrum', 'Harbour Cottages', 'Value: €900.00', 'Sleeps six');
     await inspectScreen(cleo, 'auctioneer');
+    await act('sell');
+    await wall.shows('.live-projector', 'Sold', '€525');
+    await expectText(wall.part('.screen'), /Now: €250/, 30_000);
+    await act('undo');
     await act('pass');
     await act('finish');
   });
@@ -276,8 +285,7 @@ test('no word of an auction house’s sale speaks of charity, in any colour', as
   const expectNoCharity = async (hash, ...words) => {
     await bea.go(hash);
     await bea.shows('.view', ...words);
-    assert.doesNotMatch(await bea.page.locator('body').innerText(),
-      /gift|\bgiv(e|ing)|rais(e|ed)|dona|donor|charit|appeal|sponsor/i, hash);
+    assert.doesNotMatch(await bea.page.locator('body').innerText(), CHARITY, hash);
   };
   await expectNoCharity('#/', 'Fine Furniture', '€200', 'sold of €9,000');
   await expectText(tabsOf(bea), 'Event\nLots\nBuy\nMy lots');
@@ -293,6 +301,13 @@ test('no word of an auction house’s sale speaks of charity, in any colour', as
   await bea.page.setViewportSize(LAPTOP);
   await expectNoCharity('#/mine/purchases', 'premium');
   await expectNoCharity(`#/screen?sale=${id}`, 'Sold: €200');
+  const otto = await room.visit('Otto', 'operator', '');
+  for (const [key, words] of [['overview', 'Sold so far'], ['screens', 'Welcome'],
+    ['report', 'Whole income']]) {
+    await otto.go(`#/operators/sales/${id}/${key}`);
+    await otto.shows('body', 'Fixed prices', 'Order entry', words);
+    assert.doesNotMatch(await otto.page.locator('body').innerText(), CHARITY, key);
+  }
   await room.api('POST', 'close', {});
   await eventually(() => expectNoCharity(`#/screen?sale=${id}`, 'Thank you', 'Sold: €200'), 30_000);
   assert.deepEqual(room.problems, []);

@@ -76,11 +76,11 @@ async function prepare(room, { otto }) {
 }
 
 async function giveAndBuy(room, { ann }) {
-  const { items: words, sales } = room.texts;
+  const { items: words } = room.texts;
   const card = (name) => ann.part('.item-card').filter({ hasText: name });
-  await ann.shows('.sale-head', sales.items);
+  await ann.shows('.nav', words.give);
   await ann.inspect('list');
-  await ann.follow(sales.items);
+  await ann.follow(words.give);
   await ann.press(room.money(100, 0));
   await ann.dialog.getByLabel(words.showName).check();
   await ann.inspect('gift');

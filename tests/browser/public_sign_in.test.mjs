@@ -107,6 +107,28 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
   await page.locator('.bid-main button').waitFor({ timeout: 15_000 * SLOWNESS });
 }, SITE);
 
+scenario('a stranger signs up for a ticket, returns, and buys once approved', async (guest, gavel) => {
+  const { page } = guest;
+  const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+  const { sale } = await operator.request('POST', '/api/sales',
+    { name: 'Gala', currency: 'GBP', listed: false });
+  await operator.request('POST', `/api/sales/${sale.id}/items`,
+    { name: 'Seat', price: 75, admits: true, available_in_preview: true });
+  await guest.go(`#/sales/${sale.id}/give`);
+  await page.getByRole('link', { name: 'Sign in to continue' }).click();
+  await page.getByRole('textbox', { name: 'E-mail address' }).fill('fay@example.org');
+  await button(page, 'Send me a link').click();
+  await guest.go(await mails.link('fay@example.org'));
+  await button(page, 'Join').click();
+  await page.getByRole('textbox', { name: 'Your name' }).fill('Fay');
+  await button(page, 'Save').click();
+  await expectText(page.locator('.items-view > .lead'), /^The house must approve you/);
+  await expectCount(button(page, 'Buy'), 0);
+
+  await operator.request('PATCH', `/api/accounts/${operator.number + 1}`, { limit: 500 });
+  await button(page, 'Buy').waitFor({ timeout: 15_000 * SLOWNESS });
+}, SITE);
+
 scenario('the link in a message about a lot signs in and leads to it', async (dashboard, gavel) => {
   const { page } = dashboard;
   const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');

@@ -170,6 +170,8 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await press(createForm, 'Save');
   await expectText(page.locator('h2:visible'), 'Vase');
   await dashboard.go('#/operators');
+  await expectText(next, /^Write the public page/);
+  await press(page, 'Skip');
   await expectText(next, 'Rehearse with a copy');
   await expectUsable(dashboard, 'first page');
 
@@ -236,8 +238,8 @@ scenario('a sale opens, pauses and moves as a whole, and many lots change at onc
     await shown(page.getByLabel('Print', { exact: true })).selectOption('Bid sheets');
     await field(page, 'Lots').fill('2-2');
     await press(page, 'Prepare');
-    await expectText(page.locator('.bid-sheet header'),
-      /^Hill School\s+Lot 2\s+Qiult.*Raise by at least £2\.00\s+Hill School\s+Lot 2A\s/s);
+    await expectText(page.locator('.bid-sheet'),
+      /^Hill School · .+Lot 2\s+Qiult.*Raise by at least £2\.00.+Hill School · .+Lot 2A\s/s);
     await dashboard.openPage('Print');
     await follow(dashboard, 'Sign-in slips');
     await field(page, 'Number of slips').fill('1');

@@ -3,6 +3,7 @@
 // reload, and for lists that grow while they load.
 
 import { PLACES_KEPT, RETURN_MS } from '../limits.js';
+import { loadForTab, saveForTab } from '../state/storage.js';
 
 const KEY = 'gavel.places';
 const INPUTS = ['wheel', 'touchstart', 'pointerdown', 'keydown'];
@@ -80,16 +81,12 @@ export class ScrollMemory {
 // In the storage of the tab, since each tab has a history of its own.
 function loadPlaces() {
   try {
-    return new Map(JSON.parse(sessionStorage.getItem(KEY)) ?? []);
+    return new Map(JSON.parse(loadForTab(KEY)) ?? []);
   } catch {
     return new Map();
   }
 }
 
 function savePlaces(places) {
-  try {
-    sessionStorage.setItem(KEY, JSON.stringify([...places]));
-  } catch {
-    // Storage is full or forbidden.
-  }
+  saveForTab(KEY, JSON.stringify([...places]));
 }

@@ -13,6 +13,14 @@ import { searchable } from './auction.js';
  */
 
 /**
+ * A guest who has signed up by mail may have an address and no name.
+ * @param {Pick<Person, 'name' | 'email'>} person
+ */
+export function isUnusedSlip({ name, email }) {
+  return !name && !email;
+}
+
+/**
  * As paddle_key() of the server.
  * @param {string} paddle
  */

@@ -40,3 +40,20 @@ export function onStoredByOthers(listener) {
     if (key?.endsWith(end)) listener(key.slice(0, key.length - end.length));
   });
 }
+
+// These two last until the tab is closed.
+export function loadForTab(key) {
+  try {
+    return sessionStorage.getItem(key + folder());
+  } catch {
+    return null;
+  }
+}
+
+export function saveForTab(key, text) {
+  try {
+    sessionStorage.setItem(key + folder(), text);
+  } catch {
+    // The page works without it.
+  }
+}

@@ -41,6 +41,7 @@ declare module '*/identity.js' {
     readonly isAtDesk: boolean;
     readonly mayAudit: boolean;
     readonly mayBid: boolean;
+    awaitsApproval(saleId: string | null): boolean;
     readonly maySell: boolean;
     is(bidder: string): boolean;
     sells(auction: Lot): boolean;
@@ -95,6 +96,8 @@ declare module '*/storage.js' {
   function loadText(key: string): string | null;
   function loadJson(key: string): unknown;
   function saveText(key: string, text: string): void;
+  function loadForTab(key: string): string | null;
+  function saveForTab(key: string, text: string): void;
 }
 
 declare module '*/store.js' {

@@ -16,7 +16,7 @@ import { CredentialList } from './credential_list.js';
 import { DevicePanel } from './device_panel.js';
 import { OwnSignIn } from './own_sign_in.js';
 import { sessionsPanel } from './session_list.js';
-import { returnToLot, wantedLot } from './wanted_lot.js';
+import { returnToPage, wantedPage } from './wanted_page.js';
 
 export class AccountPage {
   title = texts.account.title;
@@ -74,12 +74,12 @@ export class AccountPage {
   draw() {
     const { account } = this.#identity;
     if (account === null) return;
-    if (account.name !== '' && returnToLot()) return;
+    if (account.name !== '' && returnToPage()) return;
     const sale = this.#model.sales.current;
     const isWaiting = this.#identity.awaitsApproval(sale?.id);
-    const asksName = account.name === '' && wantedLot() !== null;
+    const asksName = account.name === '' && wantedPage() !== null;
     this.#next.hidden = !isWaiting && !asksName;
-    setText(this.#next, asksName ? texts.account.nameThenLot : texts.account.awaitsApproval);
+    setText(this.#next, asksName ? texts.account.nameThenBack : texts.account.awaitsApproval);
     setText(this.#heading, displayName(`#${account.number}`));
     this.#forBidding.hidden = !account.for_bidding;
     this.#recovery.hidden = !this.#identity.isOperator;

@@ -10,7 +10,7 @@ import { takeOver } from '../../state/device_state.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 import { SignInWays } from './sign_in_ways.js';
-import { returnToLot, wantedLot, wantLot } from './wanted_lot.js';
+import { returnToPage, wantedPage, wantPage } from './wanted_page.js';
 
 // The secrets of mailed links begin with this. Their accounts have a name, or ask for it later.
 const MAILED = 'mail_';
@@ -92,7 +92,10 @@ export class SignInPage {
     this.#failure.hidden = failure === '';
     this.#replacesPage = first !== 'in';
     this.#isForStaff = first === 'operators' || query.has('recovery');
-    if (query.has('lot') && this.#identity.account === null) wantLot(query.get('lot'));
+    if (this.#identity.account === null) {
+      if (query.has('lot')) wantPage(['auctions', query.get('lot')]);
+      if (query.has('items')) wantPage(['sales', query.get('items'), 'give']);
+    }
     const secret = rest.at(-1) ?? null;
     this.#lot = first === 'in' && rest.length > 1 ? rest[0] : null;
     if (this.#lot !== null && this.#identity.account !== null) {
@@ -189,11 +192,11 @@ export class SignInPage {
   // Removes this page from the browser's history.
   #leave() {
     const { account } = this.#identity;
-    const lot = this.#lot ?? wantedLot();
-    if (lot === 'purchases') location.replace('#/mine/purchases');
-    else if (lot !== null && account?.name !== '') returnToLot(lot);
+    const path = this.#lot === null ? wantedPage() : ['auctions', this.#lot];
+    if (this.#lot === 'purchases') location.replace('#/mine/purchases');
+    else if (path !== null && account?.name !== '') returnToPage(path);
     else {
-      if (lot !== null) wantLot(lot); // the account's page asks for the name first
+      if (path !== null) wantPage(path); // the account's page asks for the name first
       location.replace(startOf(account));
     }
   }

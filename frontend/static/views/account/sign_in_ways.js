@@ -7,7 +7,7 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { language, texts } from '../../texts/texts.js';
-import { wantedLot } from './wanted_lot.js';
+import { wantedLot } from './wanted_page.js';
 
 export class SignInWays {
   #identity;

@@ -10,6 +10,7 @@ import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
+import { isForCharity } from '../../state/sales.js';
 import { saveFile } from '../../parts/save_file.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -80,7 +81,9 @@ export class ReportPage {
   #show(report) {
     this.#report = report;
     this.#actions.hidden = report === null;
-    this.#givers.hidden = !this.#model.identity.isAtDesk;
+    const { identity, sales, house } = this.#model;
+    this.#givers.hidden = !identity.isAtDesk
+      || !(report?.donation || isForCharity(sales.find(report?.sale_id ?? null), house));
     this.#cardList.hidden = report === null || !hasStripePayments(report);
     setText(this.#headline, report === null ? texts.shell.loading : summaryOf(report));
     this.#tables.replaceChildren(...(report === null ? [] : tablesOf(report)));

@@ -10,6 +10,7 @@ import { finderByNumber } from '../../parts/lot_entries.js';
 import { displayName } from '../../state/account_names.js';
 import { readAuction } from '../../state/auction.js';
 import { isAfterHammer, isLive, isSoldInRoom, isUnnamed, ROOM } from '../../state/live.js';
+import { isUnusedSlip } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { askAfter } from './asks.js';
@@ -132,7 +133,7 @@ export class Clerk {
    */
   async #guestOf(command, lot) {
     const guest = await this.#paddles.find(command, lot);
-    if (guest.name || command.confirmed?.includes('unused')) return guest;
+    if (!isUnusedSlip(guest) || command.confirmed?.includes('unused')) return guest;
     throw question(command, 'unused', texts.clerk.sureUnused({ paddle: command.text ?? '' }), lot);
   }
 

@@ -10,7 +10,7 @@ import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/staff_texts.js';
 import { countOfWork } from './open_work.js';
 import { saleHash } from './page_sale.js';
-import { GROUPS, isOffered, STAFF_PAGES } from './staff_pages.js';
+import { GROUPS, isOffered, nameOfPage, STAFF_PAGES } from './staff_pages.js';
 
 /** @typedef {{key: string, name: string, href: string, group: string, isCurrent: boolean}} Entry */
 
@@ -106,7 +106,8 @@ export class Sidebar {
     const keys = Object.keys(STAFF_PAGES).filter(isListed);
     const current = keys.includes(open) ? open : STAFF_PAGES[open]?.under;
     return keys.map((key) => {
-      const { name, group } = STAFF_PAGES[key];
+      const { group } = STAFF_PAGES[key];
+      const name = nameOfPage(STAFF_PAGES[key], sale, this.#model);
       const href = group === 'house' ? hashOf(['operators', key]) : saleHash(sale?.id ?? null, key);
       return { key, name, group, href, isCurrent: key === current };
     });

@@ -9,7 +9,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from './page_sale.js';
 import { routeOf, saleFor, withSale } from './routes.js';
 import { Sidebar } from './sidebar.js';
-import { isOffered, STAFF_PAGES } from './staff_pages.js';
+import { isOffered, nameOfPage, STAFF_PAGES } from './staff_pages.js';
 
 /** @typedef {import('./staff_pages.js').StaffPage} StaffPage */
 /** @typedef {{path: string[], query: URLSearchParams}} Asked */
@@ -145,14 +145,14 @@ export class StaffFrame {
    * @param {StaffPage} page
    * @param {View} view
    */
-  #drawHeading({ name }, view) {
+  #drawHeading(page, view) {
     if (view.root.querySelector('h2') === null) {
       const heading = element('h2', { className: 'page-title' });
       view.root.prepend(element('div', { className: 'page-head' }, heading, view.actions ?? ''));
       this.#headings.set(view, heading);
     }
     const heading = this.#headings.get(view);
-    if (heading !== undefined) setText(heading, name);
+    if (heading !== undefined) setText(heading, nameOfPage(page, this.#sale, this.#model));
   }
 
   /**

@@ -9,6 +9,7 @@ import { RUNNING } from './sale_field.js';
 /**
  * @typedef {object} StaffPage
  * @property {string} name in the sidebar, the heading and the title
+ * @property {string} [commercialName] replaces it in a sale that is not for a charity
  * @property {string} view the class that entries/staff.js exports
  * @property {string[]} styles
  * @property {Right} may
@@ -122,6 +123,7 @@ export const STAFF_PAGES = {
   items: {
     name: texts.orders.itemsPage, view: 'SaleItemsPage', styles: [...LISTS, 'forms'],
     may: operator, group: 'prepare', help: OF_GIFTS, applies: mayHaveGifts, withoutSale: 'desk',
+    commercialName: texts.orders.pricesPage,
   },
   item_import: {
     name: texts.orders.import, view: 'ItemImportPage', styles: ['forms'], may: operator,
@@ -173,6 +175,7 @@ export const STAFF_PAGES = {
   orders: {
     name: texts.orders.title, view: 'OrdersPage', styles: LISTS, may: desk, group: 'run',
     help: OF_GIFTS, applies: hasItems, states: CLOSED_LAST, fits: hasItems,
+    commercialName: texts.orders.entryPage,
   },
   screens: {
     name: texts.frame.screens, view: 'ScreensPage', styles: ['items'], may: deskOrOpenMode,
@@ -256,4 +259,13 @@ export const STAFF_PAGES = {
 export function isOffered(key, sale, model) {
   const { may, applies } = STAFF_PAGES[key];
   return may(model.identity) && (applies?.(sale, model) ?? true);
+}
+
+/**
+ * @param {StaffPage} page
+ * @param {Api.Sale | null} sale
+ * @param {Model} model
+ */
+export function nameOfPage({ name, commercialName = name }, sale, { house }) {
+  return isForCharity(sale, house) ? name : commercialName;
 }

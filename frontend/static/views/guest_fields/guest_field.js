@@ -10,7 +10,7 @@ import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { setAccountName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
-import { labelOf, ownPaddleOf } from '../../state/people.js';
+import { isUnusedSlip, labelOf, ownPaddleOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /** @typedef {import('../../connection/guests.js').Found} Found */
@@ -53,7 +53,7 @@ export class GuestField extends Field {
     if (found.length > 1) problem = texts.desk.severalGuests;
     else if (guest && guest.state !== 'active') problem = texts.desk.suspended;
     if (!this.showProblem(problem)) return null;
-    return guest.name ? guest : askForName(guest);
+    return isUnusedSlip(guest) ? askForName(guest) : guest;
   }
 }
 
@@ -90,8 +90,8 @@ function cardOf(guest) {
 
 /** @param {Guest} guest */
 export function guestWords(guest) {
-  return guest.name ? labelOf(guest, SALE_NAME_SHOWN)
-    : texts.desk.unusedCard({ card: cardOf(guest) });
+  return isUnusedSlip(guest) ? texts.desk.unusedCard({ card: cardOf(guest) })
+    : labelOf({ ...guest, name: guest.name || guest.email }, SALE_NAME_SHOWN);
 }
 
 /**

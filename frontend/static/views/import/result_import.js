@@ -7,6 +7,7 @@ import { nameTest } from '../../format/sheets/columns.js';
 import { FAR_ABOVE } from '../../limits.js';
 import { finderByNumber } from '../../parts/lot_entries.js';
 import { isOpen, isSold, readAuction } from '../../state/auction.js';
+import { isUnusedSlip } from '../../state/people.js';
 import { isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
 import { SheetReader } from '../sheets/cell_reader.js';
@@ -197,7 +198,7 @@ export class ResultImport {
       cells.notes.push(texts.importing.leads({ name: rival, price: money(present) }),
         texts.importing.competes);
     }
-    if (account !== undefined && !account.name) warnings.push(texts.importing.unusedSlip);
+    if (account !== undefined && isUnusedSlip(account)) warnings.push(texts.importing.unusedSlip);
     const doubts = [
       isSold(lot)
         && texts.importing.replaces({

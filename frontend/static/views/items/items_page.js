@@ -1,9 +1,9 @@
 // The appeals and fixed prices of a sale, for guests.
 
 import { ItemWatch } from '../../connection/items.js';
-import { updateIdentitySoon } from '../../connection/session.js';
+import { updateIdentity, updateIdentitySoon } from '../../connection/session.js';
 import { formatMoneyBriefly, formatPercent, formatWhole } from '../../format/locale.js';
-import { ITEMS_POLL_MS } from '../../limits.js';
+import { APPROVAL_POLL_MS, ITEMS_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
@@ -18,6 +18,7 @@ export class ItemsPage {
   #model;
   #saleId = '';
   #saleReadAt = 0;
+  #accountReadAt = 0;
   #items = new ItemWatch(() => this.draw());
   /** @type {Map<string, ItemCard>} */
   #cards = new Map();
@@ -25,8 +26,7 @@ export class ItemsPage {
   #sale = element('p', { className: 'label data' });
   #heading = element('h2', { className: 'page-title' });
   #note = element('p', { className: 'lead', role: 'status' });
-  #signIn = element('a',
-    { className: 'button button-primary', href: '#/in', textContent: texts.items.signIn });
+  #signIn = element('a', { className: 'button button-primary', textContent: texts.items.signIn });
   #list = element('div', { className: 'item-cards' });
   #bill = element('a', { href: '#/mine/purchases', textContent: texts.items.seeBill });
   root = element('div', { className: 'view sheet items-view' }, this.#sale, this.#heading,
@@ -47,6 +47,7 @@ export class ItemsPage {
   /** @param {{path: string[], query: URLSearchParams}} address */
   open({ path: [, id], query }) {
     this.#saleId = id;
+    this.#signIn.href = `#/in?items=${encodeURIComponent(id)}`;
     this.#areTicketsFirst = query.get('first') === 'tickets';
     this.#cards.clear();
     this.#list.replaceChildren();
@@ -60,8 +61,14 @@ export class ItemsPage {
     this.#items.follow(null);
   }
 
-  /** A sale without open lots opens and resumes without an event. */
+  /** A sale without open lots opens and resumes without an event, and an approval has none. */
   tick() {
+    const { identity } = this.#model;
+    if (identity.awaitsApproval(this.#saleId)
+      && performance.now() - this.#accountReadAt > APPROVAL_POLL_MS) {
+      this.#accountReadAt = performance.now();
+      updateIdentity(identity);
+    }
     const state = this.#model.sales.find(this.#saleId)?.state;
     const isDue = !document.hidden && performance.now() - this.#saleReadAt > ITEMS_POLL_MS;
     if (isDue && (state === 'PREVIEW' || state === 'PAUSED')) this.#readSale();
@@ -103,7 +110,8 @@ export class ItemsPage {
     if (state === 'loading' || !this.#model.sales.loaded) return texts.shell.loading;
     if (sale === undefined) return texts.sales.missing;
     if (all.length === 0) return texts.items.none;
-    return all.some((item) => isAvailable(sale, item)) ? '' : texts.items.notOpen;
+    if (!all.some((item) => isAvailable(sale, item))) return texts.items.notOpen;
+    return this.#model.identity.awaitsApproval(sale.id) ? texts.items.awaitsApproval : '';
   }
 }
 
@@ -159,7 +167,8 @@ class ItemCard {
       tax && texts.items.plusTax({ rate: formatPercent(tax) }), thanksWords(item, sale.id),
       sale.state === 'PREVIEW' && !isAvailable(sale, item) && texts.items.later,
     ].filter(Boolean).join(' · '));
-    const canOrder = isAvailable(sale, item) && item.left !== 0 && this.#identity.mayBid;
+    const canOrder = isAvailable(sale, item) && item.left !== 0 && this.#identity.mayBid
+      && !this.#identity.awaitsApproval(sale.id);
     // Others give all the time, and a button must not be replaced under a finger.
     const offer = JSON.stringify([canOrder, isAppeal(item), levels.map(money), item.level_texts]);
     if (offer === this.#offer) return;

@@ -17,6 +17,8 @@ export class Projector {
   #board = new LotBoard('50vw');
   #next = element('p', { className: 'live-next data' });
   #sponsor = element('p', { className: 'live-sponsor data' });
+  #calledAt = -Infinity;
+  #isCalling = false;
 
   /** @param {Model} model */
   constructor(model) {
@@ -27,8 +29,8 @@ export class Projector {
       element('div', { className: 'live-head' }, this.#next, this.#sponsor, this.#pulse.root));
   }
 
-  /** As of the last draw(). */
-  get isCalling() { return this.#block.current?.live.stage === 'ON_BLOCK'; }
+  /** As of the last draw(). It stays true after the hammer until the room has read the result. */
+  get isCalling() { return this.#isCalling; }
 
   /** True after a live lot, if further ones follow. */
   get isBetweenLots() { return this.#block.current !== null && this.#block.coming.length > 0; }
@@ -42,6 +44,8 @@ export class Projector {
     this.#block.follow(saleId);
     const { current: lot, coming: [next], lots } = this.#block;
     if (lots.length > 0) this.#pulse.tick();
+    if (lot?.live.stage === 'ON_BLOCK') this.#calledAt = now;
+    this.#isCalling = lot !== null && now - this.#calledAt <= SCREEN_RESULT_SECONDS;
     this.root.hidden = lot === null
       || (!isOpen(lot) && now - lot.closing_time > SCREEN_RESULT_SECONDS);
     this.#board.draw(lot);

@@ -92,11 +92,14 @@ export class MinePage {
       .filter(({ balance, sale_id: id }) => (
         balance > 0 || this.#model.sales.find(id)?.state !== 'CLOSED'))
       .flatMap(({ lines, currency }) => lines.filter((line) => line.order_id !== undefined)
-        .map(({ id, kind, text = '', amount }) => ({
-          kind, text, currency,
-          amount: lines.filter(({ reduces }) => reduces?.line === id)
-            .reduce((sum, discount) => sum + discount.amount, amount),
-        })))
+        .map(({ id, kind, text = '', amount }) => {
+          const discounts = lines.filter(({ reduces }) => reduces?.line === id);
+          const count = discounts.reduce((sum, { reduces }) => sum + (reduces?.quantity ?? 0), 0);
+          return {
+            kind, currency, text: count > 0 ? texts.mine.returned({ order: text, count }) : text,
+            amount: discounts.reduce((sum, discount) => sum + discount.amount, amount),
+          };
+        }))
       .filter(({ amount }) => amount > 0);
     const group = this.#groups.get('won');
     if (group !== undefined && rows.length > 0) group.root.hidden = false;

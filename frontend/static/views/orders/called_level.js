@@ -6,7 +6,11 @@ import { chooseScreen } from '../../connection/staff_requests.js';
 import { check } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { loadForTab, saveForTab } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
+
+// The sale for which the box is ticked. A reload keeps it, and another tab does not get it.
+const KEY = 'gavel.called_level';
 
 export class CalledLevel {
   #box = check('projector', texts.projector.followLevel);
@@ -22,6 +26,7 @@ export class CalledLevel {
     this.#box.control.addEventListener('change', () => {
       if (this.#called !== null) {
         const { saleId, screen } = this.#called;
+        saveForTab(KEY, this.#box.control.checked ? saleId : '');
         this.#send(saleId, this.#box.control.checked ? screen : { show: 'auto' });
       }
       onSwitch();
@@ -34,7 +39,7 @@ export class CalledLevel {
    * @param {number} level 0: none
    */
   call(saleId, item, level) {
-    if (saleId !== this.#called?.saleId) this.#box.control.checked = false;
+    if (saleId !== this.#called?.saleId) this.#box.control.checked = loadForTab(KEY) === saleId;
     this.#called = { saleId, screen: { show: 'item', item, level: level || undefined } };
     if (this.#box.control.checked) this.#send(saleId, this.#called.screen);
   }

@@ -7,7 +7,7 @@ import { RequestError } from '../../connection/requests.js';
 import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
 import { newIdempotencyKey } from '../../connection/writes.js';
 import { DESK_ENTRIES_SHOWN, ORDER_REPEAT_MS, ORDERS_AHEAD } from '../../limits.js';
-import { paddleProblem } from '../../state/people.js';
+import { isUnusedSlip, paddleProblem } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { isAppeal } from '../items/item_progress.js';
@@ -227,7 +227,7 @@ export class OrderQueue {
    */
   async #name(entry) {
     const { guests } = await findGuests(entry.sale.id, entry.who);
-    const found = guests.filter(({ name }) => name);
+    const found = guests.filter((guest) => !isUnusedSlip(guest));
     if (found.length === 1) {
       const [guest] = found;
       const paddle = [guest.paddle, guest.name].find((one) => one && paddleProblem(one) === null);

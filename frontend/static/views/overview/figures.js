@@ -5,6 +5,7 @@ import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { element, setText } from '../../parts/element.js';
 import { hasBids, isOpen } from '../../state/auction.js';
 import { raisedBy } from '../../state/raised.js';
+import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
 import { isAppeal } from '../items/item_progress.js';
@@ -86,19 +87,25 @@ export class Figures {
    * @param {Api.Sale} sale
    * @param {Lot[]} lots
    */
-  #drawRaised({ state, currency }, lots) {
+  #drawRaised(sale, lots) {
+    const { currency, item_count: all = 0, appeal_count: appeals = 0 } = sale;
     const sumOf = (/** @type {boolean} */ ofAppeals) => this.#items.all
       .filter((item) => isAppeal(item) === ofAppeals).reduce((sum, { total }) => sum + total, 0);
     const parts = [amountOf(lots), sumOf(true), sumOf(false)];
     const total = parts.reduce((sum, part) => sum + part);
-    const words = [texts.overview.ofLots, texts.overview.ofGifts, texts.overview.ofTickets]
+    const ofPrices = sale.ticket_count === all - appeals ? texts.overview.ofTickets
+      : texts.overview.ofPrices;
+    const words = [texts.overview.ofLots, texts.overview.ofGifts, ofPrices]
       .map((sentence, i) => sentence({ amount: formatMoneyBriefly(parts[i], currency) }))
       .filter((_, i) => parts[i] > 0);
     this.#bar.hidden = words.length < 2;
     for (const [i, share] of this.#shares.entries()) {
       share.style.width = `${total === 0 ? 0 : (100 * parts[i]) / total}%`;
     }
-    this.#total.draw(state === 'CLOSED' ? texts.overview.raised : texts.overview.raisedSoFar,
+    const [atEnd, soFar] = isForCharity(sale, this.#model.house)
+      ? [texts.overview.raised, texts.overview.raisedSoFar]
+      : [texts.overview.sold, texts.overview.soldSoFar];
+    this.#total.draw(sale.state === 'CLOSED' ? atEnd : soFar,
       formatMoneyBriefly(total, currency), words.join(' · '));
   }
 

@@ -50,6 +50,8 @@ export class LabelsPage {
   }
 
   #prepare() {
+    this.#result.clear();
+    this.#form.status.show('');
     const all = lotsOf(this.#model, this.#sale.id);
     const wanted = numbersIn(this.#lots.value, finderByNumber(all));
     if (!this.#lots.showProblem(wanted === null ? texts.room.lotsWanted : null)) return;

@@ -186,7 +186,7 @@ export class ScreenPage {
   }
 
   // The item of the address, or else the desk's choice. A choice that the desk has forgotten must
-  // not hide the lot that the auctioneer calls.
+  // not hide the lot that the auctioneer calls, or ask for gifts after the sale.
   get #choice() {
     const chosen = this.#sale?.screen ?? AUTOMATIC;
     if (this.#itemId !== null && chosen.item !== this.#itemId) {
@@ -194,7 +194,8 @@ export class ScreenPage {
     }
     if (this.#itemId !== null) return chosen;
     const isEmpty = chosen.show === 'sponsors' && !this.#sale.sponsors?.length;
-    return this.#projector.isCalling || isEmpty ? AUTOMATIC : chosen;
+    const isOver = Boolean(chosen.level) && this.#sale.state === 'CLOSED';
+    return this.#projector.isCalling || isEmpty || isOver ? AUTOMATIC : chosen;
   }
 
   // What the screen shows by itself while no lot or appeal needs all of it.
