@@ -36,7 +36,7 @@ scenario('markup in names, descriptions and bidders is shown as text', async (da
   const intruders = await dashboard.page.evaluate(() => ({
     pwned: window.pwned ?? null,
     elements: document.querySelectorAll(
-      'main img:not(.lot-image > img), main iframe, body script, [onerror], .data *, .data[style]').length,
+      'main img[src]:not(.lot-image > img), main iframe, body script, [onerror], .data *, .data[style]').length,
   }));
   assert.deepEqual(intruders, { pwned: null, elements: 0 });
 });

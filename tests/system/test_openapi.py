@@ -262,7 +262,8 @@ class OpenAPI(SystemTest):
         self.walk("PUT", "/api/house", 200, {
             "name": "Riverside", "currency": "EUR", "time_zone": "Europe/Berlin", "language": "de",
             "bidder_names": "shown", "staff_sign_in": "any", "address": "1 Quay",
-            "gift_receipt_text": "We are a charity.",
+            "gift_receipt_text": "We are a charity.", "contact": "At the quay",
+            "legal_notice": "Riverside Ltd", "privacy_notice": "We keep names.",
             "tax_number": "DE 123", "payment_link": "https://pay.example.org/{amount}",
             "iban": "DE89370400440532013000", "bic": "COBADEFF", "account_holder": "Friends",
             "tax_exemption": "Small business"})
@@ -416,10 +417,14 @@ class OpenAPI(SystemTest):
         for fields in ({"name": "Seat", "price": 50, "stock": 5, "max_per_buyer": 2},
                        {"name": "Roof", "levels": [100], "goal": 900, "tax_percent": 5}):
             self.walk("POST", one + "/items", 201, fields, **sale)
-        self.walk("PATCH", item, 200, {"value": 30}, **seat)
+        image = self.walk("POST", "/api/images", 201, image_file(2)).json["hash"]
+        self.walk("PATCH", item, 200, {"value": 30, "admits": True, "available_in_preview": True,
+                                       "description": "At dinner.", "image": image}, **seat)
+        self.walk("PATCH", item, 200, {"level_texts": ["a tile"]}, item_id=2, **sale)
+        self.walk("PUT", one + "/screen", 200, {"show": "item", "item": "2", "level": 100}, **sale)
         self.walk("POST", item + "/orders", 201, {"bidder": guest.name, "show_name": True}, **seat)
         self.walk("POST", item + "/orders", 201, {"paddle": "X9", "amount": 5}, item_id=2, **sale)
-        for path in (one + "/items", item, item + "/orders", one + "/open_work"):
+        for path in (one + "/items", item, item + "/orders", one + "/open_work", one + "/guests"):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
         self.walk("POST", paper + "/payments", 200, {"amount": 110, "method": "cash"}, **own)
