@@ -39,7 +39,7 @@ for (const [device, viewport, colorScheme] of [
       await check('the question for a name', expectCount(dashboard.dialog, 1));
       await page.keyboard.press('Escape');
       await dashboard.go('#/mine');
-      await check('mine', expectText(page.locator('.mine h3:visible').last(), 'Yours'));
+      await check('mine', expectText(page.locator('.mine'), /Yours/));
       await dashboard.go(`#/auctions/${over.id}`);
       await check('a lot that is over', expectCount(dashboard.bids, 1));
       await dashboard.sell({ name: `Own, ${device}, ${colorScheme}`, startingBid: '5' });

@@ -206,6 +206,7 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   const profile = await operator.request('GET', '/api/house');
   await operator.request('PUT', '/api/house', { ...profile, gift_receipt_text: 'Thank you.' });
   await page.reload();
+  await visit(dashboard, '#/mine/purchases');
   await press(page, 'Add a donation');
   await page.keyboard.type('25');
   await finish(dashboard, 'Add a donation');

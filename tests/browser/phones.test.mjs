@@ -62,11 +62,11 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
     await dashboard.typeBid('1500');
     await expectText(dashboard.standing, 'You lead at £1,500.');
     await dashboard.notices.getByRole('link').click();
-    await expectCount(dashboard.cards, 4);
+    await expectCount(page.locator('.mine [data-kind="outbid"] .card'), 4);
 
     await setTextSize(page, 32);
     for (const [view, ready] of [
-      ['mine', '.card'], ['auctions', '.sale-head'], [`auctions/${ids[0]}`, '.bid-bidder'],
+      ['mine', '.mine .card'], ['auctions', '.sale-head'], [`auctions/${ids[0]}`, '.bid-bidder'],
     ]) {
       await dashboard.go(`#/${view}`);
       await page.locator(ready).first().waitFor();
