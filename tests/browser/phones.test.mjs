@@ -66,7 +66,7 @@ scenario('a phone shows four lots, one filled button and each refusal, also on i
 
     await setTextSize(page, 32);
     for (const [view, ready] of [
-      ['mine', '.mine .card'], ['auctions', '.sale-head'], [`auctions/${ids[0]}`, '.bid-bidder'],
+      ['mine', '.mine .card'], ['auctions', '.floor .card'], [`auctions/${ids[0]}`, '.bid-bidder'],
     ]) {
       await dashboard.go(`#/${view}`);
       await page.locator(ready).first().waitFor();

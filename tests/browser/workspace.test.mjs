@@ -100,8 +100,8 @@ test('the sidebar has only the pages of the role and of the sale', OPTIONS, asyn
   const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock', ...TIMED }],
     { name: 'Fine art', fees: { premium: [{ percent: 20 }], commission: [{ percent: 10 }] } });
   const otto = await room.visit('Otto', 'operator', pathOf(room));
-  await expectText(sidebar(otto), 'Overview\nEdit the sale\nLots\nGuests\nPrint\nBid entry\n'
-    + 'Screens\nCheckout\nCollection\nConsignors\nReport');
+  await expectText(sidebar(otto), 'Overview\nEdit the sale\nPublic page\nLots\nGuests\nPrint\n'
+    + 'Bid entry\nScreens\nCheckout\nCollection\nConsignors\nReport');
   await expectText(otto.page.locator('.figure').first(), /^Sold so far\s+£0$/);
   assert.doesNotMatch(await otto.page.locator('body').innerText(), /gift|raised/i);
 
