@@ -100,7 +100,7 @@ export class ItemImport {
     const after = { ...item, ...changes };
     for (const [name, problem] of Object.entries(problemsOf(after))) cells.refuse(name, problem);
     const changed = ITEM_FIELDS.filter((name) => name in changes);
-    /** @type {(one: Api.ItemFields, name: keyof Api.ItemFields) => string} */
+    /** @type {(one: Api.ItemFields, name: typeof ITEM_FIELDS[number]) => string} */
     const written = (one, name) => [one[name] ?? []].flat().map((value) => {
       if (typeof value === 'string') return value;
       return /stock|max|tax/.test(name) ? formatWhole(value) : formatMoney(value, currency);
