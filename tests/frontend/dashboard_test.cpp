@@ -57,7 +57,7 @@ TEST_CASE("the page comes in the browser's language, also without the gateway") 
     const auto page = frontend.index("", "xx,de-AT;q=0.8");
     CHECK(page->status() == 200);
     CHECK(has_part(page->body(), R"(<html lang="de")"));
-    CHECK(has_part(page->body(), "Diese Seite braucht JavaScript."));
+    CHECK(has_part(page->body(), "Schalten Sie JavaScript ein"));
     CHECK_FALSE(has_part(page->body(), "{{"));
     CHECK(data_in(page->body(), "profile").is_null());
     CHECK(page->header("Cache-Control") == "no-cache");
