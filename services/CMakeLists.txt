@@ -17,9 +17,10 @@ gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_aucti
 gavel_library(gavel_auction_house NORMAL FOLDER auction/house
   LINKS gavel_auction_proofs gavel_log)
 gavel_library(gavel_auction_attachments LIGHT FOLDER auction/attachments LINKS gavel_auction_house)
-gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards LINKS gavel_auction_house gavel_web)
+gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards
+  LINKS gavel_auction_attachments gavel_web)
 gavel_library(gavel_auction NORMAL FOLDER auction/api auction/api/invoices auction/api/resources
-  auction/api/guests LINKS gavel_auction_attachments gavel_auction_cards gavel_zones)
+  auction/api/guests auction/api/cards LINKS gavel_auction_cards gavel_zones)
 
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/release_0_2
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)

@@ -97,6 +97,11 @@ struct DeliveryHandler::Draft {
     std::map<std::string, std::vector<std::uint64_t>> won_in_sales =
         {};                             // whose cost is not read yet
     std::vector<MailedLot> debts = {};  // without a lot
+    Money card_amount = {};
+
+    std::string address() const {
+        return Notice::is_about_card(kind) ? holder.text("email") : holder.address_for_messages();
+    }
 
     // Adds the lot, unless the notice is outdated.
     void add(std::uint64_t auction_id, const json& auction) {
@@ -207,6 +212,7 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
             if (notice.is_about_invoice()) {
                 draft->sales.insert(notice.sale_id);
                 draft->numbers.insert(notice.number);
+                draft->card_amount = {stored.value("amount_units", std::int64_t{0})};
             } else {
                 draft->amounts[notice.auction_id] = {stored.at("amount_units")};
             }
@@ -225,11 +231,11 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
                 return draft->respond(delivery_answer(
                     "postponed", "no node has the address of this account; put people.db back"));
             }
-            if (draft->is_push ? !PushHandler::has_browsers(holder)
-                               : holder.address_for_messages().empty()) {
+            draft->holder = holder;
+            if (draft->is_push ? !PushHandler::has_browsers(holder) : draft->address().empty()) {
                 return draft->respond(delivery_answer("skipped", "the account gets no mails"));
             }
-            draft->holder = holder;
+            if (Notice::is_about_card(draft->kind)) return read_card_payment(draft);
             if (draft->kind == Notice::Kind::unpaid) return read_debts(draft, "");
             if (draft->kind == Notice::Kind::invoice_issued) return read_invoices(draft);
             if (draft->kind == Notice::Kind::gift_receipt) return read_gift_receipts(draft);
@@ -310,6 +316,22 @@ void DeliveryHandler::read_gift_receipts(const std::shared_ptr<Draft>& draft) {
     });
 }
 
+// A guest who has paid in another way meanwhile needs no mail about a failed charge.
+void DeliveryHandler::read_card_payment(const std::shared_ptr<Draft>& draft) {
+    if (draft->sales.empty()) return send(draft);
+    const std::string target = "/sales/" + std::to_string(*draft->sales.begin()) + "/invoices/" +
+                               std::to_string(draft->holder.account) + "?level=linearizable";
+    parts_.directory.ask("GET", target, nullptr, draft->respond, [this, draft](const json& answer) {
+        const json& invoice = answer.at("invoice");
+        if (draft->kind != Notice::Kind::charge_failed || invoice.at("balance") > 0) {
+            draft->papers.push_back({{"invoice", invoice},
+                                     {"amount_units", draft->card_amount.units},
+                                     {"order", std::to_string(*draft->numbers.begin())}});
+        }
+        send(draft);
+    });
+}
+
 void DeliveryHandler::read_invitation(const std::shared_ptr<Draft>& draft) {
     if (draft->sales.empty()) return send(draft);
     const std::string sale = "/sales/" + std::to_string(*draft->sales.begin());
@@ -383,9 +405,11 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
         const auto papers_mail = draft->kind == Notice::Kind::gift_receipt ? &gift_receipts_mail
                                  : draft->kind == Notice::Kind::invitation ? &invitation_mail
                                                                            : &invoices_mail;
-        Mail mail = lots.empty() ? papers_mail(head, draft->papers, secret, holder.text("key"))
-                                 : lots_mail(head, draft->kind, lots, secret, holder.text("key"));
-        mail.to = holder.address_for_messages();
+        Mail mail = Notice::is_about_card(draft->kind)
+                        ? card_mail(head, draft->kind, draft->papers.front(), secret)
+                    : lots.empty() ? papers_mail(head, draft->papers, secret, holder.text("key"))
+                                   : lots_mail(head, draft->kind, lots, secret, holder.text("key"));
+        mail.to = draft->address();
         mail.id = draft->id;
         mailer().send(std::move(mail), lifetime_.guard([this, draft](const MailOutcome& outcome) {
             draft->respond(delivery_answer(outcome, mailer()));

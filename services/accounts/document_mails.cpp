@@ -203,6 +203,53 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
         invoices_button(head, link_secret), unsubscribe_key);
 }
 
+Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
+               const std::string& link_secret) {
+    const nlohmann::json& invoice = paper.at("invoice");
+    const nlohmann::json card = invoice.value("saved_card", nlohmann::json::object());
+    std::string reason;
+    for (const auto& charge : invoice.value("charges", nlohmann::json::array())) {
+        if (charge.at("status") == "failed") reason = text_member(charge, "reason");
+    }
+    const std::string amount = head.amount({paper.at("amount_units")}, invoice.at("currency"));
+    const std::string sale = text_member(invoice, "sale_name");
+    const std::string last4 = card.value("last4", "none");
+    const auto say = [&](const std::string& key) {
+        return head.say(key, {{"house", head.house},
+                              {"sale", sale},
+                              {"amount", amount},
+                              {"card", last4},
+                              {"reason", reason}});
+    };
+    const bool has_failed = kind == Notice::Kind::charge_failed;
+    const bool is_order = kind == Notice::Kind::order_paid;
+    std::string text = say(has_failed ? "card.failed"
+                           : is_order ? "card.orderPaid"
+                                      : "card.charged") +
+                       "\n\n";
+    if (is_order) {
+        for (const auto& line : invoice.at("lines")) {
+            if (line.value("order_id", "") == text_member(paper, "order")) {
+                text += own_line(text_member(line, "text"));
+            }
+        }
+    } else {
+        text += charges_text(head, invoice, invoice) +
+                fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));
+    }
+    std::string subject = say(has_failed ? "card.failedSubject"
+                              : is_order ? "card.orderPaidSubject"
+                                         : "card.chargedSubject");
+    if (head.is_out_of_reach()) {
+        const std::string how = head.payment.empty() ? say("lot.askHowToPay") : head.payment;
+        return head.signed_mail(std::move(subject), text + (has_failed ? '\n' + how : ""));
+    }
+    MailButton button = invoices_button(head, link_secret);
+    if (has_failed) button = {head.say("link.pay"), head.say("button.pay"), button.place};
+    button.about = text + '\n' + button.about;
+    return head.button_mail(std::move(subject), button);
+}
+
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
                         const std::string& link_secret, const std::string& unsubscribe_key) {
     std::string text;

@@ -98,6 +98,9 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::order_placed:
         case Kind::order_voided:
         case Kind::invitation:
+        case Kind::charge_succeeded:
+        case Kind::charge_failed:
+        case Kind::order_paid:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -124,6 +127,9 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::order_placed:
         case Kind::order_voided:
         case Kind::invitation:
+        case Kind::charge_succeeded:
+        case Kind::charge_failed:
+        case Kind::order_paid:
         case Kind::lost:
         case Kind::unsold: break;
     }

@@ -56,6 +56,11 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,
                         const std::string& link_secret, const std::string& unsubscribe_key);
 
+// About a payment with a card: the charge of a saved one, its failure, or an order that was paid at
+// once. `paper` has the buyer's `invoice`, the `amount_units`, and the id of the `order`.
+Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
+               const std::string& link_secret);
+
 // The same for one entry of a guest list, with its `sale`.
 Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
                      const std::string& link_secret, const std::string& unsubscribe_key);

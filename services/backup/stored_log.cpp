@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <fstream>
@@ -32,6 +33,7 @@
 #include "services/backup/backup_folder.h"
 #include "services/backup/early_events.h"
 #include "services/backup/release_0_1/log.h"
+#include "services/backup/restored_log.h"
 #include "services/backup/stored_people.h"
 #include "services/contract/limits.h"
 
@@ -293,6 +295,17 @@ class ExportReader {
     std::string hash_;
 };
 
+// The house may have taken money since the export, so its saved cards must not be charged before
+// that is known. An import without any has exactly the entries of the export.
+bool begins_generation(const ExportReader& reader) {
+    return std::any_of(reader.people().begin(), reader.people().end(), [](const auto& entry) {
+        const std::string& record = entry.second;
+        const json person =
+            try_parse_json(record.substr(std::min(record.find('{'), record.size())));
+        return person.is_object() && !person.value("cards", json::object()).empty();
+    });
+}
+
 void import_to_database(ExportReader& reader, const std::string& url) {
     if (reader.start() > 0) {
         throw std::runtime_error(
@@ -308,6 +321,10 @@ void import_to_database(ExportReader& reader, const std::string& url) {
     std::uint64_t index = 0;
     database.import(reader.log_id(), [&]() -> std::optional<std::string> {
         if (index < reader.entries()) return reader.read(++index);
+        if (index++ == reader.entries() && begins_generation(reader)) {
+            LinuxHost host;
+            return record_of_new_generation(host);
+        }
         reader.expect_end();
         return std::nullopt;
     });
@@ -321,6 +338,7 @@ void import_to_file(ExportReader& reader, const std::string& path) {
     for (std::uint64_t index = reader.start() + 1; index <= reader.entries(); ++index) {
         writer.add(reader.read(index));
     }
+    if (begins_generation(reader)) writer.add(record_of_new_generation(host));
     const std::string events_path = path + ".events";
     std::optional<DraftDatabase> events;
     if (reader.start() > 0) {

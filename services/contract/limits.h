@@ -159,6 +159,21 @@ inline constexpr std::int64_t listed_cases_seconds = 400LL * 86'400;  // older o
 inline constexpr std::int64_t stripe_message_seconds = 300;  // an older webhook message: 400
 // Stripe demands that a new page lasts 30 minutes, so an older intention gets none.
 inline constexpr std::int64_t checkout_intention_seconds = checkout_seconds - 35LL * 60;
+// A held order lapses after the first time. Stripe ends its page by itself after the second, which
+// must be at least 30 minutes away when the call arrives: an older intention gets no page.
+inline constexpr std::int64_t held_order_seconds = 30LL * 60;
+inline constexpr std::int64_t order_page_seconds = 35LL * 60;
+inline constexpr std::int64_t order_intention_seconds = 4LL * 60;
+inline constexpr std::int64_t max_held_units = 10;  // of an order; more: 400
+// Against the testing of stolen cards. A further card page gets 429.
+inline constexpr std::size_t max_bill_pages_a_day = 30;        // that a buyer opens herself
+inline constexpr std::size_t max_order_pages_a_day = 20;       // of an account
+inline constexpr std::size_t max_saving_pages_a_day = 10;      // likewise
+inline constexpr std::size_t max_lapsed_orders_a_day = 3;      // likewise
+inline constexpr std::size_t max_house_pages_an_hour = 6'000;  // for orders and for saving cards
+inline constexpr std::size_t max_charges_of_request = 1'000;   // more: 400
+inline constexpr std::size_t max_pending_charges = 20'000;     // more: 409
+inline constexpr std::size_t max_charges_of_guest = 20;  // in a sale; a further one is skipped
 // A request waits so long for Stripe, and the work goes on. Each is below the gateway's timeout.
 inline constexpr std::int64_t stripe_wait_ms = 4'500;
 inline constexpr std::int64_t stripe_wait_in_cluster_ms = 3'000;

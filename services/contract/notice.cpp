@@ -13,10 +13,12 @@
 namespace gavel {
 
 const char* to_string(Notice::Kind kind) {
-    constexpr std::array names = {"won",          "outbid",         "lost",         "unsold",
-                                  "extended",     "offered",        "unpaid",       "prolonged",
-                                  "corrected",    "invoice_issued", "invoice_paid", "gift_receipt",
-                                  "order_placed", "order_voided",   "invitation"};
+    constexpr std::array names = {
+        "won",           "outbid",         "lost",         "unsold",
+        "extended",      "offered",        "unpaid",       "prolonged",
+        "corrected",     "invoice_issued", "invoice_paid", "gift_receipt",
+        "order_placed",  "order_voided",   "invitation",   "charge_succeeded",
+        "charge_failed", "order_paid"};
     return names.at(static_cast<std::size_t>(kind));
 }
 

@@ -33,13 +33,17 @@ struct Notice {
         gift_receipt,
         order_placed,
         order_voided,
-        invitation,  // only for a mail to a guest of the sale
+        invitation,        // only for a mail to a guest of the sale
+        charge_succeeded,  // of a saved card
+        charge_failed,
+        order_paid,  // only for a mail to the buyer of an order that was held
     };
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};
-    static constexpr Kind invoice_kinds[] = {Kind::invoice_issued, Kind::invoice_paid,
-                                             Kind::order_placed, Kind::order_voided};
+    static constexpr Kind invoice_kinds[] = {Kind::invoice_issued,   Kind::invoice_paid,
+                                             Kind::order_placed,     Kind::order_voided,
+                                             Kind::charge_succeeded, Kind::charge_failed};
 
     enum class Reason : std::uint8_t {
         none,
@@ -82,6 +86,11 @@ struct Notice {
     std::int64_t closing_time_us = 0;  // extended: the new end, Unix time
 
     bool is_about_invoice() const { return kind >= Kind::invoice_issued; }
+    // These are mailed also to a person who wants no mails about lots.
+    static constexpr bool is_about_card(Kind of_kind) {
+        return of_kind == Kind::charge_succeeded || of_kind == Kind::charge_failed ||
+               of_kind == Kind::order_paid;
+    }
     std::uint64_t sale_id = 0;
     std::uint64_t number = 0;  // of the document, or the id of the order; 0: there is none
 };

@@ -106,7 +106,7 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         add({{"other_emails", {{account, merged["email"]}}}});
     }
     for (const char* member : {"name", "language", "region", "address", "tax_number"}) fill(member);
-    for (const char* list : {"other_emails", "subjects", "passkeys", "push"}) {
+    for (const char* list : {"other_emails", "subjects", "passkeys", "cards", "push"}) {
         const nlohmann::json entries = merged.value(list, nlohmann::json::object());
         for (const auto& entry : entries.items()) add({{list, {{entry.key(), entry.value()}}}});
     }

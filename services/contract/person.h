@@ -19,6 +19,8 @@
 //     subjects   {"ISSUER SUBJECT": true}, the identities at OpenID Connect providers
 //     passkeys   {ID: {"key": hex, "created_us": …, "challenge_us": …}}
 //     push       {ID: {"endpoint", "p256dh", "auth", "language", "created_us"}}, browsers
+//     cards      {KEY: {"customer", "method", "brand", "last4", "expires"}}, saved at Stripe; the
+//                book says which one is in use
 //
 // A change is a JSON merge patch (RFC 7386), so members that a version does not know survive it.
 namespace gavel {

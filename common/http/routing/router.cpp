@@ -13,7 +13,7 @@
 namespace gavel {
 namespace {
 
-constexpr std::size_t max_route_segments = 7;
+constexpr std::size_t max_route_segments = 8;
 
 // The first segments of a path: one more than a route may have, so that a longer path matches no
 // route. Borrows the path.

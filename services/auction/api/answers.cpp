@@ -199,6 +199,37 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "entered at the desk has none"}};
         case OutcomeCode::too_many_checkouts:
             return {{{409, "too_many_checkouts"}, "too many card pages are open, try again later"}};
+        case OutcomeCode::rehearsal: return {{{409, "rehearsal"}, "a rehearsal charges no card"}};
+        case OutcomeCode::desk_session:
+            return {{{403, "desk_session"},
+                     "this session cannot agree to more, since the desk may have opened it: sign "
+                     "in by mail or passkey, or save the card again"}};
+        case OutcomeCode::charge_pending:
+            return {{{409, "charge_pending"},
+                     "the buyer's saved card is being charged: wait for the result"}};
+        case OutcomeCode::no_pending_charge:
+            return {{{409, "no_pending_charge"}, "there is no pending charge to give up"}};
+        case OutcomeCode::needs_operator:
+            return {{{403, "needs_operator"},
+                     "the desk has added a charge, shipping or a donation to this bill, so only "
+                     "an operator can charge the card"}};
+        case OutcomeCode::restore_unconfirmed:
+            return {{{409, "restore_unconfirmed"},
+                     "the house was restored from a backup: Gavel must find Stripe's payments, "
+                     "and an operator must enter the desk's and confirm the restore"}};
+        case OutcomeCode::order_held:
+            return {{{409, "order_held"},
+                     "you have another order that is not paid yet: pay or cancel it first"}};
+        case OutcomeCode::order_paid:
+            return {
+                {{409, "order_paid"}, "this order is on the bill, so only the desk can void it"}};
+        case OutcomeCode::too_many_attempts:
+            return {{{429, "too_many_attempts"},
+                     "too many card pages were opened: try again later, or ask the house"}};
+        case OutcomeCode::too_many_lapses:
+            return {{{429, "too_many_lapses"},
+                     "three of your orders were not paid within a day: try again tomorrow, or "
+                     "ask the house"}};
         case OutcomeCode::above_total:
             return {{{409, "above_total"}, "amount is a discount of more than the total"}};
         case OutcomeCode::above_line:

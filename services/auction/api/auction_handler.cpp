@@ -15,12 +15,12 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
       house_(attachments.house()),
       image_library_(attachments, max_image_bytes),
       submitter_(house_, image_library_, mode),
-      courier_(house_, stripe) {
+      courier_(house_, people_, stripe) {
     add(auctions_handler(submitter_));
     add(bids_handler(submitter_));
     add(live_handler(submitter_));
-    add(sales_handler(submitter_));
-    add(items_handler(submitter_));
+    add(sales_handler(submitter_, courier_));
+    add(items_handler(submitter_, courier_));
     add(guests_handler(submitter_, people_));
     add(open_work_handler(submitter_.house()));
     add(settlement_handler(submitter_));
@@ -31,6 +31,8 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(people_handler(submitter_, attachments, people_));
     add(invoices_handler(submitter_, attachments, people_, courier_));
     add(cards_handler(submitter_, courier_));
+    add(saved_card_handler(submitter_, people_, courier_));
+    add(charges_handler(submitter_, people_, courier_));
     add(attachments_handler(attachments));
     add(log_handler(house_));
     add_health_routes();

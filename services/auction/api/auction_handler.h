@@ -34,8 +34,8 @@ class AuctionHandler : public JSONRequestHandler {
     AuctionHouse& house_;
     ImageLibrary image_library_;
     Submitter submitter_;
-    CardCourier courier_;
     People people_{image_library_.attachments()};
+    CardCourier courier_;
     std::vector<std::unique_ptr<JSONRequestHandler>> resources_;
 };
 

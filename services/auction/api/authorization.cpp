@@ -128,11 +128,25 @@ class Authorization {
     void operator()(PlaceOrder& order) const {
         if (!order.paddle.empty() || order.replaces != 0) check(Right::desk, Relation::nobody);
         if (!order.paddle.empty()) return;
-        const bool needs_account = !caller_.role && mode_ == AccessMode::accounts;
-        if (needs_account) throw unauthorized(account_needed_message);
+        const bool needs_account = mode_ == AccessMode::accounts || order.is_prepaid();
+        if (needs_account && !caller_.role) throw unauthorized(account_needed_message);
         check_bidder(Right::bid, order.party);
+        if (order.is_prepaid() && relation_to(account_named(order.party)) != Relation::self) {
+            throw bad_request("pay_now is only for your own order: leave out bidder");
+        }
     }
-    void operator()(const VoidOrder&) const { check(Right::desk, Relation::nobody); }
+    // A guest releases only her own held order. An order never gets another buyer.
+    void operator()(const VoidOrder& voided) const {
+        const Sale* const sale = sales_.find(voided.sale_id);
+        const bool is_known =
+            sale != nullptr && voided.order != 0 && voided.order <= sale->ledger.orders.size();
+        if (voided.only_if_held && is_known) {
+            const Order& order = sale->ledger.order(voided.order);
+            if (relation_to(account_named(order.bidder)) == Relation::self && !order.bidder.empty())
+                return;
+        }
+        check(Right::desk, Relation::nobody);
+    }
     // Approved guests add their own donations. The book keeps clerks from their own invoices.
     void operator()(const AddInvoiceLine& add) const {
         if (add.side == Side::consignor) return check(Right::operate, Relation::nobody);
@@ -158,6 +172,18 @@ class Authorization {
     }
     void operator()(const RefundCard&) const { check(Right::desk, Relation::nobody); }
     void operator()(const GiveUpRefund&) const { check(Right::operate, Relation::nobody); }
+    // The handler has filled in the caller's own account. A suspended one may still remove its
+    // card.
+    void operator()(const SaveCard&) const { check(Right::credentials, Relation::self); }
+    void operator()(const RemoveCard&) const {}
+    void operator()(const ConsentToCharges& consent) const {
+        if (consent.units != 0) check(Right::credentials, Relation::self);
+    }
+    void operator()(const ChargeCards& wanted) const {
+        check(wanted.charges.size() > 1 ? Right::operate : Right::desk, Relation::nobody);
+    }
+    void operator()(const GiveUpCharges&) const { check(Right::operate, Relation::nobody); }
+    void operator()(const ConfirmRestore&) const { check(Right::operate, Relation::nobody); }
     void operator()(const SetPartyTerms& terms) const {
         check(terms.commission ? Right::operate : Right::desk, Relation::nobody);
     }
@@ -372,8 +398,13 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
                            {401, "unknown_credential"});
     }
     const Account& account = *accounts.find(credential->account);
-    return {credential->is_for_bidding ? Role::bidder : account.rights.role, credential->account,
-            account.state, credential->kind == CredentialKind::token, credential->is_for_bidding};
+    return {credential->is_for_bidding ? Role::bidder : account.rights.role,
+            credential->account,
+            account.state,
+            credential->kind == CredentialKind::token,
+            credential->is_for_bidding,
+            credential->is_proved,
+            id_of(credential->sha256)};
 }
 
 bool is_active_staff(const CallingAccount& caller) {

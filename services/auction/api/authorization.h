@@ -25,6 +25,8 @@ struct CallingAccount {
     bool has_token = false;  // its credential is a token
     // Of its credential (Credential::is_for_bidding). `role` is then bidder for every account.
     bool is_for_bidding = false;
+    bool is_proved = false;  // likewise
+    CredentialId credential = 0;
 
     std::string name() const { return name_of_account(number); }
 };

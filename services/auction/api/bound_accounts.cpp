@@ -37,6 +37,7 @@ bool may_lead_again(const Auction& auction, const std::string& bidder) {
 
 bool has_business_in_book(const AuctionBook& book, AccountNumber number) {
     if (book.accounts().open_auctions(number) > 0) return true;
+    if (book.billing().cards().held_order_of(number, book.accounts()) != nullptr) return true;
     for (const auto& [id, sale] : book.sales().all()) {
         const Party& party = sale.ledger.party({number});
         if (balance_of(sale, party) != 0 ||

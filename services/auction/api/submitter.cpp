@@ -144,6 +144,7 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     Command command;
     if (caller.role) command.caller = caller.name();
     command.action = std::move(action);
+    command.time_us = house_.clock().to_log_us(began_us);  // for admission; the house renews it
     if (request != nullptr) read_keys(*request, caller, command);
     // After the keys were read: a repeated request has the same ones, whatever the auction knows.
     if (mode == AccessMode::open && auction != nullptr) {

@@ -53,6 +53,8 @@ class People {
     People(const People&) = delete;
     People& operator=(const People&) = delete;
 
+    // This node knows all people.
+    bool is_complete() const;
     // Calls back when this node knows all people, or with false after limits::people_wait_ms.
     void when_complete(std::function<void(bool is_complete)> then);
     // An empty object for an account without a record. Of a deleted one only what invoices need.
@@ -79,7 +81,6 @@ class People {
     };
 
     nlohmann::json stored(AccountNumber account) const;
-    bool is_complete() const;
     void index_some();
     void write_next();
     void decide_waiting();

@@ -278,6 +278,23 @@ class AuctionBook {
     Outcome decide(const CardFact& fact, const Command& command) {
         return billing_.apply(sales_.find_mutable(fact.sale_id), fact, billing_context(command));
     }
+    // In cards/saved_cards.cpp and cards/charges.cpp.
+    Outcome decide(const SaveCard& save, const Command& command) {
+        return billing_.apply(save, billing_context(command));
+    }
+    Outcome decide(const RemoveCard& removal, const Command&);
+    Outcome decide(const ConsentToCharges& consent, const Command&);
+    Outcome decide(const ChargeCards& wanted, const Command& command) {
+        return billing_.apply(sales_.find_mutable(wanted.sale_id), wanted,
+                              billing_context(command));
+    }
+    Outcome decide(const GiveUpCharges& wish, const Command& command) {
+        return billing_.apply(sales_.find_mutable(wish.sale_id), wish, billing_context(command));
+    }
+    Outcome decide(const ConfirmRestore& confirmed, const Command&) {
+        return billing_.apply(confirmed);
+    }
+    void end_consents(AccountNumber account);
     Billing::Context billing_context(const Command& command);
     template <class OnAccounts>
     requires requires(AccountTable& accounts, OnAccounts action) {

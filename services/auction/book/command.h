@@ -13,6 +13,7 @@
 #include "common/base/crypto.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/cards/card_table.h"
+#include "services/auction/book/cards/charges.h"
 #include "services/auction/book/format/version.h"
 #include "services/auction/book/ledger/commands.h"
 #include "services/auction/book/outcome.h"
@@ -248,6 +249,7 @@ struct EditSale {
     std::optional<std::int64_t> goal_units = {};
     std::optional<std::vector<Sponsor>> sponsors = {};
     std::optional<ScreenChoice> screen = {};
+    std::optional<std::int64_t> card_limit_units = {};
     bool operator==(const EditSale&) const = default;
 };
 
@@ -358,6 +360,7 @@ struct AddCredential {
     std::int64_t lifetime_us = 0;
     bool replaces_links = false;  // the account's unused links end, also the mailed ones
     bool is_for_bidding = false;  // see Credential
+    bool is_proved = false;       // likewise
     bool operator==(const AddCredential&) const = default;
 };
 
@@ -462,7 +465,8 @@ using ActionVariant = std::variant<
     CorrectAuction, CreateSale, EditSale, SteerSale, SteerLot, AcceptTerms, AddInvoiceLine,
     RemoveInvoiceLine, IssueInvoices, RecordPayment, SetPartyTerms, SkipInvoiceNumbers,
     RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
-    CardFact, GiveUpRefund, ChangeGuests, CopyLot>;
+    CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
+    ChargeCards, GiveUpCharges, ConfirmRestore>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -517,6 +521,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_guests = 23;
     static constexpr std::uint8_t rules_with_copies = 23;
     static constexpr std::uint8_t rules_with_long_profiles = 24;
+    static constexpr std::uint8_t rules_with_saved_cards = 25;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

@@ -171,8 +171,20 @@ enum class OutcomeCode : std::uint8_t {
     needs_price,  // the buyer of a copy has not bid on the original
 
     unfit_level_texts,  // their number is not that of the levels
+
+    // Of saved cards and held orders.
+    rehearsal,     // it charges no card
+    desk_session,  // the credential may not give or raise a consent
+    charge_pending,
+    no_pending_charge,
+    needs_operator,  // a clerk charges a bill with lines of the desk
+    restore_unconfirmed,
+    order_held,  // the account holds another order
+    order_paid,  // it is no longer held
+    too_many_attempts,
+    too_many_lapses,
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::unfit_level_texts;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::too_many_lapses;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -279,6 +291,9 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::invoice_full:
         case OutcomeCode::donation_over_limit:
         case OutcomeCode::nothing_to_replace:
+        case OutcomeCode::rehearsal:
+        case OutcomeCode::no_pending_charge:
+        case OutcomeCode::order_paid:
         case OutcomeCode::other_winner: return Permanence::lasting;
 
         case OutcomeCode::key_reused:
@@ -298,6 +313,13 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::accounts_full:
         case OutcomeCode::too_many_credentials:
         case OutcomeCode::ledger_on_disk:
+        case OutcomeCode::desk_session:
+        case OutcomeCode::charge_pending:
+        case OutcomeCode::needs_operator:
+        case OutcomeCode::restore_unconfirmed:
+        case OutcomeCode::order_held:
+        case OutcomeCode::too_many_attempts:
+        case OutcomeCode::too_many_lapses:
         case OutcomeCode::key_on_disk: return Permanence::temporary;
     }
     return Permanence::no_such_code;

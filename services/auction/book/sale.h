@@ -11,6 +11,7 @@
 #include "common/base/crypto.h"
 #include "common/base/currency.h"
 #include "services/auction/book/auction.h"
+#include "services/auction/book/cards/saved_cards.h"
 #include "services/auction/book/guests/guest_list.h"
 #include "services/auction/book/ledger/ledger.h"
 #include "services/auction/book/presentation.h"
@@ -37,6 +38,8 @@ struct SaleDetails {
     std::optional<std::int64_t> guest_limit_units = {};
     Announcement announcement = {};
     ScreenChoice screen = {};
+    // The limit of a guest with a saved card and a consent; 0: the desk approves each guest.
+    std::int64_t card_limit_units = 0;
     bool operator==(const SaleDetails&) const = default;
 };
 
@@ -95,6 +98,7 @@ struct Sale {
     std::map<ItemId, Item> items = {};  // with any, the sale does not close with its last lot
     ItemId last_item = 0;
     GuestList guests = {};
+    std::map<AccountNumber, CardConsent> card_consents = {};  // see agreed_units()
 
     bool has_archived_ledger() const { return archived_ledger.left_at != 0; }
     // The account is a buyer or consignor, wherever the ledger is.

@@ -26,6 +26,7 @@ constexpr int most_missed_lists = 3;
 // Between two runs of a job, however often clients ask. Each failure doubles it, up to the poll.
 constexpr std::int64_t least_rest_us = 100'000;
 constexpr int most_doublings = 16;
+constexpr std::int64_t awaited_charge_us = 400'000;
 constexpr std::int64_t unseen_page_us = 30 * one_second_us;
 
 bool is_own_pending_refund(const CardCase& one) {
@@ -34,8 +35,8 @@ bool is_own_pending_refund(const CardCase& one) {
 
 }  // namespace
 
-CardCourier::CardCourier(AuctionHouse& house, StripeSettings settings)
-    : house_(house), settings_(std::move(settings)) {
+CardCourier::CardCourier(AuctionHouse& house, People& people, StripeSettings settings)
+    : house_(house), people_(people), settings_(std::move(settings)) {
     if (is_on()) tick();
 }
 
@@ -140,9 +141,12 @@ CardCourier::Job& CardCourier::want(const std::string& key, std::uint64_t versio
     return job;
 }
 
-void CardCourier::want_of_buyer(const std::string& key, SaleId id, const std::string& party) {
+void CardCourier::want_of_buyer(const std::string& key, SaleId id, const std::string& party,
+                                bool is_stopped) {
     const Sale* const sale = book().sales().find(id);
-    Job& job = want(key, sale != nullptr ? sale->ledger.last_change_of(PartyId::of(party)) : 0);
+    const std::uint64_t changed =
+        sale != nullptr ? sale->ledger.last_change_of(PartyId::of(party)) : 0;
+    Job& job = want(key, 2 * changed + (is_stopped ? 1 : 0));
     job.sale = id;
     job.party = sale != nullptr ? payer_of(*sale, party, book().accounts()) : party;
 }
@@ -158,7 +162,8 @@ void CardCourier::plan() {
         if (cards().first_checkout_us != 0) want(cases_job, last_us);
         open_pages_ = 0;
         for (const auto& [key, checkout] : cards().checkouts) {
-            want_of_buyer(key, checkout.start.sale_id, checkout.start.party);
+            want_of_buyer(key, checkout.start.sale_id, checkout.start.party, checkout.is_stopped);
+            if (checkout.purpose == Checkout::Purpose::charge) continue;
             last_us = std::max(last_us, static_cast<std::uint64_t>(checkout.time_us));
             if (!checkout.is_unknown) ++open_pages_;
         }
@@ -167,6 +172,11 @@ void CardCourier::plan() {
                 if (is_own_pending_refund(one)) want_of_buyer(one.key, id, one.party);
             }
         }
+        const SavedCards& saved = book().accounts().cards();
+        for (const auto& [key, card] : saved.retired) want(std::string(retired_prefix) + key, 0);
+        has_test_cards_ =
+            settings().is_live() && (has_test_cards_ || !was_owner_) && saved.has_test_cards();
+        if (has_test_cards_) want(live_job, 0);
         want(changes_job, last_us);
         if (cards().unsearched && has_dated_cards()) want(search_job, 0);
     } else {
@@ -224,11 +234,28 @@ std::int64_t CardCourier::pause_after(const std::string& key, const Job& job) co
         return cards().first_checkout_us == 0 && job.failures == 0 ? most_poll_us : poll_us;
     }
     const auto found = cards().checkouts.find(key);
+    if (key.starts_with(retired_prefix)) return poll_us;
     if (found == cards().checkouts.end()) return gets_changes() ? check_again_us : poll_us;
     if (found->second.is_unknown) return check_again_us;
+    if (found->second.purpose == Checkout::Purpose::charge) return poll_us;
     const std::int64_t left_us =
-        found->second.time_us + limits::checkout_seconds * one_second_us - unix_us();
+        found->second.time_us + seconds_open(found->second) * one_second_us - unix_us();
     return gets_changes() ? std::max(left_us, poll_us) : poll_us;
+}
+
+// A payment that has just been created is confirmed before further ones are created. Those who wait
+// want the result of the whole charge.
+void CardCourier::continue_charge(Job& job, const Stripe::Report& report, const Waiters& waiters) {
+    for (const auto& waiter : waiters) {
+        if (waiter->then) job.waiters.push_back(waiter);
+    }
+    const bool is_created = !report.has_failed && !report.calls.empty() &&
+                            report.calls.back().name == "paymentIntents.create";
+    if (is_created) {
+        urge(job);
+    } else if (!job.waiters.empty() && !report.has_failed) {
+        job.due_us = std::min(job.due_us, house_.scheduler().now_us() + awaited_charge_us);
+    }
 }
 
 void CardCourier::finish(const std::string& key, const Stripe::Report& report, Waiters waiters) {
@@ -242,6 +269,10 @@ void CardCourier::finish(const std::string& key, const Stripe::Report& report, W
     if (key == changes_job && job.failures == most_missed_lists) {
         for (auto& [other_key, other] : jobs_) other.due_us = std::min(other.due_us, now_us);
     }
+    const auto page = cards().checkouts.find(key);
+    if (page != cards().checkouts.end() && page->second.purpose == Checkout::Purpose::charge) {
+        return continue_charge(job, report, waiters);
+    }
     if (report.has_failed && (report.calls.empty() || !report.calls.back().is_refusal())) {
         std::erase_if(waiters, [](const auto& waiter) { return !waiter->then; });
         job.waiters.insert(job.waiters.end(), waiters.begin(), waiters.end());
@@ -249,7 +280,6 @@ void CardCourier::finish(const std::string& key, const Stripe::Report& report, W
         return;
     }
     // A page that has just been opened need not be read for those who have asked meanwhile.
-    const auto page = cards().checkouts.find(key);
     if (page != cards().checkouts.end() && !page->second.session.empty() && !report.calls.empty() &&
         report.calls.back().name == "sessions.create") {
         if (std::exchange(job.is_urgent, false)) job.due_us = now_us + pause_us;

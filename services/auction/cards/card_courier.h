@@ -7,9 +7,11 @@
 #include <set>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/runtime/lifetime.h"
+#include "services/auction/attachments/people.h"
 #include "services/auction/cards/call_budget.h"
 #include "services/auction/cards/card_status.h"
 #include "services/auction/cards/stripe.h"
@@ -19,19 +21,23 @@ namespace gavel::auction {
 
 // Carries the book's intentions to Stripe, and Stripe's facts to the log, while this node owns the
 // log. All of its own state is a schedule, which a new owner makes again from the book. Loop thread
-// only. Borrows the house.
+// only. Borrows the house and its people.
 class CardCourier {
   public:
     // Gets Stripe's code if it has refused to open a card page, else "".
     using Attended = std::function<void(const std::string& refusal)>;
 
-    CardCourier(AuctionHouse& house, StripeSettings settings);
+    CardCourier(AuctionHouse& house, People& people, StripeSettings settings);
     ~CardCourier() { stop_.request_stop(); }
     CardCourier(const CardCourier&) = delete;
     CardCourier& operator=(const CardCourier&) = delete;
 
     const StripeSettings& settings() const { return settings_; }
     bool is_on() const { return !settings().secret_key.empty(); }
+    // Guests can save cards, and pay for orders at once.
+    bool takes_saved_cards() const {
+        return is_on() && house_.rules_version() >= Command::rules_with_saved_cards;
+    }
     // Empty unless this node owns the log.
     const CardStatus& status() const { return status_; }
     // The steady time until which a request that begins now may wait for Stripe.
@@ -59,7 +65,8 @@ class CardCourier {
         std::int64_t calls = 1;                 // that it usually makes
     };
 
-    // A checkout, a pending refund, or a job of the whole account. Times are steady.
+    // A checkout, a pending refund, a retired card, or a job of the whole account. Times are
+    // steady.
     struct Job {
         SaleId sale = 0;
         std::string party;
@@ -86,7 +93,8 @@ class CardCourier {
     void tick();
     void plan();
     Job& want(const std::string& key, std::uint64_t version);
-    void want_of_buyer(const std::string& key, SaleId id, const std::string& party);
+    void want_of_buyer(const std::string& key, SaleId id, const std::string& party,
+                       bool is_stopped = false);
     void urge(Job& job);
     void urge_about(const std::set<std::string>& ids, const std::set<std::string>& payments);
     void add_waiter(Job& job, const std::shared_ptr<Waiter>& waiter);
@@ -94,11 +102,16 @@ class CardCourier {
     void start_due_jobs();
     bool gets_changes() const;
     std::int64_t pause_after(const std::string& key, const Job& job) const;
+    void continue_charge(Job& job, const Stripe::Report& report, const Waiters& waiters);
     void finish(const std::string& key, const Stripe::Report& report, Waiters waiters);
 
     // What they do, in card_work.cpp.
     Work work_for(const std::string& key, const Job& job) const;
     Work work_on_checkout(const std::string& key, const Checkout& checkout) const;
+    Work work_on_charge(const std::string& key, const Checkout& charge, const Job& job) const;
+    Work work_on_retired(const std::string& key, const RetiredCard& card) const;
+    bool has_open_page(const Sale& sale, const std::string& buyer) const;
+    bool uses_saved_cards() const;
     Work work_on_refund(const CardCase& refund, const Sale& sale, const Job& job) const;
     void run(const std::string& key, Work work);
     void take_report(const std::string& key, Stripe::Report& report);
@@ -106,20 +119,29 @@ class CardCourier {
     // Adds what only the book knows. Returns false if the fact must not enter the log.
     bool prepare(CardFact& fact) const;
     void log_facts(const std::string& key, Stripe::Report report, const Waiters& waiters);
+    // Adds a saved card to its account's record, or removes a deleted one, and then logs the fact.
+    void change_record(const std::string& key, CardFact fact, Stripe::Report rest,
+                       const Waiters& waiters);
+    void log_fact(const std::string& key, CardFact fact, Stripe::Report rest,
+                  const Waiters& waiters);
 
     // The keys of the account's jobs. No intention or session has one with a blank.
     static constexpr const char* changes_job = " changes";
     static constexpr const char* cases_job = " cases";
     static constexpr const char* search_job = " search";
     static constexpr const char* test_job = " test";
+    static constexpr const char* live_job = " live";
+    static constexpr std::string_view retired_prefix = "retired ";  // and the card's key
 
     AuctionHouse& house_;
+    People& people_;
     const StripeSettings settings_;
     std::stop_source stop_;
     CardStatus status_;
     CallBudget budget_;
     bool awaits_budget_ = false;
-    bool was_owner_ = false;  // at the last plan()
+    bool was_owner_ = false;       // at the last plan()
+    bool has_test_cards_ = false;  // with a live key; checked when this node becomes the owner
     std::int64_t open_pages_ = 0;
     std::int64_t changes_since_seconds_ = -1;  // by Stripe's clock; negative: none was read yet
     std::set<std::string> seen_events_;        // since then

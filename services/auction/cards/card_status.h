@@ -32,9 +32,10 @@ class CardStatus {
         const auto [entry, is_new] = problems_.try_emplace(topic, Problem{call, unix_us});
         return std::exchange(entry->second.call, call).code != call.code || is_new;
     }
-    // Stripe has refused the call because of one amount, session or payment.
+    // Stripe has refused the call because of one amount, session or payment. A declined card is no
+    // fault of the call.
     static bool is_single_refusal(const StripeCall& call) {
-        return call.is_refusal() && !is_about_setup(call);
+        return call.is_refusal() && !is_about_setup(call) && call.status != 402;
     }
     void forget_problems() { problems_.clear(); }
 

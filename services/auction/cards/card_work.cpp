@@ -2,6 +2,8 @@
 #include <tuple>
 #include <utility>
 
+#include "common/base/json.h"
+#include "common/base/mutant.h"
 #include "common/logging/logging.h"
 #include "services/auction/book/ledger/positions.h"
 #include "services/auction/cards/card_courier.h"
@@ -40,14 +42,76 @@ CardCourier::Work CardCourier::work_on_checkout(const std::string& key,
                                                 const Checkout& checkout) const {
     const StartCheckout& start = checkout.start;
     const Sale* const sale = book().sales().find(start.sale_id);
-    const bool is_outdated =
-        sale == nullptr || !checkout.is_offered() || start.is_live != settings().is_live() ||
-        balance_of(*sale, sale->ledger.party(PartyId::of(start.party))) != start.balance_units;
+    bool is_outdated = !checkout.is_offered() || start.is_live != settings().is_live() ||
+                       (sale == nullptr && checkout.purpose != Checkout::Purpose::saving);
+    if (!is_outdated && checkout.purpose == Checkout::Purpose::bill) {
+        const Party& buyer = sale->ledger.party(PartyId::of(start.party));
+        is_outdated = balance_of(*sale, buyer) != start.balance_units ||
+                      (buyer.has_pending_charge() && !mutated("charges_leave_pages_open"));
+    }
     return {[checkout, is_outdated, marks = marks_of(key, checkout, book(), house_.log_id()),
              age = whole_seconds(unix_us() - checkout.time_us)](Stripe& stripe) {
                 stripe.follow(checkout, marks, is_outdated, age);
             },
             is_outdated && !checkout.session.empty() ? 2 : 1};
+}
+
+bool CardCourier::has_open_page(const Sale& sale, const std::string& buyer) const {
+    return std::any_of(cards().checkouts.begin(), cards().checkouts.end(), [&](const auto& entry) {
+        const Checkout& page = entry.second;
+        return page.purpose == Checkout::Purpose::bill && page.start.sale_id == sale.id &&
+               !page.is_unknown && book().accounts().is_one_person(page.start.party, buyer);
+    });
+}
+
+// The card is charged only when the buyer can no longer pay the same bill on a page.
+CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Checkout& charge,
+                                              const Job& job) const {
+    const StartCheckout& start = charge.start;
+    const Sale* const sale = book().sales().find(start.sale_id);
+    const AccountNumber account = account_named(start.party);
+    Stripe::ChargeState state{"", "", "", job.earlier, whole_seconds(unix_us() - charge.time_us)};
+    if (!charge.is_offered() || sale == nullptr) {
+        state.obstacle = charge_reason::restored;
+    } else if (balance_of(*sale, sale->ledger.party({account})) < start.balance_units) {
+        state.obstacle = charge_reason::amount_changed;
+    } else if (book().accounts().cards().find(account) == nullptr ||
+               start.is_live != settings().is_live()) {
+        state.obstacle = charge_reason::no_card;
+    } else if (has_open_page(*sale, start.party) && !mutated("charges_leave_pages_open")) {
+        return {};
+    } else if (charge.session.empty()) {
+        const nlohmann::json person = people_.joined(account);
+        const nlohmann::json& card = member_of(member_of(person, "cards"), charge.card.c_str());
+        if (card.is_null() && !people_.is_complete()) return {};
+        state.customer = word_in(card, "customer");
+        state.method = word_in(card, "method");
+        if (card.is_null()) state.obstacle = charge_reason::no_card;
+    }
+    if (charge.is_found) state.earlier = Stripe::Earlier::unknown;
+    return {[charge, state, marks = marks_of(key, charge, book(), house_.log_id())](
+                Stripe& stripe) { stripe.charge(charge, marks, state); }};
+}
+
+// A test key cannot delete a real customer, and a charge may still need the card.
+CardCourier::Work CardCourier::work_on_retired(const std::string& key,
+                                               const RetiredCard& card) const {
+    const auto needs_card = [&key](const auto& entry) {
+        return entry.second.card == key && entry.second.is_offered();
+    };
+    if ((card.is_live && !settings().is_live()) ||
+        std::any_of(cards().checkouts.begin(), cards().checkouts.end(), needs_card)) {
+        return {};
+    }
+    return {[key, card](Stripe& stripe) { stripe.delete_card(key, card); }, 2};
+}
+
+bool CardCourier::uses_saved_cards() const {
+    const auto& sales = book().sales().all();
+    return !book().accounts().cards().by_account.empty() ||
+           std::any_of(sales.begin(), sales.end(), [](const auto& entry) {
+               return entry.second.details.card_limit_units != 0;
+           });
 }
 
 CardCourier::Work CardCourier::work_on_refund(const CardCase& refund, const Sale& sale,
@@ -60,7 +124,16 @@ CardCourier::Work CardCourier::work_on_refund(const CardCase& refund, const Sale
 
 CardCourier::Work CardCourier::work_for(const std::string& key, const Job& job) const {
     if (!house_.is_caught_up_owner()) return {};
-    if (key == test_job) return {[now_us = unix_us()](Stripe& stripe) { stripe.test(now_us); }};
+    if (key == test_job) {
+        return {[now_us = unix_us(), with_saved_cards = uses_saved_cards()](Stripe& stripe) {
+            stripe.test(now_us, with_saved_cards);
+        }};
+    }
+    if (key.starts_with(retired_prefix)) {
+        const auto& retired = book().accounts().cards().retired;
+        const auto card = retired.find(key.substr(retired_prefix.size()));
+        return card == retired.end() ? Work() : work_on_retired(card->first, card->second);
+    }
     if (key == changes_job) {
         return {[since = changes_since_seconds_](Stripe& stripe) { stripe.list_changes(since); }};
     }
@@ -75,7 +148,9 @@ CardCourier::Work CardCourier::work_for(const std::string& key, const Job& job) 
         return {[since](Stripe& stripe) { stripe.list_sessions(since); }};
     }
     if (const auto found = cards().checkouts.find(key); found != cards().checkouts.end()) {
-        return work_on_checkout(key, found->second);
+        const bool is_charge = found->second.purpose == Checkout::Purpose::charge;
+        return is_charge ? work_on_charge(key, found->second, job)
+                         : work_on_checkout(key, found->second);
     }
     const Sale* const sale = book().sales().find(job.sale);
     for (const CardCase& refund : cards().cases_of(job.sale)) {
@@ -125,7 +200,9 @@ void CardCourier::take_report(const std::string& key, Stripe::Report& report) {
         const bool is_single = CardStatus::is_single_refusal(call) && job.failures == 0 && !is_test;
         if (status_.note(call, unix_us()) || is_single) log_call(call);
         if (call.status == 429) budget_.back_off(house_.scheduler().now_us());
-        if (call.name == "refunds.create" && call.may_have_arrived && !call.is_refusal()) {
+        const bool moves_money =
+            call.name == "refunds.create" || call.name == "paymentIntents.confirm";
+        if (moves_money && call.may_have_arrived && !call.is_refusal()) {
             job.earlier = Stripe::Earlier::unknown;
         }
     }
@@ -137,6 +214,9 @@ void CardCourier::take_report(const std::string& key, Stripe::Report& report) {
     }
     for (auto& [fact, marks] : std::exchange(report.sessions, {})) {
         if (claim_session(fact, marks, book(), house_.log_id())) report.facts.push_back(fact);
+    }
+    if (key == live_job && house_.is_caught_up_owner()) {
+        report.facts.push_back({.kind = CardFact::Kind::live_mode});
     }
     if (key == changes_job && !report.calls.empty() && !report.has_failed) take_changes(report);
 }
@@ -176,7 +256,8 @@ bool CardCourier::prepare(CardFact& fact) const {
         fact = {fact.sale_id, fact.kind,  fact.key,    fact.id,
                 fact.payment, fact.units, fact.status, fact.text};
     }
-    return cards().is_changed_by(fact, has_dated_cards());
+    if (fact.is_charge && !takes_saved_cards()) return false;
+    return cards().is_changed_by(fact, has_dated_cards(), book().accounts().cards());
 }
 
 // One after the other, the last first: Stripe's lists begin with the newest.
@@ -186,7 +267,10 @@ void CardCourier::log_facts(const std::string& key, Stripe::Report report, const
         report.facts.pop_back();
         if (!prepare(fact)) continue;
         const bool is_paid = fact.kind == CardFact::Kind::paid;
-        if (fact.kind == CardFact::Kind::ended && !fact.text.empty()) {
+        const auto ended = cards().checkouts.find(fact.key);
+        const bool is_page =
+            ended != cards().checkouts.end() && ended->second.purpose != Checkout::Purpose::charge;
+        if (fact.kind == CardFact::Kind::ended && !fact.text.empty() && is_page) {
             for (const auto& waiter : waiters) waiter->refusal = fact.text;
         } else if (fact.kind == CardFact::Kind::mismatch) {
             service_logger("cards")->error("{} is not recorded: it has another {}", fact.payment,
@@ -195,16 +279,44 @@ void CardCourier::log_facts(const std::string& key, Stripe::Report report, const
             service_logger("cards")->warn("{} waits for the desk: its buyer is not known",
                                           fact.payment);
         }
-        Command command;
-        command.action = std::move(fact);
-        auto go_on = [this, key, waiters, rest = std::move(report)](SubmitError error,
-                                                                    const Outcome*) mutable {
-            if (error != SubmitError::none) return finish(key, {.has_failed = true}, waiters);
-            log_facts(key, std::move(rest), waiters);
-        };
-        return house_.submit(std::move(command), lifetime_.guard(std::move(go_on)));
+        if (!report.card.empty() || fact.kind == CardFact::Kind::deleted) {
+            return change_record(key, std::move(fact), std::move(report), waiters);
+        }
+        return log_fact(key, std::move(fact), std::move(report), waiters);
     }
     finish(key, report, waiters);
+}
+
+void CardCourier::change_record(const std::string& key, CardFact fact, Stripe::Report rest,
+                                const Waiters& waiters) {
+    const bool is_saved = fact.kind == CardFact::Kind::saved;
+    const AccountNumber holder = book().accounts().holder_of(
+        is_saved ? account_named(cards().checkouts.at(fact.key).start.party)
+                 : book().accounts().cards().retired.at(fact.key).account);
+    People::Change change{holder, nlohmann::json::object()};
+    change.patch["cards"][fact.key] = is_saved ? parse_json(rest.card) : nlohmann::json();
+    auto go_on = [this, key, waiters, holder, logged = std::move(fact), report = std::move(rest)](
+                     const std::optional<HTTPError>& refusal, AccountNumber) mutable {
+        // The account is deleted, or its record is full. A merge only needs another attempt.
+        const bool is_final =
+            refusal && refusal->status() == 409 && !book().accounts().is_merged(holder);
+        if (refusal && !is_final) return finish(key, {.has_failed = true}, waiters);
+        if (is_final) logged.status = CardCase::Status::failed;
+        log_fact(key, std::move(logged), std::move(report), waiters);
+    };
+    people_.change(std::move(change), lifetime_.guard(std::move(go_on)));
+}
+
+void CardCourier::log_fact(const std::string& key, CardFact fact, Stripe::Report rest,
+                           const Waiters& waiters) {
+    Command command;
+    command.action = std::move(fact);
+    auto go_on = [this, key, waiters, report = std::move(rest)](SubmitError error,
+                                                                const Outcome*) mutable {
+        if (error != SubmitError::none) return finish(key, {.has_failed = true}, waiters);
+        log_facts(key, std::move(report), waiters);
+    };
+    house_.submit(std::move(command), lifetime_.guard(std::move(go_on)));
 }
 
 }  // namespace gavel::auction

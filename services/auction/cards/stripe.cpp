@@ -1,13 +1,12 @@
 #include "services/auction/cards/stripe.h"
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 
 #include "common/base/mutant.h"
 #include "common/http/url.h"
-#include "services/auction/book/tables/account_table.h"
 #include "services/auction/cards/stripe_amounts.h"
+#include "services/auction/cards/stripe_objects.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
@@ -15,39 +14,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::int64_t us_in_second = 1'000'000;
-// Stripe replays a 500 for the same key. Another key is safe for a session, since no guest gets a
-// URL that is not in the log.
-constexpr int session_keys = 3;
 // A refund that was made at Stripe this long before Gavel's own counts as made after it.
-constexpr std::int64_t clock_doubt_us = 60 * us_in_second;
-
-std::optional<Currency> currency_in(const json& object) {
-    std::string code = word_in(object, "currency");
-    for (char& c : code) c = static_cast<char>(std::toupper(c));
-    return find_currency(code);
-}
-
-// 0 if it is no amount.
-std::int64_t units_in(const json& object, const char* name) {
-    const auto currency = currency_in(object);
-    const json& amount = member_of(object, name);
-    if (!currency || !amount.is_number_integer()) return 0;
-    return StripeAmounts(*currency).units_of(amount.get<std::int64_t>()).value_or(0);
-}
-
-// 0 if it is no time.
-std::int64_t seconds_in(const json& object, const char* name) {
-    const json& value = member_of(object, name);
-    const std::int64_t seconds = value.is_number_integer() ? value.get<std::int64_t>() : 0;
-    return seconds > 0 && seconds < INT64_MAX / us_in_second ? seconds : 0;
-}
-
-// The end of that second, so that the event follows what Gavel has logged within it.
-std::int64_t time_in(const json& object, const char* name) {
-    const std::int64_t seconds = seconds_in(object, name);
-    return seconds == 0 ? 0 : (seconds + 1) * us_in_second - 1;
-}
+constexpr std::int64_t clock_doubt_us = 60'000'000;
 
 std::string page_in(const json& session) {
     const json& value = member_of(session, "url");
@@ -56,45 +24,33 @@ std::string page_in(const json& session) {
     return is_web && url.size() <= limits::max_checkout_url_bytes ? url : "";
 }
 
-std::string since_query(std::int64_t seconds) {
-    return "?created%5Bgte%5D=" + std::to_string(std::max<std::int64_t>(seconds, 0));
-}
-
-// Stripe gets no name of a guest. With Managed Payments, which some accounts have by default,
-// Stripe would be the seller, add tax, and refuse the list of payment methods.
+// With Managed Payments, which some accounts have by default, Stripe would be the seller, add tax,
+// and refuse the list of payment methods.
 std::string session_form(const Checkout& checkout, const SessionMarks& marks) {
     const StartCheckout& start = checkout.start;
-    std::string code = checkout.currency.code;
-    for (char& c : code) c = static_cast<char>(std::tolower(c));
-    std::string reference = std::to_string(start.sale_id);
-    const AccountNumber account = account_named(start.party);
-    if (account != 0) reference += '-' + std::to_string(account);
-    const std::int64_t amount = StripeAmounts(checkout.currency).amount_of(start.balance_units);
-    const std::int64_t expiry = checkout.time_us / us_in_second + limits::checkout_seconds;
-    return form_text({{"mode", "payment"},
-                      {"managed_payments[enabled]", "false"},
-                      {"payment_method_types[0]", "card"},
-                      {"expires_at", std::to_string(expiry)},
-                      {"line_items[0][quantity]", "1"},
-                      {"line_items[0][price_data][currency]", code},
-                      {"line_items[0][price_data][unit_amount]", std::to_string(amount)},
-                      {"line_items[0][price_data][product_data][name]", checkout.title},
-                      {"client_reference_id", reference},
-                      {"payment_intent_data[description]", checkout.title + ' ' + reference},
-                      {"metadata[gavel_key]", marks.key},
-                      {"metadata[gavel_house]", marks.house},
-                      {"metadata[gavel_generation]", marks.generation},
-                      {"metadata[gavel_sale]", marks.sale},
-                      {"metadata[gavel_buyer]", marks.buyer},
-                      {"success_url", start.return_url},
-                      {"cancel_url", start.return_url}});
-}
-
-SessionMarks marks_in(const json& session) {
-    const json& metadata = member_of(session, "metadata");
-    return {word_in(metadata, "gavel_key"), word_in(metadata, "gavel_house"),
-            word_in(metadata, "gavel_generation"), word_in(metadata, "gavel_sale"),
-            word_in(metadata, "gavel_buyer")};
+    const bool is_order = checkout.purpose == Checkout::Purpose::order;
+    const std::int64_t expiry = checkout.time_us / stripe_second_us +
+                                (is_order ? limits::order_page_seconds : limits::checkout_seconds);
+    const std::string page = form_text({{"managed_payments[enabled]", "false"},
+                                        {"payment_method_types[0]", "card"},
+                                        {"expires_at", std::to_string(expiry)}});
+    const std::string end =
+        marks_form(marks) + '&' +
+        form_text({{"success_url", start.return_url}, {"cancel_url", start.return_url}});
+    // Stripe creates the customer only when the card is saved, so an abandoned page leaves none.
+    if (checkout.purpose == Checkout::Purpose::saving) {
+        return "mode=setup&customer_creation=always&" + page + '&' + end;
+    }
+    const std::string reference = reference_of(checkout);
+    return "mode=payment&" + page + '&' +
+           form_text(
+               {{"line_items[0][quantity]", "1"},
+                {"line_items[0][price_data][currency]", currency_code_of(checkout)},
+                {"line_items[0][price_data][unit_amount]", std::to_string(amount_of(checkout))},
+                {"line_items[0][price_data][product_data][name]", checkout.title},
+                {"client_reference_id", reference},
+                {"payment_intent_data[description]", checkout.title + ' ' + reference}}) +
+           '&' + end;
 }
 
 // "" if the session is not paid.
@@ -117,8 +73,7 @@ const char* difference_of(const json& session, const Checkout& checkout, bool is
     if (word_in(session, "mode") != "payment") return "mode";
     if (member_of(session, "livemode") != json(is_live)) return "livemode";
     if (currency_in(session) != checkout.currency) return "currency";
-    const json amount = StripeAmounts(checkout.currency).amount_of(checkout.start.balance_units);
-    return member_of(session, "amount_total") != amount ? "amount" : "";
+    return member_of(session, "amount_total") != json(amount_of(checkout)) ? "amount" : "";
 }
 
 // Stripe prevents a chargeback either by blocking it, or by a resolution that pays the cardholder.
@@ -166,6 +121,11 @@ StripeCalls::Visit adding_cases(CardFact::Kind kind, std::vector<CardFact>& fact
 
 }  // namespace
 
+std::int64_t seconds_open(const Checkout& page) {
+    return page.purpose == Checkout::Purpose::order ? limits::held_order_seconds
+                                                    : limits::checkout_seconds;
+}
+
 Stripe::Report Stripe::take_report() {
     report_.calls = calls_.made();
     return std::move(report_);
@@ -196,7 +156,7 @@ json Stripe::expire_session(const std::string& id) {
 
 void Stripe::open_session(const Checkout& checkout, const SessionMarks& marks) {
     CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key};
-    for (int attempt = 1; attempt <= session_keys; ++attempt) {
+    for (int attempt = 1; attempt <= creation_keys; ++attempt) {
         // A node of format 21 sends other parameters, with keys that lack "page".
         const json session =
             create_session(checkout, marks, marks.key + "-page-" + std::to_string(attempt));
@@ -214,31 +174,42 @@ void Stripe::open_session(const Checkout& checkout, const SessionMarks& marks) {
     if (!report_.has_failed) report_.facts.push_back(std::move(fact));
 }
 
+// The key of the object's account may return, so real money is awaited for long.
+void Stripe::add_missing(const Checkout& checkout, CardFact fact, std::int64_t age_seconds) {
+    const bool is_awaited = checkout.start.is_live && age_seconds <= limits::card_case_seconds &&
+                            checkout.purpose != Checkout::Purpose::saving;
+    if (is_awaited) fact.kind = CardFact::Kind::unknown;
+    report_.facts.push_back(std::move(fact));
+}
+
 void Stripe::follow(const Checkout& checkout, const SessionMarks& marks, bool is_outdated,
                     std::int64_t age_seconds) {
     CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key, checkout.session};
+    const bool is_order = checkout.purpose == Checkout::Purpose::order;
+    const bool is_saving = checkout.purpose == Checkout::Purpose::saving;
     if (checkout.session.empty()) {
-        if (!is_outdated && age_seconds <= limits::checkout_intention_seconds) {
-            return open_session(checkout, marks);
-        }
+        const std::int64_t most_seconds =
+            is_order ? limits::order_intention_seconds : limits::checkout_intention_seconds;
+        if (!is_outdated && age_seconds <= most_seconds) return open_session(checkout, marks);
         return report_.facts.push_back(std::move(fact));
     }
-    json session = read_session(checkout.session);
-    const bool must_end = is_outdated || age_seconds >= limits::checkout_seconds;
+    const auto read = [&] {
+        return is_saving ? read_saving(checkout.session) : read_session(checkout.session);
+    };
+    json session = read();
+    const bool must_end = is_outdated || age_seconds >= seconds_open(checkout);
     if (must_end && word_in(session, "status") == "open") {
         session = expire_session(checkout.session);
-        if (calls_.last().status == 400) session = read_session(checkout.session);  // just paid
+        if (calls_.last().status == 400) session = read();  // just paid
     }
-    if (calls_.last().is_missing()) {
-        // The key of the session's account may return, so real money is awaited for long.
-        const bool is_awaited = checkout.start.is_live && age_seconds <= limits::card_case_seconds;
-        if (is_awaited) fact.kind = CardFact::Kind::unknown;
-        return report_.facts.push_back(std::move(fact));
-    }
+    if (calls_.last().is_missing()) return add_missing(checkout, std::move(fact), age_seconds);
     report_.has_failed = word_in(session, "id") != checkout.session;
     if (report_.has_failed) return;
     if (word_in(session, "status") == "expired") return report_.facts.push_back(std::move(fact));
 
+    if (is_saving && word_in(session, "status") == "complete") {
+        return add_saved_card(session, std::move(fact));
+    }
     fact.payment = payment_in(session);
     if (fact.payment.empty()) {
         report_.has_failed = must_end && word_in(session, "status") == "open";
@@ -258,7 +229,7 @@ void Stripe::list_sessions(std::int64_t since_seconds) {
                             .id = word_in(session, "id"),
                             .payment = payment_in(session),
                             .units = units_in(session, "amount_total"),
-                            .time_us = seconds_in(session, "created") * us_in_second,
+                            .time_us = seconds_in(session, "created") * stripe_second_us,
                             .currency = currency_in(session),
                             .is_live = settings_.is_live()};
         if (fact.id.empty() || fact.units == 0 || word_in(session, "status") == "expired") return;
@@ -267,6 +238,7 @@ void Stripe::list_sessions(std::int64_t since_seconds) {
     report_.has_failed = !calls_.list(
         {"sessions.list", "GET", "/v1/checkout/sessions" + since_query(since_seconds), false},
         limits::max_stripe_pages, add);
+    report_.has_failed = report_.has_failed || !list_charges(since_seconds);
     if (!report_.has_failed) report_.facts.push_back({.kind = CardFact::Kind::searched});
 }
 
@@ -373,7 +345,7 @@ void Stripe::list_changes(std::int64_t since_seconds) {
                                       since_seconds < 0 ? 1 : limits::max_stripe_pages, add);
 }
 
-void Stripe::test(std::int64_t unix_us) {
+void Stripe::test(std::int64_t unix_us, bool with_saved_cards) {
     // Every account can charge dollars. No restore claims a session with these marks.
     const Checkout checkout{{0, "", 10 * Money::units_per_whole, settings_.public_url + '/'},
                             {"USD"},
@@ -390,6 +362,7 @@ void Stripe::test(std::int64_t unix_us) {
     create_refund("pi_gavel_test_of_permissions", 1, "");
     calls_.send({"disputes.list", "GET", "/v1/disputes?limit=1", false});
     calls_.send({"events.list", "GET", "/v1/events?limit=1", false});
+    if (with_saved_cards) test_saved_cards();
 }
 
 }  // namespace gavel::auction

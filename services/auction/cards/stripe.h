@@ -12,6 +12,9 @@
 
 namespace gavel::auction {
 
+// Gavel expires a page at this age.
+std::int64_t seconds_open(const Checkout& page);
+
 // Does one job at Stripe, and turns the responses into facts for the log. Every job blocks, and can
 // be repeated at any time, also by another node. One thread at a time. Borrows the settings.
 class Stripe {
@@ -29,9 +32,18 @@ class Stripe {
         std::vector<Change> changes = {};
         std::vector<StripeCall> calls = {};
         bool has_failed = false;  // the job must be repeated
+        std::string card = {};    // of the fact `saved`: the JSON for the account's record
     };
-    // What the courier knows about earlier attempts at a refund.
+    // What the courier knows about earlier attempts at a refund or a charge.
     enum class Earlier : std::uint8_t { none, without_effect, unknown };
+    // A charge as the courier sees it now.
+    struct ChargeState {
+        std::string customer;
+        std::string method;
+        std::string obstacle;  // "": it may be made; else a charge_reason
+        Earlier earlier = Earlier::unknown;
+        std::int64_t age_seconds = 0;
+    };
 
     Stripe(const StripeSettings& settings, std::stop_token cancelled)
         : settings_(settings), calls_(settings, std::move(cancelled)) {}
@@ -42,17 +54,26 @@ class Stripe {
     // Creates or reads the refund. Facts about refunds and disputes lack their sale.
     void follow(const CardCase& refund, const Currency& currency, Earlier earlier,
                 std::int64_t age_seconds);
+    // Takes one step: creates the payment, or confirms it, or cancels it if it has an obstacle.
+    void charge(const Checkout& checkout, const SessionMarks& marks, const ChargeState& state);
+    // Deletes the card's customer, and with it the card.
+    void delete_card(const std::string& key, const RetiredCard& card);
     // These three read what the account has got since a Unix time.
     void list_cases(std::int64_t since_seconds);
     void list_sessions(std::int64_t since_seconds);
     // A negative time: only the newest ones.
     void list_changes(std::int64_t since_seconds);
     // Tries each permission that Gavel needs. No money moves.
-    void test(std::int64_t unix_us);
+    void test(std::int64_t unix_us, bool with_saved_cards);
 
     Report take_report();
 
   private:
+    // Stripe replays a 500 for the same key. Another key is safe for a session, since no guest gets
+    // a URL that is not in the log, and for a payment, since no other one is confirmed.
+    static constexpr int creation_keys = 3;
+
+    void add_missing(const Checkout& checkout, CardFact fact, std::int64_t age_seconds);
     void open_session(const Checkout& checkout, const SessionMarks& marks);
     nlohmann::json create_session(const Checkout& checkout, const SessionMarks& marks,
                                   const std::string& idempotency_key);
@@ -65,6 +86,18 @@ class Stripe {
     // After a call that has failed.
     void end_or_keep(const CardCase& refund, bool may_exist);
     void add_refund_fact(const CardCase& refund, CardCase::Status status, std::string reason);
+
+    // In stripe_saved_cards.cpp.
+    nlohmann::json read_saving(const std::string& id);
+    void add_saved_card(const nlohmann::json& session, CardFact fact);
+    void create_payment(const Checkout& checkout, const SessionMarks& marks,
+                        const ChargeState& state);
+    nlohmann::json read_payment(const std::string& id);
+    nlohmann::json cancel_payment(const std::string& id);
+    void add_result(const Checkout& checkout, const nlohmann::json& payment, CardFact fact);
+    // Returns false if a call has failed.
+    bool list_charges(std::int64_t since_seconds);
+    void test_saved_cards();
 
     const StripeSettings& settings_;
     StripeCalls calls_;

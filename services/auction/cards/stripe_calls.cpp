@@ -64,6 +64,11 @@ std::string word_in(const nlohmann::json& object, const char* name) {
     return is_word(word) ? word : "";
 }
 
+std::string code_of_error(const nlohmann::json& error) {
+    const std::string decline = word_in(error, "decline_code");
+    return decline == "authentication_required" ? decline : word_in(error, "code");
+}
+
 nlohmann::json StripeCalls::send(const Request& request) {
     WebRequest web{.method = request.method,
                    .url = settings_.url,
@@ -103,7 +108,7 @@ nlohmann::json StripeCalls::send(const Request& request) {
     }
     call.status = response.status;
     if (call.status == 200) return body;
-    call.code = word_in(error, "code");
+    call.code = code_of_error(error);
     if (call.code.empty()) call.code = "status_" + std::to_string(call.status);
     call.message = message_in(error, settings_.secret_key);
     return {};

@@ -32,6 +32,8 @@ struct StripeCall {
 const nlohmann::json& member_of(const nlohmann::json& object, const char* name);
 // An id or a code; "" for anything else.
 std::string word_in(const nlohmann::json& object, const char* name);
+// The `code` of an error object. A decline that the cardholder can overcome has its own.
+std::string code_of_error(const nlohmann::json& error);
 
 // Sends requests to Stripe's API, and notes how they end. Every call blocks. One thread at a time.
 // Borrows the settings.
@@ -60,6 +62,7 @@ class StripeCalls {
 
     // REQUIRES: there was a call
     const StripeCall& last() const { return made_.back(); }
+    void forget_last() { made_.pop_back(); }
     const std::vector<StripeCall>& made() const { return made_; }
 
   private:

@@ -98,7 +98,7 @@ std::optional<Outcome> refusal_of(const T& action, const AuctionBook& book,
     return std::nullopt;
 }
 
-// The book refuses all orders that an account with the limit 0 places for itself, and its answers
+// The book refuses most orders that an account with the limit 0 places for itself, and its answers
 // to offers that it does not have.
 template <class T>
 std::optional<Outcome> refusal_without_limit(const T& action, const AuctionBook& book,
@@ -111,9 +111,12 @@ std::optional<Outcome> refusal_without_limit(const T& action, const AuctionBook&
     if constexpr (std::is_same_v<T, PlaceOrder>) {
         const Sale* const sale = book.sales().find(action.sale_id);
         if (limit_in(sale, book.accounts(), account_named(*caller)) != 0) return std::nullopt;
-        const auto code = sale == nullptr
-                              ? OutcomeCode::no_such_sale
-                              : Billing::refusal_of_order(*sale, action, *caller, book.accounts());
+        const auto code =
+            sale == nullptr
+                ? OutcomeCode::no_such_sale
+                : book.billing().refusal_of_order(
+                      *sale, action, *caller, book.accounts(),
+                      book.public_clock().at(std::max(book.time_us(), command.time_us)));
         if (!code) return std::nullopt;
         refused.code = *code;
         refused.sale_id = action.sale_id;

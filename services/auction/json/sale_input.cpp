@@ -78,6 +78,7 @@ EditSale read_sale_fields(const json& object) {
     if (object.contains("guest_limit")) {
         edit.guest_limit_units = read_limit_units(object["guest_limit"], "guest_limit");
     }
+    read("card_limit", edit.card_limit_units, std::int64_t{0}, &read_units_or_zero);
     read_announcement(object, edit);
     return edit;
 }
@@ -95,10 +96,11 @@ bool applies_to(const json& lot, const std::string& name) {
 
 CreateSale read_new_sale(const json& object) {
     const Fields fields(object);
-    fields.allow_only({"name", "currency", "time_zone", "opens_at", "closes_at", "interval_seconds",
-                       "listed", "rehearsal", "defaults", "terms", "fees", "video_url",
-                       "guest_limit", "description", "cover", "place", "starts_at", "goal",
-                       "sponsors"});
+    fields.allow_only(
+        {"name",        "currency",    "time_zone", "opens_at", "closes_at", "interval_seconds",
+         "listed",      "rehearsal",   "defaults",  "terms",    "fees",      "video_url",
+         "guest_limit", "description", "cover",     "place",    "starts_at", "goal",
+         "sponsors",    "card_limit"});
     const EditSale given = read_sale_fields(object);
     if (!given.name) throw bad_request("name is required");
     if (!given.currency) throw bad_request("currency is required");
@@ -121,14 +123,15 @@ CreateSale read_new_sale(const json& object) {
                               .place = given.place.value_or(""),
                               .starts_at_us = given.starts_at_us.value_or(0),
                               .goal_units = given.goal_units.value_or(0),
-                              .sponsors = given.sponsors.value_or(std::vector<Sponsor>())}}};
+                              .sponsors = given.sponsors.value_or(std::vector<Sponsor>())},
+             .card_limit_units = given.card_limit_units.value_or(0)}};
 }
 
 EditSale read_sale_edit(const json& object) {
     Fields(object).allow_only({"name", "currency", "time_zone", "opens_at", "closes_at",
                                "interval_seconds", "listed", "defaults", "terms", "fees",
                                "video_url", "guest_limit", "description", "cover", "place",
-                               "starts_at", "goal", "sponsors"});
+                               "starts_at", "goal", "sponsors", "card_limit"});
     if (object.empty()) throw bad_request("give at least one field of the sale");
     return read_sale_fields(object);
 }

@@ -26,9 +26,11 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
     caller.is_consignor = answer.value("is_consignor", false);
     caller.limit = answer.at("limit");
     caller.committed = answer.at("committed");
-    caller.details = members(answer, {"commitments", "paddle", "merged", "guest_of"});
+    caller.details = members(answer, {"commitments", "paddle", "merged", "guest_of", "card",
+                                      "may_consent", "card_consents", "held_order"});
     for (const auto& entry : answer.value("guest_of", nlohmann::json::array())) {
-        caller.has_limit_in_sale = caller.has_limit_in_sale || entry.at("limit") != 0;
+        if (entry.at("limit") != 0 && !entry.contains("limit_by_card"))
+            caller.has_limit_in_sale = true;
     }
     return caller;
 }

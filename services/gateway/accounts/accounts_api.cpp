@@ -566,6 +566,12 @@ AfterCheck AccountsAPI::change_own_sign_in(const JSONRequest& request, AccountNu
         if (caller->is_for_bidding && (object.contains("email") || object.contains("passkeys"))) {
             throw HTTPError(403, "this session is for bidding only: sign in again");
         }
+        // A passkey would let a session of the desk sign in as one that may consent.
+        if (object.contains("passkeys") && !caller->details.value("may_consent", true)) {
+            throw HTTPError({403, "desk_session"},
+                            "this session cannot change passkeys while a card is saved: sign in "
+                            "by mail, or use the device on which you saved the card");
+        }
         if (object.contains("email") && !object["email"].is_null()) {
             return mail_link(request, account, answer);
         }

@@ -59,7 +59,8 @@ std::string change_in(const std::string& body, std::string_view shown) {
         const bool is_free_name = (name == "bidder" || name == "seller") &&
                                   !parse_account_name(text_member(object, name.c_str()));
         if (has_word(shown, name) && !is_free_name) {
-            change[name] = value_or_set(value);
+            // The auction service has accepted the list, so it is short and has only numbers.
+            change[name] = name == "charges" ? value : value_or_set(value);
         } else if (change.size() < limits::max_audit_members) {
             change[name] = value.is_null() ? json() : json("set");
         }

@@ -91,7 +91,7 @@ constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
-    "guest_limit starts_at goal";
+    "guest_limit card_limit starts_at goal";
 constexpr std::string_view of_house =
     "currency time_zone bidder_names staff_sign_in iban bic account_holder payment_link tax_number";
 
@@ -147,8 +147,10 @@ std::vector<Route> rest_routes() {
         {"GET", "/api/sales/<sale_id>/items/<item_id>/orders", by_log(staff), unaudited,
          &RelayAPI::read_secret},
         {"POST", "/api/sales/<sale_id>/items/<item_id>/orders", by_log(bidders),
-         audited_with_credential("bidder paddle quantity amount replaces once show_name"),
+         audited_with_credential("bidder paddle quantity amount replaces once show_name pay_now"),
          &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/items/<item_id>/orders/<order_id>/release",
+         by_log(any_account), audited(), &RelayAPI::write},
         {"DELETE", "/api/sales/<sale_id>/items/<item_id>/orders/<order_id>", by_log(desk),
          audited(), &RelayAPI::write},
         {"GET", "/api/sales/<sale_id>/guests", by_log(desk), unaudited, &RelayAPI::read_secret},
@@ -191,6 +193,18 @@ std::vector<Route> rest_routes() {
          audited("refund force"), &InvoicesAPI::write},
         {"GET", "/api/sales/<sale_id>/card_payments", by_log(staff), unaudited,
          &RelayAPI::read_secret},
+        {"GET", "/api/sales/<sale_id>/charges", by_log(staff), unaudited, &RelayAPI::read_secret},
+        {"GET", "/api/sales/<sale_id>/charges/preview", by_log(staff), unaudited,
+         &RelayAPI::read_secret},
+        {"POST", "/api/sales/<sale_id>/charges", desk, audited("charges"), &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/charges/give_up", operators, audited("account force"),
+         &RelayAPI::write},
+        {"PUT", "/api/sales/<sale_id>/card_consent", any_account, audited("up_to"),
+         &RelayAPI::write},
+        {"POST", "/api/me/card", active_accounts, audited(), &RelayAPI::write},
+        {"DELETE", "/api/me/card", any_account, audited(), &RelayAPI::write},
+        {"POST", "/api/me/card/check", any_account, audited(), &RelayAPI::write},
+        {"POST", "/api/cards/confirm_restore", operators, audited(), &RelayAPI::write},
         {"GET", "/api/cards", by_log(staff), unaudited, &RelayAPI::read_secret},
         {"POST", "/api/cards/test", operators, audited(), &RelayAPI::write},
         {"POST", "/api/stripe/webhook", anybody, audited(), &InvoicesAPI::take_stripe_message},

@@ -57,7 +57,7 @@ Diagnosis test_stripe_key(const Settings& settings, const std::stop_token& cance
         return response;
     };
     auction::Stripe stripe(observed, cancelled);
-    stripe.test(LinuxHost().wall_clock_us());
+    stripe.test(LinuxHost().wall_clock_us(), false);
     for (const auction::StripeCall& call : stripe.take_report().calls) {
         const bool has_failed = auction::CardStatus().note(call, 0) || call.status == 429;
         if (has_failed) return {code_of(call, failure), call.message};

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "common/base/json.h"
+#include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/items/tickets.h"
@@ -49,6 +50,7 @@ void add_entry(SaleObject& out, const Sale& sale, const AccountTable& accounts,
     const Guest* const guest = sale.guests.find(number);
     out.text_or_null("paddle", paddle_in(&sale, accounts, number));
     append_limit(out, limit_in(&sale, accounts, number));
+    if (has_card_limit(sale, accounts, number)) out.flag("limit_by_card", true);
     out.text_or_null("table", guest == nullptr ? "" : guest->table);
 }
 
@@ -103,6 +105,10 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
     row.flag("listed", guest != nullptr);
     row.flag("has_bid", has_bid);
     if (const std::int64_t tickets = tickets_of(sale, number)) row.number("tickets", tickets);
+    add_saved_card(row, "card", accounts, number, person);
+    if (const std::int64_t agreed = agreed_units(sale, accounts, number)) {
+        row.units("card_consent", agreed);
+    }
 }
 
 void append_own_entries(std::string& out, const AuctionBook& book, AccountNumber number) {

@@ -140,11 +140,20 @@ class GuestsHandler : public JSONRequestHandler {
     // The account after this one that the page may have; 0: there is none.
     AccountNumber next_candidate(const Sale& sale, const Page& page) const {
         if (page.has_all_accounts) return page.last < accounts().last() ? page.last + 1 : 0;
+        AccountNumber next = 0;
+        const auto consider = [&next](AccountNumber number) {
+            if (next == 0 || number < next) next = number;
+        };
         const auto listed = sale.guests.entries().upper_bound(page.last);
         const auto bidder = page.bidders.upper_bound(page.last);
-        if (listed == sale.guests.entries().end())
-            return bidder == page.bidders.end() ? 0 : *bidder;
-        return bidder == page.bidders.end() ? listed->first : std::min(listed->first, *bidder);
+        if (listed != sale.guests.entries().end()) consider(listed->first);
+        if (bidder != page.bidders.end()) consider(*bidder);
+        for (auto consent = sale.card_consents.upper_bound(page.last);
+             consent != sale.card_consents.end() && (next == 0 || consent->first < next);
+             ++consent) {
+            if (agreed_units(sale, accounts(), consent->first) > 0) consider(consent->first);
+        }
+        return next;
     }
 
     bool belongs_on(const Page& page, const Sale& sale, AccountNumber number, std::size_t& reads) {

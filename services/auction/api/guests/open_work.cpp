@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "services/auction/api/invoices/card_json.h"
+#include "services/auction/api/cards/card_json.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/ledger/positions.h"
@@ -44,6 +44,11 @@ bool OpenWork::read_more_parties(const Sale& sale) {
 void OpenWork::read_party(const Sale& sale, const Party& party) {
     const Units balance = party.has_invoice() ? balance_of(sale, party) : 0;
     if (balance > 0) unpaid_.add(balance);
+    const CardCharge* const charge = last_charge(party);
+    if (charge != nullptr && charge->is_undecided()) pending_charges_.add(charge->units);
+    if (charge != nullptr && charge->status == CardCharge::Status::failed && balance > 0) {
+        failed_charges_.add(balance);
+    }
     if (balance < 0) credit_.add(-balance);
     for (const AuctionId id : party.bought) {
         if (sale.ledger.lots.at(id).collected_us == 0) uncollected_.add(0);
@@ -151,6 +156,8 @@ std::string OpenWork::finish(const AuctionBook& book, const Sale& sale) const {
     add_knocked_down(out, book, sale);
     add_unknown_paddles(out, book, sale);
     add_waiting_guests(out, book, sale);
+    add_sum("pending_charge", pending_charges_);
+    add_sum("failed_charge", failed_charges_);
     add_sum("unpaid", unpaid_);
     add_sum("uncollected", uncollected_);
     add_sum("unpaid_consignor", unpaid_consignors_);

@@ -40,6 +40,8 @@ class OpenWork {
     PartyId last_read_;
     Sum unpaid_;
     Sum credit_;
+    Sum pending_charges_;
+    Sum failed_charges_;
     Sum uncollected_;
     Sum unpaid_consignors_;
 };

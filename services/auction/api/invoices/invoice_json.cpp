@@ -4,7 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "services/auction/api/invoices/card_json.h"
+#include "services/auction/api/cards/card_json.h"
+#include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/invoices/document_json.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/item_json.h"
@@ -173,6 +174,7 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
     invoice.payments("payments", buyer.payments,
                      around.is_known() ? &around.book().billing().cards() : nullptr);
     if (around.is_known()) add_card_notes(invoice, sale, buyer, around);
+    if (around.is_known()) add_charge_notes(invoice, sale, buyer, person, around);
     add_documents(invoice, sale, buyer, Side::buyer, person);
     add_gift_receipts(invoice, sale, buyer, around);
     if (around.is_known()) add_buyer_notes(invoice, sale, buyer, person, around);
@@ -211,7 +213,8 @@ void append_report(std::string& out, const Sale& sale, const Surroundings& aroun
         if (static_cast<LineKind>(kind) == LineKind::commission) continue;
         report.units(line_kinds.at(kind), sums.lines.at(kind));
     }
-    append_items(report.begin("items"), sale);
+    append_items(report.begin("items"), sale,
+                 around.is_known() ? &around.book().accounts() : nullptr);
     report.units("tax", sums.tax);
     report.units("total", sums.total);
     report.units("paid", sums.paid);

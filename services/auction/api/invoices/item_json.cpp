@@ -4,6 +4,7 @@
 
 #include "common/base/text.h"
 #include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/json/lot_values.h"
 #include "services/auction/json/presentation_json.h"
 
@@ -44,6 +45,17 @@ std::vector<std::string> read_level_texts(const Field& field) {
     return texts;
 }
 
+// Anybody with an account can give at once, under a name of her choice.
+bool may_name_giver(const Sale& sale, OrderId id, const std::string& giver,
+                    const AccountTable* accounts) {
+    if (!sale.has_archived_ledger() && !sale.ledger.order(id).is_prepaid) return true;
+    if (accounts == nullptr) return false;
+    const AccountNumber number = account_named(giver);
+    const Account* const account = accounts->find(number);
+    return account == nullptr || !account->is_public_if_approved ||
+           is_approved(sale, *accounts, number);
+}
+
 }  // namespace
 
 SetItem read_item_fields(const nlohmann::json& object) {
@@ -76,7 +88,8 @@ SetItem read_item_fields(const nlohmann::json& object) {
 
 PlaceOrder read_order(const nlohmann::json& object) {
     const Fields fields(object);
-    fields.allow_only({"quantity", "amount", "bidder", "show_name", "paddle", "once", "replaces"});
+    fields.allow_only({"quantity", "amount", "bidder", "show_name", "paddle", "once", "replaces",
+                       "pay_now", "return_to"});
     PlaceOrder order;
     if (fields.find("bidder")) order.party = read_bidder(object);
     if (const auto field = fields.find("quantity")) order.quantity = read_unit_count(*field, 1);
@@ -94,7 +107,7 @@ PlaceOrder read_order(const nlohmann::json& object) {
     return order;
 }
 
-void append_item(std::string& out, const Sale& sale, ItemId id) {
+void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts) {
     if (!sale.items.contains(id)) {
         out += "null";
         return;
@@ -115,8 +128,9 @@ void append_item(std::string& out, const Sale& sale, ItemId id) {
     }
     if (details.stock) {
         members.number("stock", *details.stock);
-        members.number("left", *details.stock - item.count);
+        members.number("left", item.units_left());
     }
+    if (item.held != 0) members.number("held", item.held);
     if (details.max_per_buyer != 0) members.number("max_per_buyer", details.max_per_buyer);
     if (details.goal != 0) members.units("goal", details.goal);
     if (details.value) members.units("value", *details.value);
@@ -132,15 +146,16 @@ void append_item(std::string& out, const Sale& sale, ItemId id) {
     members.units("total", item.total);
     members.begin("givers") += '[';
     for (auto giver = item.givers.rbegin(); giver != item.givers.rend(); ++giver) {
+        if (!may_name_giver(sale, giver->first, giver->second, accounts)) continue;
         if (out.back() != '[') out += ',';
         append_json_string(out, giver->second);
     }
     out += ']';
 }
 
-void append_items(std::string& out, const Sale& sale) {
+void append_items(std::string& out, const Sale& sale, const AccountTable* accounts) {
     out += '[';
-    for (const auto& [id, item] : sale.items) append_item(out, sale, id);
+    for (const auto& [id, item] : sale.items) append_item(out, sale, id, accounts);
     out += ']';
 }
 
@@ -156,6 +171,8 @@ void append_order(std::string& out, const Sale& sale, OrderId id) {
     if (order.returned != 0) members.number("returned", order.returned);
     if (order.reduced != 0) members.units("reduced", order.reduced);
     members.time("time", order.time_us);
+    if (order.is_prepaid) members.flag("pay_now", true);
+    if (order.is_held) members.flag("held", true);
     if (!order.by.empty()) members.text("by", order.by);
 }
 

@@ -14,8 +14,9 @@ SetItem read_item_fields(const nlohmann::json& object);
 PlaceOrder read_order(const nlohmann::json& object);
 
 // "null" for an item that was removed.
-void append_item(std::string& out, const Sale& sale, ItemId id);
-void append_items(std::string& out, const Sale& sale);
+// `accounts` tells which givers the house has approved; null: it shows none who has paid at once.
+void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts);
+void append_items(std::string& out, const Sale& sale, const AccountTable* accounts);
 void append_order(std::string& out, const Sale& sale, OrderId id);
 
 }  // namespace gavel::auction

@@ -12,6 +12,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/bound_accounts.h"
+#include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/guests/guest_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
@@ -255,6 +256,10 @@ class AccountsHandler : public JSONRequestHandler {
             append_members(body, caller.number, *caller.role,
                            accounts().commitments(caller.number));
             append_own_entries(body, book(), caller.number);
+            std::string card;
+            JSONMembers of_card(card);
+            add_own_card(of_card, book(), caller, people_);
+            if (!card.empty()) body += ',' + card;
             if (caller.has_token) body += R"(,"has_token":true)";
             if (accounts().find(caller.number)->is_consignor) body += R"(,"is_consignor":true)";
             if (caller.role != accounts().find(caller.number)->rights.role) {
@@ -528,6 +533,11 @@ class AccountsHandler : public JSONRequestHandler {
             add.is_for_bidding =
                 caller.is_for_bidding || is_weak(text_member(object, "proof"), add.account);
         }
+        // The house makes a link after a proof, and a session passes its own on to further devices.
+        add.is_proved =
+            house_.rules_version() >= Command::rules_with_saved_cards &&
+            (caller.number == house_account ? !text_member(object, "proof").empty()
+                                            : caller.is_proved && add.account == caller.number);
         const auto render = [id = id_of(add.sha256)](const Outcome&) {
             return JSONResponse::rendered(201, R"({"id":")" + text_of(id) + "\"}");
         };

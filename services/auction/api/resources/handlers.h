@@ -28,10 +28,10 @@ std::unique_ptr<JSONRequestHandler> bids_handler(Submitter& submitter);
 std::unique_ptr<JSONRequestHandler> live_handler(Submitter& submitter);
 
 // Sales, and the acceptance of their terms.
-std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter);
+std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter, const CardCourier& courier);
 
 // The items of a sale, and their orders.
-std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter);
+std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter, CardCourier& courier);
 
 // The guest list of a sale, and the paddles of its bidders.
 std::unique_ptr<JSONRequestHandler> guests_handler(Submitter& submitter, People& people);
@@ -45,6 +45,14 @@ std::unique_ptr<JSONRequestHandler> invoices_handler(Submitter& submitter, Attac
 
 // The status of card payments, and its test.
 std::unique_ptr<JSONRequestHandler> cards_handler(Submitter& submitter, CardCourier& courier);
+
+// A guest's own saved card, and her consents.
+std::unique_ptr<JSONRequestHandler> saved_card_handler(Submitter& submitter, People& people,
+                                                       CardCourier& courier);
+
+// The charges of a sale's saved cards.
+std::unique_ptr<JSONRequestHandler> charges_handler(Submitter& submitter, People& people,
+                                                    CardCourier& courier);
 
 // What the house does with lots, also with archived ones: corrections, payment, collection, and
 // offers to the next bidder.

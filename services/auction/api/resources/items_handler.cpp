@@ -5,9 +5,11 @@
 #include "common/base/text.h"
 #include "common/http/piece_stream.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/invoices/item_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/json/input_fields.h"
 #include "services/contract/input.h"
 
 namespace gavel::auction {
@@ -15,8 +17,11 @@ namespace {
 
 class ItemsHandler : public JSONRequestHandler {
   public:
-    explicit ItemsHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
+    ItemsHandler(Submitter& submitter, CardCourier& courier)
+        : JSONRequestHandler("auction_service"),
+          house_(submitter.house()),
+          submitter_(submitter),
+          cards_(submitter, courier) {
         const std::string all = "/sales/<sale_id>/items";
         const std::string one = all + "/<item_id>";
         route("GET", all, internal(AnsweredBy::any_node), &ItemsHandler::list_items);
@@ -27,7 +32,9 @@ class ItemsHandler : public JSONRequestHandler {
         route("GET", one + "/orders", internal(AnsweredBy::any_node), &ItemsHandler::list_orders);
         route("POST", one + "/orders", internal(AnsweredBy::leader), &ItemsHandler::place_order);
         route("DELETE", one + "/orders/<order_id>", internal(AnsweredBy::leader),
-              &ItemsHandler::void_order);
+              &ItemsHandler::void_order<false>);
+        route("POST", one + "/orders/<order_id>/release", internal(AnsweredBy::leader),
+              &ItemsHandler::void_order<true>);
     }
 
   private:
@@ -62,13 +69,13 @@ class ItemsHandler : public JSONRequestHandler {
 
     Response list_items(const JSONRequest& request) {
         std::string body = R"({"items":)";
-        append_items(body, sale_in(request));
+        append_items(body, sale_in(request), &book().accounts());
         return JSONResponse::rendered(200, body + '}');
     }
 
     Response get_item(const JSONRequest& request) {
         std::string body = R"({"item":)";
-        append_item(body, sale_in(request), item_in(request));
+        append_item(body, sale_in(request), item_in(request), &book().accounts());
         return JSONResponse::rendered(200, body + '}');
     }
 
@@ -132,8 +139,8 @@ class ItemsHandler : public JSONRequestHandler {
         if (change == SetItem()) throw bad_request("give at least one field of the item");
         change.sale_id = sale_named(request);
         change.item = is_new ? 0 : id_named(request, "item_id");
-        const auto show = [](JSONMembers& members, const Sale& sale, const Outcome& outcome) {
-            append_item(members.begin("item"), sale, outcome.affected);
+        const auto show = [this](JSONMembers& members, const Sale& sale, const Outcome& outcome) {
+            append_item(members.begin("item"), sale, outcome.affected, &book().accounts());
         };
         submit(request, std::move(change), Status, show, respond);
     }
@@ -150,16 +157,49 @@ class ItemsHandler : public JSONRequestHandler {
         PlaceOrder wanted = read_order(request.object());
         wanted.sale_id = sale_named(request);
         wanted.item = id_named(request, "item_id");
+        const Fields fields(request.object());
+        if (const auto pay_now = fields.find("pay_now"); pay_now && pay_now->flag()) {
+            return hold_order(request, std::move(wanted), respond);
+        }
+        if (fields.find("return_to")) throw bad_request("return_to needs pay_now: true");
         const auto show = [this](JSONMembers& members, const Sale& sale, const Outcome& outcome) {
             if (sale.has_archived_ledger()) return;  // the request is repeated after days
             const Order& order = sale.ledger.order(outcome.affected);
             append_order(members.begin("order"), sale, outcome.affected);
-            append_item(members.begin("item"), sale, order.item);
+            append_item(members.begin("item"), sale, order.item, &book().accounts());
             if (!order.by.empty() && is_over_limit(account_named(order.bidder), sale.id)) {
                 members.text("warning", "over_limit");
             }
         };
         submit(request, std::move(wanted), 201, show, respond);
+    }
+
+    // The response waits for Stripe's page. A repeated request gets the same order and page.
+    void hold_order(const JSONRequest& request, PlaceOrder wanted, const Responder& respond) {
+        if (wanted.quantity > limits::max_held_units) {
+            throw bad_request("with pay_now, quantity must be at most " +
+                              std::to_string(limits::max_held_units));
+        }
+        if (!wanted.paddle.empty() || wanted.replaces != 0) {
+            throw bad_request("pay_now is only for your own order: leave out paddle and replaces");
+        }
+        wanted.return_url = cards_.return_url(request);
+        wanted.is_live = cards_.mode() == CardMode::live;
+        const CallingAccount caller = caller_of(request);
+        const auto find = [this, id = wanted.sale_id](const Outcome& outcome) -> const Checkout* {
+            for (const auto& [key, page] : book().billing().cards().checkouts) {
+                if (page.start.sale_id == id && page.order == outcome.affected) return &page;
+            }
+            return nullptr;
+        };
+        const auto show = [this](JSONMembers& members, const Checkout& page) {
+            const Sale& sale = *book().sales().find(page.start.sale_id);
+            append_order(members.begin("order"), sale, page.order);
+            append_item(members.begin("item"), sale, sale.ledger.order(page.order).item,
+                        &book().accounts());
+        };
+        cards_.open_page(request, wanted, {wanted.sale_id, caller.name(), 201, find, show},
+                         respond);
     }
 
     // At public prices, so that the desk learns no maximum. They are never above the secret ones.
@@ -170,23 +210,26 @@ class ItemsHandler : public JSONRequestHandler {
                book().public_commitments({number}).front().in(sale) > limit;
     }
 
+    template <bool OnlyIfHeld>
     void void_order(const JSONRequest& request, const Responder& respond) {
         const ItemId item = id_named(request, "item_id");
-        const auto show = [item](JSONMembers& members, const Sale& sale, const Outcome&) {
-            append_item(members.begin("item"), sale, item);
+        const auto show = [this, item](JSONMembers& members, const Sale& sale, const Outcome&) {
+            append_item(members.begin("item"), sale, item, &book().accounts());
         };
-        submit(request, VoidOrder{sale_named(request), "", item, id_named(request, "order_id")},
+        submit(request,
+               VoidOrder{sale_named(request), "", item, id_named(request, "order_id"), OnlyIfHeld},
                200, show, respond);
     }
 
     AuctionHouse& house_;
     Submitter& submitter_;
+    CardRequests cards_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter) {
-    return std::make_unique<ItemsHandler>(submitter);
+std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter, CardCourier& courier) {
+    return std::make_unique<ItemsHandler>(submitter, courier);
 }
 
 }  // namespace gavel::auction

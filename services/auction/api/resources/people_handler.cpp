@@ -8,6 +8,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -113,6 +114,18 @@ class PeopleHandler : public JSONRequestHandler {
         });
     }
 
+    bool has_public_name(AccountNumber number) const {
+        const AccountTable& accounts = book().accounts();
+        const Account& account = *accounts.find(number);
+        if (accounts.find(accounts.holder_of(number))->is_consignor) return false;
+        const auto& sales = book().sales().all();
+        const auto approves = [&](const auto& sale) {
+            return is_approved(sale.second, accounts, number);
+        };
+        return account.is_public ||
+               (account.is_public_if_approved && std::any_of(sales.begin(), sales.end(), approves));
+    }
+
     void list(const JSONRequest& request, const Responder& respond) {
         const auto numbers =
             read_account_numbers(request.query("numbers").value_or(""), "numbers must be accounts");
@@ -124,9 +137,7 @@ class PeopleHandler : public JSONRequestHandler {
                 const AccountTable& accounts = book().accounts();
                 const AccountNumber holder = accounts.holder_of(number);
                 if (hides_all || attachments_.record_of(holder).empty()) continue;
-                if (only_public &&
-                    (!accounts.find(number)->is_public || accounts.find(holder)->is_consignor))
-                    continue;
+                if (only_public && !has_public_name(number)) continue;
                 const std::string key = std::to_string(number);
                 const json person = people_.joined(holder);
                 found[key] = summary_of_person(person);

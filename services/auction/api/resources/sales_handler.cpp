@@ -44,7 +44,7 @@ void append_lot_ids(std::string& out, const Sale& sale) {
 }
 
 void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, Extent extent,
-                 bool is_for_staff) {
+                 bool is_for_staff, bool takes_cards) {
     const bool is_whole = extent != Extent::in_list;
     const SaleDetails& details = sale.details;
     JSONObject members(out);
@@ -78,6 +78,8 @@ void append_sale(std::string& out, const Sale& sale, const SaleTable& sales, Ext
     if (is_for_staff && details.guest_limit_units) {
         append_limit(members, *details.guest_limit_units, "guest_limit");
     }
+    if (details.card_limit_units != 0) members.money("card_limit", {details.card_limit_units});
+    if (takes_cards && !details.is_rehearsal) members.flag("takes_cards", true);
     members.flag("has_paddles", sale.guests.has_paddles());
     append_item_sums(members, sale);
     append_announcement(members, details, is_whole);
@@ -97,8 +99,8 @@ SaleId sale_id_of(const JSONRequest& request) {
 
 class SalesHandler : public JSONRequestHandler {
   public:
-    explicit SalesHandler(Submitter& submitter)
-        : JSONRequestHandler("auction_service"), submitter_(submitter) {
+    SalesHandler(Submitter& submitter, const CardCourier& courier)
+        : JSONRequestHandler("auction_service"), submitter_(submitter), courier_(courier) {
         route("POST", "/sales", internal(AnsweredBy::leader), &SalesHandler::create_sale);
         route("GET", "/sales", internal(AnsweredBy::any_node), &SalesHandler::list_sales);
         route("GET", "/sales/<sale_id>", internal(AnsweredBy::any_node), &SalesHandler::get_sale);
@@ -143,7 +145,8 @@ class SalesHandler : public JSONRequestHandler {
         const bool is_for_staff = is_by_staff(request);
         std::string body = R"({"sales":[)";
         for (const auto& [id, sale] : sales().all())
-            append_sale(body, sale, sales(), Extent::in_list, is_for_staff);
+            append_sale(body, sale, sales(), Extent::in_list, is_for_staff,
+                        courier_.takes_saved_cards());
         body += R"(],"has_lots_without_sale":)";
         return JSONResponse::rendered(200, body + (has_lots_without_sale() ? "true}" : "false}"));
     }
@@ -225,7 +228,7 @@ class SalesHandler : public JSONRequestHandler {
         const Sale* const sale = sales().find(id);
         if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
         std::string body = R"({"sale":)";
-        append_sale(body, *sale, sales(), extent, is_for_staff);
+        append_sale(body, *sale, sales(), extent, is_for_staff, courier_.takes_saved_cards());
         return JSONResponse::rendered(status, body + '}');
     }
 
@@ -236,13 +239,15 @@ class SalesHandler : public JSONRequestHandler {
     };
 
     Submitter& submitter_;
+    const CardCourier& courier_;
     LastSearch searched_;
 };
 
 }  // namespace
 
-std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter) {
-    return std::make_unique<SalesHandler>(submitter);
+std::unique_ptr<JSONRequestHandler> sales_handler(Submitter& submitter,
+                                                  const CardCourier& courier) {
+    return std::make_unique<SalesHandler>(submitter, courier);
 }
 
 }  // namespace gavel::auction

@@ -10,11 +10,6 @@
 namespace gavel::auction {
 namespace {
 
-// With the time, since a restored log gives the same index to another entry.
-std::string intention_key(const Billing::Context& context) {
-    return "gavel-" + std::to_string(context.log_us) + '-' + std::to_string(context.index);
-}
-
 bool has_dated_cards(const Billing::Context& context) {
     return context.rules_version >= Command::rules_with_dated_cards;
 }
@@ -81,24 +76,41 @@ void Billing::note_restore(const Context& context) {
             known.reason = "restored";
         }
     }
+    // The lost entries may have taken cash in place of a charge that the backup has.
+    for (auto& [key, checkout] : cards_.checkouts) {
+        if (checkout.purpose == Checkout::Purpose::charge) checkout.is_stopped = true;
+    }
+    if (context.has_saved_cards()) cards_.awaits_desk_payments = true;
     if (cards_.unsearched) return;
     cards_.unsearched = {context.index, context.unix_us, context.accounts.last()};
 }
 
 Outcome Billing::decide(Sale& sale, const StartCheckout& start, const Context& context) {
-    const Units balance = balance_of(sale, sale.ledger.party(PartyId::of(start.party)));
-    if (sale.details.is_rehearsal || balance != start.balance_units) {
+    const Party& buyer = sale.ledger.party(PartyId::of(start.party));
+    const Units balance = balance_of(sale, buyer);
+    if (sale.details.is_rehearsal || balance != start.balance_units || balance == 0) {
         return {.code = OutcomeCode::changed};
     }
+    if (buyer.has_pending_charge()) return {.code = OutcomeCode::charge_pending};
     if (cards_.checkout_for(start) != nullptr) return {.code = OutcomeCode::accepted};
     std::size_t own = 0;
+    std::size_t all = 0;
     for (const auto& [key, checkout] : cards_.checkouts) {
+        if (checkout.purpose != Checkout::Purpose::bill) continue;
+        ++all;
         if (checkout.start.party == start.party) ++own;
     }
-    if (own >= limits::max_checkouts_of_buyer || cards_.checkouts.size() >= limits::max_checkouts) {
+    if (own >= limits::max_checkouts_of_buyer || all >= limits::max_checkouts) {
         return {.code = OutcomeCode::too_many_checkouts};
     }
-    cards_.checkouts[intention_key(context)] = {
+    if (context.has_saved_cards() && context.caller == start.party) {
+        constexpr auto kind = CardAttempt::Kind::bill;
+        const AccountNumber account = account_named(start.party);
+        const auto refusal = cards_.refusal_of_page(kind, account, context.unix_us);
+        if (refusal) return {.code = *refusal};
+        cards_.note_attempt(kind, account, context.unix_us);
+    }
+    cards_.checkouts[context.intention_key()] = {
         .start = start,
         .currency = sale.details.currency,
         .title = sale.details.name,
@@ -134,7 +146,7 @@ Outcome Billing::decide(Sale& sale, const RefundCard& refund, const Context& con
     cards_.cases[sale.id].push_back({.party = refund.party,
                                      .payment = source->provider_id,
                                      .units = refund.units,
-                                     .key = intention_key(context),
+                                     .key = context.intention_key(),
                                      .by = context.caller,
                                      .reduces_price = refund.reduces_price,
                                      .reduces = refund.reduces,
@@ -164,7 +176,7 @@ Outcome Billing::decide(Sale& sale, const GiveUpRefund& wish, const Context& con
 }
 
 Outcome Billing::apply(Sale* sale, const CardFact& fact, const Context& context) {
-    if (!cards_.is_changed_by(fact, has_dated_cards(context))) {
+    if (!cards_.is_changed_by(fact, has_dated_cards(context), context.accounts.cards())) {
         return {.code = OutcomeCode::ignored};
     }
     switch (fact.kind) {
@@ -172,7 +184,14 @@ Outcome Billing::apply(Sale* sale, const CardFact& fact, const Context& context)
             cards_.checkouts.at(fact.key).session = fact.id;
             cards_.checkouts.at(fact.key).url = fact.text;
             break;
-        case CardFact::Kind::unknown: cards_.checkouts.at(fact.key).is_unknown = true; break;
+        case CardFact::Kind::unknown: {
+            Checkout& checkout = cards_.checkouts.at(fact.key);
+            checkout.is_unknown = true;
+            if (checkout.order != 0 && !checkout.is_stopped && sale != nullptr) {
+                release_order(*sale, checkout.order, false, context);
+            }
+            break;
+        }
         case CardFact::Kind::found:
             cards_.checkouts[fact.key] = {
                 .start = {fact.sale_id, fact.party, fact.units, "", fact.is_live},
@@ -180,9 +199,13 @@ Outcome Billing::apply(Sale* sale, const CardFact& fact, const Context& context)
                 .title = fact.text,
                 .time_us = time_of(fact, 0, context),
                 .session = fact.id,
-                .is_found = true};
+                .is_found = true,
+                .purpose = fact.is_charge ? Checkout::Purpose::charge : Checkout::Purpose::bill};
             break;
         case CardFact::Kind::searched: cards_.unsearched.reset(); break;
+        case CardFact::Kind::deleted: context.accounts.cards().retired.erase(fact.key); break;
+        case CardFact::Kind::live_mode: context.accounts.cards().retire_test_cards(); break;
+        case CardFact::Kind::saved:
         case CardFact::Kind::ended:
         case CardFact::Kind::paid:
         case CardFact::Kind::mismatch: end_checkout(sale, fact, context); break;
@@ -194,7 +217,20 @@ Outcome Billing::apply(Sale* sale, const CardFact& fact, const Context& context)
 
 void Billing::end_checkout(Sale* sale, const CardFact& fact, const Context& context) {
     const Checkout checkout = std::move(cards_.checkouts.extract(fact.key).mapped());
-    if (fact.kind == CardFact::Kind::ended) return;
+    const bool is_paid = fact.kind == CardFact::Kind::paid && sale != nullptr &&
+                         sale->details.currency == checkout.currency;
+    Context of_payment = context;
+    if (checkout.purpose == Checkout::Purpose::saving) return end_saving(checkout, fact, context);
+    if (checkout.purpose == Checkout::Purpose::order && sale != nullptr) {
+        end_hold(*sale, checkout, is_paid, context);
+    } else if (checkout.purpose == Checkout::Purpose::charge && sale != nullptr) {
+        of_payment.caller = end_charge(*sale, checkout, fact, is_paid, context);
+    }
+    if (fact.kind != CardFact::Kind::ended) take_payment(sale, checkout, fact, of_payment);
+}
+
+void Billing::take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
+                           const Context& context) {
     const bool is_dated = has_dated_cards(context);
     const std::int64_t charged_us = time_of(fact, checkout.time_us, context);
     const bool fits_sale = sale != nullptr && sale->details.currency == checkout.currency;

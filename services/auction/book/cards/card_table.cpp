@@ -8,6 +8,24 @@
 namespace gavel::auction {
 namespace {
 
+constexpr std::int64_t attempt_hour_us = 3'600LL * 1'000'000;
+constexpr std::int64_t attempt_day_us = 24 * attempt_hour_us;
+
+std::size_t most_attempts_a_day(CardAttempt::Kind kind) {
+    switch (kind) {
+        case CardAttempt::Kind::bill: return limits::max_bill_pages_a_day;
+        case CardAttempt::Kind::order: return limits::max_order_pages_a_day;
+        case CardAttempt::Kind::saving: return limits::max_saving_pages_a_day;
+        case CardAttempt::Kind::lapse: break;
+    }
+    return limits::max_lapsed_orders_a_day;
+}
+
+// A bill's page needs a debt, so strangers cannot use up the pages of those who owe money.
+bool is_open_to_strangers(CardAttempt::Kind kind) {
+    return kind == CardAttempt::Kind::order || kind == CardAttempt::Kind::saving;
+}
+
 bool is_news_for(const CardCase& known, const CardFact& fact, bool is_dated) {
     // A refund that was given up for lack of an answer may still appear.
     if (fact.id != known.id || fact.status > known.status) return true;
@@ -84,7 +102,7 @@ Units CardTable::pending_refunds(SaleId sale, const Party& buyer) const {
 const Checkout* CardTable::checkout_for(const StartCheckout& start) const {
     for (const auto& [key, checkout] : checkouts) {
         const StartCheckout& first = checkout.start;
-        if (checkout.is_of(start.sale_id, start.party) && checkout.is_offered() &&
+        if (checkout.is_page_of_bill(start.sale_id, start.party) && checkout.is_offered() &&
             first.balance_units == start.balance_units && first.is_live == start.is_live) {
             return &checkout;
         }
@@ -92,10 +110,74 @@ const Checkout* CardTable::checkout_for(const StartCheckout& start) const {
     return nullptr;
 }
 
+const Checkout* CardTable::page_for(const SaveCard& save) const {
+    const StartCheckout start{0, name_of_account(save.account), 0, save.return_url, save.is_live};
+    for (const auto& [key, checkout] : checkouts) {
+        if (checkout.credential == save.credential && checkout.start == start &&
+            checkout.is_offered()) {
+            return &checkout;
+        }
+    }
+    return nullptr;
+}
+
+const Checkout* CardTable::held_order_of(AccountNumber holder, const AccountTable& accounts) const {
+    for (const auto& [key, checkout] : checkouts) {
+        if (checkout.purpose == Checkout::Purpose::order && !checkout.is_stopped &&
+            accounts.holder_of(account_named(checkout.start.party)) == holder) {
+            return &checkout;
+        }
+    }
+    return nullptr;
+}
+
+bool CardTable::has_order_or_charge_in(SaleId sale) const {
+    return std::any_of(checkouts.begin(), checkouts.end(), [sale](const auto& entry) {
+        return entry.second.start.sale_id == sale &&
+               entry.second.purpose != Checkout::Purpose::bill;
+    });
+}
+
+std::optional<OutcomeCode> CardTable::refusal_of_page(CardAttempt::Kind kind, AccountNumber account,
+                                                      std::int64_t now_us) const {
+    std::size_t own = 0;
+    std::size_t lapses = 0;
+    std::size_t of_house = 0;
+    for (const CardAttempt& one : attempts) {
+        const std::int64_t age_us = now_us - one.time_us;
+        if (age_us < attempt_hour_us && is_open_to_strangers(one.kind)) ++of_house;
+        if (age_us >= attempt_day_us || one.account != account) continue;
+        if (one.kind == kind) ++own;
+        if (one.kind == CardAttempt::Kind::lapse) ++lapses;
+    }
+    if (kind == CardAttempt::Kind::order &&
+        lapses >= most_attempts_a_day(CardAttempt::Kind::lapse)) {
+        return OutcomeCode::too_many_lapses;
+    }
+    if (own >= most_attempts_a_day(kind)) return OutcomeCode::too_many_attempts;
+    if (!is_open_to_strangers(kind)) return std::nullopt;
+    if (of_house >= limits::max_house_pages_an_hour) return OutcomeCode::too_many_attempts;
+    return std::nullopt;
+}
+
+void CardTable::note_attempt(CardAttempt::Kind kind, AccountNumber account, std::int64_t now_us) {
+    std::erase_if(attempts, [now_us](const CardAttempt& one) {
+        return now_us - one.time_us >= attempt_day_us;
+    });
+    attempts.push_back({kind, account, now_us});
+}
+
+bool CardTable::awaits_provider_payments() const {
+    return unsearched || std::any_of(checkouts.begin(), checkouts.end(), [](const auto& entry) {
+               return entry.second.is_found && !entry.second.is_unknown;
+           });
+}
+
 bool CardTable::may_have_lost_page(SaleId sale, const std::string& party) const {
     return unsearched || std::any_of(checkouts.begin(), checkouts.end(), [&](const auto& entry) {
                const Checkout& one = entry.second;
-               return one.is_found && !one.is_unknown && one.is_of(sale, party);
+               return one.is_found && !one.is_unknown && one.start.sale_id == sale &&
+                      one.start.party == party;
            });
 }
 
@@ -109,8 +191,10 @@ bool CardTable::has_seen(const std::string& payment) const {
     return false;
 }
 
-bool CardTable::is_changed_by(const CardFact& fact, bool is_dated) const {
+bool CardTable::is_changed_by(const CardFact& fact, bool is_dated, const SavedCards& saved) const {
     if (fact.kind == CardFact::Kind::searched) return unsearched.has_value();
+    if (fact.kind == CardFact::Kind::deleted) return saved.retired.contains(fact.key);
+    if (fact.kind == CardFact::Kind::live_mode) return saved.has_test_cards();
     if (fact.is_of_case()) {
         if (card_payment(fact.payment) == nullptr) return false;
         const std::vector<CardCase>& all = cases_of(fact.sale_id);
@@ -124,6 +208,13 @@ bool CardTable::is_changed_by(const CardFact& fact, bool is_dated) const {
     }
     if (found == checkouts.end()) return false;
     const Checkout& checkout = found->second;
+    const bool is_saving = checkout.purpose == Checkout::Purpose::saving;
+    const bool has_money =
+        fact.kind == CardFact::Kind::paid || fact.kind == CardFact::Kind::mismatch;
+    if (is_saving ? has_money : fact.kind == CardFact::Kind::saved) return false;
+    if (fact.sale_id != checkout.start.sale_id && checkout.purpose != Checkout::Purpose::bill) {
+        return false;
+    }
     if (fact.kind == CardFact::Kind::opened) return checkout.session.empty();
     if (fact.kind == CardFact::Kind::unknown && checkout.is_unknown) return false;
     return checkout.session == fact.id;

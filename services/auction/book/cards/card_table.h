@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "common/base/currency.h"
+#include "services/auction/book/cards/saved_cards.h"
 #include "services/auction/book/ledger/ledger.h"
+#include "services/auction/book/outcome.h"
 
 // What the book knows of payment providers (services/auction/cards/README.md). Times are Unix
 // times, and `party` is a buyer as lots name it.
@@ -87,6 +89,10 @@ struct CardFact {
         unknown,   // the provider's present account does not have the session
         found,     // a session that a restore has lost; its key is its id
         searched,  // all lost sessions were found
+        // From format 25 on:
+        saved,      // a card; with the status `failed`, the account's record has no room for it
+        deleted,    // a retired card
+        live_mode,  // the provider is no longer in test mode, so test cards are worthless
     };
 
     SaleId sale_id = 0;
@@ -95,21 +101,30 @@ struct CardFact {
     std::string id = {};   // of the session, refund or dispute; "": there is none
     std::string payment = {};
     std::int64_t units = 0;
-    CardCase::Status status = CardCase::Status::open;
-    std::string text = {};  // the URL of a session, or a reason
+    CardCase::Status status = CardCase::Status::open;  // `failed`: a charge has ended by its card
+    std::string text = {};                             // the URL of a session, or a reason
     // The rest is empty before format 22.
     std::int64_t time_us = 0;               // of the charge, session, refund or dispute
     std::optional<Currency> currency = {};  // of a found session, refund or dispute
     std::string party = {};                 // of a found session
     bool is_live = false;                   // likewise
     bool is_inquiry = false;
+    bool is_charge = false;  // a found one
 
     bool is_of_case() const { return kind == Kind::refund || kind == Kind::dispute; }
     bool operator==(const CardFact&) const = default;
 };
 
-// It has all values of the call to the provider, so that a new leader repeats the same call.
+// A card page, or the charge of a saved card, until the provider reports its end. It has all values
+// of the call to the provider, so that a new leader repeats the same call.
 struct Checkout {
+    enum class Purpose : std::uint8_t {
+        bill,
+        order,
+        saving,  // it has no sale and no amount
+        charge,  // it has no page; `session` is the id of the payment
+    };
+
     StartCheckout start;
     Currency currency;
     std::string title;
@@ -120,10 +135,15 @@ struct Checkout {
     // No guest gets the page of a checkout with one of these flags.
     bool is_found = false;    // after a restore
     bool is_unknown = false;  // to the provider; the key of its account may return
+    Purpose purpose = Purpose::bill;
+    OrderId order = 0;
+    std::uint64_t credential = 0;  // of a saving
+    std::string card = {};         // of a charge: SavedCard::key
+    bool is_stopped = false;       // its order was released, or its charge must not be made
 
-    bool is_offered() const { return !is_found && !is_unknown; }
-    bool is_of(SaleId sale, const std::string& party) const {
-        return start.sale_id == sale && start.party == party;
+    bool is_offered() const { return !is_found && !is_unknown && !is_stopped; }
+    bool is_page_of_bill(SaleId sale, const std::string& party) const {
+        return purpose == Purpose::bill && start.sale_id == sale && start.party == party;
     }
     bool operator==(const Checkout&) const = default;
 };
@@ -135,6 +155,16 @@ struct ProviderPayment {
     bool is_from_checkout = false;
     bool is_test = false;  // no real money has moved; never set before format 22
     bool operator==(const ProviderPayment&) const = default;
+};
+
+// A card page that an account has opened, or an order that it has let lapse.
+struct CardAttempt {
+    enum class Kind : std::uint8_t { bill, order, saving, lapse };
+
+    Kind kind = Kind::bill;
+    AccountNumber account = 0;
+    std::int64_t time_us = 0;
+    bool operator==(const CardAttempt&) const = default;
 };
 
 // Where a restored log ended. Higher numbers of accounts may have had other owners.
@@ -155,6 +185,8 @@ struct CardTable {
     std::int64_t last_change_us = 0;     // of a card payment or a case
     // The earliest restore since the last search for lost sessions.
     std::optional<RestorePoint> unsearched = {};
+    bool awaits_desk_payments = false;       // from a restore until ConfirmRestore
+    std::vector<CardAttempt> attempts = {};  // of the last day, the oldest first
 
     const std::vector<CardCase>& cases_of(SaleId sale) const;
     // The position in cases_of() the fact's sale; their number if the case is new.
@@ -172,12 +204,22 @@ struct CardTable {
     Units pending_refunds(SaleId sale, const Party& buyer) const;
     // The checkout that serves this request; null if there is none.
     const Checkout* checkout_for(const StartCheckout& start) const;
+    const Checkout* page_for(const SaveCard& save) const;
+    // The page of the order that the holder has not paid yet; null if there is none.
+    const Checkout* held_order_of(AccountNumber holder, const AccountTable& accounts) const;
+    bool has_order_or_charge_in(SaleId sale) const;
+    // Nothing if the limits allow the account a further page of this kind.
+    std::optional<OutcomeCode> refusal_of_page(CardAttempt::Kind kind, AccountNumber account,
+                                               std::int64_t now_us) const;
+    void note_attempt(CardAttempt::Kind kind, AccountNumber account, std::int64_t now_us);
+    // The provider may have payments that a restore has lost.
+    bool awaits_provider_payments() const;
     // A restore has lost a page that the buyer may have paid, or can still pay.
     bool may_have_lost_page(SaleId sale, const std::string& party) const;
     // The payment is in a ledger, or waits for the desk as a mismatch.
     bool has_seen(const std::string& payment) const;
     // `is_dated`: by the rules of format 22.
-    bool is_changed_by(const CardFact& fact, bool is_dated) const;
+    bool is_changed_by(const CardFact& fact, bool is_dated, const SavedCards& saved) const;
     bool operator==(const CardTable&) const = default;
 };
 

@@ -58,6 +58,7 @@ Outcome AuctionBook::decide(const SetAccount& change, const Command& command) {
         command.rules_version >= Command::rules_with_strict_corrections) {
         void_bids_of_deleted(change.account, command);
         remove_guest(change.account);
+        decide(RemoveCard{change.account}, command);
     }
     if (change.state == AccountState::suspended &&
         command.rules_version >= Command::rules_with_strict_live_acts) {

@@ -16,7 +16,8 @@ SaleId ledger_used_by(const Action& action) {
         if constexpr (OnLedger<T> || std::is_same_v<T, SetItem> || std::is_same_v<T, EditSale> ||
                       std::is_same_v<T, SteerSale>) {
             return known.sale_id;
-        } else if constexpr (std::is_same_v<T, CardFact>) {
+        } else if constexpr (std::is_same_v<T, CardFact> || std::is_same_v<T, ChargeCards> ||
+                             std::is_same_v<T, GiveUpCharges>) {
             return known.sale_id;
         } else if constexpr (std::is_same_v<T, RecallAuction>) {
             return read_auction(known.state).sale_id();
@@ -47,6 +48,7 @@ void AuctionBook::archive_old_ledger(std::vector<LeftAuction>& left) {
     if (sale == nullptr) return;
     sales_.rest(*sale, time_us_);
     if (sale->ledger.parties.empty() || !report_of(*sale).open_balances.empty()) return;
+    if (billing_.cards().has_order_or_charge_in(sale->id)) return;
     std::string state = write_ledger(sale->ledger);
     if (state.size() > limits::max_archived_ledger_bytes) return;
 

@@ -39,6 +39,7 @@ SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     set(details.fees, edit.fees);
     set(details.video_url, edit.video_url);
     if (edit.guest_limit_units) details.guest_limit_units = edit.guest_limit_units;
+    set(details.card_limit_units, edit.card_limit_units);
     set(details.announcement.description, edit.description);
     set(details.announcement.cover, edit.cover);
     set(details.announcement.place, edit.place);
@@ -61,7 +62,8 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const SaleDetails
                                       bool has_new_end) {
     if (!details.currency.can_express({details.fees.lot_fee_units}))
         return OutcomeCode::fee_too_fine;
-    for (const std::int64_t units : {details.announcement.goal_units, details.screen.level_units}) {
+    for (const std::int64_t units :
+         {details.announcement.goal_units, details.screen.level_units, details.card_limit_units}) {
         if (!details.currency.can_express({units})) return OutcomeCode::too_fine;
     }
     if (details.closes_at_us == 0) return std::nullopt;
@@ -130,8 +132,8 @@ Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
         (moves_ends && sale->state == SaleState::closed)) {
         return sale_outcome(sale->id, OutcomeCode::sale_state);
     }
-    if (details.currency != now.currency &&
-        (!sale->lots.empty() || !sale->items.empty() || sale->ledger.has_entries())) {
+    if (details.currency != now.currency && (!sale->card_consents.empty() || !sale->lots.empty() ||
+                                             !sale->items.empty() || sale->ledger.has_entries())) {
         return sale_outcome(sale->id, OutcomeCode::sale_has_lots);
     }
     if (const auto refusal = refusal_of(*this, details, moves_ends))

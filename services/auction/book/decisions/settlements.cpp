@@ -72,6 +72,11 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
         if (!mark.bidder.empty() && !is_winner) {
             return outcome_for(*auction, OutcomeCode::other_winner);
         }
+        const Sale* const sale = mark.paid == true ? sales_.find(auction->sale_id()) : nullptr;
+        if (sale != nullptr &&
+            sale->ledger.party(sale->ledger.lots.at(id).buyer).has_pending_charge()) {
+            return outcome_for(*auction, OutcomeCode::charge_pending);
+        }
     }
     Outcome outcome{.code = OutcomeCode::accepted};
     std::map<SaleId, std::set<AuctionId>> in_sales;

@@ -199,7 +199,9 @@ void fields(Is<SaleDetails> auto& details, auto& codec) {
                    field<4, 21>(details.video_url),          //
                    field<5, 23>(details.guest_limit_units),  //
                    field<6, 24>(details.announcement),       //
-                   field<7, 24>(details.screen));
+                   field<7, 24>(details.screen),             //
+                   field<8, 25>(details.card_limit_units));
+    require_units(details.card_limit_units, 0, codec);
     require_limit(details.guest_limit_units.value_or(0), codec);
     require_time(details.opens_at_us, codec);
     require_time(details.closes_at_us, codec);

@@ -33,8 +33,9 @@ void fields(Is<ItemDetails> auto& details, auto& codec) {
 
 void fields(Is<Item> auto& item, auto& codec) {
     codec(item.details, item.count, item.total);
-    codec.numbered(field<1, 21>(item.givers),  //
-                   field<2, 21>(item.kept_orders));
+    codec.numbered(field<1, 21>(item.givers),       //
+                   field<2, 21>(item.kept_orders),  //
+                   field<3, 25>(item.held));
 }
 
 void fields(Is<Order> auto& order, auto& codec) {
@@ -44,7 +45,9 @@ void fields(Is<Order> auto& order, auto& codec) {
                    field<3, 21>(order.is_void),     //
                    field<4, 22>(order.shows_name),  //
                    field<5, 22>(order.returned),    //
-                   field<6, 22>(order.reduced));
+                   field<6, 22>(order.reduced),     //
+                   field<7, 25>(order.is_prepaid),  //
+                   field<8, 25>(order.is_held));
     require_quantity(order.quantity, codec);
     require_units(order.amount, 1, codec);
 }
@@ -74,13 +77,16 @@ void fields(Is<PlaceOrder> auto& order, auto& codec) {
     codec.numbered(field<1, 21>(order.shows_name),  //
                    field<2, 21>(order.paddle),      //
                    field<3, 21>(order.is_once),     //
-                   field<4, 21>(order.replaces));
+                   field<4, 21>(order.replaces),    //
+                   field<5, 25>(order.return_url),  //
+                   field<6, 25>(order.is_live));
     require_quantity(order.quantity, codec);
     require_units(order.amount, 0, codec);
 }
 
 void fields(Is<VoidOrder> auto& voided, auto& codec) {
     codec(voided.sale_id, voided.item, voided.order);
+    codec.numbered(field<1, 25>(voided.only_if_held));
 }
 
 }  // namespace gavel::auction

@@ -86,6 +86,16 @@ void fields(Is<Payment> auto& payment, auto& codec) {
                   "a payment has an unknown method, or is out of range");
 }
 
+void fields(Is<CardCharge> auto& charge, auto& codec) {
+    codec(charge.status, charge.units, charge.index, charge.time_us);
+    codec.numbered(field<1, 25>(charge.by),      //
+                   field<2, 25>(charge.card),    //
+                   field<3, 25>(charge.reason),  //
+                   field<4, 25>(charge.payment));
+    codec.require(charge.status <= CardCharge::Status::given_up, "a charge has an unknown status");
+    require_units(charge.units, 1, codec);
+}
+
 void fields(Is<LotLabel> auto& label, auto& codec) {
     codec(label.lot_number, label.title);
 }
@@ -148,7 +158,9 @@ void fields(Is<Party> auto& party, auto& codec) {
                    field<11, 21>(party.fee_lines),      //
                    field<12, 21>(party.statements),     //
                    field<13, 22>(party.receipts),       //
-                   field<14, 22>(party.was_open));
+                   field<14, 22>(party.was_open),       //
+                   field<15, 25>(party.charges),        //
+                   field<16, 25>(party.own_donations));
 }
 
 template <class Codec>

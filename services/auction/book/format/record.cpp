@@ -102,7 +102,9 @@ const std::vector<Kind>& kinds() {
         kind(21, SetItem{}), kind(21, PlaceOrder{}), kind(21, VoidOrder{}),
         kind(21, MergeAccounts{}), kind(21, StartCheckout{}), kind(21, RefundCard{}),
         kind(21, CardFact{}), kind(22, GiveUpRefund{}), kind(23, ChangeGuests{}),
-        kind(23, CopyLot{}));
+        kind(23, CopyLot{}), kind(25, SaveCard{}), kind(25, RemoveCard{}),
+        kind(25, ConsentToCharges{}), kind(25, ChargeCards{}), kind(25, GiveUpCharges{}),
+        kind(25, ConfirmRestore{}));
     return all;
 }
 
@@ -277,7 +279,9 @@ void fields(Is<EditSale> auto& edit, auto& codec) {
                    field<16, 24>(edit.starts_at_us),       //
                    field<17, 24>(edit.goal_units),         //
                    field<18, 24>(edit.sponsors),           //
-                   field<19, 24>(edit.screen));
+                   field<19, 24>(edit.screen),             //
+                   field<20, 25>(edit.card_limit_units));
+    require_units(edit.card_limit_units.value_or(0), 0, codec);
     require_time(edit.starts_at_us.value_or(0), codec);
     require_units(edit.goal_units.value_or(0), 0, codec);
     require_limit(edit.guest_limit_units.value_or(0), codec);
@@ -541,7 +545,8 @@ void fields(Is<MergeAccounts> auto& merge, auto& codec) {
 void fields(Is<AddCredential> auto& add, auto& codec) {
     codec(add.sha256, add.kind, add.account, add.rights, add.uses, add.lifetime_us);
     codec.numbered(field<1, 18>(add.replaces_links),  //
-                   field<2, 18>(add.is_for_bidding));
+                   field<2, 18>(add.is_for_bidding),  //
+                   field<3, 25>(add.is_proved));
     codec.require(add.kind == CredentialKind::link ||
                       (add.kind == CredentialKind::token && add.account != house_account),
                   "a credential has a kind that cannot be added");

@@ -10,19 +10,21 @@ namespace gavel::auction {
 
 void fields(Is<Account> auto& account, auto& codec) {
     codec(account.rights, account.state);
-    codec.numbered(field<1, 18>(account.record),        //
-                   field<2, 18>(account.revocations),   //
-                   field<3, 18>(account.is_public),     //
-                   field<4, 19>(account.is_consignor),  //
-                   field<5, 19>(account.invoiced_version));
+    codec.numbered(field<1, 18>(account.record),            //
+                   field<2, 18>(account.revocations),       //
+                   field<3, 18>(account.is_public),         //
+                   field<4, 19>(account.is_consignor),      //
+                   field<5, 19>(account.invoiced_version),  //
+                   field<6, 25>(account.is_public_if_approved));
     codec.require(account.state <= AccountState::deleted, "an account has an unknown state");
 }
 
 void fields(Is<Credential> auto& credential, auto& codec) {
     codec(credential.sha256, credential.kind, credential.account, credential.rights,
           credential.uses, credential.created_us, credential.expires_us);
-    codec.numbered(field<1, 18>(credential.maker),  //
-                   field<2, 18>(credential.is_for_bidding));
+    codec.numbered(field<1, 18>(credential.maker),           //
+                   field<2, 18>(credential.is_for_bidding),  //
+                   field<3, 25>(credential.is_proved));
     codec.require(credential.kind <= CredentialKind::token && credential.uses > 0,
                   "a credential has an unknown kind or no uses");
     require_time(credential.expires_us, codec);
@@ -35,7 +37,8 @@ void AccountTable::numbered_fields(auto& table, auto& codec) {
                    field<4, 18>(table.used_links_),      //
                    field<5, 19>(table.scoped_costs_),    //
                    field<6, 21>(table.paddles_),         //
-                   field<7, 21>(table.merged_into_));
+                   field<7, 21>(table.merged_into_),     //
+                   field<8, 25>(table.cards_));
 }
 
 void AccountTable::write(Encoder& out) const {

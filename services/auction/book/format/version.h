@@ -23,7 +23,8 @@ namespace gavel::auction {
 //     time of the charge
 // 23: guest lists; the live act `name`; copies of any sold lot
 // 24: announcements and screens of sales; stories and pictures of items, tickets; long profiles
-inline constexpr std::uint8_t format_version = 24;
+// 25: saved cards, consents and charges; orders that are held until they are paid
+inline constexpr std::uint8_t format_version = 25;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

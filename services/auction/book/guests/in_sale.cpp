@@ -5,13 +5,31 @@
 
 namespace gavel::auction {
 
+bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
+    const Account* const account = accounts.find(number);
+    if (account == nullptr || sale.details.card_limit_units <= account->rights.limit_units) {
+        return false;
+    }
+    const AccountNumber holder = accounts.holder_of(number);
+    const Guest* const guest = sale.guests.find(holder);
+    return (guest == nullptr || !guest->limit_units) && agreed_units(sale, accounts, holder) > 0;
+}
+
 std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {
     const Account* const account = accounts.find(number);
     if (account == nullptr) return any_amount;
-    const Guest* const guest =
-        sale == nullptr ? nullptr : sale->guests.find(accounts.holder_of(number));
+    if (sale == nullptr) return account->rights.limit_units;
+    if (has_card_limit(*sale, accounts, number)) return sale->details.card_limit_units;
+    const Guest* const guest = sale->guests.find(accounts.holder_of(number));
     return guest != nullptr && guest->limit_units ? *guest->limit_units
                                                   : account->rights.limit_units;
+}
+
+bool is_approved(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
+    const Account& account = *accounts.find(accounts.holder_of(number));
+    const Guest* const guest = sale.guests.find(accounts.holder_of(number));
+    return account.rights.role != Role::bidder || account.rights.limit_units != 0 ||
+           (guest != nullptr && guest->limit_units.value_or(0) != 0);
 }
 
 std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& accounts,
@@ -28,7 +46,7 @@ bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumb
     const Account& account = *accounts.find(number);
     if (account.rights.limit_units != 0 || account.rights.role != Role::bidder ||
         account.state != AccountState::active || !account.has_record() ||
-        accounts.is_merged(number)) {
+        accounts.is_merged(number) || has_card_limit(sale, accounts, number)) {
         return false;
     }
     const Guest* const guest = sale.guests.find(number);

@@ -13,6 +13,14 @@ namespace gavel::auction {
 
 class AccountTable;
 
+// The account's limit is the sale's `card_limit`: it has a saved card and a consent, a lower limit
+// of its own, and no entry with a limit.
+bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number);
+
+// The house has given the account a limit or a role. A saved card or a ticket is no approval.
+// REQUIRES: the account exists
+bool is_approved(const Sale& sale, const AccountTable& accounts, AccountNumber number);
+
 // `sale` is null for a lot outside sales. A number that is no account has no limit.
 std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number);
 
@@ -21,8 +29,8 @@ std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNum
 std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& accounts,
                                           AccountNumber number, std::int64_t other_units);
 
-// A guest who has signed up alone has the limit 0 until the desk gives her one. A slip that nobody
-// has used has no record, and does not wait.
+// A guest who has signed up alone has the limit 0 until the desk gives her one, or a saved card
+// does. A slip that nobody has used has no record, and does not wait.
 bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
 // "": it has none. Once the list has paddles, an account's own paddle counts only if the account is

@@ -32,9 +32,34 @@ void check_checkouts(const CardTable& cards, const Sale& sale) {
     for (const auto& [key, checkout] : cards.checkouts) {
         if (checkout.start.sale_id != sale.id) continue;
         assert(!sale.details.is_rehearsal && checkout.start.balance_units > 0);
+        if (checkout.purpose == Checkout::Purpose::charge) continue;
         assert(checkout.is_found || checkout.session.empty() == checkout.url.empty());
+        if (checkout.purpose == Checkout::Purpose::order) {
+            assert(sale.ledger.order(checkout.order).is_held != checkout.is_stopped);
+            continue;
+        }
         // One page serves one balance.
         assert(!checkout.is_offered() || cards.checkout_for(checkout.start) == &checkout);
+    }
+}
+
+// Each held order and each undecided charge has exactly one checkout, and a buyer has at most one
+// such charge.
+void check_undecided(const CardTable& cards, const Sale& sale) {
+    std::multiset<OrderId> orders;
+    std::multiset<std::string> charged;
+    for (const auto& [key, checkout] : cards.checkouts) {
+        if (checkout.start.sale_id != sale.id || checkout.is_found) continue;
+        if (checkout.purpose == Checkout::Purpose::charge) charged.insert(checkout.start.party);
+        orders.insert(checkout.order);
+    }
+    for (OrderId id = 1; id <= sale.ledger.orders.size(); ++id) {
+        assert(!sale.ledger.order(id).is_held || orders.count(id) == 1);
+    }
+    for (const auto& [id, buyer] : sale.ledger.parties) {
+        [[maybe_unused]] std::size_t undecided = 0;
+        for (const CardCharge& charge : buyer.charges) undecided += charge.is_undecided() ? 1U : 0U;
+        assert(undecided <= 1 && undecided == charged.count(buyer.bidder));
     }
 }
 
@@ -61,6 +86,7 @@ void check_cases(const CardTable& cards, const Sale& sale) {
 void check_cards(const CardTable& cards, const Sale& sale) {
     check_provider_ids(cards, sale);
     check_checkouts(cards, sale);
+    check_undecided(cards, sale);
     check_cases(cards, sale);
 }
 

@@ -86,15 +86,17 @@ void check_orders(const Sale& sale, const AccountTable& accounts) {
     }
     for (OrderId id = 1; id <= sale.ledger.orders.size(); ++id) {
         const Order& order = sale.ledger.order(id);
-        if (order.is_void) continue;
+        assert(!order.is_held || (order.is_prepaid && !order.is_void && !charged.contains(id)));
+        if (order.is_held) counted[order.item].held += order.quantity;
+        if (order.is_void || order.is_held) continue;
         assert(sale.items.contains(order.item) && charged.contains(id) != order.bidder.empty());
         if (order.bidder.empty()) ++counted[order.item].kept_orders;
     }
     for (const auto& [id, item] : sale.items) {
         const Item& sums = counted[id];
         assert(item.count == sums.count && item.total == sums.total &&
-               item.kept_orders == sums.kept_orders);
-        assert(item.count <= item.details.stock.value_or(item.count));
+               item.kept_orders == sums.kept_orders && item.held == sums.held);
+        assert(!item.details.stock || item.units_left() >= 0);
         assert(item.givers.size() <= limits::shown_givers);
         for (const auto& giver : item.givers) assert(charged.contains(giver.first));
     }

@@ -44,6 +44,10 @@ struct Item {
     std::int64_t total = 0;
     std::map<OrderId, std::string> givers = {};  // the last ones who have consented, each once
     std::uint32_t kept_orders = 0;               // that wait for their buyer
+    std::int64_t held = 0;  // units of the held orders; they are not in `count`
+
+    // REQUIRES: it has a stock
+    std::int64_t units_left() const { return details.stock.value_or(0) - count - held; }
     bool operator==(const Item&) const = default;
 };
 
@@ -61,6 +65,8 @@ struct Order {
     // The sums of the discounts on its line. A gift that is refunded in full counts as returned.
     std::int64_t returned = 0;
     std::int64_t reduced = 0;
+    bool is_prepaid = false;  // it stands only once it is paid, and counts against no limit
+    bool is_held = false;     // such an order reserves its units until then, and is on no invoice
 
     std::int64_t standing_quantity() const { return quantity - returned; }
     std::int64_t standing_amount() const { return amount - reduced; }
@@ -103,6 +109,11 @@ struct PlaceOrder {
     std::string paddle = {};
     bool is_once = false;  // refused if the desk has entered the same before
     OrderId replaces = 0;  // a kept gift
+    // Only for an order that its buyer pays at once: the address to which the card page returns.
+    std::string return_url = {};
+    bool is_live = false;  // the provider is not in test mode
+
+    bool is_prepaid() const { return !return_url.empty(); }
     bool operator==(const PlaceOrder&) const = default;
 };
 
@@ -111,6 +122,7 @@ struct VoidOrder {
     std::string party;  // "": the order names its buyer
     ItemId item = 0;
     OrderId order = 0;
+    bool only_if_held = false;
     bool operator==(const VoidOrder&) const = default;
 };
 

@@ -75,8 +75,8 @@ OutcomeCode check_item(const Sale& sale, const Item& item, const ItemDetails& af
     }
     const bool loses_orders = (change.removes || after.is_appeal() != item.details.is_appeal()) &&
                               has_order_of(sale.ledger, change.item);
-    return loses_orders || after.stock.value_or(item.count) < item.count ? OutcomeCode::has_orders
-                                                                         : OutcomeCode::accepted;
+    const bool lacks_units = after.stock && *after.stock < item.count + item.held;
+    return loses_orders || lacks_units ? OutcomeCode::has_orders : OutcomeCode::accepted;
 }
 
 }  // namespace

@@ -1,3 +1,5 @@
+#include "services/auction/book/items/orders.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -14,7 +16,7 @@ namespace gavel::auction {
 namespace {
 
 Cost cost_of_order(const Sale& sale, const Order& order) {
-    return {account_named(order.bidder), order.standing_amount(), sale.id};
+    return {order.is_prepaid ? 0 : account_named(order.bidder), order.standing_amount(), sale.id};
 }
 
 std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const Item& item,
@@ -46,28 +48,6 @@ std::vector<const Order*> orders_like(const Ledger& ledger, const Order& order) 
     return found;
 }
 
-std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& item,
-                                            const Order& order, bool is_once) {
-    std::int64_t own_units = order.quantity;
-    for (const Order* const other : orders_like(ledger, order)) {
-        const bool is_same = !other->by.empty() && other->standing_amount() == order.amount;
-        if (is_once && is_same) return OutcomeCode::duplicate;
-        own_units += other->standing_quantity();
-    }
-    if (order.bidder.empty()) return std::nullopt;
-    const ItemDetails& details = item.details;
-    if (details.stock && item.count + order.quantity > *details.stock &&
-        !mutated("stocks_are_oversold")) {
-        return OutcomeCode::sold_out;
-    }
-    if (details.max_per_buyer != 0 && own_units > details.max_per_buyer) {
-        return OutcomeCode::over_max_per_buyer;
-    }
-    const bool is_full =
-        ledger.party(PartyId::of(order.bidder)).free_lines.size() >= limits::max_free_lines;
-    return is_full ? std::optional(OutcomeCode::invoice_full) : std::nullopt;
-}
-
 // The desk needs no open sale, and has no limit.
 std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const Order& order,
                                               const AccountTable& accounts) {
@@ -82,8 +62,8 @@ std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const Order& ord
     const auto left =
         left_of_limit(&sale, accounts, account, accounts.commitments(account).in(sale.id));
     if (!left) return OutcomeCode::suspended;
-    return is_own && order.amount > *left ? std::optional(OutcomeCode::order_over_limit)
-                                          : std::nullopt;
+    const bool is_over = is_own && !order.is_prepaid && order.amount > *left;
+    return is_over ? std::optional(OutcomeCode::order_over_limit) : std::nullopt;
 }
 
 bool is_standing(const Ledger& ledger, ItemId item, OrderId id) {
@@ -107,7 +87,8 @@ Order new_order(const Sale& sale, const PlaceOrder& wanted, const std::string& c
             .quantity = wanted.quantity,
             .amount = static_cast<std::int64_t>(amount),
             .by = is_desk ? caller : "",
-            .shows_name = wanted.shows_name && sale.ledger.issues_receipts};
+            .shows_name = wanted.shows_name && sale.ledger.issues_receipts,
+            .is_prepaid = wanted.is_prepaid()};
 }
 
 // Each person once. An order from before format 22 is known to show its name only while it does.
@@ -121,7 +102,7 @@ void choose_givers(Sale& sale, ItemId id, const AccountTable& accounts) {
             return accounts.is_one_person(giver.second, order.bidder);
         };
         if (order.item == id && (order.shows_name || before.contains(number)) && !order.is_void &&
-            !order.bidder.empty() && order.standing_quantity() > 0 &&
+            !order.is_held && !order.bidder.empty() && order.standing_quantity() > 0 &&
             std::none_of(givers.begin(), givers.end(), is_same)) {
             givers[number] = order.bidder;
         }
@@ -136,10 +117,48 @@ OrderId order_reduced_by(const Party& buyer, const InvoiceLine& discount) {
 
 }  // namespace
 
+std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& item,
+                                            const Order& order, bool is_once) {
+    std::int64_t own_units = order.quantity;
+    for (const Order* const other : orders_like(ledger, order)) {
+        const bool is_same = !other->by.empty() && other->standing_amount() == order.amount;
+        if (is_once && is_same) return OutcomeCode::duplicate;
+        own_units += other->standing_quantity();
+    }
+    if (order.bidder.empty()) return std::nullopt;
+    if (item.held > 0 && item.details.max_per_buyer != 0) {
+        for (const Order& other : ledger.orders) {
+            const bool is_own = other.item == order.item && other.bidder == order.bidder;
+            if (other.is_held && is_own) own_units += other.quantity;
+        }
+    }
+    const ItemDetails& details = item.details;
+    if (details.stock && order.quantity > item.units_left() && !mutated("stocks_are_oversold")) {
+        return OutcomeCode::sold_out;
+    }
+    if (details.max_per_buyer != 0 && own_units > details.max_per_buyer) {
+        return OutcomeCode::over_max_per_buyer;
+    }
+    const bool is_full =
+        ledger.party(PartyId::of(order.bidder)).free_lines.size() >= limits::max_free_lines;
+    return is_full ? std::optional(OutcomeCode::invoice_full) : std::nullopt;
+}
+
+InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id) {
+    return {item.details.is_appeal() ? LineKind::gift : LineKind::item,
+            0,
+            order.amount,
+            item.details.tax,
+            times_text(order.quantity) + item.details.name,
+            id};
+}
+
 std::optional<OutcomeCode> Billing::refusal_of_order(const Sale& sale, const PlaceOrder& wanted,
                                                      const std::string& caller,
-                                                     const AccountTable& accounts) {
+                                                     const AccountTable& accounts,
+                                                     std::int64_t unix_us) const {
     const Ledger& ledger = sale.ledger;
+    if (held_like(sale, wanted, accounts) != 0) return std::nullopt;
     if (!sale.items.contains(wanted.item)) return OutcomeCode::no_such_item;
     if (wanted.replaces != 0 && (!is_standing(ledger, wanted.item, wanted.replaces) ||
                                  !ledger.order(wanted.replaces).bidder.empty())) {
@@ -150,12 +169,17 @@ std::optional<OutcomeCode> Billing::refusal_of_order(const Sale& sale, const Pla
     if (refusal) return refusal;
     const Order order = new_order(sale, wanted, caller, accounts);
     refusal = refusal_of_orderer(sale, order, accounts);
+    if (!refusal && order.is_prepaid) refusal = refusal_to_hold(sale, order, accounts, unix_us);
     return refusal ? refusal : refusal_of_units(ledger, item, order, wanted.is_once);
 }
 
 Outcome Billing::decide(Sale& sale, const PlaceOrder& wanted, const Context& context) {
-    if (const auto refusal = refusal_of_order(sale, wanted, context.caller, context.accounts)) {
+    if (const auto refusal =
+            refusal_of_order(sale, wanted, context.caller, context.accounts, context.unix_us)) {
         return {.code = *refusal};
+    }
+    if (const OrderId held = held_like(sale, wanted, context.accounts)) {
+        return {.code = OutcomeCode::accepted, .affected = held};
     }
     Ledger& ledger = sale.ledger;
     Item& item = sale.items.at(wanted.item);
@@ -167,6 +191,8 @@ Outcome Billing::decide(Sale& sale, const PlaceOrder& wanted, const Context& con
     const auto id = static_cast<OrderId>(ledger.orders.size());
     if (order.bidder.empty()) {
         ++item.kept_orders;
+    } else if (order.is_prepaid) {
+        hold_order(sale, id, wanted, context);
     } else {
         charge_order(sale, id, wanted.shows_name, context);
     }
@@ -179,7 +205,7 @@ void Billing::charge_order(Sale& sale, OrderId id, bool shows_name, const Contex
     item.count += order.quantity;
     item.total += order.amount;
     if (shows_name) {
-        context.accounts.make_public(order.bidder);
+        context.accounts.make_public(order.bidder, order.is_prepaid);
         std::erase_if(item.givers, [&](const auto& giver) {
             return order.shows_name && context.accounts.is_one_person(giver.second, order.bidder);
         });
@@ -188,9 +214,7 @@ void Billing::charge_order(Sale& sale, OrderId id, bool shows_name, const Contex
     }
     if (item.details.admits) admit_buyer(sale, context.accounts, order.bidder);
     Party& buyer = sale.ledger.change(order.bidder, context.index);
-    buyer.free_lines.push_back({item.details.is_appeal() ? LineKind::gift : LineKind::item,
-                                ++buyer.last_free_line, order.amount, item.details.tax,
-                                times_text(order.quantity) + item.details.name, id});
+    buyer.free_lines.emplace_back(line_of_order(item, order, id)).id = ++buyer.last_free_line;
     // Like the cost of an archived lot, it follows from no auction in the book.
     context.accounts.add_archived_cost(cost_of_order(sale, order), 0);
     queue_messages(Notice::Kind::order_placed, sale, {{order.bidder, id, order.amount}}, context);
@@ -200,6 +224,12 @@ Outcome Billing::decide(Sale& sale, const VoidOrder& voided, const Context& cont
     if (!is_standing(sale.ledger, voided.item, voided.order))
         return {.code = OutcomeCode::no_such_order};
     Order& order = sale.ledger.orders[voided.order - 1];
+    if (order.is_held) {
+        release_order(sale, voided.order, true, context);
+        return {.code = OutcomeCode::accepted};
+    }
+    // It may have been paid since the caller saw it as held.
+    if (voided.only_if_held) return {.code = OutcomeCode::order_paid};
     if (context.accounts.is_one_person(order.bidder, context.caller) &&
         is_clerk(context.accounts, context.caller)) {
         return {.code = OutcomeCode::own_invoice};

@@ -14,7 +14,8 @@ void admit_buyer(Sale& sale, const AccountTable& accounts, const std::string& bu
 
 void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket) {
     for (const Order& order : sale.ledger.orders) {
-        if (order.item == ticket && !order.is_void && order.standing_quantity() > 0) {
+        if (order.item == ticket && !order.is_void && !order.is_held &&
+            order.standing_quantity() > 0) {
             admit_buyer(sale, accounts, order.bidder);
         }
     }

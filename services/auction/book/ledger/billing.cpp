@@ -66,6 +66,10 @@ Outcome Billing::decide(Sale& sale, const AddInvoiceLine& add, const Context& co
     if (count + lines.size() > limits::max_free_lines) return {.code = OutcomeCode::invoice_full};
     Party& party = sale.ledger.change(add.party, context.index);
     if (add.side == Side::buyer) {
+        if (context.has_saved_cards() && add.kind == LineKind::donation &&
+            context.caller == add.party) {
+            party.own_donations += add.amount.units;
+        }
         add_lines(sale, party, std::move(lines), context);
     } else {
         party.fee_lines.emplace_back(std::move(lines.front())).id = ++party.last_free_line;
@@ -98,6 +102,10 @@ Outcome Billing::decide(Sale& sale, const RemoveInvoiceLine& removal, const Cont
     if (const auto refusal = refusal_to_restore(sale, known, *found)) return {.code = *refusal};
     Party& party = sale.ledger.change(removal.party, context.index);
     count_reduction(sale, party, *found, -1, context);
+    // The line may have been hers, and the desk could add its own in its place.
+    if (found->kind == LineKind::donation) {
+        party.own_donations -= std::min(party.own_donations, found->units);
+    }
     std::erase_if(removal.side == Side::buyer ? party.free_lines : party.fee_lines, is_line);
     if (context.has_complete_documents()) shrink_discounts(sale, party);
     return {.code = OutcomeCode::accepted};
@@ -130,6 +138,10 @@ Outcome Billing::decide(Sale& sale, const RecordPayment& payment, const Context&
         (payment.is_payout ? proceeds_of(sale, known).total() : position_of(sale, known).total()) -
         paid;
     const bool has_moved = !payment.provider_id.empty();
+    if (payment.units > 0 && !payment.is_payout && !has_moved && known.has_pending_charge() &&
+        !mutated("cash_ignores_charges")) {
+        return {.code = OutcomeCode::charge_pending};
+    }
     const bool may_exceed = payment.is_advance || payment.is_credit || has_moved ||
                             (context.has_complete_documents() && is_reversal(payment, earlier));
     if (payment.units > 0 && payment.units > balance && !may_exceed) {

@@ -36,6 +36,11 @@ class Billing {
         bool has_complete_documents() const {
             return rules_version >= Command::rules_with_complete_documents;
         }
+        bool has_saved_cards() const { return rules_version >= Command::rules_with_saved_cards; }
+        // With the time, since a restored log gives the same index to another entry.
+        std::string intention_key() const {
+            return "gavel-" + std::to_string(log_us) + '-' + std::to_string(index);
+        }
     };
 
     // A partly paid invoice, noted before a command that may lower its total. Up to format 21, the
@@ -60,6 +65,13 @@ class Billing {
     Outcome apply(const SkipInvoiceNumbers& skip);
     // It refuses nothing: the money has moved already.
     Outcome apply(Sale* sale, const CardFact& fact, const Context& context);
+    Outcome apply(const SaveCard& save, const Context& context);
+    Outcome apply(Sale* sale, const ChargeCards& wanted, const Context& context);
+    Outcome apply(Sale* sale, const GiveUpCharges& wish, const Context& context);
+    Outcome apply(const ConfirmRestore&);
+    // Nothing if the account can get a page to save a card.
+    std::optional<OutcomeCode> refusal_to_save(const SaveCard& save, const AccountTable& accounts,
+                                               std::int64_t unix_us) const;
     // The log goes on from a backup, which lacks the card pages that were opened after it.
     void note_restore(const Context& context);
     // Issues a document for all that the party's earlier ones lack, and mails an invoice. Returns
@@ -73,9 +85,10 @@ class Billing {
     // and corrections that have become due.
     void follow_changes(Sale& sale, const Context& context);
     // Nothing if the order can be placed. `caller` is as in Context.
-    static std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& wanted,
-                                                       const std::string& caller,
-                                                       const AccountTable& accounts);
+    std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& wanted,
+                                                const std::string& caller,
+                                                const AccountTable& accounts,
+                                                std::int64_t unix_us) const;
     // The orders of a discarded sale no longer count against limits.
     static void release_orders(const Sale& sale, AccountTable& accounts);
     // In merging/moved_debts.cpp.
@@ -108,7 +121,7 @@ class Billing {
 
   private:
     static Outcome decide(Sale& sale, const AddInvoiceLine& add, const Context& context);
-    static Outcome decide(Sale& sale, const RemoveInvoiceLine& removal, const Context& context);
+    Outcome decide(Sale& sale, const RemoveInvoiceLine& removal, const Context& context);
     static Outcome decide(Sale& sale, const SetPartyTerms& terms, const Context& context);
     Outcome decide(Sale& sale, const RecordPayment& payment, const Context& context);
     // Of a buyer, without checks.
@@ -120,8 +133,8 @@ class Billing {
     Outcome decide(Sale& sale, const IssueInvoices& issue, const Context& context);
 
     // In items/orders.cpp.
-    static Outcome decide(Sale& sale, const PlaceOrder& wanted, const Context& context);
-    static Outcome decide(Sale& sale, const VoidOrder& voided, const Context& context);
+    Outcome decide(Sale& sale, const PlaceOrder& wanted, const Context& context);
+    Outcome decide(Sale& sale, const VoidOrder& voided, const Context& context);
     static void charge_order(Sale& sale, OrderId id, bool shows_name, const Context& context);
     // The buyer gets a discount (sign 1), or loses it (-1): order, item and limit follow.
     static void count_reduction(Sale& sale, const Party& buyer, const InvoiceLine& discount,
@@ -129,6 +142,26 @@ class Billing {
     // Why the buyer cannot get back the units that the discount has returned.
     static std::optional<OutcomeCode> refusal_to_restore(const Sale& sale, const Party& buyer,
                                                          const InvoiceLine& discount);
+
+    // In items/held_orders.cpp.
+    // The held order that an earlier request with the same content has placed; 0: there is none.
+    OrderId held_like(const Sale& sale, const PlaceOrder& wanted,
+                      const AccountTable& accounts) const;
+    std::optional<OutcomeCode> refusal_to_hold(const Sale& sale, const Order& order,
+                                               const AccountTable& accounts,
+                                               std::int64_t unix_us) const;
+    void hold_order(Sale& sale, OrderId id, const PlaceOrder& wanted, const Context& context);
+    // Voids the order, and frees its units. Its page is ended, but a payment may be under way.
+    void release_order(Sale& sale, OrderId id, bool counts_as_lapse, const Context& context);
+    void end_hold(Sale& sale, const Checkout& checkout, bool is_paid, const Context& context);
+
+    // In cards/saved_cards.cpp and cards/charges.cpp.
+    static void end_saving(const Checkout& checkout, const CardFact& fact, const Context& context);
+    std::optional<OutcomeCode> refusal_to_charge(const Sale& sale, const ChargeCards& wanted,
+                                                 const Context& context) const;
+    // Returns who has requested the charge.
+    static std::string end_charge(Sale& sale, const Checkout& checkout, const CardFact& fact,
+                                  bool is_paid, const Context& context);
 
     // In consequences.cpp.
     InvoiceMessage issue_receipt(Sale& sale, Party& buyer, DueReceipt due, bool keeps_addressee,
@@ -155,6 +188,8 @@ class Billing {
     std::optional<OutcomeCode> repeated(const RecordPayment& payment, const Context& context) const;
     void keep_provider_id(const RecordPayment& payment);
     void end_checkout(Sale* sale, const CardFact& fact, const Context& context);
+    void take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
+                      const Context& context);
     void follow_case(Sale* sale, const CardFact& fact, const Context& context);
     void enter_once(Sale& sale, const RecordPayment& payment, const Context& context,
                     std::int64_t moved_us);

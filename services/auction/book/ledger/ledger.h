@@ -53,6 +53,29 @@ struct Payment {
     bool operator==(const Payment&) const = default;
 };
 
+// An attempt to take a buyer's balance from her saved card (cards/charges.h).
+struct CardCharge {
+    enum class Status : std::uint8_t {
+        pending,
+        succeeded,
+        failed,    // the buyer was asked to pay on a card page
+        skipped,   // her card was not tried
+        given_up,  // the desk no longer waits for the result
+    };
+
+    Status status = Status::pending;
+    std::int64_t units = 0;
+    std::uint64_t index = 0;  // of the entry with the request
+    std::int64_t time_us = 0;
+    std::string by = {};
+    std::string card = {};  // SavedCard::key
+    std::string reason = {};
+    std::string payment = {};  // its provider_id
+
+    bool is_undecided() const { return status == Status::pending || status == Status::given_up; }
+    bool operator==(const CardCharge&) const = default;
+};
+
 struct LotLabel {
     std::string lot_number;
     std::string title;  // at most limits::max_invoiced_title_bytes
@@ -124,7 +147,16 @@ struct Party {
     std::vector<Document> statements = {};
     std::vector<GiftReceipt> receipts = {};
     bool was_open = false;  // its balance after the entry before; kept from format 22 on
+    // They stay with this party after a merge, which ends the consent that they count against.
+    std::vector<CardCharge> charges = {};
+    std::int64_t own_donations = 0;  // that the buyer has added herself, from format 25 on
 
+    bool has_pending_charge() const {
+        for (const CardCharge& charge : charges) {
+            if (charge.status == CardCharge::Status::pending) return true;
+        }
+        return false;
+    }
     bool has_invoice() const {
         return !bought.empty() || !free_lines.empty() || !documents.empty() || !payments.empty();
     }

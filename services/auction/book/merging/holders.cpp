@@ -64,6 +64,7 @@ void AccountTable::merge(const MergeAccounts& both) {
     holder.is_consignor = holder.is_consignor || merged.is_consignor;
     holder.rights.limit_units = std::max(holder.rights.limit_units, merged.rights.limit_units);
     update_merged(both.into);
+    cards_.join(both.account, both.into);
     ++people_version_;
 }
 

@@ -39,7 +39,13 @@ Outcome AuctionBook::decide(const MergeAccounts& both, const Command& command) {
     if (could_win_own_lot(*this, both, command)) return {.code = OutcomeCode::leads_own_lot};
     for (const auto& [id, sale] : sales_.all()) {
         if (!Billing::has_room_to_merge(sale, both)) return {.code = OutcomeCode::invoice_full};
+        if (sale.ledger.party({both.account}).has_pending_charge() ||
+            sale.ledger.party({both.into}).has_pending_charge()) {
+            return {.code = OutcomeCode::charge_pending};
+        }
     }
+    end_consents(both.account);
+    end_consents(both.into);
     join_guests(both);
     accounts_.merge(both);
     const Billing::Context context = billing_context(command);

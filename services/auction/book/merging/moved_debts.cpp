@@ -80,6 +80,7 @@ void move_purchases(Sale& sale, Party& merged, Party& holder, CardTable& cards) 
     const NewIds ids = move_lines(merged.free_lines, holder.free_lines, holder);
     move_receipts(merged, holder, ids);
     renumber_refunds(cards, sale.id, merged, ids);
+    holder.own_donations += std::exchange(merged.own_donations, 0);
     if (merged.was_open) holder.was_open = true;
     move_payments(merged.payments, holder.payments);
     if (std::exchange(merged.is_exempt, false)) holder.is_exempt = true;

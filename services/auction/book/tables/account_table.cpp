@@ -153,7 +153,7 @@ Outcome AccountTable::apply(const AddCredential& add_one, const Context& context
     make_room(add_one.account, context);
     add({add_one.sha256, add_one.kind, add_one.account, add_one.rights, add_one.uses,
          context.now_us, context.now_us + add_one.lifetime_us, context.maker(),
-         add_one.is_for_bidding});
+         add_one.is_for_bidding, add_one.is_proved});
     // The maker may have lost the role since the command was appended.
     const Role role = add_one.account == house_account ? add_one.rights.role : account->rights.role;
     if (context.knows_people() && is_staff(role)) remove_unbacked_links();
@@ -201,7 +201,8 @@ Outcome AccountTable::apply(const RedeemLink& redeem, const Context& context) {
     const AccountRights rights = accounts_[number].rights;
     make_room(number, context);
     add({redeem.cookie, CredentialKind::cookie, number, rights, 1, now_us,
-         now_us + cookie_lifetime_us(rights.role), used.maker, used.is_for_bidding});
+         now_us + cookie_lifetime_us(rights.role), used.maker, used.is_for_bidding,
+         used.is_proved});
     return outcome_of(OutcomeCode::accounts_changed, number);
 }
 
@@ -246,6 +247,7 @@ Outcome AccountTable::apply(const ChangePeople& people, const Context&) {
         const AccountNumber number = is_new ? add_account({Role::bidder, 0}) : change.account;
         accounts_[number].record = change.record;
         accounts_[number].revocations += change.has_new_address ? 1 : 0;
+        if (change.has_new_address) cards_.note_new_sign_in(number);
     }
     if (people.ends_upgrade) awaits_people_ = false;
     ++people_version_;
@@ -257,9 +259,11 @@ void AccountTable::begin_people() {
     awaits_people_ = last() > 0;
 }
 
-void AccountTable::make_public(std::string_view name) {
+void AccountTable::make_public(std::string_view name, bool needs_approval) {
     const AccountNumber number = account_named(name);
-    if (number != house_account && number <= last()) accounts_[number].is_public = true;
+    if (number == house_account || number > last()) return;
+    Account& account = accounts_[number];
+    (needs_approval ? account.is_public_if_approved : account.is_public) = true;
 }
 
 void AccountTable::make_consignor(std::string_view name) {

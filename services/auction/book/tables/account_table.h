@@ -34,6 +34,9 @@ struct Account {
     // AccountTable::people_version() of its last invoice; 0: it has none. With one, a deletion
     // leaves the record to People, which reduces it to the names and addresses of the invoices.
     std::uint64_t invoiced_version = 0;
+    // It has given at once and wants to be named. Strangers can do that, so the name is public
+    // only while the house has approved the account.
+    bool is_public_if_approved = false;
 
     bool has_record() const { return record != Digest(); }
     bool is_active_operator() const {
@@ -52,6 +55,8 @@ struct Credential {
     AccountNumber maker = house_account;    // of a cookie: that of its link
     // It gives a bidder's rights only, although the account is one of the staff.
     bool is_for_bidding = false;
+    // It follows from the person's mailbox, passkey or provider, and not from a link of the desk.
+    bool is_proved = false;
 };
 
 // The price that an account may have to pay for an auction. Account 0: nobody's.
@@ -149,11 +154,14 @@ class AccountTable {
     // From now on there are records.
     void begin_people();
     // Ignores names that are no account's.
-    void make_public(std::string_view name);
+    void make_public(std::string_view name, bool needs_approval = false);
     void make_consignor(std::string_view name);
     // The account gets an invoice. Returns the new people_version(), so a change of its name that
     // did not know of the invoice is decided again. Ignores numbers that are no account's.
     std::uint64_t note_invoice(AccountNumber number);
+
+    const SavedCards& cards() const { return cards_; }
+    SavedCards& cards() { return cards_; }
 
     // The sums of the account's costs. The book adds and subtracts them with each change of an
     // auction, so snapshots have only those of auctions that have left it.
@@ -211,6 +219,7 @@ class AccountTable {
 
     std::vector<Account> accounts_{{{Role::manager, any_amount}, {}}};
     PaddleTable paddles_;
+    SavedCards cards_;
     std::map<AccountNumber, AccountNumber> merged_into_;  // no holder is merged itself
     std::set<std::pair<AccountNumber, AccountNumber>> merged_by_holder_;
     std::unordered_map<CredentialId, Credential> credentials_;

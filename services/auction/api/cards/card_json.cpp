@@ -1,4 +1,4 @@
-#include "services/auction/api/invoices/card_json.h"
+#include "services/auction/api/cards/card_json.h"
 
 #include <algorithm>
 #include <array>
@@ -64,6 +64,17 @@ const char* channel_of(const Payment& payment) {
     return is_at_stripe(payment) ? "stripe" : "terminal";
 }
 
+// A merge moves the payment to the holder, and leaves its charge with the merged account.
+bool is_from_saved_card(const Sale& sale, const Party& buyer, const std::string& payment,
+                        const AccountTable& accounts) {
+    for (const AccountNumber number : accounts.numbers_of(account_named(buyer.bidder))) {
+        for (const CardCharge& charge : sale.ledger.party({number}).charges) {
+            if (!payment.empty() && charge.payment == payment) return true;
+        }
+    }
+    return false;
+}
+
 using PaymentOf = std::pair<const Party*, const Payment*>;
 
 std::vector<PaymentOf> card_payments_in(const Sale& sale) {
@@ -86,13 +97,13 @@ void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
                     const Surroundings& around) {
     const CardTable& cards = around.book().billing().cards();
     if (around.card_mode() != CardMode::off && !sale.details.is_rehearsal &&
-        !cards.has_mismatch(sale.id, buyer.bidder) &&
+        !cards.has_mismatch(sale.id, buyer.bidder) && !buyer.has_pending_charge() &&
         StripeAmounts(sale.details.currency).can_charge(balance_of(sale, buyer))) {
         invoice.flag("pay_by_card", true);
         if (around.card_mode() == CardMode::test) invoice.flag("card_test_mode", true);
     }
     if (std::any_of(cards.checkouts.begin(), cards.checkouts.end(), [&](const auto& entry) {
-            return entry.second.is_of(sale.id, buyer.bidder) && !entry.second.is_unknown;
+            return entry.second.is_page_of_bill(sale.id, buyer.bidder) && !entry.second.is_unknown;
         })) {
         invoice.flag("card_page_open", true);
     }
@@ -160,6 +171,9 @@ std::string card_payments_json(const Sale& sale, const Surroundings& around) {
             row.text_or_null("provider_id", id);
             const auto source = sources.find(id.substr(0, id.find(':')));
             if (source != sources.end()) row.text("payment", source->second);
+            if (is_from_saved_card(sale, buyer, id, around.book().accounts())) {
+                row.flag("saved_card", true);
+            }
             if (cards.is_test(id)) row.flag("test", true);
             row.party(buyer);
             row.text_or_null("paddle", around.paddle_of(sale, buyer));

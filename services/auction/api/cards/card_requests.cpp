@@ -1,4 +1,4 @@
-#include "services/auction/api/invoices/card_requests.h"
+#include "services/auction/api/cards/card_requests.h"
 
 #include <algorithm>
 #include <utility>
@@ -31,7 +31,25 @@ std::string read_return_path(const Fields& fields) {
     throw bad_request("return_to must be a path of the dashboard in ASCII, like /#/mine");
 }
 
-// A Responder that an exception destroys answers 500, so a refusal must go through it.
+void refuse_as_stripe(const std::string& refusal) {
+    if (refusal.starts_with("amount_too_")) throw unfit_for_cards();
+    if (refusal.empty()) return;
+    throw HTTPError({409, "card_refused"},
+                    "Stripe refuses the house's request (" + refusal + "): pay at the desk");
+}
+
+HTTPError page_has_ended() {
+    return {{409, "checkout_ended"}, "the page of this Idempotency-Key has ended: send a new key"};
+}
+
+Response stripe_is_late() {
+    Response later = JSONResponse::unavailable("Stripe has not answered yet, try again");
+    later.headers.set(final_header, "1");
+    return later;
+}
+
+}  // namespace
+
 void submit_or_refuse(const CardRequests::Submit& submit, const Responder& logged) {
     try {
         submit(logged);
@@ -40,7 +58,12 @@ void submit_or_refuse(const CardRequests::Submit& submit, const Responder& logge
     }
 }
 
-}  // namespace
+Response with_headers(Response response, const Headers& first) {
+    for (const auto& [name, value] : first) {
+        if (!response.headers.find(name)) response.headers.add(name, value);
+    }
+    return response;
+}
 
 void require_cards(const CardCourier& courier) {
     if (courier.is_on()) return;
@@ -63,14 +86,57 @@ std::int64_t CardRequests::chargeable_balance(const StartCheckout& start) const 
     return static_cast<std::int64_t>(balance);
 }
 
+std::string CardRequests::return_url(const JSONRequest& request) const {
+    const std::string path = read_return_path(Fields(request.object()));
+    require_cards(courier_);
+    return courier_.settings().public_url + path;
+}
+
+void CardRequests::open_page(const JSONRequest& request, Action action, const Page& page,
+                             const Responder& respond) {
+    const auto accepted = std::make_shared<Outcome>();
+    const auto render = [accepted](const Outcome& outcome) -> Response {
+        *accepted = outcome;
+        if (outcome.code != OutcomeCode::accepted) return answer_for(outcome, nullptr, 200, true);
+        return JSONResponse::rendered(200, "{}");
+    };
+    const Responder logged(
+        lifetime_.guard([=, this, until_us = courier_.deadline()](Response first) {
+            if (first.status != 200) return respond(std::move(first));
+            const auto answer = [=, this, headers = first.headers](const std::string& refusal) {
+                respond(with_headers(answer_with(page, *accepted, refusal), headers));
+            };
+            courier_.attend(page.sale, page.party, false, until_us, lifetime_.guard(answer));
+        }));
+    submit_or_refuse(
+        [&](const Responder& then) { submitter_.submit(request, std::move(action), render, then); },
+        logged);
+}
+
+Response CardRequests::answer_with(const Page& page, const Outcome& outcome,
+                                   const std::string& refusal) const {
+    const Checkout* const checkout = page.find(outcome);
+    if (checkout == nullptr || !checkout->is_offered()) {
+        try {
+            refuse_as_stripe(refusal);
+        } catch (const HTTPError& error) {
+            return JSONResponse::error(error);
+        }
+        return JSONResponse::error(page_has_ended());
+    }
+    if (checkout->url.empty()) return stripe_is_late();
+    std::string body = "{";
+    JSONMembers members(body);
+    if (page.add_members) page.add_members(members, *checkout);
+    members.text("url", checkout->url);
+    members.flag("test_mode", mode() == CardMode::test);
+    return JSONResponse::rendered(page.status, body + '}');
+}
+
 void CardRequests::checkout(const JSONRequest& request, SaleId sale, const std::string& party,
                             const Responder& respond) {
-    const Fields fields(request.object());
-    fields.allow_only({"return_to"});
-    const StripeSettings& settings = courier_.settings();
-    StartCheckout start{sale, party, 0, settings.public_url + read_return_path(fields),
-                        settings.is_live()};
-    require_cards(courier_);
+    Fields(request.object()).allow_only({"return_to"});
+    StartCheckout start{sale, party, 0, return_url(request), mode() == CardMode::live};
     start.balance_units = chargeable_balance(start);
     if (submitter_.house().live().book().billing().cards().has_mismatch(sale, party)) {
         throw HTTPError({409, "card_mismatch"},
@@ -113,19 +179,17 @@ Response CardRequests::page_for(const Attempt& attempt, const Checkout& page) co
 
 void CardRequests::end_round(Attempt attempt, const std::string& refusal) {
     try {
-        if (refusal.starts_with("amount_too_")) throw unfit_for_cards();
-        if (!refusal.empty()) {
-            throw HTTPError({409, "card_refused"}, "Stripe refuses the house's request (" +
-                                                       refusal + "): pay at the desk");
-        }
+        refuse_as_stripe(refusal);
         AuctionHouse& house = submitter_.house();
         attempt.start.balance_units = chargeable_balance(attempt.start);
         const CardTable& cards = house.live().book().billing().cards();
         const Checkout* const page = cards.checkout_for(attempt.start);
-        if (page == nullptr && attempt.is_repeated) {
-            throw HTTPError({409, "checkout_ended"},
-                            "the page of this Idempotency-Key has ended: send a new key");
+        const Sale& sale = *house.live().book().sales().find(attempt.start.sale_id);
+        if (sale.ledger.party(PartyId::of(attempt.start.party)).has_pending_charge()) {
+            return attempt.respond(
+                answer_for({.code = OutcomeCode::charge_pending}, nullptr, 200, true));
         }
+        if (page == nullptr && attempt.is_repeated) throw page_has_ended();
         if (page != nullptr && !page->url.empty() &&
             !cards.may_have_lost_page(attempt.start.sale_id, attempt.start.party)) {
             return attempt.respond(page_for(attempt, *page));
@@ -133,9 +197,7 @@ void CardRequests::end_round(Attempt attempt, const std::string& refusal) {
         if (attempt.rounds < checkout_rounds && house.scheduler().now_us() < attempt.deadline_us) {
             return start_round(attempt, nullptr);
         }
-        Response later = JSONResponse::unavailable("Stripe has not answered yet, try again");
-        later.headers.set(final_header, "1");
-        attempt.respond(std::move(later));
+        attempt.respond(stripe_is_late());
     } catch (const HTTPError& error) {
         attempt.respond(JSONResponse::error(error));
     }
@@ -172,11 +234,7 @@ void CardRequests::refund(const RefundCard& wish, const Submit& submit, const In
     const Responder after_log(lifetime_.guard([this, wish, invoice, respond](Response logged) {
         if (logged.status != 200) return respond(std::move(logged));
         const auto with_first_headers = [invoice, first = logged.headers] {
-            Response response = invoice();
-            for (const auto& [name, value] : first) {
-                if (!response.headers.find(name)) response.headers.add(name, value);
-            }
-            return response;
+            return with_headers(invoice(), first);
         };
         check(wish.sale_id, wish.party, false, with_first_headers, respond);
     }));

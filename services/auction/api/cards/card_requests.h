@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 
+#include "common/base/json_writer.h"
 #include "services/auction/api/invoices/surroundings.h"
 #include "services/auction/api/submitter.h"
 #include "services/auction/cards/card_courier.h"
@@ -13,6 +14,12 @@ namespace gavel::auction {
 // Throws HTTPError if the house has no key.
 void require_cards(const CardCourier& courier);
 
+// A Responder that an exception destroys answers 500, so a refusal must go through it.
+void submit_or_refuse(const std::function<void(const Responder&)>& submit, const Responder& logged);
+
+// A response that has waited for Stripe keeps the headers that it had when its command was logged.
+Response with_headers(Response response, const Headers& first);
+
 // The requests that wait for Stripe. The caller has found the sale and the buyer, and checked that
 // the client may see the invoice. All functions throw HTTPError. Loop thread only. Borrows both.
 class CardRequests {
@@ -21,11 +28,25 @@ class CardRequests {
     using Invoice = std::function<Response()>;
     using Submit = std::function<void(const Responder& logged)>;
 
+    // The page of an order, or for saving a card.
+    struct Page {
+        SaleId sale = 0;
+        std::string party;
+        int status = 200;
+        std::function<const Checkout*(const Outcome&)> find;  // null if it has ended
+        std::function<void(JSONMembers&, const Checkout&)> add_members = {};
+    };
+
     CardRequests(Submitter& submitter, CardCourier& courier)
         : submitter_(submitter), courier_(courier) {}
 
     CardMode mode() const;
 
+    // The address to which a page returns, from the request's `return_to`. Throws without a key.
+    std::string return_url(const JSONRequest& request) const;
+    // Logs the action, and responds with the `url` of its page as soon as Stripe has opened that.
+    void open_page(const JSONRequest& request, Action action, const Page& page,
+                   const Responder& respond);
     void checkout(const JSONRequest& request, SaleId sale, const std::string& party,
                   const Responder& respond);
     // `with_list`: also reads the refunds and disputes that began at Stripe.
@@ -50,6 +71,8 @@ class CardRequests {
         bool is_repeated = false;  // its idempotency key is known
     };
 
+    Response answer_with(const Page& page, const Outcome& outcome,
+                         const std::string& refusal) const;
     std::int64_t chargeable_balance(const StartCheckout& start) const;
     // `request` has the idempotency key, which only the first round uses.
     void start_round(Attempt attempt, const JSONRequest* request);

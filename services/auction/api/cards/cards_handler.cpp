@@ -3,7 +3,8 @@
 
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
-#include "services/auction/api/invoices/card_requests.h"
+#include "services/auction/api/cards/card_requests.h"
+#include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/input_fields.h"
@@ -31,7 +32,12 @@ void append_unassigned(std::string& out, const CardCase& one, const Currency& cu
 class CardsHandler : public JSONRequestHandler {
   public:
     CardsHandler(Submitter& submitter, CardCourier& courier)
-        : JSONRequestHandler("auction_service"), house_(submitter.house()), courier_(courier) {
+        : JSONRequestHandler("auction_service"),
+          house_(submitter.house()),
+          submitter_(submitter),
+          courier_(courier) {
+        route("POST", "/cards/confirm_restore", internal(AnsweredBy::leader),
+              &CardsHandler::confirm_restore);
         route("GET", "/cards", internal(AnsweredBy::confirmed_leader), &CardsHandler::read_status);
         route("POST", "/cards/test", internal(AnsweredBy::confirmed_leader), &CardsHandler::test);
     }
@@ -56,6 +62,7 @@ class CardsHandler : public JSONRequestHandler {
             out.flag("test_mode", courier_.is_on() && !courier_.settings().is_live());
             out.flag("failing", !state.problems().empty());
             out.text("test", tests.at(static_cast<std::size_t>(state.test())));
+            add_restore_state(out, cards);
             out.begin("problems") += '[';
             for (const auto& [topic, problem] : state.problems()) append_problem(body, problem);
             body += ']';
@@ -80,7 +87,17 @@ class CardsHandler : public JSONRequestHandler {
         courier_.test(lifetime_.guard([this, respond](const std::string&) { respond(status()); }));
     }
 
+    void confirm_restore(const JSONRequest& request, const Responder& respond) {
+        Fields(request.object()).allow_only({});
+        const auto render = [this](const Outcome& outcome) {
+            const bool is_accepted = outcome.code == OutcomeCode::accepted;
+            return is_accepted ? status() : answer_for(outcome, nullptr, 200, true);
+        };
+        submitter_.submit(request, ConfirmRestore(), render, respond);
+    }
+
     AuctionHouse& house_;
+    Submitter& submitter_;
     CardCourier& courier_;
     Lifetime lifetime_;
 };

@@ -1,0 +1,289 @@
+#include <array>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "common/http/piece_stream.h"
+#include "services/auction/api/answers.h"
+#include "services/auction/api/cards/card_requests.h"
+#include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/ledger/positions.h"
+#include "services/auction/json/input_fields.h"
+
+namespace gavel::auction {
+namespace {
+
+using nlohmann::json;
+
+AccountNumber read_guest_number(const Field& field) {
+    if (field.value.is_number_unsigned() && field.value != house_account) return field.value;
+    throw bad_request("account must be the number of an account");
+}
+
+std::vector<ChargeCards::Wanted> read_charges(const json& object) {
+    Fields(object).allow_only({"charges"});
+    const json& list = Fields(object).at("charges").value;
+    if (!list.is_array() || list.empty() || list.size() > limits::max_charges_of_request) {
+        throw bad_request("charges must be a list of 1 to " +
+                          std::to_string(limits::max_charges_of_request) + " entries");
+    }
+    std::vector<ChargeCards::Wanted> charges;
+    std::set<AccountNumber> accounts;
+    for (const json& entry : list) {
+        try {
+            if (!entry.is_object()) throw bad_request("it must be an object");
+            const Fields fields(entry);
+            fields.allow_only({"account", "amount"});
+            const AccountNumber account = read_guest_number(fields.at("account"));
+            if (!accounts.insert(account).second) {
+                throw bad_request("an earlier entry has the same account");
+            }
+            charges.push_back({account, fields.at("amount").money().units});
+        } catch (const HTTPError& error) {
+            throw bad_request("charges[" + std::to_string(charges.size()) + "]: " + error.what());
+        }
+    }
+    return charges;
+}
+
+// The same card has failed, and nothing has changed that would let it succeed.
+bool has_failed_before(const Party& buyer, const SavedCard& card, const std::string& obstacle) {
+    const CardCharge* const last = last_charge(buyer);
+    if (last == nullptr || last->status != CardCharge::Status::failed) return false;
+    if (last->reason == charge_reason::above_consent) return obstacle == last->reason;
+    return last->card == card.key;
+}
+
+// Writes a list with a row for some of the sale's parties, in pieces between which the book goes
+// on.
+class ChargeList {
+  public:
+    struct Query {
+        bool is_preview = false;
+        std::uint64_t batch = 0;  // 0: all
+        CardMode mode = CardMode::off;
+    };
+
+    ChargeList(const AuctionBook& book, const People& people, SalesWithLedgers sales, SaleId id,
+               Query query)
+        : book_(&book), people_(&people), sales_(std::move(sales)), id_(id), query_(query) {}
+
+    Piece operator()(std::string& out) {
+        const Sale* const sale = sales_.find(id_);
+        if (sale == nullptr) return Piece::lost;
+        if (std::exchange(is_first_, false)) {
+            out += query_.is_preview ? R"({"due":[)" : R"({"charges":[)";
+        }
+        const auto& parties = sale->ledger.parties;
+        for (auto party = parties.upper_bound(last_); party != parties.end(); ++party) {
+            if (out.size() >= limits::response_piece_bytes) return Piece::more;
+            last_ = party->first;
+            query_.is_preview ? add_due(out, *sale, party->second)
+                              : add_results(out, *sale, party->second);
+        }
+        out += "],";
+        add_sums(out, *sale);
+        return Piece::last;
+    }
+
+  private:
+    // Calls `fill` with a row that names the buyer.
+    void add_row(std::string& out, const Sale& sale, const Party& buyer, const auto& fill) {
+        const AccountNumber number = account_named(buyer.bidder);
+        const json person = people_->joined(book_->accounts().holder_of(number));
+        std::string text;
+        {
+            SaleObject row(text, sale);
+            row.party(buyer);
+            row.text_or_null("paddle",
+                             paddle_in(book_->sales().find(id_), book_->accounts(), number));
+            row.text_or_null("name", text_member(person, "name"));
+            fill(row, person);
+        }
+        out += (std::exchange(has_rows_, true) ? "," : "") + text;
+    }
+
+    void add_results(std::string& out, const Sale& sale, const Party& buyer) {
+        for (const CardCharge& charge : buyer.charges) {
+            if (query_.batch != 0 && charge.index != query_.batch) continue;
+            ++counts_.at(static_cast<std::size_t>(charge.status));
+            if (charge.status == CardCharge::Status::succeeded) sum_ += charge.units;
+            add_row(out, sale, buyer,
+                    [&](SaleObject& row, const json&) { add_charge(row, charge); });
+        }
+    }
+
+    void add_due(std::string& out, const Sale& sale, const Party& buyer) {
+        const AccountNumber number = account_named(buyer.bidder);
+        const SavedCard* const card = book_->accounts().cards().find(number);
+        const Units balance = buyer.has_invoice() ? balance_of(sale, buyer) : 0;
+        if (balance <= 0) return;
+        if (card == nullptr || sale.details.is_rehearsal) {
+            ++without_card_;
+            return;
+        }
+        std::string obstacle = obstacle_to_balance(sale, buyer, *book_, query_.mode);
+        if (has_failed_before(buyer, *card, obstacle)) obstacle = "failed_before";
+        if (obstacle.empty()) sum_ += balance;
+        add_row(out, sale, buyer, [&](SaleObject& row, const json& person) {
+            row.units("amount", balance);
+            add_saved_card(row, "card", book_->accounts(), number, person);
+            row.units("card_consent", agreed_units(sale, book_->accounts(), number));
+            row.text_or_null("obstacle", obstacle);
+            if (has_lines_of_desk(buyer)) row.flag("has_desk_lines", true);
+        });
+    }
+
+    void add_sums(std::string& out, const Sale& sale) const {
+        std::string text;
+        {
+            SaleObject sums(text, sale);
+            sums.text("currency", sale.details.currency.code);
+            sums.units("total", sum_);
+            if (query_.is_preview) {
+                sums.number("without_card", without_card_);
+            } else {
+                JSONObject progress(sums.begin("progress"));
+                for (std::size_t i = 0; i < counts_.size(); ++i) {
+                    progress.number(charge_statuses.at(i), counts_.at(i));
+                }
+            }
+            add_restore_state(sums, book_->billing().cards());
+        }
+        out += text.substr(1);
+    }
+
+    const AuctionBook* book_;
+    const People* people_;
+    SalesWithLedgers sales_;
+    SaleId id_;
+    Query query_;
+    PartyId last_;
+    bool is_first_ = true;
+    bool has_rows_ = false;
+    std::array<std::int64_t, charge_statuses.size()> counts_{};
+    std::int64_t without_card_ = 0;
+    Units sum_ = 0;
+};
+
+class ChargesHandler : public JSONRequestHandler {
+  public:
+    ChargesHandler(Submitter& submitter, People& people, CardCourier& courier)
+        : JSONRequestHandler("auction_service"),
+          house_(submitter.house()),
+          submitter_(submitter),
+          people_(people),
+          courier_(courier),
+          cards_(submitter, courier) {
+        const std::string all = "/sales/<sale_id>/charges";
+        route("GET", all, internal(AnsweredBy::any_node), &ChargesHandler::list<false>);
+        route("GET", all + "/preview", internal(AnsweredBy::any_node), &ChargesHandler::list<true>);
+        route("POST", all, internal(AnsweredBy::leader), &ChargesHandler::charge);
+        route("POST", all + "/give_up", internal(AnsweredBy::leader), &ChargesHandler::give_up);
+    }
+
+  private:
+    const AuctionBook& book() const { return house_.live().book(); }
+    static SaleId sale_named(const JSONRequest& request) {
+        if (const auto id = parse_id(request.path_parameter("sale_id"))) return *id;
+        throw HTTPError(404, no_sale_message);
+    }
+
+    void answer(SaleId id, const ChargeList::Query& query, const Responder& respond) {
+        house_.ledgers().read(id, [=, this](const SalesWithLedgers* sales) {
+            if (sales == nullptr) return respond(archive_unavailable());
+            if (sales->find(id) == nullptr)
+                return respond(JSONResponse::error(404, no_sale_message));
+            respond(response_in_pieces(house_.scheduler(), "application/json",
+                                       ChargeList(book(), people_, *sales, id, query)));
+        });
+    }
+
+    template <bool IsPreview>
+    void list(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller =
+            find_account(request.caller(), book().accounts(), house_.clock().now_us());
+        if (!is_active_staff(caller)) {
+            require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
+        }
+        const std::uint64_t batch = request.query_number("batch", any_index).value_or(0);
+        answer(sale_named(request), {IsPreview, batch, cards_.mode()}, respond);
+    }
+
+    // The response to a single charge waits a moment for its result.
+    void charge(const JSONRequest& request, const Responder& respond) {
+        const ChargeCards wanted{sale_named(request), read_charges(request.object()),
+                                 cards_.mode() == CardMode::live};
+        require_cards(courier_);
+        const auto batch = std::make_shared<std::uint64_t>();
+        const auto render = [batch](const Outcome& outcome) -> Response {
+            if (outcome.code != OutcomeCode::accepted)
+                return answer_for(outcome, nullptr, 200, true);
+            *batch = outcome.index;
+            Response response = JSONResponse::rendered(202, "{}");
+            response.headers.set("Gavel-Index", std::to_string(outcome.index));
+            return response;
+        };
+        const SaleId id = wanted.sale_id;
+        const std::string only =
+            wanted.charges.size() == 1 ? name_of_account(wanted.charges.front().account) : "";
+        const Responder logged(
+            lifetime_.guard([=, this, until_us = courier_.deadline()](Response first) {
+                if (first.status != 202) return respond(std::move(first));
+                const auto answer_now = [=, this, headers = first.headers](const std::string&) {
+                    respond(with_headers(batch_answer(id, *batch), headers));
+                };
+                if (only.empty()) return answer_now("");
+                courier_.attend(id, only, false, until_us, lifetime_.guard(answer_now));
+            }));
+        submit_or_refuse(
+            [&](const Responder& then) { submitter_.submit(request, wanted, render, then); },
+            logged);
+    }
+
+    // It has at most limits::max_charges_of_request rows.
+    Response batch_answer(SaleId id, std::uint64_t batch) const {
+        ChargeList list(book(), people_, house_.ledgers().in_memory(), id, {.batch = batch});
+        std::string body;
+        for (Piece piece = Piece::more; piece == Piece::more;) {
+            std::string part;
+            piece = list(part);
+            if (piece == Piece::lost) return JSONResponse::error(404, no_sale_message);
+            body += part;
+        }
+        body.insert(1, R"("batch":")" + std::to_string(batch) + R"(",)");
+        return JSONResponse::rendered(202, std::move(body));
+    }
+
+    void give_up(const JSONRequest& request, const Responder& respond) {
+        const Fields fields(request.object());
+        fields.allow_only({"account", "force"});
+        const auto account = fields.find("account");
+        const GiveUpCharges wish{sale_named(request), account ? read_guest_number(*account) : 0};
+        if (const auto force = fields.find("force"); !force || !force->flag()) {
+            throw HTTPError({409, "charge_may_arrive"},
+                            "Stripe may have charged the card, and the guest would pay twice if "
+                            "you take the money in another way: look it up there, then send "
+                            "force: true");
+        }
+        submitter_.submit(request, wish, render_count("given_up"), respond);
+    }
+
+    AuctionHouse& house_;
+    Submitter& submitter_;
+    People& people_;
+    CardCourier& courier_;
+    CardRequests cards_;
+    Lifetime lifetime_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> charges_handler(Submitter& submitter, People& people,
+                                                    CardCourier& courier) {
+    return std::make_unique<ChargesHandler>(submitter, people, courier);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,138 @@
+#include <memory>
+#include <utility>
+
+#include "services/auction/api/answers.h"
+#include "services/auction/api/bound_accounts.h"
+#include "services/auction/api/cards/card_requests.h"
+#include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/resources/handlers.h"
+#include "services/auction/json/input_fields.h"
+
+namespace gavel::auction {
+namespace {
+
+class SavedCardHandler : public JSONRequestHandler {
+  public:
+    SavedCardHandler(Submitter& submitter, People& people, CardCourier& courier)
+        : JSONRequestHandler("auction_service"),
+          house_(submitter.house()),
+          submitter_(submitter),
+          people_(people),
+          courier_(courier),
+          cards_(submitter, courier) {
+        route("POST", "/me/card", internal(AnsweredBy::leader), &SavedCardHandler::save);
+        route("DELETE", "/me/card", internal(AnsweredBy::leader), &SavedCardHandler::remove);
+        route("POST", "/me/card/check", internal(AnsweredBy::confirmed_leader),
+              &SavedCardHandler::check);
+        route("PUT", "/sales/<sale_id>/card_consent", internal(AnsweredBy::leader),
+              &SavedCardHandler::consent);
+        router().decorate_all([this](const JSONRequest& request, const Responder& respond,
+                                     const Router::Route& next) {
+            const SubmitError missing = house_.not_caught_up();
+            if (missing != SubmitError::none) return respond(answer_for(missing));
+            next.answer(request, respond);
+        });
+    }
+
+  private:
+    const AuctionBook& book() const { return house_.live().book(); }
+
+    CallingAccount account_in(const JSONRequest& request) const {
+        CallingAccount caller =
+            find_account(request.caller(), book().accounts(), house_.clock().now_us());
+        if (!caller.role) throw unauthorized(account_needed_message);
+        if (caller.number != house_account) return caller;
+        throw HTTPError(403, "only a guest can do this, for her own card");
+    }
+
+    Response own_card(const CallingAccount& caller) const {
+        std::string body = "{";
+        JSONMembers members(body);
+        add_own_card(members, book(), caller, people_);
+        return JSONResponse::rendered(200, body + '}');
+    }
+
+    void save(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller = account_in(request);
+        Fields(request.object()).allow_only({"return_to"});
+        const SaveCard wish{caller.number, cards_.return_url(request),
+                            cards_.mode() == CardMode::live, caller.credential};
+        // Strangers can send this, so their refusals must not fill the log.
+        const std::int64_t now_us = book().public_clock().at(house_.clock().now_us());
+        if (const auto refusal =
+                book().billing().refusal_to_save(wish, book().accounts(), now_us)) {
+            return respond(answer_for({.code = *refusal}, nullptr, 200, true));
+        }
+        const auto find = [this, wish](const Outcome&) {
+            return book().billing().cards().page_for(wish);
+        };
+        cards_.open_page(request, wish, {0, caller.name(), 200, find}, respond);
+    }
+
+    // The guest has returned from a page, for saving a card or for her held order.
+    void check(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller = account_in(request);
+        Fields(request.object()).allow_only({});
+        const Checkout* const held =
+            book().billing().cards().held_order_of(caller.number, book().accounts());
+        const auto open = std::make_shared<int>(held == nullptr ? 1 : 2);
+        const auto answer = lifetime_.guard([=, this](const std::string&) {
+            if (--*open == 0) respond(own_card(caller));
+        });
+        if (held != nullptr) {
+            courier_.attend(held->start.sale_id, caller.name(), false, courier_.deadline(), answer);
+        }
+        courier_.attend(0, caller.name(), false, courier_.deadline(), answer);
+    }
+
+    void remove(const JSONRequest& request, const Responder& respond) {
+        const AccountNumber number = account_in(request).number;
+        if (book().accounts().cards().find(number) == nullptr) return respond(no_content());
+        const auto submit = [this, request, number, respond](bool is_bound) {
+            if (is_bound) {
+                throw HTTPError({409, "account_bound"},
+                                "your card stays while you sell a lot, may win one, owe money or "
+                                "have a credit, and for 30 days after you have won; you can "
+                                "replace it, or end your consent");
+            }
+            const auto render = [](const Outcome& outcome) {
+                const bool is_accepted = outcome.code == OutcomeCode::accepted;
+                return is_accepted ? no_content() : answer_for(outcome, nullptr, 200, true);
+            };
+            submitter_.submit(request, RemoveCard{number}, render, respond);
+        };
+        if (has_recent_stake(book(), number)) return submit(true);
+        find_open_business(house_, number, respond, submit);
+    }
+
+    void consent(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller = account_in(request);
+        const Fields fields(request.object());
+        fields.allow_only({"up_to"});
+        const ConsentToCharges wish{parse_id(request.path_parameter("sale_id")).value_or(0),
+                                    caller.number, read_units_or_zero(fields.at("up_to")),
+                                    caller.credential, caller.is_proved};
+        if (wish.units != 0) require_cards(courier_);
+        const auto render = [this, caller](const Outcome& outcome) {
+            const bool is_accepted = outcome.code == OutcomeCode::accepted;
+            return is_accepted ? own_card(caller) : answer_for(outcome, nullptr, 200, true);
+        };
+        submitter_.submit(request, wish, render, respond);
+    }
+
+    AuctionHouse& house_;
+    Submitter& submitter_;
+    People& people_;
+    CardCourier& courier_;
+    CardRequests cards_;
+    Lifetime lifetime_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> saved_card_handler(Submitter& submitter, People& people,
+                                                       CardCourier& courier) {
+    return std::make_unique<SavedCardHandler>(submitter, people, courier);
+}
+
+}  // namespace gavel::auction

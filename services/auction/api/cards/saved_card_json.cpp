@@ -1,0 +1,114 @@
+#include "services/auction/api/cards/saved_card_json.h"
+
+#include "services/auction/attachments/people.h"
+#include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/ledger/positions.h"
+#include "services/auction/cards/stripe_amounts.h"
+#include "services/auction/cards/stripe_calls.h"
+#include "services/auction/json/account_fields.h"
+
+namespace gavel::auction {
+namespace {
+
+void add_own_consents(JSONMembers& members, const AuctionBook& book, AccountNumber number) {
+    std::string entries;
+    for (const auto& [id, sale] : book.sales().all()) {
+        const std::int64_t agreed = agreed_units(sale, book.accounts(), number);
+        if (agreed == 0) continue;
+        SaleObject entry(entries, sale);
+        entry.text("sale_id", std::to_string(id));
+        entry.units("up_to", agreed);
+        if (!sale.has_archived_ledger()) {
+            entry.units("charged", charged_units(sale.ledger.party({number})));
+        }
+        append_limit(entry, limit_in(&sale, book.accounts(), number));
+    }
+    if (!entries.empty()) members.begin("card_consents") += '[' + entries + ']';
+}
+
+void add_held_order(JSONMembers& members, const AuctionBook& book, AccountNumber number) {
+    const Checkout* const page = book.billing().cards().held_order_of(number, book.accounts());
+    const Sale* const sale = page == nullptr ? nullptr : book.sales().find(page->start.sale_id);
+    if (sale == nullptr) return;
+    const Order& order = sale->ledger.order(page->order);
+    SaleObject held(members.begin("held_order"), *sale);
+    held.text("sale_id", std::to_string(sale->id));
+    held.text("item_id", std::to_string(order.item));
+    held.text("id", std::to_string(page->order));
+    held.number("quantity", order.quantity);
+    held.units("amount", page->start.balance_units);
+    held.time("lapses_at", page->time_us + limits::held_order_seconds * 1'000'000);
+    held.text_or_null("url", page->url);
+}
+
+}  // namespace
+
+void add_saved_card(JSONMembers& members, const char* name, const AccountTable& accounts,
+                    AccountNumber account, const nlohmann::json& person) {
+    const SavedCard* const saved = accounts.cards().find(account);
+    if (saved == nullptr) return;
+    const nlohmann::json& known = member_of(member_of(person, "cards"), saved->key.c_str());
+    JSONObject card(members.begin(name));
+    for (const char* const field : {"brand", "last4", "expires"}) {
+        card.text(field, word_in(known, field));
+    }
+    if (!saved->is_live) card.flag("test", true);
+}
+
+void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller,
+                  const People& people) {
+    if (const SavedCard* const card = book.accounts().cards().find(caller.number)) {
+        add_saved_card(members, "card", book.accounts(), caller.number,
+                       people.joined(caller.number));
+        members.flag("may_consent", card->trusts(caller.credential, caller.is_proved));
+        add_own_consents(members, book, caller.number);
+    }
+    add_held_order(members, book, caller.number);
+}
+
+void add_charge(SaleObject& row, const CardCharge& charge) {
+    row.text("status", charge_statuses.at(static_cast<std::size_t>(charge.status)));
+    row.units("amount", charge.units);
+    row.text_or_null("reason", charge.reason);
+    row.text_or_null("provider_id", charge.payment);
+    row.text("batch", std::to_string(charge.index));
+    row.time("time", charge.time_us);
+    row.text_or_null("by", charge.by);
+}
+
+std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const AuctionBook& book,
+                                CardMode mode) {
+    const Units balance = balance_of(sale, buyer);
+    const StripeAmounts amounts(sale.details.currency);
+    if (!amounts.can_charge(balance)) return charge_reason::card_amount;
+    const ChargeCards::Wanted wanted{account_named(buyer.bidder),
+                                     static_cast<std::int64_t>(balance)};
+    return obstacle_to_charge(sale, book.accounts(), book.billing().cards(), wanted,
+                              mode == CardMode::live);
+}
+
+void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
+                      const nlohmann::json& person, const Surroundings& around) {
+    if (!buyer.charges.empty()) invoice.list("charges", buyer.charges, add_charge);
+    const AccountTable& accounts = around.book().accounts();
+    const AccountNumber number = account_named(buyer.bidder);
+    if (accounts.cards().find(number) == nullptr || sale.details.is_rehearsal) return;
+    add_saved_card(invoice, "saved_card", accounts, number, person);
+    if (const std::int64_t agreed = agreed_units(sale, accounts, number)) {
+        invoice.units("card_consent", agreed);
+    }
+    if (around.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0) return;
+    const std::string obstacle =
+        obstacle_to_balance(sale, buyer, around.book(), around.card_mode());
+    if (!obstacle.empty()) return invoice.text("charge_obstacle", obstacle);
+    invoice.text("charge_by", has_lines_of_desk(buyer) ? "operator" : "desk");
+}
+
+void add_restore_state(JSONMembers& members, const CardTable& cards) {
+    if (!cards.awaits_desk_payments && !cards.awaits_provider_payments()) return;
+    JSONObject restore(members.begin("restore"));
+    restore.flag("searching", cards.awaits_provider_payments());
+    restore.flag("confirmed", !cards.awaits_desk_payments);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <array>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "services/auction/api/authorization.h"
+#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/api/invoices/surroundings.h"
+
+// Saved cards, consents and charges as JSON. `person` is the record of the account.
+namespace gavel::auction {
+
+class People;
+
+// By CardCharge::Status.
+inline constexpr std::array charge_statuses = {"pending", "succeeded", "failed", "skipped",
+                                               "given_up"};
+
+// The member `name` with the brand, last digits and expiry; nothing if the account has no card.
+void add_saved_card(JSONMembers& members, const char* name, const AccountTable& accounts,
+                    AccountNumber account, const nlohmann::json& person);
+
+// The caller's own `card`, `card_consents` and `held_order`, each if it has one.
+void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller,
+                  const People& people);
+
+void add_charge(SaleObject& row, const CardCharge& charge);
+
+// Why a charge of the buyer's whole balance would not be made now; "" if it would.
+std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const AuctionBook& book,
+                                CardMode mode);
+
+// An invoice's members about the buyer's saved card and its charges. REQUIRES: around.is_known()
+void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
+                      const nlohmann::json& person, const Surroundings& around);
+
+// The member `restore`, while charges wait for the payments that a restore has lost.
+void add_restore_state(JSONMembers& members, const CardTable& cards);
+
+}  // namespace gavel::auction

@@ -1,0 +1,94 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "services/auction/book/auction.h"
+#include "services/contract/account.h"
+
+// The cards that guests have saved at the provider, and what the house may charge to them
+// (services/auction/cards/README.md). A `credential` is the CredentialId of a request.
+namespace gavel::auction {
+
+class AccountTable;
+struct Sale;
+
+// The action that logs the intention to open the page on which a guest saves a card.
+struct SaveCard {
+    AccountNumber account = 0;
+    std::string return_url;
+    bool is_live = false;  // the provider is not in test mode
+    std::uint64_t credential = 0;
+    bool operator==(const SaveCard&) const = default;
+};
+
+// It also ends the account's consents.
+struct RemoveCard {
+    AccountNumber account = 0;
+    bool operator==(const RemoveCard&) const = default;
+};
+
+struct ConsentToCharges {
+    SaleId sale_id = 0;
+    AccountNumber account = 0;
+    std::int64_t units = 0;  // the most that all charges of the sale may add up to; 0: none
+    std::uint64_t credential = 0;
+    bool is_proved = false;  // Credential::is_proved
+    bool operator==(const ConsentToCharges&) const = default;
+};
+
+// The card's digits and the provider's ids of the person are in the account's erasable record,
+// under `key`.
+struct SavedCard {
+    std::string key;      // of the intention
+    std::string session;  // of the provider's page, from which the customer is found to delete it
+    bool is_live = false;
+    std::uint64_t credential = 0;  // that has saved it
+    // The account has got another address, or a merge, since. The desk may have arranged either.
+    bool has_new_sign_in = false;
+
+    // The desk can sign in as any guest, so not every session of the account may give consent.
+    bool trusts(std::uint64_t other_credential, bool is_proved) const {
+        return other_credential == credential || (is_proved && !has_new_sign_in);
+    }
+    bool operator==(const SavedCard&) const = default;
+};
+
+// A card that was replaced or removed, until it is deleted at the provider and in the record.
+struct RetiredCard {
+    AccountNumber account = 0;
+    std::string session;
+    bool is_live = false;
+    bool operator==(const RetiredCard&) const = default;
+};
+
+struct CardConsent {
+    std::int64_t units = 0;
+    // If not 0, the consent holds only for a card that this credential has saved.
+    std::uint64_t credential = 0;
+    bool operator==(const CardConsent&) const = default;
+};
+
+// No merged or deleted account has a card. Part of the book.
+struct SavedCards {
+    std::map<AccountNumber, SavedCard> by_account;
+    std::map<std::string, RetiredCard> retired;  // by SavedCard::key
+
+    // Null if the account has none.
+    const SavedCard* find(AccountNumber account) const;
+    // Retires the account's former card.
+    void keep(AccountNumber account, SavedCard card);
+    void retire(AccountNumber account);
+    // `into` takes over the card of `account`, unless it has one.
+    void join(AccountNumber account, AccountNumber into);
+    void note_new_sign_in(AccountNumber account);
+    bool has_test_cards() const;
+    void retire_test_cards();
+    bool operator==(const SavedCards&) const = default;
+};
+
+// The total that the holder has agreed to in this sale; 0 without a saved card or a consent to it.
+std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, AccountNumber holder);
+
+}  // namespace gavel::auction

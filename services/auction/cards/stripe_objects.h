@@ -1,0 +1,32 @@
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+
+#include "services/auction/cards/session_marks.h"
+
+// The values that Stripe's sessions, payments, refunds and disputes have in common.
+namespace gavel::auction {
+
+inline constexpr std::int64_t stripe_second_us = 1'000'000;
+
+std::optional<Currency> currency_in(const nlohmann::json& object);
+// 0 if it is no amount.
+std::int64_t units_in(const nlohmann::json& object, const char* name);
+// 0 if it is no time.
+std::int64_t seconds_in(const nlohmann::json& object, const char* name);
+// The end of that second, so that the event follows what Gavel has logged within it.
+std::int64_t time_in(const nlohmann::json& object, const char* name);
+SessionMarks marks_in(const nlohmann::json& object);
+
+// The parameters of a call.
+std::string since_query(std::int64_t seconds);
+std::string marks_form(const SessionMarks& marks);
+std::string currency_code_of(const Checkout& checkout);
+std::int64_t amount_of(const Checkout& checkout);
+// The sale and the account, like "17-42". Stripe gets no name of a guest.
+std::string reference_of(const Checkout& checkout);
+
+}  // namespace gavel::auction

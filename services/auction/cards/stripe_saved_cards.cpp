@@ -1,0 +1,227 @@
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/http/url.h"
+#include "services/auction/book/cards/charges.h"
+#include "services/auction/cards/stripe.h"
+#include "services/auction/cards/stripe_amounts.h"
+#include "services/auction/cards/stripe_objects.h"
+#include "services/contract/limits.h"
+
+// The part of Stripe that saves, charges and deletes cards.
+//
+// A charge has two steps. Creating a PaymentIntent moves no money, and Gavel confirms it only when
+// the log has its id. A PaymentIntent succeeds at most once, and loses its card when that is
+// declined. So a confirmation needs no idempotency key, and a lost response is looked up by the id.
+namespace gavel::auction {
+namespace {
+
+using nlohmann::json;
+
+constexpr const char* payments_path = "/v1/payment_intents";
+constexpr const char* needs_cardholder = "authentication_required";
+
+// Like "2030-07"; "" if the card has no date.
+std::string expiry_of(const json& card) {
+    const json& year = member_of(card, "exp_year");
+    const json& month = member_of(card, "exp_month");
+    if (!year.is_number_unsigned() || !month.is_number_unsigned()) return "";
+    return json_text(year) + (month < 10U ? "-0" : "-") + json_text(month);
+}
+
+void fail_by_card(CardFact& fact, std::string code) {
+    fact.status = CardCase::Status::failed;
+    fact.text = std::move(code);
+}
+
+}  // namespace
+
+// ---- Saving and deleting -----------------------------------------------------------------------
+
+json Stripe::read_saving(const std::string& id) {
+    return calls_.send(
+        {"setupIntents.retrieve", "GET",
+         "/v1/checkout/sessions/" + id + "?expand%5B0%5D=setup_intent.payment_method", true});
+}
+
+void Stripe::add_saved_card(const json& session, CardFact fact) {
+    const json& setup = member_of(session, "setup_intent");
+    const json& method = member_of(setup, "payment_method");
+    const json& card = member_of(method, "card");
+    const json saved{{"customer", word_in(session, "customer")},
+                     {"method", word_in(method, "id")},
+                     {"brand", word_in(card, "brand")},
+                     {"last4", word_in(card, "last4")},
+                     {"expires", expiry_of(card)}};
+    report_.has_failed = word_in(setup, "status") == "processing";
+    if (report_.has_failed) return;
+    fact.kind = CardFact::Kind::saved;
+    if (word_in(setup, "status") != "succeeded" || word_in(session, "customer").empty() ||
+        word_in(method, "id").empty()) {
+        fact.status = CardCase::Status::failed;
+    } else {
+        report_.card = json_text(saved);
+    }
+    report_.facts.push_back(std::move(fact));
+}
+
+// The account's record may be erased by now, so the session tells who the customer is.
+void Stripe::delete_card(const std::string& key, const RetiredCard& card) {
+    const json session =
+        calls_.send({"sessions.retrieve", "GET", "/v1/checkout/sessions/" + card.session, true});
+    if (const std::string customer = word_in(session, "customer"); !customer.empty()) {
+        calls_.send({"customers.del", "DELETE", "/v1/customers/" + customer, true});
+    }
+    report_.has_failed = calls_.last().status != 200 && !calls_.last().is_missing();
+    if (!report_.has_failed) report_.facts.push_back({.kind = CardFact::Kind::deleted, .key = key});
+}
+
+// ---- Charging ----------------------------------------------------------------------------------
+
+void Stripe::create_payment(const Checkout& checkout, const SessionMarks& marks,
+                            const ChargeState& state) {
+    CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key};
+    fact.text = state.obstacle;
+    // Rounding up would take more than the guest has agreed to.
+    if (fact.text.empty() &&
+        !StripeAmounts(checkout.currency).can_express(checkout.start.balance_units)) {
+        fail_by_card(fact, charge_reason::card_amount);
+    }
+    if (!fact.text.empty()) return report_.facts.push_back(std::move(fact));
+    const std::string form =
+        form_text({{"amount", std::to_string(amount_of(checkout))},
+                   {"currency", currency_code_of(checkout)},
+                   {"customer", state.customer},
+                   {"payment_method", state.method},
+                   {"payment_method_types[0]", "card"},
+                   {"description", checkout.title + ' ' + reference_of(checkout)}}) +
+        '&' + marks_form(marks);
+    for (int attempt = 1; attempt <= creation_keys; ++attempt) {
+        fact.id = word_in(calls_.send({"paymentIntents.create", "POST", payments_path, true, form,
+                                       marks.key + "-payment-" + std::to_string(attempt)}),
+                          "id");
+        if (calls_.last().status != 500) break;
+    }
+    const StripeCall& call = calls_.last();
+    if (!fact.id.empty()) {
+        fact.kind = CardFact::Kind::opened;
+    } else if (call.status == 401 || call.status == 403 || call.status == 500) {
+        fact.text = charge_reason::card_refused;  // it is not the guest's fault
+    } else if (call.is_refusal()) {
+        fail_by_card(fact, call.code);
+    } else {
+        report_.has_failed = true;
+        return;
+    }
+    report_.facts.push_back(std::move(fact));
+}
+
+json Stripe::read_payment(const std::string& id) {
+    return calls_.send({"paymentIntents.retrieve", "GET",
+                        payments_path + ('/' + id) + "?expand%5B0%5D=latest_charge", true});
+}
+
+json Stripe::cancel_payment(const std::string& id) {
+    return calls_.send(
+        {"paymentIntents.cancel", "POST", payments_path + ('/' + id) + "/cancel", true});
+}
+
+void Stripe::charge(const Checkout& checkout, const SessionMarks& marks, const ChargeState& state) {
+    const std::string& id = checkout.session;
+    if (id.empty()) return create_payment(checkout, marks, state);
+    CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key, id};
+    fact.text = state.obstacle;
+    const bool may_be_confirmed = state.earlier == Earlier::unknown;
+    json payment = may_be_confirmed ? read_payment(id) : json{{"status", "requires_confirmation"}};
+    if (word_in(payment, "status") == "requires_confirmation") {
+        payment =
+            !state.obstacle.empty()
+                ? cancel_payment(id)
+                : calls_.send({"paymentIntents.confirm", "POST",
+                               payments_path + ('/' + id) + "/confirm", true, "off_session=true"});
+        const StripeCall call = calls_.last();
+        if (call.status == 402) {
+            fail_by_card(fact, call.code);
+            return report_.facts.push_back(std::move(fact));
+        }
+        // Another node may have been faster. If not, Stripe refuses this payment for good.
+        if (call.status == 400) payment = read_payment(id);
+        if (call.status == 400 && word_in(payment, "status") == "requires_confirmation") {
+            fail_by_card(fact, call.code);
+            payment = cancel_payment(id);
+        }
+    }
+    // The guest is not present to authenticate, and gets a card page instead.
+    if (word_in(payment, "status") == "requires_action") {
+        fail_by_card(fact, needs_cardholder);
+        payment = cancel_payment(id);
+    }
+    if (calls_.last().is_missing()) {
+        fact.text = calls_.last().code;
+        return add_missing(checkout, std::move(fact), state.age_seconds);
+    }
+    add_result(checkout, payment, std::move(fact));
+}
+
+void Stripe::add_result(const Checkout& checkout, const json& payment, CardFact fact) {
+    const std::string status = word_in(payment, "id") == fact.id ? word_in(payment, "status") : "";
+    if (status == "succeeded") {
+        fact.payment = fact.id;
+        fact.units = units_in(payment, "amount_received");
+        fact.status = CardCase::Status::open;
+        fact.time_us = time_in(member_of(payment, "latest_charge"), "created");
+        fact.text = member_of(payment, "livemode") != json(settings_.is_live()) ? "livemode"
+                    : currency_in(payment) != checkout.currency                 ? "currency"
+                    : fact.units != checkout.start.balance_units                ? "amount"
+                                                                                : "";
+        fact.kind = fact.text.empty() ? CardFact::Kind::paid : CardFact::Kind::mismatch;
+    } else if (status == "requires_payment_method") {
+        const std::string code = code_of_error(member_of(payment, "last_payment_error"));
+        fail_by_card(fact, code.empty() ? "card_declined" : code);
+    } else if (status != "canceled") {
+        report_.has_failed = status != "processing";
+        return;
+    } else if (fact.text.empty()) {
+        fact.text = status;
+    }
+    report_.facts.push_back(std::move(fact));
+}
+
+bool Stripe::list_charges(std::int64_t since_seconds) {
+    const auto add = [this](const json& payment) {
+        const std::string id = word_in(payment, "id");
+        const std::string status = word_in(payment, "status");
+        const CardFact fact{.kind = CardFact::Kind::found,
+                            .key = id,
+                            .id = id,
+                            .payment = id,
+                            .units = units_in(payment, "amount"),
+                            .time_us = seconds_in(payment, "created") * stripe_second_us,
+                            .currency = currency_in(payment),
+                            .is_live = settings_.is_live(),
+                            .is_charge = true};
+        const bool is_over = status == "canceled" || status == "requires_payment_method";
+        if (id.empty() || fact.units == 0 || is_over) return;
+        report_.sessions.emplace_back(fact, marks_in(payment));
+    };
+    // A key that may not read payments has not created any. That is no problem of the setup.
+    if (calls_.list(
+            {"paymentIntents.list", "GET", payments_path + since_query(since_seconds), false},
+            limits::max_stripe_pages, add)) {
+        return true;
+    }
+    if (calls_.last().status != 403) return false;
+    calls_.forget_last();
+    return true;
+}
+
+// Stripe checks the permission before it misses the object.
+void Stripe::test_saved_cards() {
+    const std::string unknown = "_gavel_test_of_permissions";
+    cancel_payment("pi" + unknown);
+    calls_.send({"customers.del", "DELETE", "/v1/customers/cus" + unknown, true});
+    calls_.send({"setupIntents.retrieve", "GET", "/v1/setup_intents/seti" + unknown, true});
+    calls_.send({"paymentMethods.retrieve", "GET", "/v1/payment_methods/pm" + unknown, true});
+}
+
+}  // namespace gavel::auction
