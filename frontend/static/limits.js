@@ -296,3 +296,10 @@ export const OWN_LOTS_SHOWN = 30;
 export const SCREEN_SPONSORS = 6;
 export const SCREEN_SPONSORS_EVERY = 6;
 export const PADDLES_AT_ONCE = 1_000;
+
+// Saved cards.
+export const HELD_UNITS = 10; // of an order that is paid at once
+export const CHARGES_AT_ONCE = 1_000; // in a request
+export const CHARGES_SHOWN = 300;
+export const CHARGE_POLL_MS = 1_000;
+export const CHARGE_WAIT_MS = 20_000; // at the checkout; then the bill shows the charge as pending

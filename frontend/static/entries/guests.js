@@ -7,6 +7,7 @@ import '../app.js';
 export { followWrites } from '../connection/own_writes.js';
 export { DeferredFeatures } from '../deferred.js';
 export { AccountPage } from '../views/account/account_page.js';
+export { CardPage } from '../views/account/card_page.js';
 export { SignInPage } from '../views/account/sign_in_page.js';
 export { UnsubscribePage } from '../views/account/unsubscribe_page.js';
 export { askName } from '../views/auction/ask_name.js';

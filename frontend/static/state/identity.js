@@ -95,9 +95,15 @@ export class Identity {
       .reduce((total, { committed }) => total + committed, 0);
   }
 
-  // An entry in the sale's guest list replaces the account's limit. Null for any amount.
+  // An entry in the sale's guest list, or a saved card, replaces the account's limit. Null for any
+  // amount.
   limitIn(saleId) {
-    return (this.#entryIn(saleId) ?? this.account)?.limit ?? null;
+    return (this.consentIn(saleId) ?? this.#entryIn(saleId) ?? this.account)?.limit ?? null;
+  }
+
+  // { up_to, charged, limit } if the house may charge the user's saved card in this sale.
+  consentIn(saleId) {
+    return this.account?.card_consents.find(({ sale_id: id }) => id === saleId);
   }
 
   // The paddle that the user has in the sale, or null. Without a sale, and after a sale that
@@ -214,6 +220,8 @@ function readMe(raw) {
       limit: amount(account.limit), paddle: account.paddle, merged: account.merged ?? [],
       commitments: commitmentsOf(account),
       for_bidding: account.for_bidding === true, guest_of: account.guest_of ?? [],
+      card: account.card ?? null, may_consent: account.may_consent === true,
+      card_consents: account.card_consents ?? [], held_order: account.held_order ?? null,
     },
   };
 }

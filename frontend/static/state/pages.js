@@ -23,6 +23,7 @@ export const PAGES = {
   'sales/*/event': { view: 'EventPage', styles: [], section: 'event' },
   'sales/*/live': { view: 'PhonePage', styles: ['auction_page', 'live'], section: 'auctions' },
   'sales/*/give': { view: 'ItemsPage', styles: ['items'], section: 'give' },
+  'sales/*/card': { view: 'CardPage', styles: ['account'] },
   'mine/bids': { view: 'BidsPage', styles: ['tables'], may: bids },
   'mine/purchases': { view: 'PurchasesPage', styles: ['tables', 'invoices'], may: bids },
   mine: { view: 'MinePage', styles: ['mine'], may: bids },

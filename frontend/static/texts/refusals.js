@@ -53,6 +53,12 @@ const BY_CODE = {
   rehearsal: texts.paying.rehearsal,
   nothing_to_pay: texts.paying.nothing,
   card_amount: texts.paying.cardAmount,
+  charge_pending: texts.card.pending,
+  desk_session: texts.card.otherSession,
+  order_held: texts.card.otherHeld,
+  order_paid: texts.card.paidAlready,
+  too_many_attempts: texts.card.tooOften,
+  too_many_lapses: texts.card.tooManyLapses,
   has_address: texts.errors.hasAddress,
 };
 

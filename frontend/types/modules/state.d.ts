@@ -33,8 +33,10 @@ declare module '*/house.js' {
 declare module '*/identity.js' {
   class Identity {
     readonly account: Required<Pick<Api.Account,
-      'number' | 'name' | 'role' | 'limit' | 'commitments' | 'for_bidding' | 'merged' | 'email'>>
-      | null;
+      'number' | 'name' | 'role' | 'limit' | 'commitments' | 'for_bidding' | 'merged' | 'email'
+      | 'may_consent'>> & {card: Api.SavedCard | null, held_order: Api.HeldOrder | null} | null;
+    consentIn(saleId: string): Api.CardConsent | undefined;
+    limitIn(saleId: string | null): number | null;
     readonly name: string;
     readonly isOpenMode: boolean;
     readonly isOperator: boolean;

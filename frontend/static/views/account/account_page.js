@@ -3,6 +3,7 @@
 import { rename, signOut } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
+import { admissionWords, CardLink } from '../../parts/card_words.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -15,6 +16,7 @@ import { texts } from '../../texts/texts.js';
 import { CredentialList } from './credential_list.js';
 import { DevicePanel } from './device_panel.js';
 import { OwnSignIn } from './own_sign_in.js';
+import { SavedCardPanel } from './saved_card.js';
 import { sessionsPanel } from './session_list.js';
 import { returnToPage, wantedPage } from './wanted_page.js';
 
@@ -30,6 +32,8 @@ export class AccountPage {
   #forBidding = element('p', { className: 'session-hint' }, texts.account.forBidding, ' ',
     element('a', { href: '#/in', textContent: texts.shell.signIn }));
   #next = element('p', { className: 'session-hint' });
+  #cardLink;
+  #card;
   #device;
   #recovery = element('section', { className: 'panel' },
     element('h3', { textContent: texts.account.recovery }),
@@ -45,6 +49,8 @@ export class AccountPage {
     const { identity } = model;
     this.#model = model;
     this.#identity = identity;
+    this.#cardLink = new CardLink(identity);
+    this.#card = new SavedCardPanel(model, () => '#/account?card=1');
     this.#device = new DevicePanel(model);
     this.#signIn = new OwnSignIn(identity);
     this.#sessions = sessionsPanel(identity);
@@ -58,13 +64,15 @@ export class AccountPage {
         (onRetry) => rename(identity, name, onRetry), () => texts.account.saved, this.#name);
     });
     this.root = element('div', { className: 'view narrow-view' }, this.#heading,
-      this.#next, this.#forBidding, this.#facts, renaming, this.#device.root, this.#recovery,
+      this.#next, this.#cardLink.root, this.#forBidding, this.#facts, renaming, this.#card.root,
+      this.#device.root, this.#recovery,
       this.#signIn.root, this.#sessions.root, this.#tokens.root,
       element('section', { className: 'panel' },
         element('h3', { textContent: texts.account.signOut }), this.#signOutForm()));
   }
 
-  open() {
+  open({ query }) {
+    this.#card.open(query);
     this.#name.control.value = this.#identity.account.name;
     this.#signIn.update();
     this.#sessions.update();
@@ -79,7 +87,10 @@ export class AccountPage {
     const isWaiting = this.#identity.awaitsApproval(sale?.id);
     const asksName = account.name === '' && wantedPage() !== null;
     this.#next.hidden = !isWaiting && !asksName;
-    setText(this.#next, asksName ? texts.account.nameThenBack : texts.account.awaitsApproval);
+    setText(this.#next, asksName ? texts.account.nameThenBack
+      : admissionWords(sale) || texts.account.awaitsApproval);
+    this.#cardLink.draw(asksName ? null : sale, { onlyIfNeeded: true });
+    this.#card.draw(true);
     setText(this.#heading, displayName(`#${account.number}`));
     this.#forBidding.hidden = !account.for_bidding;
     this.#recovery.hidden = !this.#identity.isOperator;

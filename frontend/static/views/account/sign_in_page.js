@@ -10,7 +10,7 @@ import { takeOver } from '../../state/device_state.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 import { SignInWays } from './sign_in_ways.js';
-import { returnToPage, wantedPage, wantPage } from './wanted_page.js';
+import { pageOfLink, returnToPage, wantedPage, wantPage } from './wanted_page.js';
 
 // The secrets of mailed links begin with this. Their accounts have a name, or ask for it later.
 const MAILED = 'mail_';
@@ -95,6 +95,7 @@ export class SignInPage {
     if (this.#identity.account === null) {
       if (query.has('lot')) wantPage(['auctions', query.get('lot')]);
       if (query.has('items')) wantPage(['sales', query.get('items'), 'give']);
+      if (query.has('card')) wantPage(['sales', query.get('card'), 'card']);
     }
     const secret = rest.at(-1) ?? null;
     this.#lot = first === 'in' && rest.length > 1 ? rest[0] : null;
@@ -192,7 +193,7 @@ export class SignInPage {
   // Removes this page from the browser's history.
   #leave() {
     const { account } = this.#identity;
-    const path = this.#lot === null ? wantedPage() : ['auctions', this.#lot];
+    const path = this.#lot === null ? wantedPage() : pageOfLink(this.#lot, this.#model.sales);
     if (this.#lot === 'purchases') location.replace('#/mine/purchases');
     else if (path !== null && account?.name !== '') returnToPage(path);
     else {

@@ -7,7 +7,7 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { language, texts } from '../../texts/texts.js';
-import { wantedLot } from './wanted_page.js';
+import { wantedId } from './wanted_page.js';
 
 export class SignInWays {
   #identity;
@@ -63,7 +63,7 @@ export class SignInWays {
     form.addEventListener('submit', (event) => {
       event.preventDefault();
       if (!email.showProblem(emailProblem(email.control))) return;
-      const fields = { email: email.value, language, auction_id: wantedLot() ?? undefined };
+      const fields = { email: email.value, language, auction_id: wantedId() ?? undefined };
       status.follow((onRetry) => write('POST', 'api/sign_in', fields, onRetry),
         () => texts.account.linkSent, email);
     });

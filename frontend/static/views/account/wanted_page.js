@@ -1,5 +1,5 @@
-// The page from which a guest went to sign in: a lot, or the items of a sale. It is stored, since a
-// provider's page and a scanned card both load the dashboard anew.
+// The page from which a guest went to sign in: a lot, or the items or card page of a sale. It is
+// stored, since a provider's page and a scanned card both load the dashboard anew.
 
 import { WANTED_LOT_MS } from '../../limits.js';
 import { addressIn, hashOf } from '../../parts/router.js';
@@ -18,10 +18,22 @@ export function wantedPage() {
   return Date.now() - Number(time) < WANTED_LOT_MS ? addressIn(hash).path : null;
 }
 
-/** A mailed link can name a lot, so that it leads there on another device, too. */
-export function wantedLot() {
-  const [section, id] = wantedPage() ?? [];
-  return section === 'auctions' ? id : null;
+/** A mailed link can name a lot or a sale, so that it leads there on another device, too. */
+export function wantedId() {
+  return wantedPage()?.[1] ?? null;
+}
+
+/**
+ * No lot has the id of a sale.
+ * @param {string} id from a mailed link
+ * @param {Model['sales']} sales
+ */
+export function pageOfLink(id, sales) {
+  const wanted = wantedPage();
+  if (wanted?.[1] === id) return wanted;
+  const sale = sales.find(id);
+  if (sale === undefined) return ['auctions', id];
+  return ['sales', id, sale.item_count ? 'give' : 'card'];
 }
 
 /** Returns false if there is none. */

@@ -11,6 +11,7 @@ import { shortened } from '../../format/text.js';
 import {
   APPROVAL_POLL_MS, BID_CHANGED_MS, DOUBLE_PRESS_MS, FAR_ABOVE, NEXT_BIDS_SHOWN, TEXT_SHOWN,
 } from '../../limits.js';
+import { admissionWords, CardLink } from '../../parts/card_words.js';
 import { element, newId, setText } from '../../parts/element.js';
 import { costWords } from '../../parts/fee_words.js';
 import { statusLine } from '../../parts/form_status.js';
@@ -39,6 +40,7 @@ export class BidForm {
   #signIn = element('a', {
     className: 'button button-primary', textContent: texts.bid.signIn,
   });
+  #cardLink;
   #leading = element('strong', { className: 'bid-leading' });
   #live = element('a', { className: 'button' });
   #other = element('button', { className: 'button', type: 'button' });
@@ -68,6 +70,7 @@ export class BidForm {
     this.#auctionId = auctionId;
     this.#model = model;
     this.#signIn.href = `#/in?lot=${encodeURIComponent(auctionId)}`;
+    this.#cardLink = new CardLink(model.identity);
     const id = newId('amount');
     this.#amount.id = id;
     this.#label.htmlFor = id;
@@ -83,7 +86,7 @@ export class BidForm {
       this.#guest, this.#label, this.#amount, this.#submit);
     // The button for the lowest valid bid, for the most prominent place.
     this.main = element('div', { className: 'bid-main' }, this.#next[0].root, this.#signIn,
-      this.#leading, this.#live);
+      this.#cardLink.root, this.#leading, this.#live);
     this.root = element('div', { className: 'bid-box' },
       element('div', { className: 'bid-choices' },
         ...this.#next.slice(1).map(({ root }) => root), this.#other),
@@ -128,6 +131,8 @@ export class BidForm {
     this.#next.forEach((button, i) => button.draw(amounts[i] ?? null, auction));
     // Auditors have an account, but it cannot bid.
     this.#signIn.hidden = !open || identity.mayBid || identity.account !== null;
+    this.#cardLink.draw(open || isScheduled(auction) ? this.#sale : null,
+      { onlyIfNeeded: true, lot: auction.id });
     this.#leading.hidden = !own || !this.#leads;
     setText(this.#leading, standingWordOf('leading', auction));
     const isFixed = Boolean(auction.rules?.dutch);
@@ -148,6 +153,10 @@ export class BidForm {
     this.#showStatus();
   }
 
+  get #sale() {
+    return this.#model.sales.find(this.#auction.sale_id);
+  }
+
   get #awaitsApproval() {
     return this.#model.identity.awaitsApproval(this.#auction?.sale_id);
   }
@@ -165,7 +174,7 @@ export class BidForm {
   #drawLive(auction) {
     const isOnBlock = auction.live?.stage === 'ON_BLOCK';
     this.#live.hidden = !isLive(auction) || !isOpen(auction) || !this.#signIn.hidden
-      || !this.#leading.hidden;
+      || !this.#leading.hidden || !this.#cardLink.root.hidden;
     this.#live.href = hashOf(['sales', auction.sale_id, 'live']);
     this.#live.classList.toggle('button-primary', isOnBlock);
     if (isOnBlock) this.#submit.classList.remove('button-primary');
@@ -247,7 +256,7 @@ export class BidForm {
       if (identity.account !== null) return '';
       return identity.mayRegister ? texts.bid.needsAccount : texts.bid.needsCard;
     }
-    if (this.#awaitsApproval) return texts.account.awaitsApproval;
+    if (this.#awaitsApproval) return admissionWords(this.#sale) || texts.account.awaitsApproval;
     if (this.#sellsToItself) {
       return identity.isAtDesk ? texts.bid.ownLotForGuests : texts.bid.ownLot;
     }

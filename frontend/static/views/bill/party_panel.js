@@ -58,6 +58,7 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * @property {(paper: Whole) => ('donation' | 'second')[]} usesOfExcess of money above the balance
  * @property {(paid: {paper: Whole, path: string}[], onRetry: OnRetry) => Promise<void>} finish
  *   runs after paying
+ * @property {(paper: Whole) => (Node | string)[]} [otherWays] to settle, which call settleBy()
  * @property {(paper: Whole) => HTMLElement[]} pages for printing
  * @property {(paper: Whole, path: string) => (Node | string)[]} details
  * @property {(paper: Whole, path: string) => (Node | string)[]} actions
@@ -85,6 +86,7 @@ export class PartyPanel {
   #fields = element('div', { className: 'payment-fields' }, this.#amount.root, this.#method.root);
   #submit = element('button', { className: 'button button-primary' });
   #form;
+  #otherWays = element('div', { className: 'saved-card-offer' });
   #notes = element('ul', { className: 'party-notes data' });
   #details = element('div', { className: 'party-details' });
   #work;
@@ -105,7 +107,7 @@ export class PartyPanel {
     this.#work = new GuestWork(model, (lot) => this.#finishLot(lot));
     this.root = element('section', { className: 'panel party-panel', hidden: true },
       this.#name, this.#work.root, this.#notes,
-      element('div', { className: 'party-payment' }, this.#balance, this.#form),
+      element('div', { className: 'party-payment' }, this.#balance, this.#otherWays, this.#form),
       statusLine(), this.#details);
     this.#status = new FormStatus(this.root);
     this.#form.addEventListener('input', () => this.#drawButton());
@@ -333,6 +335,7 @@ export class PartyPanel {
       || (notes.length > 0 ? texts.checkout.nothingDue : done));
     this.#notes.replaceChildren(
       ...[...notes, ...documentNotes(paper)].map((note) => element('li', {}, note)));
+    replaceKeepingFocus(this.#otherWays, ...this.#kind.otherWays?.(paper) ?? []);
     const due = paper.documents.length > 0 ? texts.checkout.issueFurther : texts.checkout.notIssued;
     replaceKeepingFocus(this.#details,
       ...(isBlank(paper) ? []
@@ -357,6 +360,23 @@ export class PartyPanel {
         : this.dialogButton(texts.invoice.address, 'postal', () => askForAddress(paper, false)),
       isIssued ? this.dialogButton(texts.checkout.replace, 'replace', askToReplace) : '',
     ];
+  }
+
+  /**
+   * Settles the shown bill without the form, and finishes only if that has paid it.
+   * @param {string} action the words of the button
+   * @param {(onRetry: OnRetry) => Promise<string>} pay resolves with words, or rejects
+   */
+  async settleBy(action, pay) {
+    const state = this.#shown;
+    if (state === null || this.#status.busy) return;
+    if (this.#work.isUnbilled && !await this.#work.confirm(state.paper, action)) return;
+    this.change(async (onRetry) => {
+      const words = await pay(onRetry);
+      /** @type {{answer: {invoice: Whole}}} */
+      const { answer: { invoice: paper } } = await readTagged(state.path);
+      return this.#finish([{ paper, path: state.path }], words, true, onRetry);
+    });
   }
 
   async #settle() {
@@ -487,12 +507,23 @@ export class PartyPanel {
         throw afterRecording(recorded, state.paper, shown);
       });
     const words = `${paid.words} ${recorded}`.trim();
+    return this.#finish([{ paper: paid.paper, path }, ...others], words, payment.amount !== 0,
+      onRetry);
+  }
+
+  /**
+   * @param {{paper: Whole, path: string}[]} paid
+   * @param {string} words
+   * @param {boolean} hasMoney an error must say that it was recorded
+   * @param {OnRetry} onRetry
+   */
+  async #finish(paid, words, hasMoney, onRetry) {
     this.#listener.finished();
     try {
-      await this.#kind.finish([{ paper: paid.paper, path }, ...others], onRetry);
+      await this.#kind.finish(paid, onRetry);
       return words;
     } catch (error) {
-      if (!(error instanceof RequestError) || payment.amount === 0) throw error;
+      if (!(error instanceof RequestError) || !hasMoney) throw error;
       throw new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`,
         409);
     }

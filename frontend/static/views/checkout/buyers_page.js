@@ -10,6 +10,7 @@ import { chargesTable, partyWords, paymentsTable } from '../settlement/bill_tabl
 import { giftReceiptsOf, showGiftReceipts } from '../settlement/gift_receipt.js';
 import { invoicePage, invoicePages, letter, printPapers } from '../settlement/papers.js';
 import { codeFigure, readPaymentCodes } from '../settlement/payment_codes.js';
+import { savedCardOffer } from '../bill/card_charge.js';
 import { cardButtons } from '../bill/card_dialogs.js';
 import { askToReplaceReceipts, issueDue } from '../bill/issuing.js';
 import { askForExemption, askForLine, removeButton } from '../bill/line_dialogs.js';
@@ -48,6 +49,7 @@ export class BuyersPage extends PartyPage {
         }
         if (pages.length > 0) await printPapers(pages);
       },
+      otherWays: (invoice) => savedCardOffer(this.panel, invoice, model.identity.isOperator),
       pages: (invoice) => pagesOf(invoice, model),
       details: (invoice, path) => this.#details(invoice, path),
       actions: (invoice, path) => this.#actions(invoice, path),

@@ -133,6 +133,10 @@ export class OpenWorkList {
       }
       case 'waiting_guest':
         return row(texts.work.waiting({ count }), texts.work.approve, inSale('guests'));
+      case 'pending_charge':
+        return row(texts.work.pendingCharges({ count }), texts.work.check, inSale('charges'));
+      case 'failed_charge':
+        return row(texts.work.failedCharges({ count }), texts.work.correct, inSale('charges'));
       case 'unpaid':
         return row(texts.work.unpaid({ count }), texts.staff.takePayments, inSale('checkout'));
       case 'uncollected':

@@ -191,6 +191,11 @@ export const STAFF_PAGES = {
     name: texts.checkout.title, view: 'BuyersPage', styles: BILLS, may: desk, group: 'settle',
     help: OF_BILLS, applies: isSale, withoutSale: 'settlement',
   },
+  charges: {
+    name: texts.charging.title, view: 'ChargesPage', styles: BILLS, may: desk, group: 'settle',
+    help: 'saved-cards.html#after-the-sale', applies: (sale) => Boolean(sale?.takes_cards),
+    withoutSale: 'settlement',
+  },
   settlement: {
     name: texts.settlement.title, view: 'SettlementPage', styles: BILLS, may: desk, group: 'settle',
     help: OF_BILLS,

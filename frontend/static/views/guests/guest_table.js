@@ -4,6 +4,7 @@ import { formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
+import { cardWords } from '../../parts/card_words.js';
 import { element } from '../../parts/element.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -49,7 +50,8 @@ export class GuestTable {
     this.#drawn = drawn;
     this.root.hidden = guests.length === 0;
     this.#table.show(guests.map((guest) => this.#table.row([
-      this.#who(guest), dataText([guest.paddle ?? '–', ...guest.other_paddles ?? []].join(', ')),
+      this.#who(guest, currency),
+      dataText([guest.paddle ?? '–', ...guest.other_paddles ?? []].join(', ')),
       dataText(guest.table ?? '–'),
       typeof guest.limit === 'number' ? formatMoney(guest.limit, currency) : texts.account.noLimit,
       this.#arrival(guest),
@@ -64,13 +66,20 @@ export class GuestTable {
     return guest.state !== 'deleted' && this.#identity.mayManage(guest);
   }
 
-  /** @param {Guest} guest */
-  #who(guest) {
+  /**
+   * @param {Guest} guest
+   * @param {string} currency
+   */
+  #who(guest, currency) {
     const name = guest.name ? shortened(guest.name, TEXT_SHOWN) : guestWords(guest);
     const notes = [
       guest.state === 'suspended' && texts.operators.suspended,
       guest.state === 'deleted' && texts.operators.deleted,
       !guest.listed && texts.guests.notListed, guest.invited && texts.guests.invited,
+      guest.card && (guest.card_consent === undefined
+        ? texts.charging.cardOnly({ card: cardWords(guest.card) })
+        : texts.charging.cardUpTo(
+          { card: cardWords(guest.card), amount: formatMoney(guest.card_consent, currency) })),
       guest.tickets && texts.guests.tickets({ count: guest.tickets }),
     ].flatMap((words) => (
       words ? [' ', element('span', { className: 'badge', textContent: words })] : []));

@@ -32,8 +32,9 @@ export function levelTextOf({ levels = [], level_texts: words = [] }, amount) {
 }
 
 /** @param {Api.Item} item */
-export function stockWords({ left }) {
+export function stockWords({ left, held }) {
   if (left === undefined) return '';
+  if (left === 0 && held) return texts.card.allHeld;
   return left === 0 ? texts.items.soldOut : texts.items.left({ count: formatWhole(left) });
 }
 

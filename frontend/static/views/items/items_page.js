@@ -5,12 +5,14 @@ import { updateIdentity, updateIdentitySoon } from '../../connection/session.js'
 import { formatMoneyBriefly, formatPercent, formatWhole } from '../../format/locale.js';
 import { APPROVAL_POLL_MS, ITEMS_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
+import { CardLink } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
 import { Story } from '../../parts/paragraphs.js';
 import { Picture } from '../../parts/picture.js';
 import { itemsTabOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
+import { goToPayOrder, HeldOrder } from './held_order.js';
 import { isAppeal, ItemProgress, levelTextOf, thanksWords } from './item_progress.js';
 import { askToOrder } from './order_dialog.js';
 
@@ -29,12 +31,16 @@ export class ItemsPage {
   #signIn = element('a', { className: 'button button-primary', textContent: texts.items.signIn });
   #list = element('div', { className: 'item-cards' });
   #bill = element('a', { href: '#/mine/purchases', textContent: texts.items.seeBill });
-  root = element('div', { className: 'view sheet items-view' }, this.#sale, this.#heading,
-    this.#note, this.#signIn, this.#list, this.#bill);
+  #held;
+  #cardLink;
 
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
+    this.#held = new HeldOrder(model, () => this.#items.refresh());
+    this.#cardLink = new CardLink(model.identity);
+    this.root = element('div', { className: 'view sheet items-view' }, this.#sale, this.#heading,
+      this.#note, this.#signIn, this.#held.root, this.#list, this.#bill, this.#cardLink.root);
   }
 
   get title() {
@@ -55,16 +61,17 @@ export class ItemsPage {
     this.#items.follow(id);
     this.#model.sales.choose(id);
     this.#readSale();
+    this.#held.open();
   }
 
   close() {
     this.#items.follow(null);
   }
 
-  /** A sale without open lots opens and resumes without an event, and an approval has none. */
+  /** No event announces an approval, a payment, or the opening of a sale without open lots. */
   tick() {
     const { identity } = this.#model;
-    if (identity.awaitsApproval(this.#saleId)
+    if ((identity.awaitsApproval(this.#saleId) || identity.account?.held_order)
       && performance.now() - this.#accountReadAt > APPROVAL_POLL_MS) {
       this.#accountReadAt = performance.now();
       updateIdentity(identity);
@@ -82,6 +89,9 @@ export class ItemsPage {
     setText(this.#note, this.#noteOn(sale));
     this.#signIn.hidden = identity.mayBid || identity.account !== null;
     this.#bill.hidden = !identity.mayBid || identity.account === null;
+    this.#held.draw(this.#items.all);
+    this.#cardLink.draw(sale?.lot_count ? sale : null, { onlyIfNeeded: true });
+    this.#cardLink.root.classList.remove('button-primary');
     for (const [id, card] of this.#cards) {
       if (this.#items.all.some((item) => item.id === id)) continue;
       card.root.remove();
@@ -111,7 +121,7 @@ export class ItemsPage {
     if (sale === undefined) return texts.sales.missing;
     if (all.length === 0) return texts.items.none;
     if (!all.some((item) => isAvailable(sale, item))) return texts.items.notOpen;
-    return this.#model.identity.awaitsApproval(sale.id) ? texts.items.awaitsApproval : '';
+    return mustWait(this.#model.identity, sale) ? texts.items.awaitsApproval : '';
   }
 }
 
@@ -121,6 +131,15 @@ export class ItemsPage {
  */
 function isAvailable({ state }, { available_in_preview: isEarly = false }) {
   return state === 'OPEN' || (state === 'PREVIEW' && isEarly);
+}
+
+/**
+ * A guest without a limit can order only if she can pay at once.
+ * @param {Model['identity']} identity
+ * @param {Api.Sale} sale
+ */
+function mustWait(identity, sale) {
+  return identity.awaitsApproval(sale.id) && !sale.takes_cards;
 }
 
 class ItemCard {
@@ -168,7 +187,7 @@ class ItemCard {
       sale.state === 'PREVIEW' && !isAvailable(sale, item) && texts.items.later,
     ].filter(Boolean).join(' · '));
     const canOrder = isAvailable(sale, item) && item.left !== 0 && this.#identity.mayBid
-      && !this.#identity.awaitsApproval(sale.id);
+      && !mustWait(this.#identity, sale);
     // Others give all the time, and a button must not be replaced under a finger.
     const offer = JSON.stringify([canOrder, isAppeal(item), levels.map(money), item.level_texts]);
     if (offer === this.#offer) return;
@@ -198,6 +217,10 @@ class ItemCard {
     this.#onOrder();
     if (placed === null) return;
     if (this.#identity.account !== null) updateIdentitySoon(this.#identity);
+    if (placed.answer.order.held) {
+      goToPayOrder(sale.id, placed.answer);
+      return;
+    }
     const { amount, quantity } = placed.answer.order;
     const sum = formatMoneyBriefly(amount, sale.currency);
     const effect = levelTextOf(item, amount);

@@ -2,14 +2,17 @@
 
 import { itemsPath } from '../../connection/items.js';
 import { RequestError } from '../../connection/requests.js';
+import { askForCardPage } from '../../connection/saved_card.js';
+import { updateIdentity } from '../../connection/session.js';
 import { write } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly, formatPercent, formatWhole } from '../../format/locale.js';
-import { ITEM_UNITS } from '../../limits.js';
+import { HELD_UNITS, ITEM_UNITS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/texts.js';
 import { identifyBidder } from '../auction/ask_name.js';
 import { costOf, isAppeal } from './item_progress.js';
@@ -18,7 +21,7 @@ import { costOf, isAppeal } from './item_progress.js';
  * @typedef {object} Choice
  * @property {HTMLElement[]} nodes
  * @property {() => string} action the words of the button
- * @property {() => Api.NewOrder | null} read returns null after showing a problem
+ * @property {(paysNow: boolean) => Api.NewOrder | null} read returns null after showing a problem
  */
 
 /** @extends {Field<HTMLInputElement>} */
@@ -36,8 +39,8 @@ export class QuantityField extends Field {
    * Returns null after showing a problem.
    * @param {Api.Item} item
    */
-  read(item) {
-    const most = Math.min(item.left ?? ITEM_UNITS, item.max_per_buyer ?? ITEM_UNITS);
+  read(item, limit = ITEM_UNITS) {
+    const most = Math.min(limit, item.left ?? limit, item.max_per_buyer ?? limit);
     const quantity = this.peek();
     const problem = most === 0 ? texts.items.soldOut
       : texts.items.quantityWanted({ most: formatWhole(most) });
@@ -54,7 +57,8 @@ export class QuantityField extends Field {
  * @param {number} [level]
  * @returns {Promise<{answer: Api.PlacedOrder} | null>}
  */
-export async function askToOrder(identity, { id, currency }, item, level) {
+export async function askToOrder(identity, { id, currency, takes_cards: takesCards }, item,
+  level) {
   const bidder = await identifyBidder(identity);
   if (bidder === null) return null;
   const choice = isAppeal(item) ? giftChoice(currency, level) : unitsChoice(currency, item);
@@ -64,15 +68,30 @@ export async function askToOrder(identity, { id, currency }, item, level) {
   });
   const tax = item.tax_percent ? [texts.items.plusTax({ rate: formatPercent(item.tax_percent) })]
     : [];
+  const mayPayNow = Boolean(takesCards) && identity.account !== null;
+  const mustPayNow = mayPayNow && identity.awaitsApproval(id);
+  const paysNow = element('input', { type: 'checkbox', name: 'pay_now', checked: mustPayNow });
+  const note = element('p', { className: 'data' });
+  const drawNote = () => setText(note,
+    [...tax, paysNow.checked ? texts.card.payNowHint : texts.items.onBill].join(' '));
+  paysNow.addEventListener('change', drawNote);
+  drawNote();
+  const option = mayPayNow && !mustPayNow
+    ? [element('label', { className: 'check' }, paysNow, texts.card.payNow)] : [];
   return askAndSend({
-    title: item.name, action: choice.action(), read: choice.read,
-    content: [...choice.nodes, [...tax, texts.items.onBill].join(' ')],
+    title: item.name, action: choice.action(), read: () => choice.read(paysNow.checked),
+    content: [...choice.nodes, ...option, note],
     send: async (order, onRetry) => {
+      const path = itemsPath(id, item.id, 'orders');
       const fields = identity.account === null ? { ...order, bidder } : order;
       try {
-        return await write('POST', itemsPath(id, item.id, 'orders'), fields, onRetry);
+        if (!paysNow.checked) return await write('POST', path, fields, onRetry);
+        /** @type {Api.PlacedOrder} */
+        const answer = await askForCardPage(path, { ...fields, pay_now: true },
+          hashOf(['sales', id, 'give']), onRetry).finally(() => updateIdentity(identity));
+        return { answer };
       } catch (error) {
-        if (error instanceof RequestError) error.message = refusalOf(error, item);
+        if (error instanceof RequestError) error.message = refusalOf(error, item, mayPayNow);
         throw error;
       }
     },
@@ -82,12 +101,13 @@ export async function askToOrder(identity, { id, currency }, item, level) {
 /**
  * @param {RequestError} error
  * @param {Api.Item} item
+ * @param {boolean} mayPayNow
  */
-function refusalOf({ code, message }, { max_per_buyer: most }) {
+function refusalOf({ code, message }, { max_per_buyer: most }, mayPayNow) {
   if (code === 'sale_state') return texts.items.notOpen;
   if (code !== 'over_limit') return message;
-  return most === undefined ? texts.items.overLimit
-    : texts.items.overMost({ count: formatWhole(most) });
+  if (most !== undefined) return texts.items.overMost({ count: formatWhole(most) });
+  return mayPayNow ? texts.card.overLimit : texts.items.overLimit;
 }
 
 /**
@@ -127,6 +147,6 @@ function unitsChoice(currency, item) {
     nodes: [field.root],
     action: () => (field.peek() === 0 ? texts.items.buy
       : texts.items.buyFor({ amount: formatMoneyBriefly(costOf(item, field.peek()), currency) })),
-    read: () => field.read(item),
+    read: (paysNow) => field.read(item, paysNow ? HELD_UNITS : ITEM_UNITS),
   };
 }

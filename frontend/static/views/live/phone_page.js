@@ -1,6 +1,7 @@
 // A guest follows the block, and bids the ask with one button.
 
 import { LIVE_COMING_SHOWN, LIVE_WAITING_MS } from '../../limits.js';
+import { CardLink } from '../../parts/card_words.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { isKnockedDown, priceWords, titleOf } from '../../parts/live_words.js';
 import { hashOf } from '../../parts/router.js';
@@ -25,6 +26,7 @@ export class PhonePage {
   #block;
   #pulse;
   #button;
+  #cardLink;
   #saleId = '';
   #wakeLock = new WakeLock();
   #heading = element('h2', { className: 'data', textContent: this.title });
@@ -46,11 +48,13 @@ export class PhonePage {
     this.#block = new Block(model);
     this.#pulse = new Pulse(model);
     this.#button = new AskButton(model);
+    this.#cardLink = new CardLink(model.identity);
     this.#standing.setAttribute('role', 'status');
     this.root = element('div', { className: 'view live-phone' },
       element('div', { className: 'live-main' },
         element('div', { className: 'live-head' }, this.#heading, this.#pulse.root),
-        this.#empty, this.#board.root, this.#standing, this.#button.root, this.#waiting,
+        this.#empty, this.#board.root, this.#standing, this.#cardLink.root, this.#button.root,
+        this.#waiting,
         element('p', { className: 'live-links' },
           this.#details, this.#video, this.#catalogue, this.#items)),
       element('div', {}, this.#coming.root, this.#won.root));
@@ -81,6 +85,7 @@ export class PhonePage {
     const { sale, current: lot, coming, lots } = this.#block;
     setText(this.#heading, sale === undefined ? this.title : saleNameOf(sale));
     setText(this.#empty, this.#emptyWords());
+    this.#cardLink.draw(sale, { onlyIfNeeded: true, lot: 'live' });
     this.#board.draw(lot);
     this.#standing.hidden = lot === null;
     this.#details.hidden = lot === null;

@@ -4,6 +4,7 @@ import { findMine } from '../../connection/own_bids.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { OWN_LOTS_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
+import { CardLink } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
 import { voidedAt } from '../../state/auction.js';
 import { inOrder } from '../../state/list_order.js';
@@ -24,6 +25,7 @@ export class MinePage {
   title = texts.shell.mine;
   #model;
   #bills;
+  #cardLink;
   /** @type {Map<string, Group>} by kind */
   #groups = new Map();
   #orders = element('ol', { className: 'own-orders' });
@@ -38,6 +40,7 @@ export class MinePage {
   constructor(model, _requestDraw, drawEverything) {
     this.#model = model;
     this.#bills = new OwnBills(model, drawEverything);
+    this.#cardLink = new CardLink(model.identity);
     for (const kind of /** @type {Kind[]} */ (Object.keys(HEADINGS))) {
       this.#groups.set(kind, new Group(model, kind, drawEverything));
     }
@@ -46,8 +49,8 @@ export class MinePage {
     notify.hidden = false;
     /** @type {HTMLElement} */
     this.root = element('div', { className: 'view mine' },
-      element('h2', { textContent: this.title }), this.#bills.root, this.#empty,
-      ...[...this.#groups.values()].map(({ root }) => root),
+      element('h2', { textContent: this.title }), this.#bills.root, this.#cardLink.root,
+      this.#empty, ...[...this.#groups.values()].map(({ root }) => root),
       element('p', { className: 'event-links' },
         element('a', { href: '#/mine/bids', textContent: texts.list.ownBids }),
         element('a', { href: '#/mine/purchases', textContent: texts.settlement.purchases })),
@@ -72,6 +75,7 @@ export class MinePage {
   /** @param {Changes} changes */
   draw(changes) {
     const { store, identity, standings, watchList } = this.#model;
+    this.#cardLink.draw(this.#model.sales.current);
     const marked = watchList.auctions;
     const sold = identity.maySell
       ? [...store.auctions.values()].filter((lot) => identity.sells(lot)) : [];

@@ -4,6 +4,7 @@ import { itemsPath } from '../../connection/items.js';
 import { Poll } from '../../connection/poll.js';
 import { RequestError } from '../../connection/requests.js';
 import { enterOrder, voidOrder } from '../../connection/staff_requests.js';
+import { write } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { ITEMS_POLL_MS, ORDERS_SHOWN } from '../../limits.js';
 import { button } from '../../parts/controls.js';
@@ -81,10 +82,11 @@ export class OrderList {
     const sale = this.#sale;
     if (sale === null) return;
     const kept = this.#orders.filter(({ bidder }) => bidder === null);
-    const counted = this.#orders.filter(({ bidder }) => bidder !== null);
+    const counted = this.#orders.filter(({ bidder, held }) => bidder !== null && !held);
+    const unpaid = this.#orders.filter(({ held }) => held);
     const shown = counted.slice(0, ORDERS_SHOWN);
-    const drawn = String([this.#path, [...kept, ...shown].map((one) => (
-      [one.id, this.#nameOf(one)]))]);
+    const drawn = String([this.#path, [...kept, ...unpaid, ...shown].map((one) => (
+      [one.id, one.held, this.#nameOf(one)]))]);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
     /** @type {(title: string, orders: Api.Order[]) => HTMLElement[]} */
@@ -93,7 +95,7 @@ export class OrderList {
       element('ul', { className: 'order-rows', ariaLabel: title },
         ...orders.map((order) => this.#rowOf(sale, order)))]);
     replaceKeepingFocus(this.root, ...section(texts.orders.unknown, kept),
-      ...section(texts.orders.all, shown),
+      ...section(texts.charging.heldOrders, unpaid), ...section(texts.orders.all, shown),
       shown.length < counted.length ? element('p', { className: 'note' }, texts.orders.older) : '');
   }
 
@@ -115,7 +117,8 @@ export class OrderList {
     return element('li', {}, dataText(name), element('b', {}, sum),
       element('span', { className: 'item-actions' },
         order.bidder === null ? action(texts.orders.assign, askToAssign) : '',
-        action(texts.orders.void, askToVoid)));
+        order.held ? action(texts.charging.release, askToRelease)
+          : action(texts.orders.void, askToVoid)));
   }
 }
 
@@ -130,6 +133,16 @@ function askToVoid(saleId, order, words) {
     title: `${texts.orders.void}?`, action: texts.orders.void, danger: true,
     content: [words, texts.orders.voidHint],
     send: (_, onRetry) => voidOrder(saleId, order, onRetry),
+  });
+}
+
+/** @type {typeof askToVoid} */
+function askToRelease(saleId, { id, item_id: itemId }, words) {
+  return askAndSend({
+    title: `${texts.charging.release}?`, action: texts.charging.release, danger: true,
+    content: [words, texts.charging.releaseHint],
+    send: (_, onRetry) => (
+      write('POST', itemsPath(saleId, itemId, 'orders', id, 'release'), {}, onRetry)),
   });
 }
 

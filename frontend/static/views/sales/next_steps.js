@@ -167,6 +167,10 @@ function stepsOfSale(sale, all, hasGuests) {
     { words: texts.staff.stepLots, href: pageOf('sell'), isDone: Boolean(sale?.lot_count) },
     { words: texts.announcing.step, href: pageOf('page'), isDone: isAnnounced(sale ?? null),
       without: texts.announcing.without },
+    ...(sale?.takes_cards ? [{
+      words: texts.charging.step, href: pageOf('edit'), isDone: Boolean(sale.card_limit),
+      without: texts.charging.without,
+    }] : []),
     { words: texts.staff.stepGuests, href: pageOf('cards') ?? '#/operators/cards',
       isDone: hasGuests },
     ...(sale?.rehearsal ? [] : [rehearse]),

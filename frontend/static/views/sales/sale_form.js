@@ -3,12 +3,14 @@
 import { readSale } from '../../connection/reads.js';
 import { Refresh } from '../../connection/refresh.js';
 import { createSale, editSale } from '../../connection/staff_requests.js';
+import { formatForField } from '../../format/amounts.js';
 import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import {
   SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES, SALE_TERMS_BYTES, VIDEO_URL_BYTES,
 } from '../../limits.js';
+import { AmountField } from '../../parts/amount_field.js';
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -41,6 +43,8 @@ export class SaleForm {
     texts.staff.termsHint);
   #video = new Field(texts.staff.video, textInput('video_url', { inputMode: 'url' }),
     texts.staff.videoHint);
+  #cardLimit = new AmountField(texts.charging.limit, { name: 'card_limit' },
+    texts.charging.limitHint);
   #listed = check('listed', texts.staff.listed, true);
   #rehearsal = check('rehearsal', texts.staff.rehearsal);
   #rules;
@@ -62,7 +66,8 @@ export class SaleForm {
       element('div', { className: 'field-row' }, ...fields.map(({ root }) => root)));
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
       this.#name.root, row(this.#currency, this.#zone),
-      row(this.#opens, this.#closes), this.#interval.root, this.#terms.root, this.#video.root,
+      row(this.#opens, this.#closes), this.#interval.root, this.#cardLimit.root, this.#terms.root,
+      this.#video.root,
       element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
       this.#fees.root, this.#listed.root, this.#rehearsal.root,
       element('div', { className: 'form-end' }, this.#button, statusLine()));
@@ -116,7 +121,8 @@ export class SaleForm {
     this.#status.show('');
     this.#form.hidden = false;
     this.#form.reset();
-    for (const field of [this.#name, this.#currency, this.#opens, this.#closes, this.#video]) {
+    for (const field of [this.#name, this.#currency, this.#opens, this.#closes, this.#video,
+      this.#cardLimit]) {
       field.clear();
     }
     this.#currency.control.value = sale?.currency ?? house.currency
@@ -133,7 +139,12 @@ export class SaleForm {
       this.#terms.control.value = sale.terms ?? '';
       this.#video.control.value = sale.video_url ?? '';
       this.#listed.control.checked = sale.listed;
+      this.#cardLimit.control.value = sale.card_limit
+        ? formatForField(sale.card_limit, sale.currency) : '';
     }
+    // Before the first sale the page cannot know whether the house takes cards.
+    this.#cardLimit.root.hidden = sale === null ? !sales.all.some((one) => one.takes_cards)
+      : !sale.takes_cards && !sale.card_limit;
     this.#rules.sale = sale;
     this.#fees.show(sale);
     this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
@@ -149,6 +160,7 @@ export class SaleForm {
       time_zone: this.#zone.value, opens_at: this.#opens.value, closes_at: this.#closes.value,
       interval_seconds: this.#interval.value, terms: this.#terms.value.trim(),
       listed: this.#listed.control.checked, video_url: this.#video.value.trim(),
+      card_limit: this.#cardLimit.value.trim(),
     };
   }
 
@@ -172,6 +184,10 @@ export class SaleForm {
     const tooLong = (/** @type {string} */ text, /** @type {number} */ most) => (
       bytesOf(text).length > most ? texts.selling.tooLong : null);
     const isCode = /^[A-Z]{3}$/.test(currency);
+    if ('card_limit' in fields) {
+      fields.card_limit = ['', '0'].includes(entries.card_limit) ? null
+        : this.#cardLimit.read({ currency: isCode ? currency : null });
+    }
     this.#rules.saleCurrency = isCode ? currency : null;
     if (this.#id === null || this.#rules.differsFromSale) {
       fields.defaults = this.#rules.read() ?? undefined;

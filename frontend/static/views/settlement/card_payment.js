@@ -1,7 +1,9 @@
 // Sends a buyer to the provider's card page, and asks for the result after the return.
 
 import { RequestError } from '../../connection/requests.js';
+import { askForCardPage } from '../../connection/saved_card.js';
 import { paperPath, write } from '../../connection/writes.js';
+import { cardWords } from '../../parts/card_words.js';
 import { texts } from '../../texts/texts.js';
 import { moneyOf } from './bill_tables.js';
 
@@ -15,15 +17,9 @@ function checkoutPath({ sale_id: saleId, account, bidder }) {
  * @param {OnRetry} onRetry
  */
 export async function goToCardPage(invoice, onRetry) {
-  /** @type {() => Promise<{answer: Api.Checkout}>} */
-  const ask = () => write('POST', checkoutPath(invoice), { return_to: '/#/mine/purchases' },
-    onRetry);
-  const { answer } = await ask().catch((/** @type {unknown} */ error) => {
-    // The key was that of an earlier press without an answer. The next request has a new one.
-    if (error instanceof RequestError && error.code === 'checkout_ended') return ask();
-    throw error;
-  });
-  location.assign(answer.url);
+  /** @type {Api.Checkout} */
+  const { url } = await askForCardPage(checkoutPath(invoice), {}, '#/mine/purchases', onRetry);
+  location.assign(url);
 }
 
 /**
@@ -46,4 +42,15 @@ export function pendingRefundWords({ card_cases: cases = [], currency }) {
   return cases.filter(({ status }) => status === 'pending')
     .map(({ amount }) => texts.paying.refundPending({ amount: moneyOf(amount, currency) })).join(
       '\n');
+}
+
+/**
+ * What has become of the charge of her saved card, or that it is still to come.
+ * @param {Invoice} invoice with an open balance
+ */
+export function chargeWords({ charges = [], saved_card: card, charge_by: chargeBy }) {
+  const last = charges.filter(({ status }) => status !== 'skipped').at(-1);
+  if (last?.status === 'pending') return texts.card.pending;
+  if (last?.status === 'failed') return texts.card.failed({ reason: last.reason ?? '' });
+  return card && chargeBy ? texts.card.willCharge({ card: cardWords(card) }) : '';
 }

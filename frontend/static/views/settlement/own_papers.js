@@ -15,7 +15,7 @@ import { askForAddress } from './address_dialog.js';
 import {
   chargesTable, documentWords, moneyOf, paymentsTable, proceedsTable,
 } from './bill_tables.js';
-import { checkCardPage, goToCardPage, pendingRefundWords } from './card_payment.js';
+import { chargeWords, checkCardPage, goToCardPage, pendingRefundWords } from './card_payment.js';
 import { giftReceiptsOf, showGiftReceipts } from './gift_receipt.js';
 import {
   bankFacts, factList, invoicePages, printPapers, saleWords, statementPage, textBlock,
@@ -133,6 +133,7 @@ export class OwnPapers {
     return section(invoice, invoice.needs_issue ? [...titles, texts.invoice.preliminary] : titles,
       balanceWords(balance, currency, texts.settlement.allPaid),
       ...textBlock(pendingRefundWords(invoice)),
+      ...textBlock(balance > 0 ? chargeWords(invoice) : ''),
       ...(balance > 0 ? this.#waysToPay(invoice) : []),
       giftReceiptsOf(invoice).length === 0 ? '' : Object.assign(
         button(texts.items.receipt, () => showGiftReceipts(invoice, model)),

@@ -1,0 +1,53 @@
+// The staff's requests about the charges of saved cards.
+
+import { CHARGE_POLL_MS, CHARGE_WAIT_MS, CHARGES_AT_ONCE } from '../limits.js';
+import { read } from './requests.js';
+import { salePath, write } from './writes.js';
+
+/** @typedef {{account: number, amount: number}} Wanted */
+
+/** @param {string} saleId */
+export function chargesPath(saleId) {
+  return `${salePath(saleId)}/charges`;
+}
+
+/**
+ * Resolves when the server has taken them all; their results follow.
+ * @param {string} saleId
+ * @param {Wanted[]} wanted
+ * @param {OnRetry} onRetry
+ */
+export async function chargeCards(saleId, wanted, onRetry) {
+  for (let first = 0; first < wanted.length; first += CHARGES_AT_ONCE) {
+    const charges = wanted.slice(first, first + CHARGES_AT_ONCE);
+    await write('POST', chargesPath(saleId), { charges }, onRetry);
+  }
+}
+
+/**
+ * Resolves with the charge, which is still pending only if Stripe takes very long.
+ * @param {string} saleId
+ * @param {Wanted} wanted
+ * @param {OnRetry} onRetry
+ * @returns {Promise<Api.Charge | undefined>}
+ */
+export async function chargeCard(saleId, wanted, onRetry) {
+  /** @type {{answer: Api.ChargeList}} */
+  const { answer } = await write('POST', chargesPath(saleId), { charges: [wanted] }, onRetry);
+  const until = performance.now() + CHARGE_WAIT_MS;
+  let { charges } = answer;
+  while (charges[0]?.status === 'pending' && performance.now() < until) {
+    await new Promise((resolve) => { setTimeout(resolve, CHARGE_POLL_MS); });
+    ({ charges } = await read(`${chargesPath(saleId)}?batch=${answer.batch}`));
+  }
+  return charges[0];
+}
+
+/**
+ * @param {string} saleId
+ * @param {number | undefined} account undefined: all pending charges of the sale
+ * @param {OnRetry} onRetry
+ */
+export function giveUpCharges(saleId, account, onRetry) {
+  return write('POST', `${chargesPath(saleId)}/give_up`, { account, force: true }, onRetry);
+}

@@ -1,0 +1,85 @@
+// A guest's requests about her saved card, her consents, and the order that she pays at once.
+
+import { itemsPath } from './items.js';
+import { RequestError } from './requests.js';
+import { updateIdentity } from './session.js';
+import { salePath, write } from './writes.js';
+
+/** @typedef {Model['identity']} Identity */
+
+/**
+ * Sends a request for one of the provider's pages, and resolves with the answer.
+ * @template {{url?: string}} Answer
+ * @param {string} path
+ * @param {object} fields
+ * @param {string} hash the address to which the guest returns
+ * @param {OnRetry} onRetry
+ * @returns {Promise<Answer>}
+ */
+export async function askForCardPage(path, fields, hash, onRetry) {
+  /** @type {() => Promise<{answer: Answer}>} */
+  const ask = () => write('POST', path, { ...fields, return_to: `/${hash}` }, onRetry);
+  const { answer } = await ask().catch((/** @type {unknown} */ error) => {
+    // The key was that of an earlier press without an answer. The next request has a new one.
+    if (error instanceof RequestError && error.code === 'checkout_ended') return ask();
+    throw error;
+  });
+  return answer;
+}
+
+/**
+ * Leaves the dashboard.
+ * @param {string} hash the address to which the guest returns
+ * @param {OnRetry} onRetry
+ */
+export async function goToSaveCard(hash, onRetry) {
+  /** @type {Api.Checkout} */
+  const { url } = await askForCardPage('api/me/card', {}, hash, onRetry);
+  location.assign(url);
+}
+
+/**
+ * After a return from the provider. Never fails, since the server also asks by itself.
+ * @param {Identity} identity
+ */
+export async function checkOwnPages(identity) {
+  try {
+    await write('POST', 'api/me/card/check', {});
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+  }
+  await updateIdentity(identity);
+}
+
+/**
+ * @param {Identity} identity
+ * @param {OnRetry} onRetry
+ */
+export async function removeCard(identity, onRetry) {
+  await write('DELETE', 'api/me/card', null, onRetry);
+  await updateIdentity(identity);
+}
+
+/**
+ * @param {Identity} identity
+ * @param {string} saleId
+ * @param {number} amount 0 ends the consent
+ * @param {OnRetry} onRetry
+ */
+export async function consentTo(identity, saleId, amount, onRetry) {
+  await write('PUT', `${salePath(saleId)}/card_consent`, { up_to: amount }, onRetry);
+  await updateIdentity(identity);
+}
+
+/**
+ * @param {Identity} identity
+ * @param {Api.HeldOrder} order
+ * @param {OnRetry} onRetry
+ */
+export async function releaseOrder(identity, { sale_id: saleId, item_id: itemId, id }, onRetry) {
+  try {
+    await write('POST', itemsPath(saleId, itemId, 'orders', id, 'release'), {}, onRetry);
+  } finally {
+    await updateIdentity(identity);
+  }
+}

@@ -1,0 +1,62 @@
+// Saved payment cards in words, and the link that leads a guest to save one.
+
+import { formatMoneyBriefly } from '../format/locale.js';
+import { texts } from '../texts/texts.js';
+import { element, setText } from './element.js';
+import { hashOf } from './router.js';
+
+/** @type {Record<string, string>} by the provider's names */
+const BRANDS = {
+  amex: 'American Express', cartes_bancaires: 'Cartes Bancaires', diners: 'Diners Club',
+  discover: 'Discover', jcb: 'JCB', mastercard: 'Mastercard', unionpay: 'UnionPay', visa: 'Visa',
+};
+
+/** @param {Api.SavedCard} card */
+export function cardWords({ brand, last4 }) {
+  return `${Object.hasOwn(BRANDS, brand) ? BRANDS[brand] : texts.card.unbranded} •••• ${last4}`;
+}
+
+/**
+ * True if a saved card lets a stranger bid in the sale.
+ * @param {Api.Sale | null | undefined} sale
+ */
+export function admitsByCard(sale) {
+  return Boolean(sale?.takes_cards && sale.card_limit && sale.state !== 'CLOSED');
+}
+
+/**
+ * What a guest whom the house has not approved can do; '' if she can only wait.
+ * @param {Api.Sale | null | undefined} sale
+ */
+export function admissionWords(sale) {
+  if (!sale?.card_limit || !admitsByCard(sale)) return '';
+  return texts.card.admission({ limit: formatMoneyBriefly(sale.card_limit, sale.currency) });
+}
+
+/** Shown to a guest who has not agreed to charges in a sale that admits by card. */
+export class CardLink {
+  #identity;
+  root = element('a', { className: 'button', hidden: true });
+
+  /** @param {Model['identity']} identity */
+  constructor(identity) {
+    this.#identity = identity;
+  }
+
+  /**
+   * @param {Api.Sale | null | undefined} sale
+   * @param {{onlyIfNeeded?: boolean, lot?: string}} options onlyIfNeeded: not for a guest who can
+   *   bid already. lot: she returns to its page, or with 'live' to the live sale
+   */
+  draw(sale, { onlyIfNeeded = false, lot } = {}) {
+    const { account } = this.#identity;
+    const isNeeded = this.#identity.awaitsApproval(sale?.id ?? null);
+    this.root.hidden = !sale || !admitsByCard(sale) || account?.role !== 'bidder'
+      || this.#identity.consentIn(sale.id) !== undefined || (onlyIfNeeded && !isNeeded);
+    if (!sale || this.root.hidden) return;
+    this.root.href = hashOf(['sales', sale.id, 'card'], { lot: lot ?? null });
+    this.root.classList.toggle('button-primary', isNeeded);
+    const toBid = account?.card ? texts.card.useToBid : texts.card.saveToBid;
+    setText(this.root, isNeeded ? toBid : texts.card.skipQueue);
+  }
+}

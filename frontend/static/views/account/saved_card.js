@@ -1,0 +1,84 @@
+// The card that a guest has saved, with buttons that replace and remove it, and her consents.
+
+import { RequestError } from '../../connection/requests.js';
+import { checkOwnPages, goToSaveCard, removeCard } from '../../connection/saved_card.js';
+import { formatMoneyBriefly } from '../../format/locale.js';
+import { button } from '../../parts/button.js';
+import { cardWords } from '../../parts/card_words.js';
+import { confirm } from '../../parts/confirmation.js';
+import { element, setText } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { hashOf } from '../../parts/router.js';
+import { saleNameOf } from '../../parts/sale_words.js';
+import { texts } from '../../texts/texts.js';
+
+export class SavedCardPanel {
+  #model;
+  #drawn = '';
+  #card = element('p', { className: 'saved-card' });
+  #testMode = element('p', { className: 'note', textContent: texts.paying.testMode });
+  #consents = element('ul', { className: 'card-consents' });
+  #actions;
+  #status;
+
+  /**
+   * @param {Model} model
+   * @param {() => string} returnHash the address to which the provider's page leads back
+   */
+  constructor(model, returnHash) {
+    this.#model = model;
+    this.#actions = element('div', { className: 'join-choices' },
+      button(texts.card.replace, () => this.#status.follow(
+        (/** @type {OnRetry} */ onRetry) => goToSaveCard(returnHash(), onRetry), () => '')),
+      button(texts.card.remove, () => this.#remove()));
+    this.root = element('section', { className: 'panel', hidden: true },
+      element('h3', { textContent: texts.card.yours }), this.#card, this.#testMode, this.#consents,
+      this.#actions, statusLine());
+    this.#status = new FormStatus(this.root);
+  }
+
+  /** @param {URLSearchParams} query of the page; it has `card` after a return from the provider */
+  async open(query) {
+    this.#status.show('');
+    if (query.has('card')) await checkOwnPages(this.#model.identity);
+  }
+
+  /** @param {boolean} withSales also lists what she has agreed to, and offers the present sale */
+  draw(withSales) {
+    const { identity, sales } = this.#model;
+    const card = identity.account?.card ?? null;
+    const listed = withSales ? sales.all.filter((sale) => identity.consentIn(sale.id)
+      || (sale === sales.current && sale.takes_cards && sale.state !== 'CLOSED')) : [];
+    this.root.hidden = card === null && (listed.length === 0 || identity.isAtDesk);
+    this.#actions.hidden = card === null;
+    this.#testMode.hidden = !card?.test;
+    setText(this.#card, card === null ? texts.card.none : texts.card.valid(
+      { card: cardWords(card), expiry: card.expires.split('-').reverse().join('/') }));
+    const rows = listed.map((sale) => {
+      const consent = identity.consentIn(sale.id);
+      const name = saleNameOf(sale);
+      const offer = card === null ? texts.card.saveFor : texts.card.useFor;
+      return [sale.id, consent === undefined ? offer({ sale: name }) : texts.card.agreedIn(
+        { sale: name, amount: formatMoneyBriefly(consent.up_to, sale.currency) })];
+    });
+    if (JSON.stringify(rows) === this.#drawn) return;
+    this.#drawn = JSON.stringify(rows);
+    this.#consents.replaceChildren(...rows.map(([id, textContent]) => element('li', {},
+      element('a', { className: 'data', href: hashOf(['sales', id, 'card']), textContent }))));
+  }
+
+  async #remove() {
+    const isMeant = await confirm({
+      title: `${texts.card.remove}?`, action: texts.card.remove,
+      body: element('p', { textContent: texts.card.removeHint }),
+    });
+    if (!isMeant) return;
+    this.#status.follow((/** @type {OnRetry} */ onRetry) => (
+      removeCard(this.#model.identity, onRetry).catch((/** @type {unknown} */ error) => {
+        if (error instanceof RequestError && error.code === 'account_bound') {
+          error.message = texts.card.bound;
+        }
+        throw error;
+      })), () => texts.card.removed);
+  }
+}

@@ -1,0 +1,106 @@
+// The saved card on a buyer's bill at the desk: the button that charges it, and its results.
+
+import { chargeCard, giveUpCharges } from '../../connection/charges.js';
+import { RequestError } from '../../connection/requests.js';
+import { button } from '../../parts/button.js';
+import { cardWords } from '../../parts/card_words.js';
+import { element } from '../../parts/element.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { texts } from '../../texts/staff_texts.js';
+import { moneyOf } from '../settlement/bill_tables.js';
+
+/** @type {Record<string, string>} Gavel's own reasons, and the usual ones of Stripe */
+const REASONS = {
+  no_card: texts.charging.noCard, no_consent: texts.charging.noConsent,
+  amount_changed: texts.charging.amountChanged, above_consent: texts.charging.aboveConsent,
+  charge_pending: texts.charging.undecided, card_mismatch: texts.charging.mismatch,
+  card_amount: texts.paying.cardAmount, card_refused: texts.charging.refused,
+  disputed: texts.charging.disputed, too_many_charges: texts.charging.tooMany,
+  given_up: texts.charging.givenUp, restored: texts.charging.restored,
+  failed_before: texts.charging.failedBefore, card_declined: texts.charging.declined,
+  authentication_required: texts.charging.needsGuest, expired_card: texts.charging.expired,
+};
+
+/** @param {string} code why a card is not charged */
+export function reasonWords(code) {
+  return Object.hasOwn(REASONS, code) ? REASONS[code] : texts.charging.otherReason({ code });
+}
+
+/** @param {Api.Charge} charge */
+export function resultWords({ status, reason }) {
+  if (status === 'succeeded') return texts.charging.succeeded;
+  if (status === 'pending') return texts.charging.pending;
+  if (status === 'given_up') return texts.charging.givenUpOpen;
+  const words = reasonWords(reason ?? '');
+  return status === 'failed' ? `${words} ${texts.charging.askedToPay}` : words;
+}
+
+/**
+ * @param {string} saleId
+ * @param {number | undefined} account undefined: all pending charges of the sale
+ */
+export function askToGiveUpCharges(saleId, account) {
+  const action = account === undefined ? texts.charging.giveUpAll : texts.charging.giveUp;
+  return askAndSend({
+    title: `${action}?`, action, danger: true, content: [texts.charging.giveUpWarning],
+    send: (_, onRetry) => giveUpCharges(saleId, account, onRetry),
+  });
+}
+
+/**
+ * @param {import('./party_panel.js').PartyPanel<Invoice>} panel
+ * @param {Invoice} invoice
+ * @param {boolean} isOperator
+ * @returns {(Node | string)[]}
+ */
+export function savedCardOffer(panel, invoice, isOperator) {
+  const { saved_card: card, charges = [], charge_by: chargeBy, account, balance } = invoice;
+  const last = charges.filter(({ status }) => status !== 'skipped').at(-1);
+  const note = (/** @type {string} */ textContent) => (
+    element('p', { className: 'note data', textContent }));
+  if (account === null || balance <= 0) return [];
+  if (last?.status === 'pending') {
+    return [note(texts.charging.wait), !isOperator ? '' : panel.dialogButton(
+      texts.charging.giveUp, 'give-up-charge', () => askToGiveUpCharges(invoice.sale_id, account))];
+  }
+  if (card === undefined) return [];
+  const failure = last?.status === 'failed' && last.reason !== 'above_consent'
+    ? note(resultWords(last)) : '';
+  const obstacle = chargeBy === 'operator' && !isOperator ? texts.charging.needsOperator
+    : invoice.charge_obstacle && reasonWords(invoice.charge_obstacle);
+  if (obstacle) return [note(`${cardWords(card)}: ${obstacle}`)];
+  return chargeBy === undefined ? [] : [chargeButton(panel, invoice, account, card), failure];
+}
+
+/**
+ * @param {import('./party_panel.js').PartyPanel<Invoice>} panel
+ * @param {Invoice} invoice
+ * @param {number} account
+ * @param {Api.SavedCard} card
+ */
+function chargeButton(panel, { sale_id: saleId, balance, currency }, account, card) {
+  const [amount, name] = [moneyOf(balance, currency), cardWords(card)];
+  const words = texts.charging.charge({ amount, card: name });
+  const node = button(words, () => panel.settleBy(words, async (onRetry) => {
+    const charge = await chargeCard(saleId, { account, amount: balance }, onRetry)
+      .catch((/** @type {unknown} */ error) => { throw inWords(error); });
+    if (charge?.status === 'succeeded') return texts.charging.charged({ amount, card: name });
+    const trouble = charge?.status === 'pending' ? texts.charging.wait
+      : `${texts.charging.notCharged} ${charge ? resultWords(charge) : ''}`;
+    throw new RequestError(trouble.trim(), 409);
+  }), 'button button-primary');
+  node.name = 'charge-card';
+  // Clerks settle bills with Enter, and one too many must not take a guest's money.
+  node.addEventListener('keydown', (event) => {
+    if (event.key === 'Enter') event.preventDefault();
+  });
+  return node;
+}
+
+/** @param {unknown} error */
+export function inWords(error) {
+  if (!(error instanceof RequestError)) return error;
+  if (error.code === 'restore_unconfirmed') error.message = texts.charging.afterRestore;
+  if (error.code === 'needs_operator') error.message = texts.charging.needsOperator;
+  return error;
+}

@@ -1,0 +1,235 @@
+// Charges all saved cards of a sale: a preview with its sum, one confirmation, and the progress.
+
+import { chargeCards, chargesPath } from '../../connection/charges.js';
+import { Poll } from '../../connection/poll.js';
+import { write } from '../../connection/writes.js';
+import { CHARGE_POLL_MS, CHARGES_SHOWN, INVOICES_POLL_MS } from '../../limits.js';
+import { button } from '../../parts/button.js';
+import { cardWords } from '../../parts/card_words.js';
+import { element, setText } from '../../parts/element.js';
+import { askAndSend } from '../../parts/form_dialog.js';
+import { dataText, Table } from '../../parts/table.js';
+import { texts } from '../../texts/staff_texts.js';
+import { askToGiveUpCharges, inWords, reasonWords, resultWords } from '../bill/card_charge.js';
+import { OpenWorkList } from '../frame/open_work.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
+import { moneyOf, partyWords } from '../settlement/bill_tables.js';
+
+/** @type {Api.Work['kind'][]} */
+const CHANGES_BILLS = ['knocked_down', 'unknown_paddle', 'card_case'];
+/** @type {Api.Charge['status'][]} those that need attention first */
+const RESULT_ORDER = ['given_up', 'failed', 'pending', 'skipped', 'succeeded'];
+
+const BUYER = { name: texts.checkout.buyer, isHeader: true };
+const AMOUNT = { name: texts.invoice.amount, isNumber: true };
+
+export class ChargesPage {
+  #model;
+  #sale;
+  #work;
+  /** @type {{start: () => void, stop: () => void}[]} */
+  #polls = [];
+  /** @type {Api.ChargePreview | null} */
+  #preview = null;
+  #drawn = { preview: '', results: '' };
+  #restoreWords = element('p');
+  #confirmRestore = button(texts.charging.confirmRestore, () => this.#askAboutRestore());
+  #restore = element('section', { className: 'panel', hidden: true },
+    element('h3', { textContent: texts.charging.restoreTitle }), this.#restoreWords,
+    element('div', { className: 'bill-actions' }, this.#confirmRestore));
+  #sum = element('p', { className: 'bill-balance', role: 'status' });
+  #notes = element('ul', { className: 'party-notes data' });
+  #charge = button('', () => this.#askToCharge(), 'button button-primary');
+  #due = new Table(texts.charging.preview,
+    [BUYER, { name: texts.charging.card }, { name: texts.charging.remark }, AMOUNT]);
+  #bar = element('progress', { ariaLabel: texts.charging.results });
+  #progress = element('p', { role: 'status' });
+  #giveUp = button(texts.charging.giveUpAll, () => this.#askToGiveUp());
+  #results = new Table(texts.charging.results, [BUYER, { name: texts.operators.state }, AMOUNT]);
+  #resultPanel = element('section', { className: 'panel', hidden: true },
+    element('h3', { textContent: texts.charging.results }), this.#bar, this.#progress,
+    this.#results.root, element('div', { className: 'bill-actions' }, this.#giveUp));
+
+  /** @param {Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#sale = new PageSale(model, () => this.#forget());
+    this.#work = new OpenWorkList(model);
+    this.root = element('div', { className: 'view sheet checkout charges' }, this.#restore,
+      element('section', { className: 'panel' },
+        element('h3', { textContent: texts.charging.preview }), this.#sum, this.#notes,
+        this.#work.root, element('div', { className: 'bill-actions' }, this.#charge),
+        this.#due.root),
+      this.#resultPanel);
+  }
+
+  /** @param {{saleId?: string | null}} address */
+  open(address) {
+    this.#sale.open(address);
+    this.#readAgain();
+  }
+
+  close() {
+    for (const poll of this.#polls.splice(0)) poll.stop();
+  }
+
+  tick() {}
+
+  draw() {
+    const { sale } = this.#sale;
+    const entries = (this.#model.openWork?.entries ?? [])
+      .filter(({ kind }) => CHANGES_BILLS.includes(kind));
+    this.#work.root.hidden = entries.length === 0;
+    if (sale) this.#work.draw(sale, { entries });
+    this.#drawPreview();
+  }
+
+  #forget() {
+    this.#preview = null;
+    this.#drawn = { preview: '', results: '' };
+    this.#resultPanel.hidden = true;
+  }
+
+  #readAgain() {
+    const { id } = this.#sale;
+    this.close();
+    if (id === null) return;
+    this.#polls = [
+      new Poll(`${chargesPath(id)}/preview`, {
+        isAnswer: (/** @type {Api.ChargePreview} */ { due }) => Array.isArray(due),
+        pauseMs: INVOICES_POLL_MS,
+        show: (/** @type {Api.ChargePreview | null | undefined} */ answer) => {
+          this.#preview = answer ?? null;
+          this.#drawPreview(answer === null);
+        },
+      }),
+      new Poll(chargesPath(id), {
+        isAnswer: (/** @type {Api.ChargeList} */ { charges }) => Array.isArray(charges),
+        pauseMs: CHARGE_POLL_MS,
+        show: (/** @type {Api.ChargeList | null | undefined} */ answer) => (
+          answer && this.#drawResults(answer)),
+      }),
+    ];
+    for (const poll of this.#polls) poll.start();
+  }
+
+  /** @param {Api.DueCharge | Api.ListedCharge} row */
+  #buyerOf(row) {
+    const href = saleHash(this.#sale.id, 'checkout', { party: row.bidder });
+    return element('a', { className: 'data', href, name: row.bidder }, partyWords(row));
+  }
+
+  /** What the operator should know before she confirms. */
+  #warnings() {
+    const { sale } = this.#sale;
+    const { due = [], without_card: without = 0 } = this.#preview ?? {};
+    const above = due.filter(({ obstacle }) => obstacle === 'above_consent').length;
+    return [
+      sale?.open_lots ? texts.charging.openLots({ count: sale.open_lots }) : '',
+      sale && sale.state !== 'CLOSED' && !sale.open_lots ? texts.charging.saleOpen : '',
+      above > 0 ? texts.charging.getLinks({ count: above }) : '',
+      without > 0 ? texts.charging.withoutCard({ count: without }) : '',
+    ].filter(Boolean);
+  }
+
+  #drawPreview(isUnreachable = false) {
+    const preview = this.#preview;
+    const { isOperator } = this.#model.identity;
+    const warnings = [...this.#warnings(), ...isOperator ? [] : [texts.charging.onlyOperators]];
+    const drawn = JSON.stringify([preview, warnings, isUnreachable]);
+    if (drawn === this.#drawn.preview) return;
+    this.#drawn.preview = drawn;
+    const { due = [], total = 0, currency = '', restore } = preview ?? {};
+    const waiting = due.filter(({ obstacle }) => obstacle !== 'charge_pending');
+    const [count, amount] = [due.filter(isReady).length, moneyOf(total, currency)];
+    const unknown = isUnreachable ? texts.errors.unreachable : texts.shell.loading;
+    setText(this.#sum, preview === null ? unknown : texts.charging.ready({ count, amount }));
+    this.#notes.replaceChildren(...warnings.map((words) => element('li', {}, words)));
+    setText(this.#charge, texts.charging.chargeAll({ count, amount }));
+    this.#charge.hidden = !isOperator || restore !== undefined || !due.some(isSent);
+    this.#due.root.hidden = waiting.length === 0;
+    this.#due.show(waiting.map((row) => this.#due.row([
+      this.#buyerOf(row), cardWords(row.card), dataText(remarkOn(row)),
+      moneyOf(row.amount, currency),
+    ], row.obstacle === null ? '' : 'bad')));
+    this.#restore.hidden = restore === undefined;
+    setText(this.#restoreWords, restore?.searching ? texts.charging.searching
+      : texts.charging.restoreHint);
+    this.#confirmRestore.hidden = !isOperator || Boolean(restore?.searching);
+  }
+
+  /** @param {Api.ChargeList} list */
+  #drawResults({ charges, progress, total, currency }) {
+    const drawn = JSON.stringify([progress, charges.length]);
+    if (drawn === this.#drawn.results) return;
+    const hadResults = this.#drawn.results !== '';
+    this.#drawn.results = drawn;
+    this.#resultPanel.hidden = charges.length === 0;
+    this.#bar.max = charges.length;
+    this.#bar.value = charges.length - progress.pending;
+    this.#bar.hidden = progress.pending === 0;
+    this.#giveUp.hidden = progress.pending === 0 || !this.#model.identity.isOperator;
+    setText(this.#progress, texts.charging.progress({
+      succeeded: progress.succeeded, amount: moneyOf(total, currency), failed: progress.failed,
+      pending: progress.pending + progress.given_up,
+    }) + (charges.length > CHARGES_SHOWN ? ` ${texts.charging.someShown}` : ''));
+    const rank = (/** @type {Api.Charge} */ { status }) => RESULT_ORDER.indexOf(status);
+    this.#results.show(charges.sort((a, b) => rank(a) - rank(b)).slice(0, CHARGES_SHOWN)
+      .map((row) => this.#results.row(
+        [this.#buyerOf(row), dataText(resultWords(row)), moneyOf(row.amount, currency)],
+        row.status === 'failed' || row.status === 'given_up' ? 'bad' : '')));
+    if (!hadResults || progress.pending > 0) return;
+    this.#model.openWork?.refresh();
+    this.#readAgain();
+  }
+
+  /** The request has the amounts that the operator has seen, whatever changes meanwhile. */
+  async #askToCharge() {
+    const { id } = this.#sale;
+    if (id === null || this.#preview === null) return;
+    const wanted = this.#preview.due.filter(isSent)
+      .map(({ account, amount }) => ({ account: account ?? 0, amount }));
+    const action = this.#charge.textContent ?? '';
+    const work = this.#work.root.hidden ? []
+      : [...this.#work.root.querySelectorAll('li > p')].map((row) => row.textContent ?? '');
+    await askAndSend({
+      title: `${action}?`, action, danger: true,
+      content: [...this.#warnings(), ...work, texts.charging.finalWarning],
+      send: (_, onRetry) => chargeCards(id, wanted, onRetry)
+        .catch((/** @type {unknown} */ error) => { throw inWords(error); }),
+    });
+    this.#readAgain();
+  }
+
+  async #askToGiveUp() {
+    if (this.#sale.id !== null) await askToGiveUpCharges(this.#sale.id, undefined);
+  }
+
+  async #askAboutRestore() {
+    await askAndSend({
+      title: `${texts.charging.confirmRestore}?`, action: texts.charging.confirmRestore,
+      danger: true, content: [texts.charging.restoreWarning],
+      send: (_, onRetry) => write('POST', 'api/cards/confirm_restore', {}, onRetry),
+    });
+    this.#readAgain();
+  }
+}
+
+/** @param {Api.DueCharge} row */
+function isReady({ obstacle }) {
+  return obstacle === null;
+}
+
+/**
+ * A bill above its consent is sent too, so that its guest gets a link to pay.
+ * @param {Api.DueCharge} row
+ */
+function isSent({ obstacle }) {
+  return obstacle === null || obstacle === 'above_consent';
+}
+
+/** @param {Api.DueCharge} row */
+function remarkOn({ obstacle, has_desk_lines: hasDeskLines }) {
+  if (obstacle !== null) return reasonWords(obstacle);
+  return hasDeskLines ? texts.charging.deskLines : '';
+}
