@@ -96,13 +96,17 @@ def crowd(bills: list[str]) -> list[tuple[str, float, float]]:
             ("guests whose request was repeated", sum(n > 0 for _, n, _ in results), len(bills))]
 
 
-def seconds_until_noticed(bill: str, page: str, delay_s: float) -> float:
-    time.sleep(delay_s)
-    began = time.perf_counter()
+def finish_page(page: str) -> None:
     # Without a handler for redirects, it does not follow the guest back to the dashboard.
     opener = urllib.request.OpenerDirector()
     opener.add_handler(urllib.request.HTTPHandler())
     opener.open(page, b"", timeout=60).close()
+
+
+def seconds_until_noticed(bill: str, page: str, delay_s: float) -> float:
+    time.sleep(delay_s)
+    began = time.perf_counter()
+    finish_page(page)
     while time.perf_counter() - began < NOTICED_WITHIN_S:
         if servers.exchange(bill, None, OPERATOR)["invoice"]["balance"] == 0:
             break

@@ -27,7 +27,7 @@ gavel_unit_test(sale_test
           live_editions_test.cpp outcome_cases_test.cpp presentation_test.cpp
   LINKS gavel_auction_house)
 
-gavel_unit_test(cards_test SOURCES cards_test.cpp LINKS gavel_auction_cards)
+gavel_unit_test(cards_test SOURCES cards_test.cpp saved_cards_test.cpp LINKS gavel_auction_cards)
 
 # scripts/test --label book
 set(book_tests auction_test ruled_auction_test sale_test cards_test)

@@ -13,19 +13,37 @@ const PERMISSIONS = {
   'sessions.retrieve': 'checkout_session_read', 'sessions.list': 'checkout_session_read',
   'refunds.create': 'charge_write', 'refunds.retrieve': 'charge_read', 'refunds.list': 'charge_read',
   'disputes.list': 'dispute_read', 'events.list': 'event_read', expand: 'payment_intent_read',
+  'paymentIntents.create': 'payment_intent_write', 'paymentIntents.confirm': 'payment_intent_write',
+  'paymentIntents.cancel': 'payment_intent_write', 'paymentIntents.retrieve': 'payment_intent_read',
+  'paymentIntents.list': 'payment_intent_read', 'customers.del': 'customer_write',
+  'setupIntents.retrieve': 'setup_intent_read', 'paymentMethods.retrieve': 'payment_method_read',
+};
+// Stripe's test cards, with the error of a charge while the guest is away.
+export const CARDS = {
+  good: '4242424242424242', declined: '4000000000000341', authenticates: '4000002760003184',
+};
+const DECLINES = {
+  [CARDS.declined]: { code: 'card_declined', decline_code: 'generic_decline' },
+  [CARDS.authenticates]: { code: 'authentication_required', decline_code: 'authentication_required' },
 };
 const HALF_HOUR = 1_800;
 const DAY = 86_400;
 
 class Refusal extends Error {
-  constructor(status, code, message = code, type = 'invalid_request_error') {
+  constructor(status, code, message = code, type = 'invalid_request_error', more = {}) {
     super(message);
-    this.reply = { status, text: JSON.stringify({ error: { type, code, message } }) };
+    this.reply = { status, text: JSON.stringify({ error: { type, code, message, ...more } }) };
   }
 }
 // Stripe does not keep the response to invalid parameters under its idempotency key.
 class Invalid extends Refusal {}
 const serverError = () => new Refusal(500, undefined, 'unknown', 'api_error').reply;
+
+function checkAmount(amount, currency) {
+  if (amount % (STEPS[currency] ?? 1) !== 0) throw new Refusal(400, 'parameter_invalid_integer');
+  if (amount < (LEAST[currency] ?? 50)) throw new Refusal(400, 'amount_too_small');
+  if (amount > 99_999_999) throw new Refusal(400, 'amount_too_large');
+}
 
 // From `a[0][b]=1` to { a: [{ b: 1 }] }. Only known names have numbers.
 function parameters(text) {
@@ -37,7 +55,7 @@ function parameters(text) {
       parent[step] ??= /^\d+$/.test(path[i + 1]) ? [] : {};
       parent = parent[step];
     });
-    const isTyped = /amount|quantity|limit|gte|expires_at|enabled/.test(path.at(-1));
+    const isTyped = /amount|quantity|limit|gte|expires_at|enabled|off_session/.test(path.at(-1));
     parent[path.at(-1)] = isTyped ? JSON.parse(value) : value;
   }
   return all;
@@ -53,6 +71,9 @@ class FakeStripe {
   #recent = []; // the names and times of the last second's calls
   key = 'sk_test_only_for_the_fake';
   sessions = [];
+  payments = []; // the PaymentIntents of saved cards
+  customers = [];
+  #cards = new Map(); // by the id of the PaymentMethod: { number, customer }
   refunds = [];
   disputes = [];
   events = [];
@@ -92,7 +113,10 @@ class FakeStripe {
 
   // The key belongs to another account from now on. Returns a function that changes back.
   changeAccount(key = this.key) {
-    const fresh = { key, sessions: [], refunds: [], disputes: [], events: [], replies: new Map() };
+    const fresh = {
+      key, sessions: [], payments: [], customers: [], refunds: [], disputes: [], events: [],
+      replies: new Map(),
+    };
     const former = Object.fromEntries(Object.keys(fresh).map((name) => [name, this[name]]));
     Object.assign(this, fresh);
     return () => Object.assign(this, former);
@@ -110,8 +134,77 @@ class FakeStripe {
     return session.payment_intent;
   }
 
+  // Completes a page in setup mode.
+  saveCard(urlOrId, number = CARDS.good) {
+    const session = this.#leave(urlOrId, 'complete');
+    const method = session.id.replace('cs_test', 'pm');
+    session.setup_intent = session.id.replace('cs_test', 'seti');
+    if (this.#createsCustomer.has(session.id)) {
+      session.customer = this.#add(this.customers, 'cus', 'customer', {}).id;
+    }
+    this.#cards.set(method, { number, customer: session.customer });
+    this.#announce('checkout.session.completed', session);
+  }
+
+  #createsCustomer = new Set();
+
+  #createPayment({ amount, currency, customer, payment_method: method, description, metadata }) {
+    if (!this.customers.some(({ id }) => id === customer)) {
+      throw new Invalid(400, 'resource_missing', `No such customer: '${customer}'`);
+    }
+    if (this.#cards.get(method)?.customer !== customer) {
+      throw new Invalid(400, undefined, 'The PaymentMethod does not belong to the Customer');
+    }
+    checkAmount(amount, currency);
+    return this.#add(this.payments, 'pi_saved', 'payment_intent', {
+      amount, amount_received: 0, currency, customer, payment_method: method, description, metadata,
+      status: 'requires_confirmation', livemode: this.livemode, last_payment_error: null,
+    });
+  }
+
+  // A failed attempt detaches the card from the PaymentIntent.
+  #confirm(id, { off_session: isAway }) {
+    const payment = this.#find(this.payments, id);
+    if (payment.status !== 'requires_confirmation') {
+      throw new Refusal(400, 'payment_intent_unexpected_state');
+    }
+    const decline = DECLINES[this.#cards.get(payment.payment_method).number];
+    if (decline?.code === 'authentication_required' && !isAway) {
+      return Object.assign(payment, { status: 'requires_action' });
+    }
+    if (decline) {
+      Object.assign(payment, {
+        status: 'requires_payment_method', payment_method: null,
+        last_payment_error: { type: 'card_error', ...decline },
+      });
+      throw new Refusal(402, decline.code, 'Your card was declined.', 'card_error',
+        { ...decline, payment_intent: payment });
+    }
+    this.#charges.set(id, this.now);
+    return Object.assign(payment, { status: 'succeeded', amount_received: payment.amount });
+  }
+
+  #cancel(id) {
+    const payment = this.#find(this.payments, id);
+    if (!payment.status.startsWith('requires_')) {
+      throw new Refusal(400, 'payment_intent_unexpected_state');
+    }
+    return Object.assign(payment, { status: 'canceled' });
+  }
+
+  #readPayment(id, { expand = [] }) {
+    const payment = this.#find(this.payments, id);
+    if (!expand.includes('latest_charge') || !this.#charges.has(id)) return payment;
+    return { ...payment, latest_charge: { id: id.replace('pi', 'ch'), created: this.#charges.get(id) } };
+  }
+
+  #deleteCustomer(id) {
+    this.customers.splice(this.customers.indexOf(this.#find(this.customers, id)), 1);
+    return { id, object: 'customer', deleted: true };
+  }
+
   refund(payment, amount, metadata = {}) {
-    const { amount_total: total, currency } = this.#paidSession(payment);
+    const { amount: total, currency } = this.#paid(payment);
     const counts = (one) => one.payment_intent === payment && !/failed|won|warning/.test(one.status);
     if (this.disputes.some(counts)) throw new Refusal(400, 'charge_disputed');
     const rest = this.refunds.filter(counts).reduce((sum, one) => sum - one.amount, total);
@@ -128,7 +221,7 @@ class FakeStripe {
   }
 
   dispute(payment, members = {}) {
-    const { amount_total: amount, currency } = this.#paidSession(payment);
+    const { amount, currency } = this.#paid(payment);
     return this.#announce('charge.dispute.created', this.#add(this.disputes, 'dp', 'dispute', {
       payment_intent: payment, amount, currency, status: 'needs_response', reason: 'fraudulent',
       ...members,
@@ -151,10 +244,12 @@ class FakeStripe {
   }
 
   // An unknown id in a parameter gets 400, and one in the path 404.
-  #paidSession(payment) {
-    const found = this.sessions.find((one) => one.payment_intent === payment);
-    if (!found) throw new Invalid(400, 'resource_missing', `No such payment_intent: '${payment}'`);
-    return found;
+  #paid(payment) {
+    const charged = this.payments.find(({ id, status }) => id === payment && status === 'succeeded');
+    const session = this.sessions.find((one) => one.payment_intent === payment);
+    if (session) return { amount: session.amount_total, currency: session.currency };
+    if (!charged) throw new Invalid(400, 'resource_missing', `No such payment_intent: '${payment}'`);
+    return charged;
   }
 
   #find(list, value, member = 'id') {
@@ -180,6 +275,13 @@ class FakeStripe {
 
   #retrieve(id, { expand = [] }) {
     const session = this.session(id);
+    if (session.setup_intent && expand.includes('setup_intent.payment_method')) {
+      const method = id.replace('cs_test', 'pm');
+      const last4 = this.#cards.get(method).number.slice(-4);
+      const card = { brand: 'visa', last4, exp_month: 7, exp_year: 2034 };
+      return { ...session,
+        setup_intent: { id: session.setup_intent, status: 'succeeded', payment_method: { id: method, card } } };
+    }
     const payment = session.payment_intent;
     if (!payment || !expand.includes('payment_intent.latest_charge')) return session;
     const charge = { id: payment.replace('pi', 'ch'), created: this.#charges.get(payment) };
@@ -187,7 +289,7 @@ class FakeStripe {
   }
 
   #open({
-    line_items: [item], mode, metadata, success_url, cancel_url, client_reference_id,
+    line_items: items, mode, customer_creation: creation, metadata, success_url, cancel_url, client_reference_id,
     managed_payments: managed, payment_method_types: methods, expires_at = this.now + DAY,
   }) {
     if (methods && (managed?.enabled ?? this.managedPayments)) {
@@ -196,21 +298,24 @@ class FakeStripe {
     if (expires_at < this.now + HALF_HOUR || expires_at > this.now + DAY) {
       throw new Invalid(400, undefined, 'expires_at must be 30 minutes to 24 hours from now');
     }
-    const { currency, unit_amount: price } = item.price_data;
-    const amount = price * item.quantity;
-    if (amount % (STEPS[currency] ?? 1) !== 0) throw new Refusal(400, 'parameter_invalid_integer');
-    if (amount < (LEAST[currency] ?? 50)) throw new Refusal(400, 'amount_too_small');
-    if (amount > 99_999_999) throw new Refusal(400, 'amount_too_large');
+    const isSetup = mode === 'setup';
+    if (isSetup && (items || !methods)) {
+      throw new Invalid(400, undefined, 'setup mode takes no line_items, and needs a currency or methods');
+    }
+    const { currency = null, unit_amount: price } = isSetup ? {} : items[0].price_data;
+    const amount = isSetup ? null : price * items[0].quantity;
+    if (!isSetup) checkAmount(amount, currency);
     const session = this.#add(this.sessions, 'cs_test', 'checkout.session', {
       mode, metadata, success_url, cancel_url, client_reference_id, currency, amount_total: amount,
-      status: 'open', payment_status: 'unpaid', payment_intent: null, expires_at,
-      livemode: this.livemode,
+      status: 'open', payment_status: isSetup ? 'no_payment_required' : 'unpaid', customer: null,
+      payment_intent: null, expires_at, livemode: this.livemode,
     });
+    if (creation === 'always') this.#createsCustomer.add(session.id);
     return Object.assign(session, { url: `${this.url}/pay/${session.id}` });
   }
 
   #list(list, { payment_intent: payment, created, types, starting_after: last, limit = 10 }) {
-    if (payment) this.#paidSession(payment);
+    if (payment) this.#paid(payment);
     const all = list.filter((one) => one.created >= (created?.gte ?? 0)
       && (!payment || one.payment_intent === payment)
       && (!types || types.includes(one.type))).reverse();
@@ -220,7 +325,7 @@ class FakeStripe {
   }
 
   #route(method, path, params) {
-    const id = /[a-z]+_\w+/.exec(path)?.[0];
+    const id = /\/((?:cs|re|pi|cus|seti|pm)_\w+)/.exec(path)?.[1];
     const refund = () => this.refund(params.payment_intent, params.amount, params.metadata);
     return {
       'POST /v1/checkout/sessions': ['sessions.create', () => this.#open(params)],
@@ -230,6 +335,14 @@ class FakeStripe {
       'POST /v1/refunds': ['refunds.create', refund],
       'GET /v1/refunds/ID': ['refunds.retrieve', () => this.#find(this.refunds, id)],
       'GET /v1/refunds': ['refunds.list', () => this.#list(this.refunds, params)],
+      'POST /v1/payment_intents': ['paymentIntents.create', () => this.#createPayment(params)],
+      'POST /v1/payment_intents/ID/confirm': ['paymentIntents.confirm', () => this.#confirm(id, params)],
+      'POST /v1/payment_intents/ID/cancel': ['paymentIntents.cancel', () => this.#cancel(id)],
+      'GET /v1/payment_intents/ID': ['paymentIntents.retrieve', () => this.#readPayment(id, params)],
+      'GET /v1/payment_intents': ['paymentIntents.list', () => this.#list(this.payments, params)],
+      'DELETE /v1/customers/ID': ['customers.del', () => this.#deleteCustomer(id)],
+      'GET /v1/setup_intents/ID': ['setupIntents.retrieve', () => this.#find([], id)],
+      'GET /v1/payment_methods/ID': ['paymentMethods.retrieve', () => this.#find([], id)],
       'GET /v1/disputes': ['disputes.list', () => this.#list(this.disputes, params)],
       'GET /v1/events': ['events.list', () => this.#list(this.events, params)],
     }[`${method} ${path.replace(id, 'ID')}`];
@@ -288,16 +401,20 @@ class FakeStripe {
     return fault === 'lost' ? null : reply;
   }
 
-  #page(method, session, response) {
+  #page(method, session, body, response) {
     const isOpen = session.status === 'open';
+    const isSetup = session.mode === 'setup';
+    const form = isSetup ? `<label>Card number <input name="card" value="${CARDS.good}"></label>
+      <button>Save card</button>` : '<button>Pay</button>';
     if (method === 'POST' && isOpen) {
-      this.pay(session.id);
+      if (isSetup) this.saveCard(session.id, new URLSearchParams(body).get('card')?.replaceAll(' ', ''));
+      else this.pay(session.id);
       return response.writeHead(303, { Location: session.success_url }).end();
     }
     return response.writeHead(200, { 'Content-Type': 'text/html' }).end(`<!doctype html>
       <html lang="en"><title>Fake checkout</title><link rel="icon" href="data:,">
-      <h1>${session.amount_total} ${session.currency}: ${session.status}</h1>
-      ${isOpen ? '<form method="post"><button>Pay</button></form>' : ''}
+      <h1>${isSetup ? 'Card' : `${session.amount_total} ${session.currency}`}: ${session.status}</h1>
+      ${isOpen ? `<form method="post">${form}</form>` : ''}
       <a href="${session.cancel_url?.replaceAll('"', '%22')}">Back</a>`);
   }
 
@@ -306,7 +423,7 @@ class FakeStripe {
     const body = String(Buffer.concat(await request.toArray()));
     this.#expireOld();
     if (pathname.startsWith('/pay/')) {
-      return this.#page(request.method, this.session(pathname), response);
+      return this.#page(request.method, this.session(pathname), body, response);
     }
     const reply = this.#answer(request, pathname, body || search);
     const headers = { 'Content-Type': 'application/json', 'Request-Id': `req_${this.calls.length}` };

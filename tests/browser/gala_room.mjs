@@ -59,15 +59,16 @@ export class GalaRoom {
     return guest;
   }
 
+  // role: null for a visitor without an account.
   async visit(name, role, hash, limit = null) {
-    const [{ link, number }] = await this.operator.makeCards(1, limit, role);
+    const [{ link, number }] = role === null ? [{}] : await this.operator.makeCards(1, limit, role);
     // The card page returns to the default of PUBLIC_URL.
     const url = this.server.dashboardUrl.replace('127.0.0.1', 'localhost');
     const dashboard = await DashboardPage.open(this.#browser, url + hash, {
       contextOptions: { viewport: SIZES.laptop, reducedMotion: 'reduce', locale: this.#locale },
       beforeLoad: async (page) => {
         await page.addInitScript(() => { window.print = () => {}; });
-        await page.request.post(`${url}api/sign_in`, { data: { link, name } });
+        if (link) await page.request.post(`${url}api/sign_in`, { data: { link, name } });
       },
     });
     this.#pages.push(dashboard);

@@ -2,8 +2,7 @@
 // messages, and checks Gavel's requests with its types.
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
@@ -12,10 +11,10 @@ import Stripe from 'stripe';
 import { eventually } from '../browser/expect.mjs';
 import { startFakeStripe } from '../browser/fake_stripe.mjs';
 import { GavelProcess } from '../browser/gavel_process.mjs';
+import { checkWithTypesOfStripe } from './stripe_types.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const EXECUTABLE = process.env.GAVEL_BIN ?? `${HERE}../../build/release/gavel`;
-const API_VERSION = '2025-08-27.basil';
 const LIVE_KEY = 'sk_live_only_for_the_fake';
 const ADMIN_TOKEN = 'a token for the card tests';
 let fake;
@@ -528,26 +527,8 @@ describe('cards', () => {
     assert.deepEqual(listed.reverse(), fake.refunds);
   });
 
-  it('all requests above and the objects of the fake have the types of Stripe', async () => {
-    assert.equal(new Set(fake.calls.map(({ name }) => name)).size, 9);
-    const lines = new Set(['import Stripe from "stripe";', 'declare const stripe: Stripe;']);
-    for (const { name, params, version } of fake.calls) {
-      const id = /retrieve|expire/.test(name) ? '"id", ' : '';
-      lines.add(`stripe.${name.replace('sessions', 'checkout.$&')}(${id}${JSON.stringify(params)});`);
-      // The package's own calls have its newer version.
-      assert.ok([API_VERSION, Stripe.API_VERSION].includes(version));
-    }
-    const made = { 'Checkout.Session': fake.sessions, Refund: fake.refunds, Dispute: fake.disputes };
-    for (const [type, objects] of Object.entries(made)) {
-      lines.add(`${JSON.stringify(objects)} satisfies Partial<Stripe.${type}>[];`);
-    }
-    const folder = `${HERE}node_modules/.cache`;
-    await mkdir(folder, { recursive: true });
-    await writeFile(`${folder}/stripe_calls.mts`, [...lines].join('\n'));
-    const { status, stdout } = spawnSync(process.execPath, [
-      'node_modules/typescript/bin/tsc', '--noEmit', '--strict', '--skipLibCheck',
-      '--module', 'nodenext', `${folder}/stripe_calls.mts`,
-    ], { cwd: HERE, encoding: 'utf8' });
-    assert.equal(status, 0, stdout);
+  it('all requests above and the objects of the fake have the types of Stripe', () => {
+    assert.equal(new Set(fake.calls.map(({ name }) => name)).size, 10);
+    checkWithTypesOfStripe(fake, 'stripe_calls');
   });
 });

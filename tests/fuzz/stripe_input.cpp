@@ -29,6 +29,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const auto earlier : {Stripe::Earlier::none, Stripe::Earlier::unknown}) {
         stripe.follow({.units = 100, .key = "key"}, fresh.currency, earlier, 0);
     }
+    Checkout saving = opened;
+    saving.purpose = Checkout::Purpose::saving;
+    stripe.follow(saving, {}, true, 0);
+    stripe.delete_card("key", {1, "cs_1"});
+    stripe.charge(fresh, {}, {});
+    for (const char* const obstacle : {"", "restored"}) {
+        stripe.charge(opened, {}, {"cus_1", "pm_1", obstacle});
+    }
     stripe.list_cases(0);
     stripe.list_sessions(0);
     stripe.list_changes(0);

@@ -48,6 +48,9 @@ UNANSWERED |= {
       for name in ("given_up", "inquiry", "amount_currency")),
     *(f"CardStatus.problems.{name}" for name in ("call", "code", "message", "request_id", "since")),
     *(f"CardStatus.unassigned.{name}" for name in ("payment", "amount", "currency", "time"))}
+# Nor is the house restored; tests/clients/saved_cards.test.mjs does that, and gives up a charge.
+UNANSWERED |= {"RestoreState", "GivenUpCount",
+               *(f"{schema}.restore" for schema in ("CardStatus", "ChargeList", "ChargePreview"))}
 
 
 def served_routes() -> set[tuple[str, str]]:
@@ -166,6 +169,7 @@ class OpenAPI(SystemTest):
         self.walk_webhooks(str(made.json["webhook"]["id"]))
         self.walk_invoice_messages()
         self.walk_cards()
+        self.walk_saved_cards()
         self.walk_mails()
         self.walk_accounts()
         self.walk_setup()
@@ -526,6 +530,46 @@ class OpenAPI(SystemTest):
                           "sha256").hexdigest()
         self.walk("POST", "/api/stripe/webhook", 200, body,
                   headers={"Stripe-Signature": f"t={now},v1={signed}"})
+
+    def walk_saved_cards(self) -> None:
+        def finish(url):
+            page = urlsplit(url)
+            call(page.port, "POST", page.path)
+
+        def own(method, path, status, body=None, **parameters):
+            return self.walk(method, path, status, body, headers=guest.headers, **parameters)
+
+        [guest] = people(self.gavel, 1, limit=0)
+        sale = {"sale_id": self.walk("POST", "/api/sales", 201, {
+            "name": "Online", "currency": "EUR", "card_limit": 500}).json["sale"]["id"]}
+        ticket = {**sale, "item_id": "1"}
+        orders = "/api/sales/{sale_id}/items/{item_id}/orders"
+        charges = "/api/sales/{sale_id}/charges"
+        invoice = "/api/sales/{sale_id}/invoices/{account}"
+        self.walk("POST", "/api/sales/{sale_id}/items", 201, {"name": "Seat", "price": 5}, **sale)
+        self.walk("POST", "/api/sales/{sale_id}/open", 200, {}, **sale)
+        self.walk("PATCH", "/api/sales/{sale_id}/guests", 200,
+                  {"guests": [{"account": guest.number}]}, **sale)
+        own("DELETE", "/api/me/card", 204)
+        finish(own("POST", "/api/me/card", 200, {"return_to": "/"}).json["url"])
+        own("POST", orders, 201, {"pay_now": True, "return_to": "/"}, **ticket)
+        wait_for(lambda: "card" in own("POST", "/api/me/card/check", 200).json, 10, "the card")
+        own("PUT", "/api/sales/{sale_id}/card_consent", 200, {"up_to": 8}, **sale)
+        own("GET", "/api/me", 200)
+        own("POST", orders + "/{order_id}/release", 200, order_id="1", **ticket)
+        self.walk("GET", "/api/sales/{sale_id}/guests", 200, **sale)
+        for _ in "within", "above":
+            self.walk("POST", invoice + "/lines", 200, {"kind": "charge", "amount": 5},
+                      account=guest.number, **sale)
+            self.walk("GET", charges + "/preview", 200, **sale)
+            self.walk("POST", charges, 202, {"charges": [{"account": guest.number, "amount": 5}]},
+                      **sale)
+            wait_for(lambda: not self.walk("GET", charges, 200, **sale).json["progress"]["pending"],
+                     10, "the result of the charge")
+        self.walk("GET", invoice, 200, account=guest.number, **sale)
+        self.walk("GET", "/api/sales/{sale_id}/card_payments", 200, **sale)
+        self.walk("POST", charges + "/give_up", 409, {"force": True}, **sale)
+        self.walk("POST", "/api/cards/confirm_restore", 200)
 
     def walk_invoice_messages(self) -> None:
         wait_for(lambda: len(self.treasurer.messages) == 5, 10, "four documents and a payment")

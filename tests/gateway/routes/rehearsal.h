@@ -218,7 +218,19 @@ class Rehearsal {
             fill("<line_id>", [] { return "1"; });
             return with(route.method == "POST" ? cash : nothing);
         }
-        if (key.ends_with("/checkout")) return with(nothing, 409);  // cards are off
+        if (key.ends_with("/release")) {  // the order is another guest's, and is not held
+            const bool is_at_desk = who.kind.role && works_at_desk(*who.kind.role);
+            return with(nothing, is_at_desk && !who.kind.is_suspended ? 409 : 403);
+        }
+        if (key.ends_with("/card_consent")) return with({{"up_to", 0}}, has_account ? 0 : 403);
+        if (path.starts_with("/api/me/card")) {
+            return with(nothing, !has_account ? 403 : key == "POST /api/me/card" ? 409 : 0);
+        }
+        if (key == "POST /api/sales/<sale_id>/charges") {
+            return with({{"charges", {{{"account", other.number}, {"amount", 5}}}}}, 409);
+        }
+        if (key.ends_with("/charges/give_up")) return with(nothing, 409);  // without force
+        if (key.ends_with("/checkout")) return with(nothing, 409);         // cards are off
         if (key.ends_with("/refunds")) return with({{"amount", 5}}, 409);
         if (key.ends_with("/give_up")) return with({{"refund", "re_1"}}, 409);  // without force
         if (key == "PATCH /api/setup" || key == "POST /api/setup/test" ||

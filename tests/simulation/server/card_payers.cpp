@@ -82,11 +82,13 @@ void CardPayers::report_transfer(const std::string& invoice) {
                   });
 }
 
-void CardPayers::check() const {
+void CardPayers::check(const std::string& online_sale) const {
     if (!writer_.is_idle()) return world_.report(Check::progress, "a card payer waits");
     std::map<std::string, std::int64_t> recorded;
     std::set<std::string> seen;
-    for (const std::string& sale : organiser_.sales()) {
+    std::vector<std::string> sales = organiser_.sales();
+    if (!online_sale.empty()) sales.push_back(online_sale);
+    for (const std::string& sale : sales) {
         const auto list = world_.read("g1:8000", "/api/sales/" + sale + "/invoices");
         if (!list) return;
         for (const json& invoice : (*list)["invoices"]) {
@@ -107,7 +109,6 @@ void CardPayers::check() const {
     std::erase_if(recorded, [](const auto& entry) { return entry.second == 0; });
     auto moved = world_.stripe().moved_cents();
     for (const auto& [id, rehearsal] : transfers_) {
-        const auto& sales = organiser_.sales();
         const bool is_discarded =
             !rehearsal.empty() && std::find(sales.begin(), sales.end(), rehearsal) == sales.end();
         if (!is_discarded) moved[id] = 100;

@@ -18,7 +18,8 @@ class CardPayers {
 
     void begin();
     // After the run: the invoices have each amount that a provider has moved exactly once.
-    void check() const;
+    // `online_sale` is that of CardGuests, or "".
+    void check(const std::string& online_sale) const;
 
   private:
     void act();

@@ -33,6 +33,7 @@ const char* name_of(Check check) {
                                      "invoices_add_up",
                                      "numbers_have_no_gaps",
                                      "payments_are_kept",
+                                     "charges_are_agreed",
                                      "receipts_are_covered",
                                      "one_lot_on_block",
                                      "winners_offered_price",
@@ -93,6 +94,11 @@ constexpr struct {
     {"payments_replace_earlier", 1},
     {"late_cards_are_dropped", 3},
     {"refunds_lack_keys", 3},
+    {"charges_overlap", 1},
+    {"consents_forget_charges", 1},
+    {"cash_ignores_charges", 1},
+    {"charges_leave_pages_open", 1},
+    {"late_orders_are_oversold", 1},
     {"blocks_hold_two_lots", 1},
     {"stale_acts_count", 1},
     {"receipts_are_never_corrected", 1},
@@ -138,11 +144,17 @@ bool needs_coordinators(PlantedBug bug) {
 
 bool needs_sales(PlantedBug bug) {
     if (bug == PlantedBug::restores_share_generation || needs_saleroom(bug)) return true;
-    return bug >= PlantedBug::invoices_keep_lost_lots && bug <= PlantedBug::refunds_lack_keys;
+    return bug >= PlantedBug::invoices_keep_lost_lots &&
+           bug <= PlantedBug::late_orders_are_oversold;
 }
 
 bool needs_cards(PlantedBug bug) {
-    return bug == PlantedBug::late_cards_are_dropped || bug == PlantedBug::refunds_lack_keys;
+    return bug == PlantedBug::late_cards_are_dropped || bug == PlantedBug::refunds_lack_keys ||
+           needs_saved_cards(bug);
+}
+
+bool needs_saved_cards(PlantedBug bug) {
+    return bug >= PlantedBug::charges_overlap && bug <= PlantedBug::late_orders_are_oversold;
 }
 
 bool needs_saleroom(PlantedBug bug) {
@@ -200,6 +212,11 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::records_stay_in_memory: return check == Check::people_are_kept;
         case PlantedBug::deleted_keep_records: return check == Check::erased_are_gone;
         case PlantedBug::mails_get_one_attempt: return check == Check::wins_are_mailed;
+        case PlantedBug::charges_overlap:
+        case PlantedBug::consents_forget_charges:
+        case PlantedBug::cash_ignores_charges:
+        case PlantedBug::charges_leave_pages_open: return check == Check::charges_are_agreed;
+        case PlantedBug::late_orders_are_oversold:
         case PlantedBug::stocks_are_oversold:
         case PlantedBug::invoices_keep_lost_lots: return check == Check::invoices_add_up;
         case PlantedBug::empty_invoices_take_numbers: return check == Check::numbers_have_no_gaps;

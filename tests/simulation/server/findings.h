@@ -37,15 +37,16 @@ enum class Check : std::uint8_t {
     invoices_add_up,          // buyers' totals = consignors' totals + income + tax + free lines
     numbers_have_no_gaps,     // of invoices and credit notes
     payments_are_kept,        // each acknowledged payment is there once, and no other
-    receipts_are_covered,     // gift receipts in force certify at most what was paid and kept
-    one_lot_on_block,         // of a live sale
-    winners_offered_price,    // and the clerk saw that price at the hammer
-    secrets_wait,             // a live lot shows no maximum or reserve before its finish
-    progress,                 // after the faults every client's writes are accepted
-    membership_changes,       // nodes join and leave on request; a node with an old disk ends
-    members_stay,             // no healthy member ends by itself
-    ids_are_unique,           // also after restores, no number or id names two things
-    deterministic,            // the same seed gives the same run
+    charges_are_agreed,    // no guest pays twice, nor more than was confirmed and she has agreed to
+    receipts_are_covered,  // gift receipts in force certify at most what was paid and kept
+    one_lot_on_block,      // of a live sale
+    winners_offered_price,  // and the clerk saw that price at the hammer
+    secrets_wait,           // a live lot shows no maximum or reserve before its finish
+    progress,               // after the faults every client's writes are accepted
+    membership_changes,     // nodes join and leave on request; a node with an old disk ends
+    members_stay,           // no healthy member ends by itself
+    ids_are_unique,         // also after restores, no number or id names two things
+    deterministic,          // the same seed gives the same run
     count_,
 };
 const char* name_of(Check check);
@@ -91,13 +92,19 @@ enum class PlantedBug : std::uint8_t {
     deleted_keep_records,   // the log still names the record of a deleted account: erased_are_gone
     mails_get_one_attempt,  // a deferred or failed mail is given up: wins_are_mailed
     // In invoices:
-    invoices_keep_lost_lots,       // a voided lot stays with its buyer: invoices_add_up
-    stocks_are_oversold,           // invoices_add_up
-    empty_invoices_take_numbers,   // numbers_have_no_gaps
-    payments_replace_earlier,      // payments_are_kept
-    late_cards_are_dropped,        // a card payment after cash: payments_are_kept
-    refunds_lack_keys,             // a repeated call refunds again: payments_are_kept
-                                   // In live sales:
+    invoices_keep_lost_lots,      // a voided lot stays with its buyer: invoices_add_up
+    stocks_are_oversold,          // invoices_add_up
+    empty_invoices_take_numbers,  // numbers_have_no_gaps
+    payments_replace_earlier,     // payments_are_kept
+    late_cards_are_dropped,       // a card payment after cash: payments_are_kept
+    refunds_lack_keys,            // a repeated call refunds again: payments_are_kept
+    // In saved cards, all against charges_are_agreed:
+    charges_overlap,           // a second charge begins while the first is undecided
+    consents_forget_charges,   // each charge alone is compared with the consent
+    cash_ignores_charges,      // the desk takes cash while a charge is undecided
+    charges_leave_pages_open,  // the guest can pay by phone during the charge
+    late_orders_are_oversold,  // invoices_add_up
+    // In live sales:
     blocks_hold_two_lots,          // one_lot_on_block
     stale_acts_count,              // winners_offered_price
     receipts_are_never_corrected,  // receipts_are_covered
@@ -130,6 +137,7 @@ bool needs_coordinators(PlantedBug bug);
 bool needs_sales(PlantedBug bug);
 bool needs_saleroom(PlantedBug bug);
 bool needs_cards(PlantedBug bug);
+bool needs_saved_cards(PlantedBug bug);
 bool needs_database(PlantedBug bug);
 // True when a failure of this check shows the bug.
 bool breaks(PlantedBug bug, Check check);

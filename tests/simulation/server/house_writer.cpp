@@ -15,25 +15,27 @@ void HouseWriter::pause() {
 }
 
 void HouseWriter::write(const std::string& method, const std::string& target,
-                        const nlohmann::json& body, const Then& accepted) {
+                        const nlohmann::json& body, const Then& accepted, const Caller& caller) {
     ++writes_;
     is_waiting_ = true;
-    send(method, target, json_text(body), accepted);
+    send(method, target, json_text(body), accepted, caller);
 }
 
 void HouseWriter::send(const std::string& method, const std::string& target,
-                       const std::string& body, const Then& accepted) {
+                       const std::string& body, const Then& accepted, const Caller& caller) {
     const auto& nodes = world_.auction_nodes();
     const auto any = static_cast<std::size_t>(world_.queue().random(std::ssize(nodes)));
     ServiceRequest request{method, target, body, {}, ""};
     request.headers.set("Idempotency-Key", name_ + " " + std::to_string(writes_));
     request.headers.set("Gavel-Client", name_);
     request.idempotent = true;
+    request.caller = caller;
     world_.send(nodes[any], std::move(request), [=, this](const ServiceResult& result) {
         const int status = result.ok() ? result.response.status : 0;
         world_.trace(name_ + " gets " + std::to_string(status) + " for " + target + " " + body);
         if (status == 0 || status >= 500) {
-            world_.script().after(500'000, [=, this] { send(method, target, body, accepted); });
+            world_.script().after(500'000,
+                                  [=, this] { send(method, target, body, accepted, caller); });
             return;
         }
         if (status < 300 && accepted) accepted(try_parse_json(result.response.body));

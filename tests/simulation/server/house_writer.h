@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "common/http/caller.h"
+
 namespace gavel::server_simulation {
 
 class World;
@@ -21,14 +23,15 @@ class HouseWriter {
         : world_(world), name_(std::move(name)), next_(std::move(next)) {}
 
     void pause();
+    // Without a credential the caller is the house.
     void write(const std::string& method, const std::string& target, const nlohmann::json& body,
-               const Then& accepted = {});
+               const Then& accepted = {}, const Caller& caller = {});
     bool is_idle() const { return !is_waiting_; }
     std::size_t writes() const { return writes_; }
 
   private:
     void send(const std::string& method, const std::string& target, const std::string& body,
-              const Then& accepted);
+              const Then& accepted, const Caller& caller);
 
     World& world_;
     const std::string name_;

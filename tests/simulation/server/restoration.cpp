@@ -13,6 +13,7 @@
 #include "common/base/json.h"
 #include "common/storage/sqlite.h"
 #include "services/backup/restored_log.h"
+#include "services/backup/stored_people.h"
 #include "services/notifier/notice_store.h"
 #include "tests/simulation/server/world.h"
 
@@ -33,7 +34,10 @@ class Restoration {
         const auto& nodes = world_.auction_nodes();
         log_id_ = body_of(nodes.front(), {"GET", "/feed?limit=1"}).at("log_id");
         node_ = nodes.front();
-        if (world_.stripe().is_in_use()) make_card_bill();
+        if (world_.stripe().is_in_use()) {
+            make_card_bill();
+            make_saved_card();
+        }
         make_guest_list();
         // Each node may have replaced its first entries by another node's snapshot.
         if (std::none_of(nodes.begin(), nodes.end(),
@@ -53,6 +57,7 @@ class Restoration {
     struct Backup {
         std::string entries;
         json guests;
+        PeopleRecords people;
     };
 
     // A settled sale's ledger leaves for the archive, and the power fails while it returns.
@@ -81,6 +86,7 @@ class Restoration {
     void live_until_loss() {
         std::vector<Node*> machines{&restore()};
         check_card_bill();
+        check_saved_card();
         answer_warning();
         sell();
         if (queue_.happens(0.3)) {
@@ -141,6 +147,62 @@ class Restoration {
         card_bill_ = "/sales/" + sale + "/invoices/payer";
     }
 
+    // Every backup has this guest's card, her consent and her bill, which she must pay only once.
+    void make_saved_card() {
+        charged_sale_ =
+            write("POST", "/sales", {{"name", "Saved"}, {"currency", "EUR"}}).at("sale").at("id");
+        charged_guest_ = write("POST", "/accounts", {{"count", 1}, {"lifetime_s", 60}})
+                             .at("accounts")
+                             .at(0)
+                             .at("number");
+        const Caller guest{.credential = sha256_of({"the token of a restored guest"})};
+        write("POST", "/credentials",
+              {{"sha256", to_hex(bytes_of(*guest.credential))},
+               {"kind", "token"},
+               {"account", charged_guest_}});
+        world_.stripe().save_card(write("POST", "/me/card", json::object(), guest).at("url"), "");
+        write("POST", "/me/card/check", json::object(), guest);
+        write("PUT", "/sales/" + charged_sale_ + "/card_consent", {{"up_to", 1'000}}, guest);
+        write("POST", charged_bill() + "/lines", {{"kind", "charge"}, {"amount", charged_amount}});
+    }
+
+    std::string charged_bill() const {
+        return "/sales/" + charged_sale_ + "/invoices/" + std::to_string(charged_guest_);
+    }
+
+    ServiceRequest charge() const {
+        return {"POST", "/sales/" + charged_sale_ + "/charges",
+                json_text(json{
+                    {"charges", {{{"account", charged_guest_}, {"amount", charged_amount}}}}})};
+    }
+
+    // The operator follows the manual, and then charges what the restored bill shows.
+    void check_saved_card() {
+        if (charged_sale_.empty()) return;
+        if (demand(node_, charge(), 409).status != 409) {
+            world_.report(Check::charges_are_agreed,
+                          "a charge needs no confirmation of the restore");
+        }
+        demand(node_, {"POST", "/cards/confirm_restore", "{}"});
+        const json status = body_of(node_, {"GET", "/cards"});
+        for (const json& one : status.at("unassigned")) {
+            if (one.at("amount") != charged_amount) continue;
+            write("POST", charged_bill() + "/payments",
+                  {{"amount", charged_amount},
+                   {"method", "card"},
+                   {"provider_id", one.at("payment")}});
+        }
+        demand(node_, charge());
+        queue_.run_until(queue_.now_us() + 3 * World::second_us);
+        const std::size_t taken =
+            world_.stripe().payments_of(charged_sale_, charged_guest_, true).size();
+        const json paid = body_of(node_, {"GET", charged_bill()}).at("invoice").at("paid");
+        if (taken == 1 && paid == charged_amount) return;
+        world_.report(Check::charges_are_agreed,
+                      "after a restore a bill has " + std::to_string(taken) +
+                          " charges, and is paid with " + json_text(paid));
+    }
+
     // A guest has a card page that no backup knows, and may pay while the house is down.
     void lose_all() {
         if (!card_bill_.empty()) {
@@ -149,6 +211,10 @@ class Restoration {
                 write("POST", card_bill_ + "/lines", {{"kind", "charge"}, {"amount", 9 - balance}});
             }
             lost_page_ = write("POST", card_bill_ + "/checkout").at("url");
+        }
+        if (!charged_sale_.empty()) {  // the house is lost at any moment of a charge
+            world_.send(node_, charge(), [](const ServiceResult&) {});
+            queue_.run_until(queue_.now_us() + queue_.random(600'000));
         }
         world_.kill_all();
         if (card_bill_.empty() || queue_.happens(0.3)) return;
@@ -193,7 +259,9 @@ class Restoration {
             read_entries(page.body, [&after](const BackupEntry& entry) { after = entry.index; });
             entries += page.body;
         }
-        backups_.push_back({std::move(entries), acknowledged_guests_});
+        const Response people = demand(node, {"GET", "/people/records"});
+        backups_.push_back(
+            {std::move(entries), acknowledged_guests_, records_in_lines(people.body)});
         return true;
     }
 
@@ -207,6 +275,7 @@ class Restoration {
         write_restored_log(
             host, {log_id_, [&](const auto& visit) { read_entries(backup.entries, visit); }},
             "/" + node.name() + "/auction.db", {});
+        store_people("/" + node.name() + "/people.db", backup.people);
         if (queue_.happens(0.5)) node.lose_power();
         use(node);
         check_guest_list(backup.guests);
@@ -299,8 +368,10 @@ class Restoration {
         demand(gateway_, {"GET", "/readyz"});
     }
 
-    json write(const char* method, const std::string& target, const json& body = json::object()) {
+    json write(const char* method, const std::string& target, const json& body = json::object(),
+               const Caller& caller = {}) {
         ServiceRequest request{method, target, json_text(body)};
+        request.caller = caller;
         request.headers.set("Idempotency-Key", "restoration " + std::to_string(++writes_));
         return body_of(node_, request);
     }
@@ -338,6 +409,9 @@ class Restoration {
     std::map<std::string, std::string> things_;  // by their ids
     std::string card_bill_;                      // the path of an invoice; "": there are no cards
     std::string lost_page_;
+    static constexpr int charged_amount = 13;
+    std::string charged_sale_;  // "": there are no cards
+    AccountNumber charged_guest_ = 0;
     std::vector<std::string> card_payments_;
     std::uint64_t highest_invoice_ = 0;
     int machine_count_ = 0;

@@ -35,6 +35,16 @@ std::map<std::string, std::string> stripe_form(const std::string& text) {
     return form;
 }
 
+json metadata_in(const std::map<std::string, std::string>& form) {
+    const std::string start = "metadata[";
+    json metadata = json::object();
+    for (const auto& [name, value] : form) {
+        if (!name.starts_with(start)) continue;
+        metadata[name.substr(start.size(), name.size() - start.size() - 1)] = value;
+    }
+    return metadata;
+}
+
 }  // namespace
 
 void SimStripe::begin() {
@@ -114,14 +124,53 @@ json& SimStripe::add(const std::string& kind, json object) {
 WebResponse SimStripe::open_session(Form form) {
     json& session =
         add("cs", {{"mode", form["mode"]}, {"status", "open"}, {"payment_status", "unpaid"}});
-    session["amount_total"] = std::stoll(form["line_items[0][price_data][unit_amount]"]);
-    session["url"] = "https://pay.example/" + session["id"].get<std::string>();
-    const std::string start = "metadata[";
-    for (const auto& [name, value] : form) {
-        if (!name.starts_with(start)) continue;
-        session["metadata"][name.substr(start.size(), name.size() - start.size() - 1)] = value;
+    if (form["mode"] == "payment") {
+        session["amount_total"] = std::stoll(form["line_items[0][price_data][unit_amount]"]);
     }
+    session["url"] = "https://pay.example/" + session["id"].get<std::string>();
+    session["metadata"] = metadata_in(form);
     return stripe_object(session);
+}
+
+void SimStripe::save_card(const std::string& url, const std::string& failure) {
+    json& session = objects_.at(url.substr(url.rfind('/') + 1));
+    if (session["status"] != "open") return;
+    const json customer =
+        add("cus", {{"status", "kept"}, {"failure", failure}, {"account", session["account"]}});
+    const json card{{"brand", "visa"}, {"last4", "4242"}, {"exp_year", 2040U}, {"exp_month", 7U}};
+    session.update(
+        {{"status", "complete"},
+         {"customer", customer["id"]},
+         {"setup_intent",
+          {{"status", "succeeded"}, {"payment_method", {{"id", "pm_1"}, {"card", card}}}}}});
+    ++world_.statistics().workload["saved cards"];
+    announce(session);
+}
+
+WebResponse SimStripe::create_payment(Form form) {
+    const std::string customer = form["customer"];
+    if (!is_known(customer) || objects_.at(customer)["status"] != "kept")
+        return stripe_missing(400);
+    return stripe_object(add("pi", {{"amount", std::stoll(form["amount"])},
+                                    {"status", "requires_confirmation"},
+                                    {"customer", customer},
+                                    {"metadata", metadata_in(form)}}));
+}
+
+WebResponse SimStripe::confirm(json& payment) {
+    const json& customer = objects_.at(payment["customer"]);
+    if (payment["status"] != "requires_confirmation" || customer["status"] != "kept") {
+        return stripe_error(400);
+    }
+    if (const json& failure = customer["failure"]; !failure.get<std::string>().empty()) {
+        payment.update(
+            {{"status", "requires_payment_method"}, {"last_payment_error", {{"code", failure}}}});
+        ++world_.statistics().workload["declined charges"];
+        return {.status = 402, .body = json_text(json{{"error", {{"code", failure}}}})};
+    }
+    payment.update({{"status", "succeeded"}, {"amount_received", payment["amount"]}});
+    ++world_.statistics().workload["charges of saved cards"];
+    return stripe_object(payment);
 }
 
 WebResponse SimStripe::list_events(Form query) const {
@@ -142,6 +191,7 @@ WebResponse SimStripe::execute(const WebRequest& request) {
         if (path == "/v1/refunds") return list("re", query);
         if (path == "/v1/disputes") return list("dp", query);
         if (path == "/v1/checkout/sessions") return list("cs", query);
+        if (path == "/v1/payment_intents") return list("pi", query);
     }
     Form form = stripe_form(request.body);
     if (path == "/v1/refunds") {
@@ -150,13 +200,23 @@ WebResponse SimStripe::execute(const WebRequest& request) {
                       form["metadata[gavel_key]"]);
     }
     if (path == "/v1/checkout/sessions") return open_session(form);
-    const bool expires = path.ends_with("/expire");
-    if (expires) path.erase(path.rfind('/'));
+    if (path == "/v1/payment_intents") return create_payment(form);
+    const std::string act = request.method == "POST" ? path.substr(path.rfind('/') + 1) : "";
+    if (!act.empty()) path.erase(path.rfind('/'));
     const std::string id = path.substr(path.rfind('/') + 1);
     if (!is_known(id)) return stripe_missing(404);
     json& object = objects_.at(id);
-    if (expires && object["status"] != "open") return stripe_error(400);
-    if (expires) object["status"] = "expired";
+    json& status = object["status"];
+    if (act == "confirm") return confirm(object);
+    if (act == "expire" || act == "cancel") {
+        const bool can_end = status == "open" || status == "requires_confirmation" ||
+                             status == "requires_payment_method";
+        if (!can_end) return stripe_error(400);
+        status = act == "expire" ? "expired" : "canceled";
+    } else if (request.method == "DELETE") {
+        if (status != "kept") return stripe_missing(404);
+        status = "deleted";
+    }
     return stripe_object(object);
 }
 
@@ -201,6 +261,7 @@ std::string SimStripe::pay(const std::string& url) {
     if (session["status"] != "open") return "";
     const json payment = add("pi", {{"amount", session["amount_total"]},
                                     {"status", "succeeded"},
+                                    {"page", session["metadata"]},
                                     {"account", session["account"]}});
     session.update(
         {{"status", "complete"}, {"payment_status", "paid"}, {"payment_intent", payment["id"]}});
@@ -215,6 +276,11 @@ void SimStripe::act_by_itself() {
     auto& [id, object] = *std::next(objects_.begin(), queue.random(std::ssize(objects_)));
     if (!is_known(id)) return;
     json& status = object["status"];
+    const json marks = object.value("page", object.value("metadata", json::object()));
+    if (id.starts_with("pi") &&
+        (status != "succeeded" || left_alone_.contains(marks.value("gavel_buyer", "")))) {
+        return;
+    }
     const bool heads = queue.happens(0.5);
     if (id.starts_with("pi") && heads) {
         refund(id, 7, "");
@@ -233,6 +299,27 @@ void SimStripe::act_by_itself() {
         }
         announce(object);
     }
+}
+
+std::vector<std::int64_t> SimStripe::payments_of(const std::string& sale, std::uint64_t account,
+                                                 bool only_charges) const {
+    std::vector<std::int64_t> cents;
+    for (const auto& [id, object] : objects_) {
+        if (!id.starts_with("pi") || object["status"] != "succeeded") continue;
+        if (only_charges && object.contains("page")) continue;
+        const json& marks = object[object.contains("page") ? "page" : "metadata"];
+        if (marks["gavel_sale"] == sale && marks["gavel_buyer"] == std::to_string(account)) {
+            cents.push_back(object["amount"]);
+        }
+    }
+    return cents;
+}
+
+std::size_t SimStripe::customers() const {
+    std::size_t count = 0;
+    for (const auto& [id, object] : objects_)
+        count += is_known(id) && object["status"] == "kept" ? 1U : 0U;
+    return count;
 }
 
 std::map<std::string, std::int64_t> SimStripe::moved_cents() const {

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,12 +29,23 @@ class SimStripe {
     // Called on a thread of an auction node.
     WebResponse take(const WebRequest& request);
 
+    // The guest saves a card on this page, unless it has expired. Charges of the card fail with
+    // this code; "": they succeed.
+    void save_card(const std::string& url, const std::string& failure);
     // Returns the id of the payment; "" if the page has expired, or is paid.
     std::string pay(const std::string& url);
     // Refunds or disputes a payment, or moves a refund or dispute on.
     void act_by_itself();
     // The cents that each payment, refund and dispute has moved in the end, by its id; never 0.
     std::map<std::string, std::int64_t> moved_cents() const;
+    // The cents of each payment that this account has made in the sale. `only_charges`: with a
+    // saved card.
+    std::vector<std::int64_t> payments_of(const std::string& sale, std::uint64_t account,
+                                          bool only_charges) const;
+    // Nobody refunds or disputes the payments of this account.
+    void leave_alone(std::uint64_t account) { left_alone_.insert(std::to_string(account)); }
+    std::size_t customers() const;
+    bool has_changed_account() const { return account_ != 0; }
     // The house can no longer learn what becomes of this object.
     bool is_of_former_account(const std::string& id) const;
 
@@ -45,6 +57,8 @@ class SimStripe {
     int refusal_of(const WebRequest& request) const;
     bool is_known(const std::string& id) const;
     WebResponse open_session(Form form);
+    WebResponse create_payment(Form form);
+    WebResponse confirm(nlohmann::json& payment);
     WebResponse list_events(Form query) const;
     void announce(const nlohmann::json& object);
     WebResponse execute(const WebRequest& request);
@@ -58,6 +72,7 @@ class SimStripe {
     bool refuses_only_refunds_ = false;
     int account_ = 0;
     std::map<std::string, nlohmann::json> objects_;
+    std::set<std::string> left_alone_;
     std::vector<nlohmann::json> events_;
     std::map<std::string, std::pair<std::string, WebResponse>> by_key_;  // with the request's body
 };

@@ -341,6 +341,9 @@ std::optional<Finding> World::run() {
         treasurer_.begin();
         if (needs_cards(bug_) || (bug_ == PlantedBug::none && queue_.happens(0.7)))
             card_payers_.begin();
+        if (needs_saved_cards(bug_) || (bug_ == PlantedBug::none && stripe_.is_in_use())) {
+            card_guests_.begin();
+        }
         if (needs_saleroom(bug_) || (bug_ == PlantedBug::none && queue_.happens(0.6))) {
             saleroom_.begin();
         }
@@ -368,7 +371,7 @@ std::optional<Finding> World::run() {
             if (!client->is_idle()) return false;
         }
         return organiser_.is_idle() && treasurer_.is_idle() && saleroom_.is_idle() &&
-               doorkeeper_.is_idle() && (!guests_ || guests_->are_idle());
+               doorkeeper_.is_idle() && card_guests_.is_idle() && (!guests_ || guests_->are_idle());
     };
     while (!finding_ && !is_idle() && queue_.now_us() < over_us + 20 * second_us) {
         queue_.run_until(queue_.now_us() + 100'000);
@@ -377,7 +380,8 @@ std::optional<Finding> World::run() {
     if (!finding_) check_log(*this);
     if (!finding_ && has_sales) organiser_.check();
     if (!finding_ && has_sales) treasurer_.check();
-    if (!finding_ && stripe_.is_in_use()) card_payers_.check();
+    if (!finding_ && stripe_.is_in_use()) card_payers_.check(card_guests_.sale());
+    if (!finding_) card_guests_.check();
     if (!finding_) saleroom_.check();
     if (!finding_) doorkeeper_.check();
     if (!finding_) lot_watcher_->check();

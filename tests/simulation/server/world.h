@@ -12,6 +12,7 @@
 
 #include "services/runner/process.h"
 #include "tests/simulation/server/accounts.h"
+#include "tests/simulation/server/card_guests.h"
 #include "tests/simulation/server/card_payers.h"
 #include "tests/simulation/server/doorkeeper.h"
 #include "tests/simulation/server/event_queue.h"
@@ -238,6 +239,7 @@ class World {
     Organiser organiser_{*this};
     Treasurer treasurer_{*this, organiser_};
     CardPayers card_payers_{*this, organiser_};
+    CardGuests card_guests_{*this};
     Saleroom saleroom_{*this};
     Doorkeeper doorkeeper_{*this};
 };

@@ -1,0 +1,194 @@
+// An online sale from its announcement to the receipts. The staff do nothing between opening it
+// and confirming the charges. And a gala's checkout with saved cards.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { inspect } from './event_room.mjs';
+import { eventually, expectCount, expectText } from './expect.mjs';
+import { CARDS, startFakeStripe } from './fake_stripe.mjs';
+import { GalaRoom } from './gala_room.mjs';
+import { MailServer } from './mail_server.mjs';
+import { scenarios } from './scenarios.mjs';
+
+const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
+
+async function openHouse(t) {
+  const [fake, mails] = await Promise.all([startFakeStripe(), MailServer.launch()]);
+  const room = await GalaRoom.open(t, browser(), 'en-GB', { ...fake.env, MAIL_URL: mails.url });
+  t.after(() => Promise.all([fake.close(), mails.close()]));
+  return { fake, mails, room, staffPage: (key) => `#/operators/sales/${room.sale.id}/${key}` };
+}
+
+async function saveCard(guest, number) {
+  await guest.press('Agree and save a card');
+  await guest.page.getByLabel('Card number').fill(number);
+  await guest.press('Save card');
+}
+
+test('an online sale runs by itself, and one confirmation settles it', async (t) => {
+  const { fake, mails, room, staffPage } = await openHouse(t);
+  const { operator, sale: { id } } = room;
+  const olga = await room.visit('Olga', 'operator', staffPage('edit'));
+  const guests = {};
+  const lots = [];
+
+  // From the page's link to sign in, through the mail, and back.
+  const signUp = async (name, hash, link) => {
+    const guest = await room.visit(null, null, hash);
+    const email = `${name.toLowerCase()}@example.org`;
+    await guest.follow(link);
+    await guest.fill({ email });
+    await guest.press('Send me a link');
+    await guest.go(await mails.link(email));
+    await guest.part('.join-form button').click();
+    await guest.shows('.session-hint', 'Save your name');
+    await guest.fill({ name });
+    await guest.press('Save');
+    await eventually(() => assert.equal(new URL(guest.page.url()).hash, hash));
+    guests[name] = guest;
+    return guest;
+  };
+
+  await t.test('the organiser announces the sale, and opens it', async () => {
+    await olga.fill({ card_limit: '500' });
+    await olga.press('Save changes');
+    await olga.shows('.next-steps', 'Let guests bid with a saved card', 'Done');
+    await operator.request('PATCH', `/api/sales/${id}`, {
+      description: 'All of it pays for a library.', place: 'Online',
+      fees: { premium: [{ percent: 10 }] },
+    });
+    await room.api('POST', 'items', { name: 'A new library', levels: [25, 100] });
+    await room.api('POST', 'items', { name: 'Closing party', price: 15, stock: 20, admits: true });
+    for (const name of ['Old atlases', 'A cake each month', 'A boat trip']) {
+      lots.push(await operator.createAuction(
+        { sale_id: id, name, starting_bid: 100, increments: 10, value: 40 }));
+    }
+    await room.api('POST', 'open', {});
+  });
+
+  await t.test('a stranger buys tickets and gives at once', async () => {
+    const dee = await signUp('Dee', `#/sales/${id}/give`, 'Sign in to continue');
+    await dee.press('Buy');
+    await dee.fill({ quantity: '2' });
+    await expectText(dee.dialog, /You pay by card on the next page/);
+    await dee.press('Buy for €30', dee.dialog);
+    await dee.follow('Back');
+    await dee.shows('.held-order', 'Your order of €30 is not paid yet');
+    await dee.shows('.item-cards', '18 left');
+    await inspect(dee, 'held-order');
+    await dee.follow('Pay €30 by card');
+    await dee.press('Pay');
+    await dee.shows('.items-view', 'You have paid for: 2 × Closing party', 'on the guest list');
+    await dee.press('€100');
+    await dee.press('Give €100', dee.dialog);
+    await dee.follow('Back');
+    await dee.press('Cancel the order');
+    await dee.shows('.items-view', 'The order is cancelled');
+    await dee.press('€25');
+    await dee.press('Give €25', dee.dialog);
+    await dee.press('Pay');
+    await dee.shows('.items-view', 'You have paid for: A new library', '€25', '1 gift');
+  });
+
+  await t.test('three strangers save a card, return to their lot, and bid', async () => {
+    const cards = { Ann: CARDS.good, Bea: CARDS.declined, Cai: CARDS.authenticates };
+    for (const [i, [name, number]] of Object.entries(cards).entries()) {
+      const guest = await signUp(name, `#/auctions/${lots[i].id}`, 'Sign in to bid');
+      await guest.shows('.bid-box', 'With a saved card you can bid up to €500 at once.');
+      if (i === 0) await inspect(guest, 'lot-of-stranger');
+      await guest.follow('Save a card to bid');
+      await guest.shows('.card-view', 'Hill School may charge my bill for Gala', 'up to €550 in all');
+      if (i === 0) await inspect(guest, 'save-card');
+      await saveCard(guest, number);
+      await guest.part('.bid-main button').click();
+      await eventually(async () => assert.notEqual(
+        (await operator.request('GET', `/api/auctions/${lots[i].id}`)).auction.highest_bidder, ''));
+    }
+  });
+
+  await t.test('a guest sees her card and her consent, and replaces the card', async () => {
+    const { Ann: ann } = guests;
+    await ann.go('#/account');
+    await ann.shows('.narrow-view', 'Visa •••• 4242, valid until 07/2034', 'agreed to up to €550');
+    await inspect(ann, 'own-card');
+    await ann.press('Replace the card');
+    await ann.page.getByLabel('Card number').fill('4000056655665556');
+    await ann.press('Save card');
+    await ann.shows('.saved-card', '•••• 5556');
+    await eventually(() => assert.equal(fake.customers.length, 3));
+  });
+
+  await t.test('the lots close, and the operator confirms all charges once', async () => {
+    for (const lot of lots) await operator.request('POST', `/api/auctions/${lot.id}/close`, {});
+    await olga.go(staffPage('charges'));
+    await olga.shows('.charges', '3 cards: €330.00', 'Ann', '5556', '€110.00', 'Bea', 'Cai');
+    await olga.inspect('charges-preview');
+    fake.delayMs = 300;
+    await olga.press('Charge €330.00 to 3 cards');
+    await olga.confirm('Charge €330.00 to 3 cards');
+    await olga.shows('.charges', 'Charged: 1 card, €110.00. 2 have failed. None is under way.',
+      'Bea', 'The card was declined', 'Cai', 'wants the guest to confirm', 'Ann', 'Charged');
+    fake.delayMs = 0;
+    await olga.shows('.charges', 'No card is ready to be charged');
+    await olga.inspect('charges-results');
+    await olga.go(staffPage('overview'));
+    await olga.shows('.work-list', '2 saved cards could not be charged');
+  });
+
+  await t.test('the two others pay through their mail, and all get a receipt', async () => {
+    for (const [name, why] of [['Bea', 'did not go through'], ['Cai', 'your bank wants you']]) {
+      const guest = guests[name];
+      await guest.go(await mails.link(`${name.toLowerCase()}@example.org`, 'in', 'Please pay'));
+      await guest.shows('.own-paper', 'Your saved card was not charged', why);
+      await guest.press('Pay €110.00 by card');
+      await guest.press('Pay');
+      await guest.shows('.own-paper', 'Gift receipt');
+    }
+    for (const name of ['ann', 'bea', 'cai', 'dee']) {
+      await eventually(() => assert.ok(
+        mails.subjects(`${name}@example.org`).includes('Your gift receipt from Hill School'), name));
+    }
+    assert.ok(mails.texts('ann@example.org').some((text) => /charged €110\.00.*5556/.test(text)));
+    assert.ok(mails.texts('dee@example.org').some((text) => /paid €30\.00.*2 × Closing party/s.test(text)));
+    assert.equal((await room.api('GET', 'report')).report.paid, 385);
+    await expectCount(olga.part('.work-list li').filter({ hasText: 'card' }), 0);
+    assert.deepEqual(room.problems, []);
+  });
+});
+
+test('at the checkout one deliberate press charges the card, and then hands the lot over', async (t) => {
+  const { fake, room, staffPage } = await openHouse(t);
+  const { operator, sale: { id } } = room;
+  await room.api('POST', 'open', {});
+  const numbers = [];
+  for (const [name, card] of [['Ann', CARDS.good], ['Bea', CARDS.declined]]) {
+    const guest = await room.seat(name, `${101 + numbers.length}`, 200);
+    const lot = await operator.createAuction({ sale_id: id, name: `Vase ${name}`, starting_bid: 10 });
+    await guest.request('PUT', `/api/sales/${id}/card_consent`, { up_to: 200 });
+    fake.saveCard((await guest.request('POST', '/api/me/card', {})).url, card);
+    await eventually(async () => assert.ok((await guest.request('POST', '/api/me/card/check', {})).card));
+    await guest.placeBid(lot.id, 80);
+    numbers.push(guest.number);
+  }
+  await room.api('POST', 'close', {});
+  const isCollected = async (number) => (
+    'collected_at' in (await room.api('GET', `invoices/${number}`)).invoice.lines[0]);
+
+  const clerk = await room.visit('Kim', 'clerk', staffPage('guests'));
+  await clerk.shows('.guest-table', 'Ann', 'Visa •••• 4242, up to €200.00');
+  await clerk.go(`${staffPage('checkout')}?party=%23${numbers[0]}`);
+  const charge = clerk.page.getByRole('button', { name: /^Charge €80\.00 to Visa/ });
+  await charge.press('Enter');
+  await clerk.inspect('checkout-with-card');
+  assert.deepEqual(fake.payments, []);
+  await charge.click();
+  await clerk.shows('.party-panel', '€80.00 was charged to Visa •••• 4242.');
+  assert.equal(await isCollected(numbers[0]), true);
+
+  await clerk.go(`${staffPage('checkout')}?party=%23${numbers[1]}`);
+  await clerk.press('Charge €80.00 to Visa •••• 0341');
+  await clerk.shows('.party-panel', 'The card was not charged. The card was declined.');
+  assert.equal(await isCollected(numbers[1]), false);
+  assert.deepEqual(room.problems, []);
+});

@@ -1,0 +1,429 @@
+// Saved cards, their charges, and orders that are paid at once, against the fake of Stripe.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { after, afterEach, before, describe, it } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+import Stripe from 'stripe';
+
+import { eventually } from '../browser/expect.mjs';
+import { CARDS, startFakeStripe } from '../browser/fake_stripe.mjs';
+import { GavelProcess } from '../browser/gavel_process.mjs';
+import { MailServer } from '../browser/mail_server.mjs';
+import { checkWithTypesOfStripe } from './stripe_types.mjs';
+
+const EXECUTABLE = process.env.GAVEL_BIN
+  ?? fileURLToPath(new URL('../../build/release/gavel', import.meta.url));
+const ADMIN_TOKEN = 'a token for the tests of saved cards';
+const HOUSE = { Authorization: `Bearer ${ADMIN_TOKEN}` };
+const SLOW_MS = 30_000;
+let fake;
+let mails;
+let gavel;
+const servers = []; // all that have run; each owns a folder
+
+async function api(method, path, body, { headers = HOUSE } = {}) {
+  const response = await fetch(`${gavel.gatewayUrl}/api${path}`, {
+    method, headers: { Accept: 'application/problem+json', ...headers }, body: JSON.stringify(body),
+  });
+  const answer = response.status === 204 ? {} : await response.json();
+  return { ...answer, status: response.status, cookie: response.headers.get('Set-Cookie') };
+}
+
+async function done(...request) {
+  const answer = await api(...request);
+  assert.ok(answer.status < 300, JSON.stringify(answer));
+  return answer;
+}
+
+const get = (path, who) => done('GET', path, undefined, who);
+const me = async (guest) => (await get('/me', guest)).account;
+
+async function join(link, name = 'Guest') {
+  const { account, cookie } = await done('POST', '/sign_in', { link, name }, { headers: {} });
+  return { number: account.number, headers: { Cookie: cookie.split(';')[0] } };
+}
+
+async function newGuest(fields = {}, name = undefined) {
+  const { accounts: [{ link }] } = await done('POST', '/accounts', { count: 1, limit: 0, ...fields });
+  return join(link, name);
+}
+
+async function joinByMail(email) {
+  const sent = mails.subjects(email).length;
+  await done('POST', '/sign_in', { email }, { headers: {} });
+  await eventually(() => assert.ok(mails.subjects(email).length > sent));
+  return join(await mails.link(email));
+}
+
+async function newSale(fields = {}) {
+  const { sale } = await done('POST', '/sales',
+    { name: 'Gala', currency: 'EUR', card_limit: 500, ...fields });
+  await done('POST', `/sales/${sale.id}/items`, { name: 'Library' });
+  await done('POST', `/sales/${sale.id}/open`, {});
+  return `/sales/${sale.id}`;
+}
+
+async function saveCard(guest, number) {
+  fake.saveCard((await done('POST', '/me/card', {}, guest)).url, number);
+  await eventually(async () => {
+    const { card } = await done('POST', '/me/card/check', {}, guest);
+    assert.equal(card?.last4, (number ?? CARDS.good).slice(-4));
+  });
+}
+
+// A guest with a saved card who has agreed to 300 and given 100.
+async function debtor(sale, number, guest) {
+  const who = guest ?? await newGuest();
+  await done('PUT', `${sale}/card_consent`, { up_to: 300 }, who);
+  await saveCard(who, number);
+  await done('POST', `${sale}/items/1/orders`, { amount: 100 }, who);
+  return { ...who, bill: `${sale}/invoices/${who.number}` };
+}
+
+const chargeOf = (...guests) => (
+  { charges: guests.map(({ number }) => ({ account: number, amount: 100 })) });
+const work = async (sale) => Object.fromEntries(
+  (await get(`${sale}/open_work`)).open_work.map(({ kind, count }) => [kind, count]));
+const taken = (guest) => fake.payments.filter(({ status, metadata }) => (
+  status === 'succeeded' && metadata.gavel_buyer === String(guest.number)));
+const results = (sale, expected) => eventually(async () => assert.deepEqual(
+  (await get(`${sale}/charges`)).charges.map(({ status, reason }) => reason ?? status), expected,
+), SLOW_MS);
+
+async function launch(folder) {
+  const environment = {
+    ...fake.env, ADMIN_TOKEN, ACCESS: 'accounts', MAIL_URL: mails.url, RATE_LIMIT_BURST: '100000',
+  };
+  gavel = await GavelProcess.launch({
+    environment: folder ? { ...environment, DATA_DIR: folder } : environment,
+  });
+  servers.push({ server: gavel, folder: folder ?? gavel.dataDirectory });
+}
+
+// `meanwhile` gets the data folder, and may return another.
+async function restart(meanwhile) {
+  const { folder, server } = servers.at(-1);
+  await server.end('SIGTERM');
+  await launch(meanwhile(folder) ?? folder);
+}
+
+function runCommand(DATA_DIR, ...words) {
+  execFileSync(EXECUTABLE, words,
+    { env: { ...process.env, SETTINGS_FILE: '/dev/null', DATA_DIR }, stdio: 'pipe' });
+}
+
+describe('saved cards', () => {
+  before(async () => {
+    [fake, mails] = await Promise.all([startFakeStripe(), MailServer.launch()]);
+    await launch();
+  });
+  afterEach(() => Object.assign(fake, { lacks: [], faults: {} }));
+  after(async () => {
+    for (const { server } of servers.reverse()) await server.dispose();
+    await Promise.all([fake.close(), mails.close()]);
+  });
+
+  it('a card with a consent admits a stranger, who still sees no names', async () => {
+    const sale = await newSale();
+    await done('POST', `${sale}/items`, { name: 'Seat', price: 20, admits: true });
+    const { auction } = await done('POST', '/auctions',
+      { sale_id: sale.split('/').at(-1), name: 'Vase', starting_bid: 10 });
+    const [ann, known] = [await newGuest(), await newGuest({ limit: 50 }, 'Bea')];
+    const bid = (amount, who) => api('POST', `/auctions/${auction.id}/bid`, { amount }, who);
+    await bid(20, known);
+    assert.equal((await bid(30, ann)).code, 'over_limit');
+    await done('PUT', `${sale}/card_consent`, { up_to: 600 }, ann);
+    assert.equal((await bid(30, ann)).code, 'over_limit');
+    await saveCard(ann);
+    await done('POST', `${sale}/items/2/orders`, {}, ann);
+    assert.equal((await bid(481, ann)).code, 'over_limit');
+    assert.equal((await bid(480, ann)).status, 200);
+    assert.deepEqual((await me(ann)).card, { brand: 'visa', last4: '4242', expires: '2034-07', test: true });
+    assert.deepEqual((await get(`/accounts?numbers=${known.number}`, ann)).accounts, []);
+    const { guests } = await get(`${sale}/guests`);
+    assert.deepEqual(guests.map((one) => [one.card?.last4, one.card_consent, one.limit]),
+      [['4242', 600, 500], [undefined, undefined, 50]]);
+    assert.equal((await api('DELETE', '/me/card', undefined, ann)).code, 'account_bound');
+  });
+
+  it('no session that follows from a link of the desk can agree to more', async () => {
+    const sale = await newSale();
+    const ann = await debtor(sale, undefined, await joinByMail('ann@example.org'));
+    const agree = async (who, upTo = 400) => (
+      (await api('PUT', `${sale}/card_consent`, { up_to: upTo }, who)).status);
+    const slip = await join((await done('POST', '/links', { account: ann.number })).link);
+    const device = await join((await done('POST', '/me/device_link', {}, slip)).link);
+    const { token } = await done('POST', '/tokens', {}, slip);
+    for (const who of [slip, device, { headers: { Authorization: `Bearer ${token}` } }]) {
+      assert.equal(await agree(who), 403);
+    }
+    assert.equal((await api('PATCH', `/accounts/${ann.number}`, { passkeys: {} }, slip)).code,
+      'desk_session');
+    assert.equal(await agree({ headers: HOUSE }), 403);
+    const again = await joinByMail('ann@example.org');
+    assert.equal(await agree(again), 200);
+    assert.equal(await agree(await join((await done('POST', '/me/device_link', {}, again)).link), 450), 200);
+  });
+
+  it('a clerk charges one guest, whose payment is mailed, audited and refunded like any other',
+    async () => {
+      const sale = await newSale();
+      const cai = await debtor(sale, undefined, await joinByMail('cai@example.org'));
+      const [other, clerk] = [await debtor(sale), await newGuest({ role: 'clerk' })];
+      await done('PATCH', `/accounts/${cai.number}`, { messages: false }, cai);
+      assert.equal((await api('POST', `${sale}/charges`, chargeOf(cai, other), clerk)).status, 403);
+      assert.equal((await api('POST', `${sale}/charges`, chargeOf(cai), clerk)).status, 202);
+      await results(sale, ['succeeded']);
+      await done('POST', `${sale}/charges`, chargeOf(cai), clerk);
+      await results(sale, ['succeeded', 'amount_changed']);
+      assert.deepEqual(taken(cai).map(({ amount }) => amount), [10_000]);
+      await eventually(() => assert.match(mails.texts('cai@example.org').at(-1),
+        /has charged €100\.00 to your card that ends in 4242.*Library/s));
+      await eventually(async () => assert.ok((await get('/audit')).rows.some(({ account, change }) => (
+        account === clerk.number && change?.charges?.[0].account === cai.number))));
+      assert.equal((await get(`${sale}/card_payments`)).card_payments[0].saved_card, true);
+      assert.equal((await get(`${cai.bill}/gift_receipt`)).gift_receipt.gift, 100);
+      await done('POST', `${cai.bill}/refunds`, { amount: 30, reduce_price: true });
+      await eventually(async () => assert.equal((await get(cai.bill)).invoice.paid, 70));
+      fake.dispute(taken(cai)[0].id);
+      await eventually(async () => assert.equal(
+        (await done('POST', `${cai.bill}/checkout/check`, {})).invoice.card_cases.at(-1).kind, 'dispute'));
+    });
+
+  it('declines and bills above the consent become open work, and their guests get a link', async () => {
+    const sale = await newSale();
+    const guests = [await debtor(sale), await debtor(sale, CARDS.declined),
+      await debtor(sale, CARDS.authenticates, await joinByMail('dee@example.org')), await debtor(sale)];
+    await done('PUT', `${sale}/card_consent`, { up_to: 99 }, guests[3]);
+    const preview = await get(`${sale}/charges/preview`);
+    assert.deepEqual([preview.total, preview.due.map(({ obstacle }) => obstacle)],
+      [300, [null, null, null, 'above_consent']]);
+    await done('POST', `${sale}/charges`, chargeOf(...guests));
+    await results(sale, ['succeeded', 'card_declined', 'authentication_required', 'above_consent']);
+    assert.deepEqual(await work(sale).then((all) => [all.failed_charge, all.unpaid]), [3, 3]);
+    assert.equal((await get('/cards')).failing, false);
+    await eventually(() => assert.match(mails.texts('dee@example.org').at(-1),
+      /your bank wants you to confirm.*#\/in\/purchases\//s));
+    fake.pay((await done('POST', `${guests[2].bill}/checkout`, {}, guests[2])).url);
+    await saveCard(guests[1]);
+    await eventually(async () => assert.deepEqual(
+      (await get(`${sale}/charges/preview`)).due.map(({ obstacle }) => obstacle), [null, 'failed_before'],
+    ), SLOW_MS);
+  });
+
+  for (const [call, fault] of [['confirm', 'lost'], ['confirm', 'late 500'], ['confirm', 500],
+    ['create', 'lost'], ['create', 'late 500'], ['confirm', 429]]) {
+    it(`a card is charged once after ${fault} at ${call}`, async () => {
+      const sale = await newSale();
+      const guest = await debtor(sale);
+      fake.faults[`paymentIntents.${call}`] = [fault];
+      await done('POST', `${sale}/charges`, chargeOf(guest));
+      await results(sale, ['succeeded']);
+      assert.equal(taken(guest).length, 1);
+    });
+  }
+
+  it('an open page ends before the charge, and its last-moment payment replaces the charge', async () => {
+    const sale = await newSale();
+    const guests = [await debtor(sale), await debtor(sale)];
+    const pages = [];
+    for (const one of guests) pages.push((await done('POST', `${one.bill}/checkout`, {}, one)).url);
+    await done('POST', `${sale}/charges`, chargeOf(guests[0]));
+    await results(sale, ['succeeded']);
+    assert.equal(fake.session(pages[0]).status, 'expired');
+    fake.faults['sessions.expire'] = [() => fake.pay(pages[1])];
+    await done('POST', `${sale}/charges`, chargeOf(guests[1]));
+    await results(sale, ['succeeded', 'amount_changed']);
+    assert.deepEqual([taken(guests[1]), (await get(guests[1].bill)).invoice.balance], [[], 0]);
+  });
+
+  it('an undecided charge refuses cash and pages, and its late money is a credit', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale);
+    fake.faults = {
+      'paymentIntents.confirm': ['lost'], 'paymentIntents.retrieve': Array(1_000).fill(500),
+    };
+    await done('POST', `${sale}/charges`, chargeOf(guest));
+    await eventually(() => assert.equal(taken(guest).length, 1));
+    const cash = () => api('POST', `${guest.bill}/payments`, { amount: 100, method: 'cash' });
+    assert.equal((await cash()).code, 'charge_pending');
+    assert.equal((await api('POST', `${guest.bill}/checkout`, {}, guest)).code, 'charge_pending');
+    assert.equal((await work(sale)).pending_charge, 1);
+    assert.equal((await api('POST', `${sale}/charges/give_up`, {})).code, 'charge_may_arrive');
+    assert.equal((await done('POST', `${sale}/charges/give_up`, { force: true })).given_up, 1);
+    assert.equal((await cash()).status, 200);
+    fake.faults = {};
+    await results(sale, ['succeeded']);
+    assert.equal((await work(sale)).credit, 1);
+  });
+
+  it('a key without the permission asks no guest to pay, and the test names what it lacks', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale);
+    fake.lacks = ['payment_intent_write'];
+    await done('POST', `${sale}/charges`, chargeOf(guest));
+    await results(sale, ['card_refused']);
+    const test = async () => {
+      await done('POST', '/cards/test', {});
+      await eventually(async () => assert.notEqual((await get('/cards')).test, 'running'));
+      return (await get('/cards')).problems.map(({ call }) => call);
+    };
+    assert.deepEqual(await test(), ['paymentIntents.cancel']);
+    fake.lacks = [];
+    assert.deepEqual(await test(), []);
+  });
+
+  it('a card that is replaced, removed or erased is deleted at Stripe, and on disk', async () => {
+    const before = fake.customers.length;
+    const [ann, bea] = [await newGuest(), await newGuest()];
+    await saveCard(ann, CARDS.declined);
+    await saveCard(ann);
+    await saveCard(bea);
+    await eventually(() => assert.equal(fake.customers.length, before + 2));
+    const ids = fake.customers.slice(-2).map(({ id }) => `"${id}"`);
+    const onDisk = () => readdirSync(gavel.dataDirectory, { withFileTypes: true })
+      .filter((file) => file.isFile())
+      .map(({ name }) => readFileSync(`${gavel.dataDirectory}/${name}`, 'latin1'))
+      .flatMap((bytes) => ids.filter((id) => bytes.includes(id)));
+    assert.deepEqual([...new Set(onDisk())].sort(), [...ids].sort());
+    await done('DELETE', '/me/card', undefined, ann);
+    await done('DELETE', `/accounts/${bea.number}`, undefined, bea);
+    assert.equal((await me(ann)).card, undefined);
+    await eventually(() => assert.deepEqual([fake.customers.length, onDisk()], [before, []]), SLOW_MS);
+  });
+
+  it('a merge keeps the card, which is charged only after a new consent', async () => {
+    const sale = await newSale();
+    const [online, listed] = [await debtor(sale), await newGuest()];
+    await done('POST', `/accounts/${online.number}/merge`, { into: listed.number });
+    await done('POST', `${sale}/charges`, chargeOf(listed));
+    await results(sale, ['no_consent']);
+    await done('PUT', `${sale}/card_consent`, { up_to: 100 }, online);
+    await done('POST', `${sale}/charges`, chargeOf(listed));
+    await results(sale, ['succeeded']);
+  });
+
+  it('a stranger who gives at once is named only after the house has approved her', async () => {
+    const sale = await newSale({ card_limit: null });
+    const [eve, reader] = [await newGuest({}, 'Eve'), await newGuest({ limit: 10 })];
+    const { url, order } = await done('POST', `${sale}/items/1/orders`,
+      { amount: 900, show_name: true, pay_now: true }, eve);
+    assert.deepEqual([order.held, (await me(eve)).held_order.url], [true, url]);
+    assert.equal((await api('DELETE', `/accounts/${eve.number}`, undefined, eve)).code, 'account_bound');
+    fake.pay(url);
+    const shown = async () => {
+      const { total, givers } = (await get(`${sale}/items/1`)).item;
+      return [total, givers, (await get(`/accounts?numbers=${eve.number}`, reader)).accounts[0].name];
+    };
+    await done('POST', '/me/card/check', {}, eve);
+    await eventually(async () => assert.deepEqual(await shown(), [900, [], null]));
+    await done('PATCH', `/accounts/${eve.number}`, { limit: 50 });
+    assert.deepEqual(await shown(), [900, [`#${eve.number}`], 'Eve']);
+  });
+
+  it('of 200 strangers at most 50 get the 50 tickets, and abandoned ones return', async () => {
+    const sale = await newSale();
+    await done('POST', `${sale}/items`, { name: 'Ticket', price: 40, stock: 50, admits: true });
+    const strangers = [];
+    for (let i = 0; i < 200; i += 1) strangers.push(await newGuest());
+    const orders = `${sale}/items/2/orders`;
+    const press = async (who) => {
+      const answer = await api('POST', orders, { pay_now: true }, who);
+      return answer.status === 503 ? press(who) : { ...answer, who };
+    };
+    const rush = async (guests, expected) => {
+      const answers = await Promise.all(guests.map(press));
+      const refused = answers.filter(({ code }) => code === 'sold_out');
+      assert.equal(refused.length, guests.length - expected);
+      return [answers.filter(({ status }) => status === 201), refused.map(({ who }) => who)];
+    };
+    const stock = (expected) => eventually(async () => {
+      const { count, held = 0, left } = (await get(`${sale}/items/2`)).item;
+      assert.deepEqual({ count, held, left }, expected);
+    }, SLOW_MS);
+
+    const [first, waiting] = await rush(strangers, 50);
+    await stock({ count: 0, held: 50, left: 0 });
+    for (const { url } of first.slice(0, 30)) fake.pay(url);
+    await stock({ count: 30, held: 20, left: 0 });
+    // Five are released, and their pages cannot be ended. Stripe ends the fifteen abandoned ones.
+    const late = first.slice(30, 35);
+    fake.faults['sessions.expire'] = Array(10_000).fill(500);
+    for (const { order } of late) await done('POST', `${orders}/${order.id}/release`, {});
+    for (const { url } of first.slice(35)) fake.session(url).expires_at = fake.now;
+    await stock({ count: 30, held: 0, left: 20 });
+    for (const { url } of late.slice(0, 2)) fake.pay(url);
+    await stock({ count: 32, held: 0, left: 18 });
+    const [second] = await rush(waiting, 18);
+    for (const { url } of [...late.slice(2), ...second]) fake.pay(url);
+    await stock({ count: 50, held: 0, left: 0 });
+    await eventually(async () => assert.equal((await work(sale)).credit, 3), SLOW_MS);
+    assert.equal((await get(`${sale}/report`)).report.paid, 53 * 40);
+    assert.equal((await get(`${sale}/guests`)).guests.filter(({ tickets }) => tickets).length, 50);
+  });
+
+  it('refuses a malformed order or charge with a sentence that names the field', async () => {
+    const sale = await newSale();
+    const guest = await newGuest();
+    const one = { account: guest.number, amount: 5 };
+    for (const [path, body, who, words] of [
+      ['items/1/orders', { amount: 5, pay_now: true, quantity: 11 }, guest, /at most 10/],
+      ['items/1/orders', { amount: 5, pay_now: true, bidder: `#${guest.number}` }, undefined, /your own/],
+      ['items/1/orders', { amount: 5, return_to: '/' }, guest, /needs pay_now/],
+      ['items/1/orders', { amount: 5, pay_now: true, return_to: 'https://a.example' }, guest, /a path/],
+      ['charges', { charges: [] }, undefined, /1 to 1000/],
+      ['charges', { charges: [one, one] }, undefined, /charges\[1\].*same account/],
+      ['charges', { charges: [{ ...one, amount: 0 }] }, undefined, /charges\[0\]/],
+    ]) {
+      const { status, detail } = await api('POST', `${sale}/${path}`, body, who);
+      assert.equal(status, 400, detail);
+      assert.match(detail, words);
+    }
+    assert.equal((await api('POST', `${sale}/items/1/orders`, { amount: 0.1, pay_now: true }, guest)).code,
+      'card_amount');
+    assert.equal((await me(guest)).held_order, undefined);
+  });
+
+  for (const way of ['restore', 'import']) {
+    it(`after ${way}, the lost charge is found, and none is made until the operator confirms`, async () => {
+      const sale = await newSale();
+      const guests = [await debtor(sale), await debtor(sale)];
+      const [saved, restored] = ['saved', 'restored'].map((name) => `${gavel.dataDirectory}/${name}`);
+      await restart((folder) => (way === 'restore' ? runCommand(folder, 'backup', saved, '--offline')
+        : runCommand(folder, 'export', `${folder}/auction.db`, saved)));
+      await done('POST', `${sale}/charges`, chargeOf(guests[0]));
+      await results(sale, ['succeeded']);
+      await restart(() => {
+        mkdirSync(restored);
+        runCommand(restored, way, saved, ...way === 'import' ? [`${restored}/auction.db`] : []);
+        return restored;
+      });
+      assert.equal((await api('POST', `${sale}/charges`, chargeOf(...guests))).code,
+        'restore_unconfirmed');
+      await eventually(() => done('POST', '/cards/confirm_restore', {}), SLOW_MS);
+      await done('POST', `${sale}/charges`, chargeOf(...guests));
+      await results(sale, ['succeeded', 'amount_changed', 'succeeded']);
+      assert.deepEqual(guests.map((one) => taken(one).length), [1, 1]);
+    });
+  }
+
+  it('the fake declines as the package of Stripe expects, and all calls have its types', async () => {
+    const { hostname: host, port } = new URL(fake.url);
+    const official = new Stripe(fake.key, { host, port, protocol: 'http', telemetry: false });
+    const { id } = await official.checkout.sessions.create({
+      mode: 'setup', customer_creation: 'always', payment_method_types: ['card'],
+      managed_payments: { enabled: false },
+    });
+    fake.saveCard(id, CARDS.authenticates);
+    const { customer, setup_intent: setup } = await official.checkout.sessions.retrieve(id,
+      { expand: ['setup_intent.payment_method'] });
+    const payment = await official.paymentIntents.create(
+      { amount: 500, currency: 'eur', customer, payment_method: setup.payment_method.id });
+    await assert.rejects(official.paymentIntents.confirm(payment.id, { off_session: true }),
+      { type: 'StripeCardError', code: 'authentication_required' });
+    checkWithTypesOfStripe(fake, 'saved_card_calls');
+  });
+});
