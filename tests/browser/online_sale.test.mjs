@@ -52,7 +52,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
 
   await t.test('the organiser announces the sale, and opens it', async () => {
     await olga.fill({ card_limit: '500' });
-    await olga.press('Save changes');
+    await olga.press('Save');
     await olga.shows('.next-steps', 'Let guests bid with a saved card', 'Done');
     await operator.request('PATCH', `/api/sales/${id}`, {
       description: 'All of it pays for a library.', place: 'Online',

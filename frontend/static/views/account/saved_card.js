@@ -18,7 +18,9 @@ export class SavedCardPanel {
   #card = element('p', { className: 'saved-card' });
   #testMode = element('p', { className: 'note', textContent: texts.paying.testMode });
   #consents = element('ul', { className: 'card-consents' });
+  /** @type {HTMLElement} */
   #actions;
+  /** @type {FormStatus} */
   #status;
 
   /**

@@ -63,7 +63,7 @@ export class ChargesPage {
       this.#resultPanel);
   }
 
-  /** @param {{saleId?: string | null}} address */
+  /** @param {{saleId: string | null}} address */
   open(address) {
     this.#sale.open(address);
     this.#readAgain();

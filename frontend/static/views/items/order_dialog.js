@@ -86,10 +86,9 @@ export async function askToOrder(identity, { id, currency, takes_cards: takesCar
       const fields = identity.account === null ? { ...order, bidder } : order;
       try {
         if (!paysNow.checked) return await write('POST', path, fields, onRetry);
-        /** @type {Api.PlacedOrder} */
         const answer = await askForCardPage(path, { ...fields, pay_now: true },
           hashOf(['sales', id, 'give']), onRetry).finally(() => updateIdentity(identity));
-        return { answer };
+        return { answer: /** @type {Api.PlacedOrder} */ (answer) };
       } catch (error) {
         if (error instanceof RequestError) error.message = refusalOf(error, item, mayPayNow);
         throw error;
