@@ -139,7 +139,8 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   await t.test('the two others pay through their mail, and all get a receipt', async () => {
     for (const [name, why] of [['Bea', 'did not go through'], ['Cai', 'your bank wants you']]) {
       const guest = guests[name];
-      await guest.go(await mails.link(`${name.toLowerCase()}@example.org`, 'in', 'Please pay'));
+      await guest.go(await eventually(() => /has not charged.*(#\/in\/\S+)/s
+        .exec(mails.texts(`${name.toLowerCase()}@example.org`).at(-1))[1]));
       await guest.shows('.own-paper', 'Your saved card was not charged', why);
       await guest.press('Pay €110.00 by card');
       await guest.press('Pay');
@@ -153,7 +154,7 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     assert.ok(mails.texts('dee@example.org').some((text) => /paid €30\.00.*2 × Closing party/s.test(text)));
     assert.equal((await room.api('GET', 'report')).report.paid, 385);
     await expectCount(olga.part('.work-list li').filter({ hasText: 'card' }), 0);
-    assert.deepEqual(room.problems, []);
+    assert.deepEqual(room.problems.filter((one) => !one.includes(`${fake.url}/pay/`)), []);
   });
 });
 

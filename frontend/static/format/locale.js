@@ -161,6 +161,12 @@ export function formatTime(unixSeconds) {
   return today ? timeOfDay().format(date) : dayAndTime().format(date);
 }
 
+// A time of day without seconds.
+export function formatMinute(unixSeconds) {
+  const date = dateOf(unixSeconds);
+  return date === null ? '' : shortTime().format(date);
+}
+
 export function formatFullTime(unixSeconds) {
   const date = dateOf(unixSeconds);
   return date === null ? '' : fullTime().format(date);

@@ -43,6 +43,7 @@ declare module '*/locale.js' {
   function formatRelative(seconds: number): string;
   function formatFullTime(unixSeconds: number): string;
   function formatTime(unixSeconds: number): string;
+  function formatMinute(unixSeconds: number): string;
   function formatMoney(amount: number, currency?: string | null): string;
   function formatMoneyBriefly(amount: number, currency?: string | null): string;
   function formatPercent(number: number): string;

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "common/base/json.h"
+#include "services/contract/input.h"
 
 namespace gavel::auction {
 namespace {

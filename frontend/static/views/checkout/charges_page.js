@@ -45,7 +45,7 @@ export class ChargesPage {
   #bar = element('progress', { ariaLabel: texts.charging.results });
   #progress = element('p', { role: 'status' });
   #giveUp = button(texts.charging.giveUpAll, () => this.#askToGiveUp());
-  #results = new Table(texts.charging.results, [BUYER, { name: texts.operators.state }, AMOUNT]);
+  #results = new Table(texts.charging.results, [BUYER, AMOUNT, { name: texts.operators.state }]);
   #resultPanel = element('section', { className: 'panel', hidden: true },
     element('h3', { textContent: texts.charging.results }), this.#bar, this.#progress,
     this.#results.root, element('div', { className: 'bill-actions' }, this.#giveUp));
@@ -176,7 +176,7 @@ export class ChargesPage {
     const rank = (/** @type {Api.Charge} */ { status }) => RESULT_ORDER.indexOf(status);
     this.#results.show(charges.sort((a, b) => rank(a) - rank(b)).slice(0, CHARGES_SHOWN)
       .map((row) => this.#results.row(
-        [this.#buyerOf(row), dataText(resultWords(row)), moneyOf(row.amount, currency)],
+        [this.#buyerOf(row), moneyOf(row.amount, currency), dataText(resultWords(row))],
         row.status === 'failed' || row.status === 'given_up' ? 'bad' : '')));
     if (!hadResults || progress.pending > 0) return;
     this.#model.openWork?.refresh();

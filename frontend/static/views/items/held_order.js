@@ -3,7 +3,7 @@
 
 import { read, RequestError } from '../../connection/requests.js';
 import { checkOwnPages, releaseOrder } from '../../connection/saved_card.js';
-import { formatMoneyBriefly, formatTime } from '../../format/locale.js';
+import { formatMoneyBriefly, formatMinute } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
@@ -68,7 +68,7 @@ export class HeldOrder {
     if (held === null && !this.#isChecking && items.length > 0) this.#showResult();
     if (held === null) return;
     const amount = formatMoneyBriefly(held.amount, sales.find(held.sale_id)?.currency ?? null);
-    setText(this.#words, texts.card.held({ amount, time: formatTime(held.lapses_at) }));
+    setText(this.#words, texts.card.held({ amount, time: formatMinute(held.lapses_at) }));
     setText(this.#pay, texts.paying.byCard({ amount }));
     this.#pay.hidden = held.url === null;
     this.#pay.href = held.url ?? '';
