@@ -193,6 +193,40 @@ describe('saved cards', () => {
         (await done('POST', `${cai.bill}/checkout/check`, {})).invoice.card_cases.at(-1).kind, 'dispute'));
     });
 
+  it('a charge of all cards leaves out a debt that a refund has opened', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale);
+    await done('POST', `${sale}/charges`, chargeOf(guest));
+    await results(sale, ['succeeded']);
+    await done('POST', `${guest.bill}/refunds`, { amount: 18 });
+    await eventually(async () => {
+      const { total, due } = await get(`${sale}/charges/preview`);
+      assert.deepEqual([total, due.map(({ obstacle }) => obstacle)], [0, ['refunded']]);
+    });
+  });
+
+  it('the held order of a suspended or deleted guest ends with its page', async () => {
+    const sale = await newSale();
+    await done('POST', `${sale}/items`, { name: 'Seat', price: 20, stock: 2 });
+    for (const [method, change] of [['PATCH', { state: 'suspended' }], ['DELETE']]) {
+      const guest = await newGuest();
+      const { url } = await done('POST', `${sale}/items/2/orders`, { pay_now: true }, guest);
+      await done(method, `/accounts/${guest.number}`, change);
+      await eventually(async () => assert.deepEqual(
+        [fake.session(url).status, (await get(`${sale}/items/2`)).item.left], ['expired', 2]));
+    }
+  });
+
+  it('an order that is cancelled at once does not count as lapsed', async () => {
+    const orders = `${await newSale()}/items/1/orders`;
+    const guest = await newGuest();
+    for (const amount of [10, 20, 30, 40, 50]) {
+      const { order } = await done('POST', orders, { amount, pay_now: true }, guest);
+      assert.equal(order.held, true);
+      await done('POST', `${orders}/${order.id}/release`, {}, guest);
+    }
+  });
+
   it('declines and bills above the consent become open work, and their guests get a link', async () => {
     const sale = await newSale();
     const guests = [await debtor(sale), await debtor(sale, CARDS.declined),
@@ -208,9 +242,10 @@ describe('saved cards', () => {
     await eventually(() => assert.match(mails.texts('dee@example.org').at(-1),
       /your bank wants you to confirm.*#\/in\/purchases\//s));
     fake.pay((await done('POST', `${guests[2].bill}/checkout`, {}, guests[2])).url);
+    assert.equal((await get(`${sale}/charges/preview`)).due[0].obstacle, 'failed_before');
     await saveCard(guests[1]);
     await eventually(async () => assert.deepEqual(
-      (await get(`${sale}/charges/preview`)).due.map(({ obstacle }) => obstacle), [null, 'failed_before'],
+      (await get(`${sale}/charges/preview`)).due.map(({ obstacle }) => obstacle), [null, 'link_sent'],
     ), SLOW_MS);
   });
 

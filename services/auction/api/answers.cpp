@@ -245,7 +245,7 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{409, "items_full"}, "a sale has at most 200 items and 100,000 orders"}};
         case OutcomeCode::has_orders:
             return {{{409, "has_orders"},
-                     "the orders of this item exclude the change: void them first"}};
+                     "the orders of this item exclude the change: void or release them first"}};
         case OutcomeCode::levels_with_price:
             return {{400, "levels are for an appeal, which has no price"}};
         case OutcomeCode::unfit_level_texts:

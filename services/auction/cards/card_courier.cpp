@@ -162,7 +162,8 @@ void CardCourier::plan() {
         if (cards().first_checkout_us != 0) want(cases_job, last_us);
         open_pages_ = 0;
         for (const auto& [key, checkout] : cards().checkouts) {
-            want_of_buyer(key, checkout.start.sale_id, checkout.start.party, checkout.is_stopped);
+            want_of_buyer(key, checkout.start.sale_id, checkout.start.party,
+                          is_withdrawn(checkout));
             if (checkout.purpose == Checkout::Purpose::charge) continue;
             last_us = std::max(last_us, static_cast<std::uint64_t>(checkout.time_us));
             if (!checkout.is_unknown) ++open_pages_;

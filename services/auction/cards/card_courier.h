@@ -110,6 +110,8 @@ class CardCourier {
     Work work_on_checkout(const std::string& key, const Checkout& checkout) const;
     Work work_on_charge(const std::string& key, const Checkout& charge, const Job& job) const;
     Work work_on_retired(const std::string& key, const RetiredCard& card) const;
+    // Its order is released, or that order's buyer is suspended or deleted.
+    bool is_withdrawn(const Checkout& checkout) const;
     bool has_open_page(const Sale& sale, const std::string& buyer) const;
     bool uses_saved_cards() const;
     Work work_on_refund(const CardCase& refund, const Sale& sale, const Job& job) const;

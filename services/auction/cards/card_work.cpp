@@ -42,7 +42,8 @@ CardCourier::Work CardCourier::work_on_checkout(const std::string& key,
                                                 const Checkout& checkout) const {
     const StartCheckout& start = checkout.start;
     const Sale* const sale = book().sales().find(start.sale_id);
-    bool is_outdated = !checkout.is_offered() || start.is_live != settings().is_live() ||
+    bool is_outdated = !checkout.is_offered() || is_withdrawn(checkout) ||
+                       start.is_live != settings().is_live() ||
                        (sale == nullptr && checkout.purpose != Checkout::Purpose::saving);
     if (!is_outdated && checkout.purpose == Checkout::Purpose::bill) {
         const Party& buyer = sale->ledger.party(PartyId::of(start.party));
@@ -54,6 +55,15 @@ CardCourier::Work CardCourier::work_on_checkout(const std::string& key,
                 stripe.follow(checkout, marks, is_outdated, age);
             },
             is_outdated && !checkout.session.empty() ? 2 : 1};
+}
+
+bool CardCourier::is_withdrawn(const Checkout& checkout) const {
+    if (checkout.is_stopped || checkout.purpose != Checkout::Purpose::order)
+        return checkout.is_stopped;
+    const AccountTable& accounts = book().accounts();
+    const auto* const buyer =
+        accounts.find(accounts.holder_of(account_named(checkout.start.party)));
+    return buyer == nullptr || buyer->state != AccountState::active;
 }
 
 bool CardCourier::has_open_page(const Sale& sale, const std::string& buyer) const {

@@ -17,6 +17,7 @@ const REASONS = {
   card_amount: texts.paying.cardAmount, card_refused: texts.charging.refused,
   disputed: texts.charging.disputed, too_many_charges: texts.charging.tooMany,
   given_up: texts.charging.givenUp, restored: texts.charging.restored,
+  link_sent: texts.charging.linkSent, refunded: texts.charging.refunded,
   failed_before: texts.charging.failedBefore, card_declined: texts.charging.declined,
   authentication_required: texts.charging.needsGuest, expired_card: texts.charging.expired,
 };

@@ -125,6 +125,7 @@ export class ChargesPage {
     const { due = [], without_card: without = 0 } = this.#preview ?? {};
     const above = due.filter(({ obstacle }) => obstacle === 'above_consent').length;
     return [
+      sale && !sale.takes_cards ? texts.charging.cardsOff : '',
       sale?.open_lots ? texts.charging.openLots({ count: sale.open_lots }) : '',
       sale && sale.state !== 'CLOSED' && !sale.open_lots ? texts.charging.saleOpen : '',
       above > 0 ? texts.charging.getLinks({ count: above }) : '',

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <set>
@@ -48,12 +49,21 @@ std::vector<ChargeCards::Wanted> read_charges(const json& object) {
     return charges;
 }
 
-// The same card has failed, and nothing has changed that would let it succeed.
-bool has_failed_before(const Party& buyer, const SavedCard& card, const std::string& obstacle) {
+// The obstacle of a bill in a charge of all cards. The checkout can still charge a card that has
+// failed, or a debt that a refund may have opened.
+std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::string obstacle) {
     const CardCharge* const last = last_charge(buyer);
-    if (last == nullptr || last->status != CardCharge::Status::failed) return false;
-    if (last->reason == charge_reason::above_consent) return obstacle == last->reason;
-    return last->card == card.key;
+    if (last != nullptr && last->status == CardCharge::Status::failed) {
+        if (last->reason == charge_reason::above_consent) {
+            if (obstacle == last->reason) return "link_sent";
+        } else if (last->card == card.key) {
+            return "failed_before";
+        }
+    }
+    const bool is_refunded = std::any_of(buyer.payments.begin(), buyer.payments.end(),
+                                         [](const Payment& payment) { return payment.units < 0; });
+    if (is_refunded && obstacle.empty()) return "refunded";
+    return obstacle;
 }
 
 // Writes a list with a row for some of the sale's parties, in pieces between which the book goes
@@ -124,8 +134,8 @@ class ChargeList {
             ++without_card_;
             return;
         }
-        std::string obstacle = obstacle_to_balance(sale, buyer, *book_, query_.mode);
-        if (has_failed_before(buyer, *card, obstacle)) obstacle = "failed_before";
+        const std::string obstacle =
+            obstacle_in_batch(buyer, *card, obstacle_to_balance(sale, buyer, *book_, query_.mode));
         if (obstacle.empty()) sum_ += balance;
         add_row(out, sale, buyer, [&](SaleObject& row, const json& person) {
             row.units("amount", balance);

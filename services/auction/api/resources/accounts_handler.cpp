@@ -419,7 +419,8 @@ class AccountsHandler : public JSONRequestHandler {
             if (!is_bound) return submitter_.submit(request, change, on_success(render), respond);
             throw HTTPError({409, "account_bound"},
                             "an account cannot be deleted while it sells a lot, may win one, owes "
-                            "money or has a credit, or within 30 days after it has won; ask an "
+                            "money, has a credit or holds an unpaid order, or within 30 days after "
+                            "it has won; ask an "
                             "operator");
         };
         const bool leaves =

@@ -225,7 +225,9 @@ Outcome Billing::decide(Sale& sale, const VoidOrder& voided, const Context& cont
         return {.code = OutcomeCode::no_such_order};
     Order& order = sale.ledger.orders[voided.order - 1];
     if (order.is_held) {
-        release_order(sale, voided.order, true, context);
+        // A guest who corrects her order at once has kept nobody from buying.
+        constexpr std::int64_t correction_us = 5LL * 60 * 1'000'000;
+        release_order(sale, voided.order, context.unix_us - order.time_us > correction_us, context);
         return {.code = OutcomeCode::accepted};
     }
     // It may have been paid since the caller saw it as held.
