@@ -88,7 +88,7 @@ async function giveAndBuy(room, { ann }) {
   await ann.press(words.otherAmount);
   await ann.fill({ amount: '2500' });
   await ann.type('\n');
-  await ann.shows('dialog', words.overLimit);
+  await ann.shows('dialog', room.texts.card.overLimit);
   await ann.fill({ amount: '25' });
   await ann.confirm(words.giveSum({ amount: room.money(25, 0) }));
 

@@ -420,8 +420,7 @@ class AccountsHandler : public JSONRequestHandler {
             throw HTTPError({409, "account_bound"},
                             "an account cannot be deleted while it sells a lot, may win one, owes "
                             "money, has a credit or holds an unpaid order, or within 30 days after "
-                            "it has won; ask an "
-                            "operator");
+                            "it has won; ask an operator");
         };
         const bool leaves =
             deletes && caller.number == change.account && !is_active_operator(change.account);
