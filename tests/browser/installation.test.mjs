@@ -233,7 +233,9 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   const file = join(folder, download.suggestedFilename());
   await download.saveAs(file);
   const restored = await launch(file);
-  assert.deepEqual(await contentsOf(restored), await contentsOf(gavel));
+  const expected = await contentsOf(gavel);
+  for (const sale of expected[1].sales) delete sale.takes_cards; // a backup has no key of Stripe
+  assert.deepEqual(await contentsOf(restored), expected);
   ({ page } = await organiser.join(laptop, restored.command('link', '--setup'), 'Organiser'));
   await expectText(noticesOf(page),
     /restored from a backup.*folder.*mail server.*address.*Stripe/s);
