@@ -74,17 +74,15 @@ scenario('an operator whose session has ended gets a message', async (dashboard,
 
 scenario('an answer about the account counts although a newer request has none yet',
   async ({ page }) => {
-    let asked = 0;
-    await page.route('**/api/me', (route) => {
-      asked += 1;
-      if (asked === 1) route.continue(); // the others wait until the page closes
-    });
     const updates = await page.evaluate(async () => {
       const { updateIdentity } = await import('/connection/session.js');
       let count = 0;
       const identity = { update: () => { count += 1; } };
       const first = updateIdentity(identity);
+      const { fetch } = window;
+      window.fetch = () => new Promise(() => {}); // the newer request gets no answer
       updateIdentity(identity);
+      window.fetch = fetch;
       await first;
       return count;
     });

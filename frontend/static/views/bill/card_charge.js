@@ -22,9 +22,10 @@ const REASONS = {
   authentication_required: texts.charging.needsGuest, expired_card: texts.charging.expired,
 };
 
-/** @param {string} code why a card is not charged */
-export function reasonWords(code) {
-  return Object.hasOwn(REASONS, code) ? REASONS[code] : texts.charging.otherReason({ code });
+/** @param {string} reason why a card is not charged */
+export function reasonWords(reason) {
+  if (Object.hasOwn(REASONS, reason)) return REASONS[reason];
+  return texts.charging.otherReason({ code: reason });
 }
 
 /** @param {Api.Charge} charge */
