@@ -222,6 +222,7 @@ const IN_SIGHT = {
   screens: ['.link-list > li:last-child'],
   auctioneer: ['.live-head'],
   checkout: ['.work-list > li', '.button-primary'],
+  charges: ['.bill-balance'],
   settlement: ['tbody tr'],
   consignors: ['[name="party"]'],
   report: ['.button-primary', '.work-list > li'],
