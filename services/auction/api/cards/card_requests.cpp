@@ -207,6 +207,7 @@ void CardRequests::check(SaleId sale, const std::string& party, bool with_list,
                          const Invoice& invoice, const Responder& respond) {
     courier_.attend(
         sale, party, with_list, courier_.deadline(),
+        // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
         lifetime_.guard([invoice, respond](const std::string&) { respond(invoice()); }));
 }
 
