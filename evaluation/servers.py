@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import json
 import os
@@ -62,12 +63,24 @@ class ServerError(Exception):
     """A server cannot be used. The text says what to do."""
 
 
+# The sockets that reserve the newest ports. Their servers have started before they are closed.
+_reserved: collections.deque[socket.socket] = collections.deque()
+RESERVED_PORTS = 100
+
+
 def free_urls(count: int) -> list[str]:
-    """Addresses on loopback that nobody uses now."""
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0)))
-                   for _ in range(count)]
-        return [f"http://127.0.0.1:{one.getsockname()[1]}" for one in sockets]
+    """Addresses on loopback. A bound socket keeps the kernel from giving each port to a later call
+    or to a connection. A server with SO_REUSEADDR can bind it too, since it does not listen."""
+    urls = []
+    for _ in range(count):
+        held = socket.socket()
+        held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        held.bind(("127.0.0.1", 0))
+        urls.append(f"http://127.0.0.1:{held.getsockname()[1]}")
+        _reserved.append(held)
+        if len(_reserved) > RESERVED_PORTS:
+            _reserved.popleft().close()
+    return urls
 
 
 def port_of(url: str) -> str:
