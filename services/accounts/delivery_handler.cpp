@@ -316,7 +316,7 @@ void DeliveryHandler::read_gift_receipts(const std::shared_ptr<Draft>& draft) {
     });
 }
 
-// A guest who has paid in another way meanwhile needs no mail about a failed charge.
+// Reads the invoice, because a mail about a failed charge is dropped if the guest has paid since.
 void DeliveryHandler::read_card_payment(const std::shared_ptr<Draft>& draft) {
     if (draft->sales.empty()) return send(draft);
     const std::string target = "/sales/" + std::to_string(*draft->sales.begin()) + "/invoices/" +

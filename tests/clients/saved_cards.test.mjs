@@ -74,7 +74,7 @@ async function saveCard(guest, number) {
   });
 }
 
-// A guest with a saved card who has agreed to 300 and given 100.
+// Returns a guest who has saved a card, allows charges of up to 300, and owes 100 for a gift.
 async function debtor(sale, number, guest) {
   const who = guest ?? await newGuest();
   await done('PUT', `${sale}/card_consent`, { up_to: 300 }, who);

@@ -25,7 +25,8 @@ export function admitsByCard(sale) {
 }
 
 /**
- * What a guest whom the house has not approved can do; '' if she can only wait.
+ * Tells a guest who is not approved that she can bid after saving a card. Returns '' if the sale
+ * does not allow that.
  * @param {Api.Sale | null | undefined} sale
  */
 export function admissionWords(sale) {

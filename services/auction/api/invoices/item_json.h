@@ -14,7 +14,8 @@ SetItem read_item_fields(const nlohmann::json& object);
 PlaceOrder read_order(const nlohmann::json& object);
 
 // "null" for an item that was removed.
-// `accounts` tells which givers the house has approved; null: it shows none who has paid at once.
+// A giver who has paid at once is shown by name only if the house has approved her account, which
+// is looked up in `accounts`. If that is null, no such giver is shown.
 void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts);
 void append_items(std::string& out, const Sale& sale, const AccountTable* accounts);
 void append_order(std::string& out, const Sale& sale, OrderId id);

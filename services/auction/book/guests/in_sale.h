@@ -29,8 +29,8 @@ std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNum
 std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& accounts,
                                           AccountNumber number, std::int64_t other_units);
 
-// A guest who has signed up alone has the limit 0 until the desk gives her one, or a saved card
-// does. A slip that nobody has used has no record, and does not wait.
+// True for a guest who has created her own account, and whose limit is still 0. The desk or a saved
+// card can raise it. False for the account of a sign-in slip that nobody has used yet.
 bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
 // "": it has none. Once the list has paddles, an account's own paddle counts only if the account is

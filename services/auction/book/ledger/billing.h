@@ -159,7 +159,8 @@ class Billing {
     static void end_saving(const Checkout& checkout, const CardFact& fact, const Context& context);
     std::optional<OutcomeCode> refusal_to_charge(const Sale& sale, const ChargeCards& wanted,
                                                  const Context& context) const;
-    // Returns who has requested the charge.
+    // Records the result of a charge of a saved card. Returns the account that requested the
+    // charge.
     static std::string end_charge(Sale& sale, const Checkout& checkout, const CardFact& fact,
                                   bool is_paid, const Context& context);
 
