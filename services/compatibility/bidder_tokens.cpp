@@ -32,7 +32,7 @@ bool is_free_name(const std::string& normalized) {
     return !normalized.empty() && !comparable_name(normalized).starts_with('#');
 }
 
-// Visits an action, and returns what auction::NameCheck returns.
+// Visits an action, and returns what auction::NameCheck::proves_right returns.
 struct TokenCheck {
     std::string_view key;
     std::int64_t now_s = 0;
@@ -71,10 +71,16 @@ struct TokenCheck {
         return false;
     }
 
+    // Nothing without a token.
+    std::optional<std::string> name_of_token() const {
+        auto proved = token ? name_in(*token, key, now_s) : std::nullopt;
+        if (token && !proved) throw unauthorized("the bidder's token is wrong, or has expired");
+        return proved;
+    }
+
     // False if the name is not free. Else throws HTTPError unless the token has that name.
     bool proves(const std::string& name, const std::string& what) const {
-        const auto proved = token ? name_in(*token, key, now_s) : std::nullopt;
-        if (token && !proved) throw unauthorized("the bidder's token is wrong, or has expired");
+        const auto proved = name_of_token();
         const std::string normalized = normalize_name(name);
         if (!is_free_name(normalized)) return false;
         if (!proved) {
@@ -102,14 +108,23 @@ std::string make_bidder_token(std::string_view key, const std::string& name,
 
 auction::NameCheck bidder_token_check(const std::string& key, Host& host) {
     if (key.empty()) return {};
-    return [key, &host](const JSONRequest* request, const auction::CallingAccount& caller,
-                        const auction::Action& action, const auction::Auction* lot) {
+    auction::NameCheck checks;
+    checks.proves_right = [key, &host](const JSONRequest* request,
+                                       const auction::CallingAccount& caller,
+                                       const auction::Action& action, const auction::Auction* lot) {
         if (caller.role == Role::manager) return false;
         TokenCheck check{key, host.wall_clock_us() / 1'000'000, std::nullopt};
         if (request != nullptr) check.token = request->header(bidder_token_header);
         if (lot != nullptr && lot->rule_state != nullptr) check.rules = &lot->rule_state->rules;
         return std::visit(check, action);
     };
+    checks.proved_name = [key, &host](const JSONRequest& request) {
+        const TokenCheck check{key, host.wall_clock_us() / 1'000'000,
+                               request.header(bidder_token_header)};
+        const std::string name = normalize_name(check.name_of_token().value_or(""));
+        return is_free_name(name) ? name : "";
+    };
+    return checks;
 }
 
 }  // namespace gavel::compatibility

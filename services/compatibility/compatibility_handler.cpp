@@ -54,12 +54,13 @@ Responder announcing_tokens(Responder respond) {
 void CompatibilityHandler::handle(JSONRequest&& request, Responder respond) const {
     std::string_view path = request.path();
     if (path.ends_with('/')) path.remove_suffix(1);
-    if (request.method() == "POST") {
+    const bool is_post = request.method() == "POST";
+    const auto token = is_post || has_tokens_ ? bearer_token(request.headers()) : std::nullopt;
+    if (token && !token->starts_with(token_prefix) && !request.caller().is_house) {
+        request.headers().set(bidder_token_header, std::string(*token));
+    }
+    if (is_post) {
         respond = with_warning(warning_for(request, path), std::move(respond));
-        const auto token = bearer_token(request.headers());
-        if (token && !token->starts_with(token_prefix) && !request.caller().is_house) {
-            request.headers().set(bidder_token_header, std::string(*token));
-        }
     } else if (has_tokens_ && path == "/api/status") {
         request.headers().remove("Accept-Encoding");
         respond = announcing_tokens(std::move(respond));

@@ -537,6 +537,15 @@ inline constexpr std::size_t max_long_responses = 64;  // proofs and heads at a 
 inline constexpr std::uint64_t heads_page = 31;        // the page size without ?limit=
 inline constexpr std::uint64_t max_heads_page = 10'000;  // a higher ?limit=: 400
 inline constexpr std::size_t receipts_kept = 100'000;    // repeats of older writes get no receipt
+// A longer list of bids gets no salts, because proxies limit a response's headers to about 4 KB.
+inline constexpr std::size_t max_salted_bids = 50;
+inline constexpr std::size_t max_receipt_keys = 1'000;  // a further key: 409
+// A signed receipt has the bidder's newest lines up to these limits, and always the last one.
+inline constexpr std::size_t max_receipt_lines = 1'000;
+inline constexpr std::size_t max_receipt_line_bytes = 256 * 1024;
+// `gavel verify` refuses a receipt with more bytes or more openings.
+inline constexpr std::size_t max_receipt_file_bytes = 4 * 1024 * 1024;
+inline constexpr std::size_t max_receipt_openings = 10'000;
 
 // ---- The notifier ---------------------------------------------------------------------------
 // Bidders in memory that are also in the file. Above the limit the memory is cleared, and the file

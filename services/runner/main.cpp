@@ -249,11 +249,14 @@ std::string read_existing_file(const std::string& path) {
 }
 
 // `heads_path` is "" without published heads.
-int verify(const std::string& proof_path, const std::string& heads_path) {
+int verify(const std::string& proof_path, const std::string& heads_path,
+           const std::vector<std::string>& receipt_paths) {
     const std::string proof = read_existing_file(proof_path);
     std::optional<std::string> heads;
     if (!heads_path.empty()) heads = read_existing_file(heads_path);
-    const auto report = auction::check_proof(proof, heads);
+    std::vector<std::string> receipts;
+    for (const std::string& path : receipt_paths) receipts.push_back(read_existing_file(path));
+    const auto report = auction::check_proof(proof, heads, receipts);
     for (const auto& note : report.notes) std::cout << note << "\n";
     for (const auto& fault : report.faults) {
         std::cout << "BAD";
@@ -414,11 +417,16 @@ int run(std::vector<std::string> arguments) {
     command->add_option("LOG", log, "PATH or a value of AUCTION_LOG; a server may use it")
         ->required();
 
+    std::vector<std::string> receipts;
     command = add("verify", "check the proof of an auction, and exit with 1 if it is wrong",
-                  [&] { status = verify(file, heads); });
+                  [&] { status = verify(file, heads, receipts); });
     command->add_option("FILE", file, "the proof, or - for standard input")->required();
     command->add_option("--head", heads, "compare it with these published heads")
         ->type_name("FILE");
+    command
+        ->add_option("--receipt", receipts, "compare it with this signed bid receipt; repeatable")
+        ->type_name("FILE")
+        ->allow_extra_args(false);
 
     app.footer(settings_help);  // after the commands, which would inherit it
 

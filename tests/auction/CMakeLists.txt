@@ -3,7 +3,7 @@ gavel_unit_test(auction_test
   SOURCES auction_book_test.cpp idempotency_test.cpp key_batches_test.cpp
           transactions_test.cpp lock_queue_test.cpp command_test.cpp
           auction_house_test.cpp event_feed_test.cpp
-          auction_handler_test.cpp proof_answers_test.cpp refused_bids_test.cpp
+          auction_handler_test.cpp proof_answers_test.cpp receipt_answers_test.cpp refused_bids_test.cpp
           rules_input_test.cpp authorization_test.cpp accounts_handler_test.cpp
           image_file_test.cpp image_library_test.cpp record_store_test.cpp
           feed_values_test.cpp rival_bids_test.cpp
@@ -25,6 +25,7 @@ gavel_unit_test(sale_test
           lot_fields_test.cpp secret_amounts_test.cpp merging_test.cpp
           gift_receipts_test.cpp reductions_test.cpp guests_test.cpp
           live_editions_test.cpp outcome_cases_test.cpp presentation_test.cpp
+          dishonest_house_test.cpp
   LINKS gavel_auction_house)
 
 gavel_unit_test(cards_test SOURCES cards_test.cpp saved_cards_test.cpp LINKS gavel_auction_cards)

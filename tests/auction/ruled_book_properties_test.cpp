@@ -287,10 +287,93 @@ TEST_CASE("the proof of an auction holds after random commands") {
             const ProofReport report = check_proof(proof, heads);
             CAPTURE(proof);
             REQUIRE_MESSAGE(report.holds(), report.faults[0].what);
+            check_true_amounts(*auction, proof);
             if (is_over(auction->status)) ++over;
         }
     }
     CHECK(over > 200);
+}
+
+// The receipts that bidders have fetched at any moment of a history.
+struct KeptReceipts {
+    struct Kept {
+        AuctionId id = 0;
+        std::string file;
+        std::uint64_t last_index = 0;  // of the newest act that it covers
+    };
+
+    void fetch(const AuctionBook& book, const Auction& lot, const std::string& bidder) {
+        const auto& generations = book.generations();
+        const std::string statement =
+            statement_for(lot, bidder, generations.empty() ? "" : generations.rbegin()->second);
+        if (statement.empty()) return;
+        const SigningKey& key = book.receipt_keys().back().signer();
+        Kept kept{lot.id, with_openings(signed_receipt(statement, key), openings_of(lot)[bidder])};
+        for (JournalPlace place; place.n < lot.journal.acts;) {
+            const JournalAct act = read_act(lot, place);
+            const bool is_covered =
+                is_over(lot.status) || (act.action && names_bidder(*act.action, bidder));
+            if (is_covered) kept.last_index = act.index;
+        }
+        all.push_back(std::move(kept));
+    }
+
+    std::vector<Kept> all;
+};
+
+TEST_CASE("every signed receipt of a random history holds, unless a restore has lost its bid") {
+    int held = 0;
+    int lost = 0;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        CAPTURE(seed);
+        RandomHouse random(seed, seed % 2 == 0);
+        AuctionBook book;
+        KeptReceipts receipts;
+        const auto run = [&](int steps) {
+            for (int step = 0; step < steps; ++step) {
+                Command command = random.next(book);
+                if (step % 50 == 0) {
+                    command.action = AddReceiptKey{true};
+                    command.key_secret = bytes_of(sha256_of({std::to_string(command.time_us)}));
+                }
+                const Applied applied = book.apply(command, book.last_index() + 1);
+                if (!applied.receipt) continue;
+                for (int i = 0; i < 3; ++i) {
+                    receipts.fetch(book, *book.find(applied.outcome.auction_id), random.bidder());
+                }
+            }
+        };
+        run(150);
+        const std::string backup = book.serialize();
+        const std::uint64_t backup_index = book.last_index();
+        run(30);
+        const std::size_t before_restore = receipts.all.size();
+        book = AuctionBook::deserialize(backup);
+        book.apply({.action = BeginGeneration{std::string(limits::generation_digits, 'a')}},
+                   backup_index + 1);
+        run(150);
+        CHECK(book.receipt_keys().size() == 6);
+        for (const auto& lot : book.auctions()) {
+            Command end = close(lot->id);
+            end.time_us = book.time_us() + 3'600 * second_us;
+            book.apply(end, book.last_index() + 1);
+        }
+        for (std::size_t i = 0; i < receipts.all.size(); ++i) {
+            const KeptReceipts::Kept& kept = receipts.all[i];
+            const Auction* const lot = book.find(kept.id);
+            if (lot == nullptr) continue;  // it was created after the backup
+            const ProofReport report =
+                check_proof(proof_of(*lot, "log"), std::nullopt, {kept.file});
+            const std::string fault = report.holds() ? "" : report.faults[0].what;
+            CAPTURE(fault);
+            const bool is_lost = i < before_restore && kept.last_index > backup_index;
+            REQUIRE(report.holds() == !is_lost);
+            if (is_lost) CHECK(fault.find("in an earlier generation") != std::string::npos);
+            ++(is_lost ? lost : held);
+        }
+    }
+    CHECK(held > 200);
+    CHECK(lost > 5);
 }
 
 TEST_CASE(

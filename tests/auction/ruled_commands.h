@@ -10,6 +10,7 @@
 #include "services/contract/limits.h"
 #include "tests/auction/commands.h"
 #include "tests/auction/rules/amounts.h"
+#include "tests/auction/signed_receipts.h"
 
 namespace gavel::auction {
 
@@ -99,7 +100,11 @@ inline void check_holds(const std::string& proof) {
 }
 
 inline void check_every_proof(const AuctionBook& book) {
-    for (const auto& auction : book.auctions()) check_holds(proof_of(*auction, "log"));
+    for (const auto& auction : book.auctions()) {
+        const std::string proof = proof_of(*auction, "log");
+        check_holds(proof);
+        if (auction->journal.is_kept()) check_true_amounts(*auction, proof);
+    }
 }
 
 // A snapshot must have the whole state.

@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view passed_back_headers[] = {
     "Gavel-Index",     "Gavel-Receipt", account_header, "Content-Type",  error_header,
     unlimited_header,  next_header,     "Location",     replayed_header, "Retry-After",
-    "Gavel-Truncated", changed_header,  "Gavel-Lost",   "Gavel-Warning",
+    "Gavel-Truncated", changed_header,  "Gavel-Lost",   "Gavel-Warning", "Gavel-Salt",
 };
 
 // Only the auction service checks it (services/compatibility/bidder_tokens.h).
@@ -67,14 +67,14 @@ ServiceRequest forwarded_for(std::optional<std::string_view> client, const JSONR
     outgoing.takes_stream = true;
     if (request.prefers_minimal()) outgoing.headers.add("Prefer", "return=minimal");
     if (client) outgoing.headers.add(client_header, *client);
+    if (const auto token = request.header(bidder_token_header)) {
+        outgoing.headers.add(bidder_token_header, token->substr(0, max_token_bytes));
+    }
     if (request.method() == "GET") return outgoing;
     if (const auto key = read_write_key(request)) {
         outgoing.headers.add("Idempotency-Key", *key);
         if (!client) outgoing.headers.add(client_header, client_digest(request));
         outgoing.idempotent = true;
-    }
-    if (const auto token = request.header(bidder_token_header)) {
-        outgoing.headers.add(bidder_token_header, token->substr(0, max_token_bytes));
     }
     if (const auto index = read_unchanged_since(request)) {
         outgoing.headers.add(unchanged_since_header, std::to_string(*index));

@@ -18,6 +18,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
       courier_(house_, people_, stripe) {
     add(auctions_handler(submitter_));
     add(bids_handler(submitter_));
+    add(receipts_handler(submitter_));
     add(live_handler(submitter_));
     add(sales_handler(submitter_, courier_));
     add(items_handler(submitter_, courier_));

@@ -50,12 +50,17 @@ void require(AccessMode mode, Right right, const CallingAccount& caller, Relatio
 void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
                const AuctionBook& book, const Auction* auction);
 
-// A check of free names before authorize(), in open mode; it can throw HTTPError. Returns true if
-// the request proves that the caller is the action's seller or retracts the own bids, which
-// otherwise needs an account. The request is null if it has no headers, the auction as for
-// authorize().
-using NameCheck =
-    std::function<bool(const JSONRequest*, const CallingAccount&, const Action&, const Auction*)>;
+// Checks of free names in open mode. Both are empty in a house without them, and can throw
+// HTTPError.
+struct NameCheck {
+    // Runs before authorize(). Returns true if the request proves that the caller is the action's
+    // seller or retracts the own bids, which otherwise needs an account. The request is null if it
+    // has no headers, the auction as for authorize().
+    std::function<bool(const JSONRequest*, const CallingAccount&, const Action&, const Auction*)>
+        proves_right;
+    // The normalised name that the request proves; "" if it has no proof.
+    std::function<std::string(const JSONRequest&)> proved_name;
+};
 
 // Replaces each free name in the action by the spelling that its auction has for the same person,
 // so that the book need not compare names without case.

@@ -132,9 +132,9 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     const Auction* const auction = house_.live().find(auction_of(action));
     const AccessMode mode =
         auction != nullptr && auction->needs_account ? AccessMode::accounts : mode_;
-    const bool is_proved = name_check_ && !changes_sale(action, auction) &&
+    const bool is_proved = name_check_.proves_right && !changes_sale(action, auction) &&
                            mode == AccessMode::open &&
-                           name_check_(request, caller, action, auction);
+                           name_check_.proves_right(request, caller, action, auction);
     authorize(action, is_proved ? CallingAccount{Role::manager} : caller, mode, book, auction);
     const Sale* const sale = sale_of_written_lot(action, auction, book);
     if (sale != nullptr && request != nullptr && caller.role != Role::manager) {
@@ -160,8 +160,9 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     use_names_on_lot(command.action, auction, book.accounts());
     const bool is_house = caller.number == house_account;
     std::string client = is_house && command.idempotency ? client_of(*request) : "";
+    const SaltHeader salts(command.action, auction);
     admit(std::move(command), {caller, std::move(client), began_us, std::move(render),
-                               is_house ? respond : naming_account(caller, respond)});
+                               is_house ? respond : naming_account(caller, respond), salts});
 }
 
 // No refusal may come before the search: the first command with the key may have been accepted.
@@ -170,7 +171,7 @@ void Submitter::search_key(Command command, const Sender& sender) {
         std::move(command),
         [this, alive = alive_, sender](SubmitError refusal, const Outcome* first) {
             if (first == nullptr || !*alive) return sender.reply(answer_for(refusal));
-            answer(sender.render, *first, true, sender.reply);
+            answer(sender.render, sender.salts, *first, true, sender.reply);
         },
         [this, alive = alive_, sender](Command searched) {
             if (*alive) admit(std::move(searched), sender);
@@ -184,11 +185,11 @@ void Submitter::admit(Command command, Sender sender) {
     const std::int64_t began_us = sender.began_us;
     Render& render = sender.render;
     const Responder& reply = sender.reply;
-    if (answer_if_final(command, render, reply) || answer_if_missed(command, sender)) return;
+    if (answer_if_final(command, sender) || answer_if_missed(command, sender)) return;
     if (command.idempotency && cannot_spend(caller, book.accounts())) {
         Command without_key = command;
         without_key.idempotency.reset();
-        if (answer_if_final(without_key, render, reply)) return;
+        if (answer_if_final(without_key, sender)) return;
     }
     const auto ask = ask_of(command, book);
     if (ask && sender.waits < limits::max_waits_for_rivals && rivals_.can_wait(*ask)) {
@@ -204,7 +205,7 @@ void Submitter::admit(Command command, Sender sender) {
     }
     Done done = [this, alive = alive_, counts = BidMetrics::counts(command), began_us,
                  has_key = command.idempotency.has_value(), render = std::move(render),
-                 reply](SubmitError refusal, const Outcome* outcome) {
+                 salts = sender.salts, reply](SubmitError refusal, const Outcome* outcome) {
         if (counts && *alive) {
             bids_.note(outcome);
             if (outcome != nullptr) {
@@ -214,7 +215,7 @@ void Submitter::admit(Command command, Sender sender) {
         if (outcome == nullptr || !*alive) {
             reply(answer_for(refusal));
         } else {
-            answer(render, *outcome, has_key && outcome->is_replayed, reply);
+            answer(render, salts, *outcome, has_key && outcome->is_replayed, reply);
         }
     };
     if (ask && rivals_.begin(*ask)) {
@@ -265,8 +266,7 @@ bool Submitter::take_key(const Sender& sender, const Command& command) {
                            is_desk ? limits::max_desk_keys_a_day : limits::max_account_keys_a_day);
 }
 
-bool Submitter::answer_if_final(const Command& command, const Render& render,
-                                const Responder& respond) {
+bool Submitter::answer_if_final(const Command& command, const Sender& sender) {
     const AuctionBook& book = house_.live().book();
     auto known = final_outcome(book, command);
     const AuctionId id = auction_of(command.action);
@@ -277,7 +277,7 @@ bool Submitter::answer_if_final(const Command& command, const Render& render,
     if (!known) return false;
     const bool is_repeat = book.first_outcome(command).has_value();
     if (BidMetrics::counts(command) && !is_repeat) bids_.note(&*known);
-    answer(render, *known, is_repeat && command.idempotency, respond);
+    answer(sender.render, sender.salts, *known, is_repeat && command.idempotency, sender.reply);
     return true;
 }
 
@@ -297,28 +297,35 @@ bool Submitter::answer_if_missed(const Command& command, Sender& sender) {
         house_.is_caught_up_owner() ? present_refusal(book, *auction, command) : std::nullopt;
     if (!refusal) return false;
     bids_.note(&*refusal);
-    answer(sender.render, *refusal, false, sender.reply);
+    answer(sender.render, sender.salts, *refusal, false, sender.reply);
     return true;
 }
 
-void Submitter::answer(const Render& render, const Outcome& outcome, bool is_replayed,
-                       const Responder& respond) {
+void Submitter::answer(const Render& render, const SaltHeader& salts, const Outcome& outcome,
+                       bool is_replayed, const Responder& respond) {
     Response response = render(outcome);
     if (is_replayed && outcome.code != OutcomeCode::key_reused) {
         response.headers.set(replayed_header, "true");
     }
     // A refusal that was not appended has the index of another command's entry.
     if (!has_effect(outcome)) return respond(std::move(response));
+    const auto add_evidence = [this, salts](Response& to, const Outcome& of,
+                                            const Receipt& receipt) {
+        add_receipt(to, receipt);
+        const Auction* const lot = salts.is_needed() ? house_.live().find(of.auction_id) : nullptr;
+        if (lot != nullptr) salts.add_to(to, *lot, of.bids, receipt);
+    };
     if (const Receipt* const receipt = house_.live().receipt(outcome.index)) {
-        add_receipt(response, *receipt);
+        add_evidence(response, outcome, *receipt);
         return respond(std::move(response));
     }
-    receipts_.find(outcome.auction_id, outcome.index,
-                   [respond, waiting = std::make_shared<Response>(std::move(response))](
-                       const std::optional<Receipt>& older) {
-                       if (older) add_receipt(*waiting, *older);
-                       respond(std::move(*waiting));
-                   });
+    receipts_.find(
+        outcome.auction_id, outcome.index,
+        [respond, add_evidence, outcome, waiting = std::make_shared<Response>(std::move(response))](
+            const std::optional<Receipt>& older) {
+            if (older) add_evidence(*waiting, outcome, *older);
+            respond(std::move(*waiting));
+        });
 }
 
 Render Submitter::render_auction(bool lean, int success_status) const {

@@ -10,6 +10,7 @@
 #include "services/auction/api/idempotency.h"
 #include "services/auction/api/late_bids.h"
 #include "services/auction/api/rival_bids.h"
+#include "services/auction/api/salt_header.h"
 #include "services/auction/attachments/image_library.h"
 #include "services/auction/book/command.h"
 #include "services/auction/house/auction_house.h"
@@ -49,6 +50,7 @@ class Submitter {
     AccessMode mode() const { return mode_; }
     void set_mode(AccessMode mode) { mode_ = mode; }
     void set_name_check(NameCheck check) { name_check_ = std::move(check); }
+    const NameCheck& name_check() const { return name_check_; }
     KeyQuota& key_quota() { return key_quota_; }
     const BidMetrics& bid_metrics() const { return bids_; }
     const LateBids& late_bids() const { return late_bids_; }
@@ -61,6 +63,7 @@ class Submitter {
         std::int64_t began_us = 0;
         Render render;
         Responder reply;
+        SaltHeader salts;
         int waits = 0;  // for rivals
     };
 
@@ -74,19 +77,19 @@ class Submitter {
     bool take_key(const Sender& sender, const Command& command);
     // Answers a command whose outcome no later entry can change (admission.h). Returns false for
     // all others.
-    bool answer_if_final(const Command& command, const Render& render, const Responder& respond);
+    bool answer_if_final(const Command& command, const Sender& sender);
     // Likewise for a bid that a live lot refuses now. Lets the sender's `render` note a late one.
     bool answer_if_missed(const Command& command, Sender& sender);
     // Admits the bid again when the one before it on the same ask is decided.
     void wait_for_rival(const RivalBids::Ask& ask, Command command, Sender sender);
     // Renders the outcome and adds its receipt. `is_replayed`: the client has repeated a request.
-    void answer(const Render& render, const Outcome& outcome, bool is_replayed,
-                const Responder& respond);
+    void answer(const Render& render, const SaltHeader& salts, const Outcome& outcome,
+                bool is_replayed, const Responder& respond);
 
     AuctionHouse& house_;
     ImageLibrary& image_library_;
     AccessMode mode_;
-    NameCheck name_check_;  // may be empty
+    NameCheck name_check_;
     BidMetrics bids_;
     LateBids late_bids_;
     RivalBids rivals_;

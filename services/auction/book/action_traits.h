@@ -118,6 +118,7 @@ GAVEL_ACTION(RequireAccounts,    always,             nullptr,      client,      
 GAVEL_ACTION(ChangePeople,       always,             nullptr,      client,      none)
 GAVEL_ACTION(QueueMessages,      always,             nullptr,      client,      none)
 GAVEL_ACTION(BeginGeneration,    always,             nullptr,      client,      none)
+GAVEL_ACTION(AddReceiptKey,      always,             nullptr,      client,      none)
 // clang-format on
 #undef GAVEL_ACTION
 

@@ -107,6 +107,13 @@ struct RuleState {
 // The public, hash-chained list of the acts of an auction (journal.h), from which receipts and
 // proofs are made. Part of the book.
 struct Journal {
+    // The first act after a restore from a backup. Its line names the new generation of the log.
+    struct Restore {
+        std::uint32_t act = 0;
+        std::string generation;
+        bool operator==(const Restore&) const = default;
+    };
+
     std::uint32_t acts = 0;  // 0: the auction is from before there were journals
     // Of the last act: the number of bids after it.
     std::uint32_t last_bid_count = 0;
@@ -116,6 +123,13 @@ struct Journal {
     // Of the last act.
     std::uint64_t last_index = 0;
     std::int64_t last_us = -1;  // log time; -1: there is no act
+    // From this entry of the log on, salts depend on the time of their act. 0: none does yet.
+    std::uint64_t timed_from = 0;
+    std::vector<Restore> restores;
+
+    bool has_timed_salts(std::uint64_t index) const {
+        return timed_from != 0 && index >= timed_from;
+    }
 
     bool is_kept() const { return acts > 0; }
     bool operator==(const Journal&) const = default;

@@ -70,6 +70,7 @@ Applied AuctionBook::apply(const Command& command, std::uint64_t index) {
     if (daily_heads_.must_end(time_us_)) {
         daily_heads_.end_day([this](AuctionId id) -> const Auction& { return auctions_.at(id); });
     }
+    if (receipt_keys_.empty()) add_receipt_key(command);
     Applied applied = take_effect(command);
     if (checks_book_invariants()) check_invariants(*this, applied);
     if (has_archive()) {
@@ -206,9 +207,20 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
             }
         }
     }
-    const std::int64_t before_us = auction->journal.last_us;
-    const Receipt receipt = append_act(*auction, act, rules_version_);
-    daily_heads_.add(*auction, before_us);
+    return append_to_journal(*auction, act);
+}
+
+Receipt AuctionBook::append_to_journal(Auction& auction, const JournalAct& act) {
+    Journal& journal = auction.journal;
+    if (rules_version_ >= Command::rules_with_signed_receipts && journal.is_kept()) {
+        const auto newest = generations_.rbegin();
+        if (newest != generations_.rend() && newest->first > journal.last_index) {
+            journal.restores.push_back({journal.acts + 1, newest->second});
+        }
+    }
+    const std::int64_t before_us = journal.last_us;
+    const Receipt receipt = append_act(auction, act, rules_version_);
+    daily_heads_.add(auction, before_us);
     return receipt;
 }
 
@@ -216,12 +228,9 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
 // check of the proof can do the same.
 void AuctionBook::add_act(Auction& auction, Action action, std::string entered_by) {
     if (!auction.journal.is_kept()) return;
-    const std::int64_t before_us = auction.journal.last_us;
-    append_act(auction,
-               {last_index_, time_us_, static_cast<std::uint32_t>(auction.bids.size()),
-                auction.status, std::move(action), std::move(entered_by)},
-               rules_version_);
-    daily_heads_.add(auction, before_us);
+    append_to_journal(auction,
+                      {last_index_, time_us_, static_cast<std::uint32_t>(auction.bids.size()),
+                       auction.status, std::move(action), std::move(entered_by)});
 }
 
 void AuctionBook::skip(std::uint64_t index) {

@@ -20,6 +20,7 @@
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/auction_table.h"
 #include "services/auction/book/tables/message_table.h"
+#include "services/auction/book/tables/receipt_key.h"
 #include "services/auction/book/tables/sale_table.h"
 #include "services/auction/book/tables/settings_table.h"
 #include "services/auction/book/tables/transaction_table.h"
@@ -165,6 +166,8 @@ class AuctionBook {
     const MessageTable& messages() const { return messages_; }
     // The id of each restore of the log, by its entry (BeginGeneration).
     const std::map<std::uint64_t, std::string>& generations() const { return generations_; }
+    // The oldest first; the last one signs. Empty until the first command of version 26.
+    const std::vector<ReceiptKey>& receipt_keys() const { return receipt_keys_; }
     const DailyHeads& daily_heads() const { return daily_heads_; }
     // Converts the times of the book, which are log time, to Unix time.
     const PublicClock& public_clock() const { return clock_; }
@@ -270,6 +273,7 @@ class AuctionBook {
     Outcome decide(const RequireAccounts&, const Command&);
     Outcome decide(const QueueMessages& queued, const Command&);
     Outcome decide(const BeginGeneration& generation, const Command&);
+    Outcome decide(const AddReceiptKey& key, const Command& command);
     Outcome decide(const OnLedger auto& action, const Command& command) {
         return billing_.apply(sales_.find_mutable(action.sale_id), action,
                               billing_context(command));
@@ -371,6 +375,8 @@ class AuctionBook {
     Outcome vote_to_close(AuctionId id);
     std::int64_t shift_clock(Auction& auction, std::int64_t change_us);
     void add_act(Auction& auction, Action action, std::string entered_by = {});
+    Receipt append_to_journal(Auction& auction, const JournalAct& act);
+    void add_receipt_key(const Command& command);
 
     AuctionId next_id();
     CreateAuction in_log_time(CreateAuction create) const;
@@ -414,6 +420,7 @@ class AuctionBook {
     Billing billing_;
     MessageTable messages_;
     std::map<std::uint64_t, std::string> generations_;
+    std::vector<ReceiptKey> receipt_keys_;
     // These two are of the command that apply() is applying.
     std::vector<BookEvent> events_;
     std::vector<std::string> voided_bidders_;  // LiveMove::voids, for the journal

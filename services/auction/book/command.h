@@ -427,6 +427,12 @@ struct BeginGeneration {
     bool operator==(const BeginGeneration&) const = default;
 };
 
+// Makes Command::key_secret the key that signs bid receipts.
+struct AddReceiptKey {
+    bool replaces = false;  // false: only if the house has no key yet
+    bool operator==(const AddReceiptKey&) const = default;
+};
+
 // ---- The command -------------------------------------------------------------------------------
 
 using KeyHash = std::array<std::uint64_t, 2>;
@@ -466,7 +472,7 @@ using ActionVariant = std::variant<
     RemoveInvoiceLine, IssueInvoices, RecordPayment, SetPartyTerms, SkipInvoiceNumbers,
     RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
-    ChargeCards, GiveUpCharges, ConfirmRestore>;
+    ChargeCards, GiveUpCharges, ConfirmRestore, AddReceiptKey>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -522,6 +528,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_copies = 23;
     static constexpr std::uint8_t rules_with_long_profiles = 24;
     static constexpr std::uint8_t rules_with_saved_cards = 25;
+    static constexpr std::uint8_t rules_with_signed_receipts = 26;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;
@@ -538,6 +545,10 @@ struct Command {
     // The log's owner has searched the batches of keys below this number (KeyTable), and none of
     // them has `idempotency`.
     std::uint64_t searched_batches = 0;
+    // limits::seed_bytes random bytes for a new ReceiptKey, or "". The log's owner adds them to an
+    // AddReceiptKey, and to every command while the book has no key. So the first key needs no
+    // entry of its own, and every backup with a lot has it.
+    std::string key_secret = {};
     Action action;
     bool operator==(const Command&) const = default;
 };

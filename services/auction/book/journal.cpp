@@ -67,6 +67,9 @@ bool names_bidder(const Action& action, const std::string& bidder) {
 
 Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_version) {
     Journal& journal = auction.journal;
+    const bool times_salts = rules_version >= Command::rules_with_signed_receipts;
+    if (times_salts && journal.timed_from == 0 && auction.rule_state)
+        journal.timed_from = act.index;
     // A line may read the earlier acts, so this one counts only afterwards.
     const std::string line = act_line(auction, act, journal.acts + 1, journal.head);
     ++journal.acts;

@@ -35,9 +35,13 @@ struct Receipt {
 // dropped or moved does not fit the next one.
 //
 // A secret value has a commitment in its line: {"commitment": SHA-256(salt + value)}, with the
-// value as JSON. The salt is the first 16 bytes of SHA-256(seed + "INDEX/OFFER/FIELD"). The seed
-// comes with the create command and never leaves the log, and one salt reveals nothing about
-// another. So the journal is always public, and each secret can be opened later, or never.
+// value as JSON. The salt is the first 16 bytes of SHA-256(seed + "INDEX/OFFER/FIELD@TIME_US").
+// The seed comes with the create command and never leaves the log, and one salt reveals nothing
+// about another. So the journal is always public, and each secret can be opened later, or never.
+//
+// A bidder gets the salt of her own amount. After a restore or an import, another bid can have the
+// same index, but not the same time, so her salt does not open that bid. Acts before
+// Journal::timed_from have salts without "@TIME_US", which no bidder gets.
 struct JournalAct {
     std::uint64_t index = 0;   // of the log
     std::int64_t time_us = 0;  // log time
@@ -117,10 +121,15 @@ struct Secret {
     std::size_t offer = 0;  // the index in the offers of PlaceBids, otherwise 0
     std::string value;      // JSON
 };
+// The offer's line has a commitment instead of its amount, which reveals more than the list of
+// bids.
+bool hides_amount(const AuctionRules& rules, const Offer& offer);
 // REQUIRES: the auction has a rule state.
 std::vector<Secret> secrets_of(const Auction& auction, const JournalAct& act);
 using Salt = std::array<std::uint8_t, limits::salt_bytes>;
-Salt salt_of(std::string_view seed, std::uint64_t index, const Secret& secret);
+// `index` and `time_us` are those of the secret's act. The salt does not depend on its value.
+Salt salt_of(const Journal& journal, std::uint64_t index, std::int64_t time_us,
+             const Secret& secret);
 Digest commitment_to(std::string_view value, std::string_view salt);
 
 }  // namespace gavel::auction

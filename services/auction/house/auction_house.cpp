@@ -124,6 +124,12 @@ void AuctionHouse::submit(Command command, Done done) {
     }
     // Before there were accounts, a caller was a name.
     if (command.rules_version < Command::rules_with_accounts) command.caller.reset();
+    const bool needs_key = live_.book().receipt_keys().empty() ||
+                           std::holds_alternative<AddReceiptKey>(command.action);
+    command.key_secret.clear();
+    if (needs_key && command.rules_version >= Command::rules_with_signed_receipts) {
+        command.key_secret = host_.random_bytes(limits::seed_bytes);
+    }
     const std::int64_t now_us = scheduler().now_us();
     command.time_us =
         mutated("stamps_by_wall_clock") ? host_.wall_clock_us() : clock_.to_log_us(now_us);

@@ -101,7 +101,7 @@ void ProofWriter::append_openings(const Auction& auction, std::string& out) {
     const JournalAct act = read_act(auction, place_);
     for (const auto& secret : secrets_of(auction, act)) {
         if (!is_public(secret, act, auction, *reached_, bid_count)) continue;
-        const Salt salt = salt_of(auction.journal.seed, act.index, secret);
+        const Salt salt = salt_of(auction.journal, act.index, act.time_us, secret);
         out += opening_line(place_.n, secret.field, secret.offer, to_hex(bytes_of(salt)),
                             secret.value);
         out += '\n';

@@ -30,8 +30,10 @@ struct ProofReport {
 // highest possible amount.
 //
 // `heads` is a text of HeadsWriter whose hash was published: the proof must have the auction's head
-// in it.
+// in it. `receipt_files` are signed receipts of one bidder (bid_receipt.h): the proof must have her
+// bids, and its result must follow from her true amounts.
 ProofReport check_proof(std::string_view proof,
-                        const std::optional<std::string_view>& heads = std::nullopt);
+                        const std::optional<std::string_view>& heads = std::nullopt,
+                        const std::vector<std::string>& receipt_files = {});
 
 }  // namespace gavel::auction

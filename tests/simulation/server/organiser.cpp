@@ -1,5 +1,6 @@
 #include "tests/simulation/server/organiser.h"
 
+#include <algorithm>
 #include <iterator>
 
 #include "common/base/json.h"
@@ -11,6 +12,12 @@ namespace gavel::server_simulation {
 using nlohmann::json;
 
 void Organiser::act() {
+    if (world_.queue().happens(0.03)) {
+        return writer_.write("POST", "/log/keys", json::object(), [this](const json& answer) {
+            keys_.push_back(answer["keys"][0]["fingerprint"]);
+            ++world_.statistics().workload["keys for receipts"];
+        });
+    }
     if (!needs_sale_) {
         return lots_.size() >= 2 && world_.queue().happens(0.65) ? change_lot() : change_sale();
     }
@@ -105,6 +112,7 @@ void Organiser::copy_lot(const std::string& id, const std::string& bidder) {
 
 void Organiser::check() const {
     if (!is_idle()) return world_.report(Check::progress, "the organiser waits for an outcome");
+    check_keys();
     auto all = world_.read("g1:8000", "/api/sales");
     if (!all) return;
     std::erase_if((*all)["sales"].get_ref<json::array_t&>(), [](const json& sale) {
@@ -128,6 +136,21 @@ void Organiser::check() const {
             sale["lot_count"] != (count == lot_counts_.end() ? 0 : count->second)) {
             world_.report(Check::sales_add_up,
                           json_text(sale) + " has the lots " + json_text(*page));
+        }
+    }
+}
+
+// Each acknowledged key is listed, and none was added twice. One more came with the first command.
+void Organiser::check_keys() const {
+    for (const char* gateway : {"g1:8000", "g2:8000"}) {
+        const auto listed = world_.read(gateway, "/api/log/keys");
+        if (!listed) continue;
+        const std::string text = json_text(*listed);
+        const bool has_all = std::all_of(keys_.begin(), keys_.end(), [&text](const auto& key) {
+            return text.find(key) != std::string::npos;
+        });
+        if (!has_all || (*listed)["keys"].size() > keys_.size() + 1) {
+            world_.report(Check::receipts_verify, "a key is lost or doubled in " + text);
         }
     }
 }

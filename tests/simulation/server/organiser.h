@@ -11,7 +11,7 @@
 namespace gavel::server_simulation {
 
 // Runs one sale after the other in a world without accounts: adds lots, opens, pauses, moves and
-// closes the sale, enters bids, and corrects them.
+// closes the sale, enters bids, and corrects them. Now and then it replaces the key for receipts.
 class Organiser {
   public:
     // Of every second lot.
@@ -23,7 +23,7 @@ class Organiser {
     void begin() { writer_.pause(); }
     bool is_idle() const { return writer_.is_idle(); }
     const std::vector<std::string>& sales() const { return sales_; }
-    // After the run: Check::sales_add_up.
+    // After the run: Check::sales_add_up, and Check::receipts_verify for the keys.
     void check() const;
 
   private:
@@ -31,13 +31,15 @@ class Organiser {
     void change_sale();
     void change_lot();
     void copy_lot(const std::string& id, const std::string& bidder);
+    void check_keys() const;
     void check_lot(const nlohmann::json& lot) const;
 
     World& world_;
     HouseWriter writer_;
     std::vector<std::string> sales_;  // that were not discarded
     bool needs_sale_ = true;
-    std::vector<std::string> lots_;                   // of the last sale
+    std::vector<std::string> keys_;  // fingerprints of the keys for receipts that it has added
+    std::vector<std::string> lots_;  // of the last sale
     std::map<std::string, std::size_t> lot_counts_;   // by sale
     std::map<std::string, std::size_t> corrections_;  // by lot
 };

@@ -177,7 +177,13 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
     if (around.is_known()) add_charge_notes(invoice, sale, buyer, person, around);
     add_documents(invoice, sale, buyer, Side::buyer, person);
     add_gift_receipts(invoice, sale, buyer, around);
-    if (around.is_known()) add_buyer_notes(invoice, sale, buyer, person, around);
+    if (!around.is_known()) return;
+    add_buyer_notes(invoice, sale, buyer, person, around);
+    const auto& keys = around.book().receipt_keys();
+    const auto is_lot = [](const InvoiceLine& line) { return line.kind == LineKind::hammer; };
+    if (!keys.empty() && std::ranges::any_of(position.lines, is_lot)) {
+        invoice.text("receipt_key", keys.back().signer().fingerprint());
+    }
 }
 
 void append_statement(std::string& out, const Sale& sale, const Party& consignor,

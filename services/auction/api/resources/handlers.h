@@ -24,6 +24,9 @@ std::unique_ptr<JSONRequestHandler> auctions_handler(Submitter& submitter);
 // Bids, purchases and retractions.
 std::unique_ptr<JSONRequestHandler> bids_handler(Submitter& submitter);
 
+// Signed bid receipts, and the keys that sign them.
+std::unique_ptr<JSONRequestHandler> receipts_handler(Submitter& submitter);
+
 // The acts of a live sale's clerk, and the bids that came after the hammer.
 std::unique_ptr<JSONRequestHandler> live_handler(Submitter& submitter);
 

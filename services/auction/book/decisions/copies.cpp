@@ -93,8 +93,7 @@ Auction& AuctionBook::make_copy(Sale& sale, const Auction& original, Money price
     Auction& copy =
         *auctions_.find_mutable(make_auction(next_id(), create, &as_if_open, true).auction_id);
     sale.add_lot({create.lot_number, copy.id, true});
-    append_act(copy, {last_index_, time_us_}, rules_version_);
-    daily_heads_.add(copy, Journal().last_us);
+    append_to_journal(copy, {last_index_, time_us_});
     return copy;
 }
 

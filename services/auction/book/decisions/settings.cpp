@@ -16,6 +16,21 @@ Outcome AuctionBook::decide(const BeginGeneration& generation, const Command& co
     return {.code = OutcomeCode::accepted};
 }
 
+// apply() has already added the first key, if this command has brought it.
+Outcome AuctionBook::decide(const AddReceiptKey& key, const Command& command) {
+    if (command.key_secret.empty()) return {.code = OutcomeCode::ignored};
+    if (key.replaces && receipt_keys_.back().index() != last_index_) {
+        if (receipt_keys_.size() >= limits::max_receipt_keys) return {.code = OutcomeCode::ignored};
+        add_receipt_key(command);
+    }
+    return {.code = OutcomeCode::accepted};
+}
+
+void AuctionBook::add_receipt_key(const Command& command) {
+    if (command.key_secret.empty()) return;
+    receipt_keys_.emplace_back(command.key_secret, last_index_, clock_.at(time_us_));
+}
+
 Outcome AuctionBook::decide(const RemoveImage& removal, const Command&) {
     const bool is_known = removed_images_.contains(removal.sha256);
     if (!is_known && removed_images_.size() >= limits::max_removed_images) {

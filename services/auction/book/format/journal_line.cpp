@@ -32,12 +32,6 @@ constexpr std::size_t usual_line_bytes = 512;
 
 // ---- Secrets -----------------------------------------------------------------------------------
 
-// The amount reveals more than the list of bids.
-bool hides_amount(const AuctionRules& rules, const Offer& offer) {
-    return offer.is_maximum || rules.is_sealed() || rules.format == Format::dutch ||
-           bid_buys_now(rules, offer.amount);
-}
-
 void add_secrets(std::vector<Secret>& secrets, const Auction& auction, const Offer& offer,
                  std::size_t number) {
     const AuctionRules& rules = auction.rule_state->rules;
@@ -145,6 +139,7 @@ class ActionMembers {
         : auction_(auction),
           members_(members),
           index_(act.index),
+          time_us_(act.time_us),
           status_(act.status),
           bid_count_(act.bid_count) {
         if (auction.rule_state != nullptr) secrets_ = secrets_of(auction, act);
@@ -342,7 +337,7 @@ class ActionMembers {
         return found == secrets_.end() ? nullptr : &*found;
     }
     void commit(JSONMembers& members, const Secret& secret) const {
-        const Salt salt = salt_of(auction_.journal.seed, index_, secret);
+        const Salt salt = salt_of(auction_.journal, index_, time_us_, secret);
         JSONObject(members.begin(secret.field))
             .hex("commitment", bytes_of(commitment_to(secret.value, bytes_of(salt))));
     }
@@ -363,6 +358,7 @@ class ActionMembers {
     const Auction& auction_;
     JSONMembers& members_;
     std::uint64_t index_;
+    std::int64_t time_us_;
     AuctionStatus status_;
     std::uint32_t bid_count_;
     std::vector<Secret> secrets_;
@@ -413,6 +409,9 @@ std::string act_line(const Auction& auction, const JournalAct& act, std::uint32_
     line += R"(,"time_us":)"sv;
     append_number(line, act.time_us);
     JSONMembers members(line, false);
+    for (const Journal::Restore& restore : auction.journal.restores) {
+        if (restore.act == n) members.text("generation", restore.generation);
+    }
     ActionMembers action(auction, act, members);
     if (act.action) {
         std::visit(
@@ -427,6 +426,11 @@ std::string act_line(const Auction& auction, const JournalAct& act, std::uint32_
     add_state(members, auction, act);
     line += '}';
     return line;
+}
+
+bool hides_amount(const AuctionRules& rules, const Offer& offer) {
+    return offer.is_maximum || rules.is_sealed() || rules.format == Format::dutch ||
+           bid_buys_now(rules, offer.amount);
 }
 
 std::vector<Secret> secrets_of(const Auction& auction, const JournalAct& act) {
@@ -453,10 +457,13 @@ std::vector<Secret> secrets_of(const Auction& auction, const JournalAct& act) {
     return secrets;
 }
 
-Salt salt_of(std::string_view seed, std::uint64_t index, const Secret& secret) {
+Salt salt_of(const Journal& journal, std::uint64_t index, std::int64_t time_us,
+             const Secret& secret) {
     const std::string number = std::to_string(index);
     const std::string offer = std::to_string(secret.offer);
-    const Digest digest = sha256_of({seed, number, "/", offer, "/", secret.field});
+    std::string time;
+    if (journal.has_timed_salts(index)) append_number(time += '@', time_us);
+    const Digest digest = sha256_of({journal.seed, number, "/", offer, "/", secret.field, time});
     Salt salt;
     std::copy_n(digest.begin(), salt.size(), salt.begin());
     return salt;

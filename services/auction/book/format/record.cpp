@@ -25,6 +25,7 @@ struct Parts {
     enum : std::uint8_t {
         idempotency = 1,
         session = 2,
+        key_secret = 0x10,
         search = 0x20,
         condition = 0x40,
         caller = 0x80
@@ -104,7 +105,7 @@ const std::vector<Kind>& kinds() {
         kind(21, CardFact{}), kind(22, GiveUpRefund{}), kind(23, ChangeGuests{}),
         kind(23, CopyLot{}), kind(25, SaveCard{}), kind(25, RemoveCard{}),
         kind(25, ConsentToCharges{}), kind(25, ChargeCards{}), kind(25, GiveUpCharges{}),
-        kind(25, ConfirmRestore{}));
+        kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}));
     return all;
 }
 
@@ -590,6 +591,10 @@ void fields(Is<BeginGeneration> auto& generation, auto& codec) {
                   "the id of a generation is malformed");
 }
 
+void fields(Is<AddReceiptKey> auto& key, auto& codec) {
+    codec(key.replaces);
+}
+
 // ---- The record --------------------------------------------------------------------------------
 
 void fields(Is<IdempotencyKey> auto& key, auto& codec) {
@@ -608,6 +613,7 @@ void optional_parts(auto& command, auto& codec) {
     if (command.caller) codec(*command.caller);
     if (command.unchanged_since) codec(*command.unchanged_since);
     if (command.searched_batches != 0) codec(command.searched_batches);
+    if (!command.key_secret.empty()) codec(command.key_secret);
 }
 
 }  // namespace
@@ -620,7 +626,8 @@ std::string encode(const Command& command) {
     const int parts =
         (command.idempotency ? Parts::idempotency : 0) | (command.session ? Parts::session : 0) |
         (command.unchanged_since ? Parts::condition : 0) | (command.caller ? Parts::caller : 0) |
-        (command.searched_batches != 0 ? Parts::search : 0);
+        (command.searched_batches != 0 ? Parts::search : 0) |
+        (command.key_secret.empty() ? 0 : Parts::key_secret);
     out(record_layout, out.version, command.time_us, static_cast<std::uint8_t>(parts));
     optional_parts(command, out);
     write_action(out, command.action);
@@ -643,8 +650,8 @@ Command decode(std::string_view record) {
     in.require(is_known_to_records(in.version),
                "a record was made under rules that this version does not know");
     const auto parts = in.u8();
-    constexpr int all_parts =
-        Parts::idempotency | Parts::session | Parts::condition | Parts::caller | Parts::search;
+    constexpr int all_parts = Parts::idempotency | Parts::session | Parts::condition |
+                              Parts::caller | Parts::search | Parts::key_secret;
     constexpr int both_keys = Parts::idempotency | Parts::session;
     in.require((parts & ~all_parts) == 0 && (parts & both_keys) != both_keys,
                "a record has an unknown kind of key");
@@ -654,7 +661,12 @@ Command decode(std::string_view record) {
     if ((parts & Parts::condition) != 0) command.unchanged_since.emplace();
     const bool has_search = (parts & Parts::search) != 0;
     command.searched_batches = has_search ? 1 : 0;
+    const bool has_secret = (parts & Parts::key_secret) != 0;
+    command.key_secret.resize(has_secret ? 1 : 0);
     optional_parts(command, in);
+    in.require(!has_secret || (command.key_secret.size() == limits::seed_bytes &&
+                               in.version >= Command::rules_with_signed_receipts),
+               "a record has a secret for a key, which it cannot have");
     in.require(!has_search || (command.searched_batches != 0 && command.idempotency &&
                                in.version >= Command::rules_with_packing),
                "a record names a search for a key, which it cannot have");

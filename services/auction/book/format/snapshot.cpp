@@ -201,6 +201,10 @@ void journal_fields(Is<Auction> auto& auction, Codec& codec) {
     }
 }
 
+void fields(Is<Journal::Restore> auto& restore, auto& codec) {
+    codec(restore.act, restore.generation);
+}
+
 void fields(Is<Edits> auto& edits, auto& codec) {
     codec(edits.count, edits.last_us, edits.lines);
     codec.numbered(field<1, 19>(edits.first_reserve));
@@ -298,9 +302,11 @@ void fields(Is<Auction> auto& auction, auto& codec) {
         codec.require(auction.number > 0, "an auction has no number");
         require_time(auction.resting_since_us, codec);
     }
-    codec.numbered(field<1, 18>(auction.needs_account),  //
-                   field<2, 19>(auction.corrections),    //
-                   field<3, 19>(auction.place));
+    codec.numbered(field<1, 18>(auction.needs_account),       //
+                   field<2, 19>(auction.corrections),         //
+                   field<3, 19>(auction.place),               //
+                   field<4, 26>(auction.journal.timed_from),  //
+                   field<5, 26>(auction.journal.restores));
     codec.require(!auction.place || auction.rule_state, "a lot of a sale has no rules");
     codec.require(!auction.settlement || is_over(auction.status),
                   "an auction has a settlement before its end");
@@ -368,11 +374,12 @@ std::size_t usual_bytes(const std::vector<std::unique_ptr<const Auction>>& aucti
 }  // namespace
 
 void AuctionBook::numbered_fields(auto& book, auto& codec) {
-    codec.numbered(field<1, 18>(book.messages_),     //
-                   field<2, 18>(book.generations_),  //
-                   field<3, 19>(book.sales_),        //
-                   field<4, 19>(book.billing_),      //
-                   field<5, 19>(book.outcomes_.keys));
+    codec.numbered(field<1, 18>(book.messages_),       //
+                   field<2, 18>(book.generations_),    //
+                   field<3, 19>(book.sales_),          //
+                   field<4, 19>(book.billing_),        //
+                   field<5, 19>(book.outcomes_.keys),  //
+                   field<6, 26>(book.receipt_keys_));
 }
 
 // Nodes of the previous version must read the snapshot as long as they can read the log.

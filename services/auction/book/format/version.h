@@ -24,7 +24,8 @@ namespace gavel::auction {
 // 23: guest lists; the live act `name`; copies of any sold lot
 // 24: announcements and screens of sales; stories and pictures of items, tickets; long profiles
 // 25: saved cards, consents and charges; orders that are held until they are paid
-inline constexpr std::uint8_t format_version = 25;
+// 26: keys that sign bid receipts; salts that depend on the time; restores in journals
+inline constexpr std::uint8_t format_version = 26;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

@@ -1,0 +1,444 @@
+#include "services/auction/proofs/proof_replay.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/json.h"
+#include "common/http/json_request.h"
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/rules_engine.h"
+#include "services/auction/json/create_input.h"
+#include "services/auction/json/input_fields.h"
+#include "services/auction/json/live_json.h"
+#include "services/auction/json/sale_input.h"
+#include "services/auction/proofs/hidden_maximums.h"
+#include "services/auction/proofs/proof_check.h"
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+
+namespace gavel::auction {
+namespace {
+
+using nlohmann::json;
+using Fault = ProofReport::Fault;
+
+// The price of the leading bid after each act; 0 where nobody leads.
+std::vector<Money> prices_of(const ProofChain& chain) {
+    std::vector<Money> prices;
+    for (const ProofAct& act : chain.acts()) {
+        const auto price =
+            Fields(act.object).find(act.object.contains("compete") ? "winning_bid" : "price");
+        const bool has_leader = !text_member(act.object, "leader").empty();
+        prices.push_back(price && has_leader ? price->money() : Money());
+    }
+    return prices;
+}
+
+class Replay {
+  public:
+    Replay(const ProofChain& chain, const OwnAmounts& own, const std::vector<Money>& prices,
+           HiddenMaximums& hidden)
+        : chain_(chain), own_(own), prices_(prices), hidden_(hidden) {}
+
+    Replayed run() {
+        Replayed replayed;
+        for (const auto& act : chain_.acts()) {
+            try {
+                apply(act);
+                note_false_lift(act);
+                compare(act);
+            } catch (const HTTPError& refusal) {
+                contradict(act, refusal.what());
+            } catch (const json::exception&) {
+                contradict(act, "it lacks a field, or has one of another kind");
+            }
+            const Auction& auction = *book_.find(id_);
+            if (is_over(auction.status)) replayed.results[act.n] = current_result(auction);
+        }
+        replayed.assumed = assumed_;
+        return replayed;
+    }
+
+    AuctionResult run_without(const std::set<SecretPlace>& left_out) {
+        left_out_ = left_out;
+        const ProofAct& end = chain_.end();
+        for (const auto& act : chain_.acts()) {
+            if (act.n > end.n) break;
+            try {
+                apply(act);
+            } catch (const Fault&) {
+                // The act depends on a bid that is left out.
+            }
+        }
+        // One of those bids may have ended the auction.
+        apply_at(end.time_us, CloseAuction{id_});
+        return current_result(*book_.find(id_));
+    }
+
+  private:
+    [[noreturn]] static void contradict(const ProofAct& act, const std::string& what) {
+        fail_proof(act, act_name(act.n) + ": " + what);
+    }
+
+    // An assumed amount has lifted the price to the reserve, which the line's price is below.
+    void note_false_lift(const ProofAct& act) {
+        const Auction& auction = *book_.find(id_);
+        if (assumed_ == 0 || auction.rule_state == nullptr) return;
+        const AuctionRules& rules = auction.rule_state->rules;
+        if (!rules.reserve || prices_[act.n - 1].units == 0) return;
+        if (prices_[act.n - 1] < *rules.reserve && auction.current_bid() >= *rules.reserve) {
+            hidden_.note_unreached_reserve(act.n, *rules.reserve, rules.smallest_units());
+        }
+    }
+
+    // Of a lot with retractions: the bidder's offers that stand and were not idle.
+    std::size_t offers_of(const std::string& bidder) const {
+        const auto& state = book_.find(id_)->rule_state;
+        if (state == nullptr) return 0;
+        return static_cast<std::size_t>(std::count_if(
+            state->offers.begin(), state->offers.end(),
+            [&bidder](const Offer& offer) { return offer.bidder == bidder && !offer.is_idle; }));
+    }
+
+    // For an action that can remove offers of the bidder.
+    void apply_removal(const ProofAct& act, const std::string& bidder, Action action,
+                       std::uint8_t version = Command::current_rules_version) {
+        const std::size_t before = offers_of(bidder);
+        apply(act, std::move(action), version);
+        hidden_.note_removal(act.n, bidder, before - std::min(before, offers_of(bidder)));
+    }
+
+    void apply(const ProofAct& act) {
+        const std::string kind = text_member(act.object, "act");
+        if ((kind == "create") != (act.n == 1)) {
+            contradict(act, "the first act, and no other, must be a create");
+        }
+        if (kind == "create") {
+            create(act);
+        } else if (kind == "correct") {
+            CorrectAuction correct = read_correction_act(with_reserve(act));
+            correct.auction_id = id_;
+            if (correct.amendment) prepare_edit(*correct.amendment);
+            const bool lets_price_fall = correct.amendment && !act.object.contains("holds_price");
+            apply_removal(
+                act, correct.bidder, correct,
+                lets_price_fall ? Command::rules_with_large_sales : Command::current_rules_version);
+        } else if (const auto step = step_named(kind)) {
+            const auto end = Fields(act.object).find("closes_at");
+            apply(act, SteerLot{id_, *step, end ? end->time_us() : 0,
+                                act.object.contains("holds_price")});
+        } else if (kind == "live") {
+            ActLive live = read_live_line(act.object);
+            live.auction_id = id_;
+            const LiveLot* const lot = book_.find(id_)->live();
+            if (!left_out_.empty() && lot != nullptr) live.sequence = lot->sequence;
+            // A line does not say which edition of the rules has accepted the name of a winner.
+            const bool names_winner =
+                live.move.act == LiveAct::sell || live.move.act == LiveAct::finish;
+            apply(act, std::move(live),
+                  names_winner ? Command::rules_with_strict_corrections
+                               : Command::current_rules_version);
+        } else if (kind == "bid") {
+            if (is_left_out(act, 0)) return;
+            const Offer offer = read_offer(act, act.object, 0);
+            apply(act, PlaceBid{id_, offer.bidder, offer.amount, offer.is_maximum});
+        } else if (kind == "bids") {
+            PlaceBids bids{id_, {}};
+            std::uint64_t number = 0;
+            for (const auto& offer : act.object.at("offers")) {
+                if (!is_left_out(act, number))
+                    bids.offers.push_back(read_offer(act, offer, number));
+                ++number;
+            }
+            apply(act, std::move(bids));
+        } else if (kind == "buy_now") {
+            apply(act, BuyNow{id_, read_bidder(act.object)});
+        } else if (kind == "retract") {
+            const std::string bidder = read_bidder(act.object);
+            hidden_.note_retraction(act.n, bidder);
+            apply_removal(act, bidder, RetractBids{id_, bidder});
+        } else if (kind == "cancel") {
+            apply(act, CancelAuction{id_});
+        } else if (kind == "expire") {
+            apply(act, ExpireAuction{id_});
+        } else if (kind == "close") {
+            close(act);
+        } else if (kind == "extend") {
+            const auto seconds = act.object.at("seconds").get<std::int64_t>();
+            if (seconds < 1 || seconds > limits::max_extension_seconds) {
+                contradict(act, "no extension has this length");
+            }
+            apply(act, ExtendAuctions{seconds});
+        } else if (kind == "edit") {
+            EditAuction edit = read_edit(with_reserve(act));
+            edit.auction_id = id_;
+            prepare_edit(edit);
+            apply(act, std::move(edit));
+        } else if (kind == "settle") {
+            MarkSettlement mark{{id_}};
+            if (act.object.contains("paid")) mark.paid = act.object["paid"].get<bool>();
+            if (act.object.contains("collected")) {
+                mark.collected = act.object["collected"].get<bool>();
+            }
+            apply(act, std::move(mark));
+        } else if (kind == "offer_lot") {
+            const auto seconds = act.object.at("seconds").get<std::int64_t>();
+            OfferLot offer{id_, read_bidder(act.object), seconds};
+            if (const auto price = Fields(act.object).find("price")) offer.price = price->money();
+            apply_lot_offer(act, std::move(offer));
+        } else if (kind == "accept_lot" || kind == "decline_lot") {
+            apply_lot_offer(act,
+                            AnswerLotOffer{id_, read_bidder(act.object), kind == "accept_lot"});
+        } else if (kind == "set_clock") {
+            clock_offset_us_ += act.object.at("offset_us").get<std::int64_t>();
+            // Started in the future: so the auction keeps its announced end.
+            apply(act, SetClockOffset{clock_offset_us_, limits::max_opens_at_us});
+        } else {
+            contradict(act, "\"" + kind + "\" is an unknown act");
+        }
+        last_time_us_ = act.time_us;
+    }
+
+    // The book keeps a journal, with any seed, since a voided bid needs the earlier offers.
+    static std::string any_seed() { return std::string(limits::seed_bytes, '0'); }
+
+    json with_reserve(const ProofAct& act) const {
+        json request = act.object;
+        if (request.value("reserve", json()).is_object())
+            request["reserve"] = opened(act, "reserve");
+        return request;
+    }
+
+    void create(const ProofAct& act) {
+        CreateAuction lot = read_create(with_reserve(act));
+        if (lot.rules) {
+            lot.seed = any_seed();
+            lot.rules->new_leaders_extend = act.object.contains("new_leaders_extend");
+        }
+        if (!act.object.contains("sale_id")) {
+            // A transaction may have begun before the opening time that the auction has.
+            id_ = commit(act, std::move(lot), 1).auction_id;
+            return;
+        }
+        const auto currency = lot.rules ? lot.rules->currency : std::nullopt;
+        if (!currency) contradict(act, "a lot of a sale needs a currency");
+        SaleDetails sale{.name = "", .currency = *currency};
+        if (!act.object.contains("preview")) sale.opens_at_us = 1;
+        lot.sale_id = apply_at(1, CreateSale{std::move(sale)}).sale_id;
+        lot.rules->opens_at_us = 0;
+        id_ = apply(act, std::move(lot)).auction_id;
+    }
+
+    void prepare_edit(EditAuction& edit) const {
+        if (edit.closes_at_us && *edit.closes_at_us != 0) *edit.closes_at_us += clock_offset_us_;
+        edit.seed = any_seed();
+    }
+
+    static std::optional<SaleStep> step_named(const std::string& name) {
+        for (const SaleStep step : {SaleStep::open, SaleStep::pause, SaleStep::resume,
+                                    SaleStep::discard, SaleStep::move_end}) {
+            if (name == to_string(step)) return step;
+        }
+        return std::nullopt;
+    }
+
+    void apply_lot_offer(const ProofAct& act, Action action) {
+        apply(act, std::move(action));
+        const Money price = book_.find(id_)->settlement->offers.back().price;
+        if (read_money(act.object.at("amount"), "amount") != price) {
+            contradict(act, "by the rules the lot is offered at " + format_decimal(price));
+        }
+    }
+
+    // A transaction that locked the auction in time closes it, even if its time is over by then.
+    void close(const ProofAct& act) {
+        const Auction& auction = *book_.find(id_);
+        const std::int64_t end_us = auction.in_log_time(auction.closing_time_us);
+        const bool late = end_us != 0 && act.time_us >= end_us;
+        if (late && text_member(act.object, "status") == "CLOSED") {
+            commit(act, CloseAuction{id_}, last_time_us_);
+        } else {
+            apply(act, CloseAuction{id_});
+        }
+    }
+
+    template <class Prepared>
+    Outcome commit(const ProofAct& act, Prepared action, std::int64_t began_us) {
+        const std::string transaction = act_name(act.n);
+        apply_at(began_us, PrepareTransaction{transaction, std::move(action)});
+        return apply(act, CommitTransaction{transaction});
+    }
+
+    Outcome apply(const ProofAct& act, Action action,
+                  std::uint8_t version = Command::current_rules_version) {
+        Outcome outcome = apply_at(act.time_us, std::move(action), version);
+        const auto& bids = outcome.bids;
+        const bool accepted =
+            outcome.code == OutcomeCode::bulk
+                ? !bids.empty() && std::all_of(bids.begin(), bids.end(), is_accepted)
+                : outcome.code == OutcomeCode::accepted;
+        if (!accepted) contradict(act, "the rules refuse it");
+        return outcome;
+    }
+    static bool is_accepted(const BidOutcome& bid) { return bid.code == OutcomeCode::accepted; }
+
+    Outcome apply_at(std::int64_t time_us, Action action,
+                     std::uint8_t version = Command::current_rules_version) {
+        // A bid soon after an edit had a condition, which journals do not name.
+        const Command command{.rules_version = version,
+                              .time_us = time_us,
+                              .unchanged_since = book_.last_index(),
+                              .action = std::move(action)};
+        return book_.apply(command, book_.last_index() + 1).outcome;
+    }
+
+    const json& opened(const ProofAct& act, const char* field, std::uint64_t offer = 0) const {
+        const json* value = chain_.opened(act.n, field, offer);
+        if (value == nullptr) contradict(act, std::string("its ") + field + " is not opened");
+        return *value;
+    }
+
+    bool is_left_out(const ProofAct& act, std::uint64_t offer) const {
+        return left_out_.contains({act.n, "amount", offer}) ||
+               left_out_.contains({act.n, "max_amount", offer});
+    }
+
+    Offer read_offer(const ProofAct& act, json offer, std::uint64_t number) {
+        const auto is_secret = [&](const char* field) {
+            return offer.contains(field) && offer[field].is_object();
+        };
+        if (is_secret("bidder")) offer["bidder"] = opened(act, "bidder", number);
+        const std::size_t assumed_before = assumed_;
+        for (const char* field : {"amount", "max_amount"}) {
+            if (!is_secret(field)) continue;
+            if (const json* amount = chain_.opened(act.n, field, number)) {
+                offer[field] = *amount;
+            } else if (const auto own = own_.find({act.n, field, number}); own != own_.end()) {
+                offer[field] = parse_json(format_decimal(own->second));
+            } else {
+                offer[field] = parse_json(format_decimal(assumed_amount(act, read_bidder(offer))));
+                ++assumed_;
+            }
+        }
+        const auto bid = read_bid(offer);
+        Offer read{bid.bidder, bid.amount, bid.is_maximum};
+        if (assumed_ == assumed_before) hidden_.note_known(act.n, read);
+        return read;
+    }
+
+    // The highest possible amount for a secret that no price has reached. It is below the
+    // buy_now_price, or the bid would have bought the auction, and below each reserve that the
+    // price has not reached.
+    Money assumed_amount(const ProofAct& act, const std::string& bidder) {
+        const Auction& auction = *book_.find(id_);
+        Money amount{limits::max_money_units / auction.units()};
+        if (auction.rule_state == nullptr) return amount;
+        const AuctionRules& rules = auction.rule_state->rules;
+        const std::int64_t step = rules.smallest_units();
+        if (rules.format == Format::english && text_member(act.object, "status") != "BOUGHT") {
+            if (rules.buy_now_price && rules.buy_now_policy == BuyNowPolicy::always) {
+                amount.units = std::min(amount.units, rules.buy_now_price->units - step);
+            }
+            const json price = act.object.value("price", json());
+            if (rules.reserve && price.is_number() && read_money(price, "price") < *rules.reserve) {
+                amount.units = std::min(amount.units, rules.reserve->units - step);
+            }
+            amount = hidden_.capped(act.n, amount);
+        }
+        amount.units -= amount.units % step;
+        const bool needs_order = rules.retractions && !act.object.contains("status");
+        if (!needs_order) return amount;
+        return hidden_.next(act.n, bidder, amount, auction.rule_state->maximum, step);
+    }
+
+    // The line must say what follows from the rules.
+    void compare(const ProofAct& act) const {
+        const Auction& auction = *book_.find(id_);
+        const json& line = act.object;
+        const bool over = is_over(auction.status);
+        if (over != line.contains("status")) {
+            contradict(act, "by the rules it does not end there");
+        }
+        if (over && text_member(line, "status") != name_of(auction.status)) {
+            contradict(act, std::string("by the rules it is ") + name_of(auction.status));
+        }
+        const auto expect_text = [&](const char* field, const std::string& by_rules) {
+            if (text_member(line, field) == by_rules) return;
+            contradict(act, std::string("by the rules the ") + field + " is \"" + by_rules + "\"");
+        };
+        if (line.contains("leader")) expect_text("leader", auction.highest_bidder());
+        if (line.contains("compete")) {
+            const AuctionResult won = current_result(auction);
+            expect_text("leader", won.winner);
+            if (read_money(line.at("winning_bid"), "winning_bid") != won.price) {
+                contradict(act, "by the rules the price is " + format_decimal(won.price));
+            }
+        }
+        // The act does not change the result of the bids.
+        if (auction.settlement || auction.corrected_result() != nullptr) return;
+        std::string winner = auction.highest_bidder();
+        Money price = auction.current_bid();
+        if (over && auction.rule_state != nullptr) {
+            const AuctionResult result = result_of(auction);
+            expect_text("outcome", to_string(result.kind));
+            winner = result.winner;
+            price = result.price;
+        }
+        if (line.contains("winner")) expect_text("winner", winner);
+        if (line.contains("price") && read_money(line.at("price"), "price") != price) {
+            contradict(act, "by the rules the price is " + format_decimal(price));
+        }
+        if (line.contains("closing_time_us") &&
+            line.at("closing_time_us") != auction.closing_time_us) {
+            contradict(act, "by the rules it ends at " + std::to_string(auction.closing_time_us));
+        }
+    }
+
+    const ProofChain& chain_;
+    const OwnAmounts& own_;
+    std::set<SecretPlace> left_out_;
+    const std::vector<Money>& prices_;
+    HiddenMaximums& hidden_;
+    AuctionBook book_;
+    AuctionId id_ = 0;
+    std::int64_t last_time_us_ = 1;
+    std::int64_t clock_offset_us_ = 0;
+    std::size_t assumed_ = 0;
+};
+
+}  // namespace
+
+// Searches depth first. If no guess fits, throws the fault of the one that got furthest.
+Replayed replay_proof(const ProofChain& chain, const OwnAmounts& own) {
+    const std::vector<Money> prices = prices_of(chain);
+    std::vector<HiddenMaximums> path;
+    std::set<HiddenMaximums::Guess> tried;
+    std::optional<HiddenMaximums::Guess> guess = HiddenMaximums::Guess();
+    Fault furthest{};
+    for (std::size_t acts = 0; guess; acts += chain.acts().size()) {
+        if (acts > limits::max_replayed_acts) {
+            furthest.what += "; its secret maximums have too many orders to try them all";
+            break;
+        }
+        try {
+            return Replay(chain, own, prices, path.emplace_back(*guess, prices)).run();
+        } catch (const Fault& fault) {
+            if (acts == 0 || fault.n > furthest.n) furthest = fault;
+        }
+        tried.insert(*guess);
+        while (!path.empty() && (!guess || tried.contains(*guess))) {
+            guess = path.back().take_alternative();
+            if (!guess) path.pop_back();
+        }
+    }
+    fail_proof(furthest.n, furthest.index, furthest.what);
+}
+
+AuctionResult result_without(const ProofChain& chain, const OwnAmounts& own,
+                             const std::set<SecretPlace>& left_out) {
+    const std::vector<Money> prices = prices_of(chain);
+    HiddenMaximums hidden({}, prices);
+    return Replay(chain, own, prices, hidden).run_without(left_out);
+}
+
+}  // namespace gavel::auction
