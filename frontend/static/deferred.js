@@ -8,12 +8,14 @@ import { followWrites } from './connection/own_writes.js';
 import { followIdentity, updateIdentity } from './connection/session.js';
 import { PushMessages } from './connection/push.js';
 import { readHouse } from './connection/reads.js';
+import { ReceiptReader } from './connection/receipt_reader.js';
 import { RequestError } from './connection/requests.js';
 import { ScreenFocus } from './connection/screen_focus.js';
 import { onReconnect } from './connection/stream.js';
 import { element } from './parts/element.js';
+import { hashOf } from './parts/router.js';
 import { Rates } from './state/rates.js';
-import { chooseLanguage, language, LANGUAGES } from './texts/texts.js';
+import { chooseLanguage, language, LANGUAGES, texts } from './texts/texts.js';
 import { LiveAlerts } from './views/live/live_alerts.js';
 import { BillReminder } from './views/mine/own_bills.js';
 import { Notices, NotificationSwitch } from './views/notices/notices.js';
@@ -50,6 +52,9 @@ export class DeferredFeatures {
     });
     const notices = new Notices();
     this.#ownNotices = new OwnNotices(model, notices, openId);
+    new ReceiptReader(model, ({ auction_id: id, name }) => notices.show(
+      'receipt', { id, name, href: hashOf(['mine', 'bids'], { auction: id }) },
+      texts.receipts.denied));
     alertOfLiveLots(model, notices);
     new BillReminder(model);
     offerLanguages();

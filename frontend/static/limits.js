@@ -91,6 +91,11 @@ export const EVENTS_KEPT = 200;
 export const MINE_KEPT = 2_000;
 export const OWN_BIDS_KEPT = 1_000;
 export const RECEIPTS_KEPT = 500;
+export const SIGNED_RECEIPT_CHARACTERS = 1_000_000; // of all stored ones together
+// A public bid's receipt is fetched this long after the last bid, and a failed request is repeated.
+export const RECEIPT_IDLE_MS = 5_000;
+export const RECEIPT_ATTEMPTS = 4;
+export const RECEIPT_FETCH_SECONDS = 7 * 24 * 3_600; // older bids get a receipt only on request
 // The server allows 1,500, but a longer link makes a finer QR code on a phone's screen.
 export const DEVICE_STATE_BYTES = 1_000;
 export const LATENCIES_KEPT = 500;
@@ -184,7 +189,7 @@ export const BUYERS_SHOWN = 50;
 export const FEE_TIERS = 20;
 
 export const PROOF_FILE_BYTES = 64 * 1024 * 1024;
-export const RECEIPT_FILE_BYTES = 64 * 1024;
+export const RECEIPT_FILE_BYTES = 4 * 1024 * 1024;
 
 // ---- History ---------------------------------------------------------------------
 export const HISTORY_ROWS = 50;

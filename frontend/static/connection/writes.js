@@ -35,11 +35,12 @@ export function buyNow(auctionId, bidder, onRetry) {
 
 // Sends a bidder's action and stores the receipt for it.
 async function sendAction(auctionId, name, fields, onRetry) {
-  const { answer, receipt } = await write(
+  const { answer, receipt, salt } = await write(
     'POST', `${auctionPath(auctionId)}/${name}`, fields, onRetry);
   const auction = answer.auction ?? {};
   const paid = name === 'buy_now' ? { amount: auction.price ?? auction.current_bid } : {};
-  keepReceipt({ act: name, ...fields, ...paid }, { ...auction, id: auctionId }, receipt);
+  keepReceipt({ act: name, ...fields, ...paid, salt }, { ...auction, id: auctionId }, receipt);
+  bidPlaced(salt !== undefined);
   return answer;
 }
 
@@ -94,8 +95,15 @@ export function onWritten(listener) {
   written = listener;
 }
 
-// fields: null for a request without a body. Returns { answer, receipt, tag }; the last two may be
-// null.
+// Called after each accepted bid or purchase, with true if its amount is secret.
+let bidPlaced = () => {};
+
+export function onBidPlaced(listener) {
+  bidPlaced = listener;
+}
+
+// fields: null for a request without a body. Returns { answer, receipt, tag, salt }. The receipt and
+// the tag may be null, and the salt undefined.
 export async function write(method, path, fields, onRetry = () => {}, ownKey = null, headers = {}) {
   const body = fields === null ? null : JSON.stringify(fields);
   const name = `${method} ${path}\n${body}`;
@@ -110,7 +118,10 @@ export async function write(method, path, fields, onRetry = () => {}, ownKey = n
   unansweredKeys.delete(name);
   await written({ method, path, response, answer });
   if (response.ok || Array.isArray(answer.results)) {
-    return { answer, receipt: response.headers.get('Gavel-Receipt'), tag: tagOf(response) };
+    return {
+      answer, receipt: response.headers.get('Gavel-Receipt'), tag: tagOf(response),
+      salt: response.headers.get('Gavel-Salt') ?? undefined,
+    };
   }
   if (response.status === UNAUTHORIZED || response.status === FORBIDDEN) identityDoubted();
   throw errorOf(response, answer);

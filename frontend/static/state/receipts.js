@@ -16,8 +16,8 @@ export function readReceipt(text) {
   return { index: match[1], time: Number(match[2]) / 1e6, hash: match[3] };
 }
 
-// done: { act, bidder, amount, max_amount, count }, as far as they apply. auction: from the answer.
-// header: Gavel-Receipt, or null.
+// done: { act, bidder, amount, max_amount, count, salt }, as far as they apply. auction: from the
+// answer. header: Gavel-Receipt, or null.
 export function keepReceipt(done, { id, name = '', currency = null }, header) {
   if (header === null || readReceipt(header) === null) return;
   const kept = receipts().filter((receipt) => receipt.header !== header);

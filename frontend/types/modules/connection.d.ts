@@ -116,6 +116,7 @@ declare module '*/writes.js' {
   function write<Answer = unknown>(method: Method, path: string, fields: object | null,
     onRetry?: () => void, ownKey?: string | null, headers?: { 'If-Match'?: string },
   ): Promise<{ answer: Answer; receipt: string | null; tag: string | null }>;
+  function onBidPlaced(listener: (isSecret: boolean) => void): void;
   function pause(milliseconds: number): Promise<void>;
   function newIdempotencyKey(): string;
   type WithLot = { auction?: Api.Auction };

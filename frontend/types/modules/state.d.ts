@@ -68,6 +68,12 @@ declare module '*/receipts.js' {
   function highestOffer(auctionId: string, bidder: string, since?: number): number | null;
   function offersOf(bidder: string): Offer[];
   function addOffers(offers: Offer[]): void;
+  /** A bid or purchase of this browser. `time` is in seconds, and `hash` is that of its line. */
+  type KeptBid = {
+    act: string; auction_id: string; name: string; bidder?: string; amount?: number;
+    max_amount?: number; salt?: string; time: number; hash: string;
+  };
+  function receipts(): KeptBid[];
 }
 
 declare module '*/raised.js' {

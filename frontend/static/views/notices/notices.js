@@ -14,7 +14,7 @@ const NAME_SHOWN = 80;
 const TITLES = {
   outbid: texts.notices.outbid, extended: texts.notices.extended, won: texts.notices.won,
   lost: texts.notices.lost, unsold: texts.notices.unsold, offered: texts.notices.offered,
-  corrected: texts.notices.corrected, coming: texts.notices.coming,
+  corrected: texts.notices.corrected, coming: texts.notices.coming, receipt: texts.receipts.receipt,
 };
 
 // Notices of one kind merge into one, so that many lots that end together do not fill the screen.
@@ -90,7 +90,7 @@ export class Notices {
 // The page that lists the lots of a merged notice.
 function listOf(kind) {
   if (kind === 'offered') return hashOf(['mine', 'purchases']);
-  return hashOf(['mine']);
+  return hashOf(kind === 'receipt' ? ['mine', 'bids'] : ['mine']);
 }
 
 export class Notice {

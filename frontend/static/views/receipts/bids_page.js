@@ -1,7 +1,9 @@
 // The user's bids, newest first, with their standing, their receipts and the auctions' proofs.
 
 import { ownBidsOf } from '../../connection/own_bids.js';
+import { readSigned } from '../../connection/receipt_reader.js';
 import { Refresh } from '../../connection/refresh.js';
+import { RequestError } from '../../connection/requests.js';
 import { auctionPath } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
@@ -14,6 +16,7 @@ import { displayName } from '../../state/account_names.js';
 import { isOpen, parseEventId } from '../../state/auction.js';
 import { receiptFile, receipts } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
+import { signedFile, stored } from '../../state/signed_receipts.js';
 import { texts } from '../../texts/texts.js';
 
 export class BidsPage {
@@ -70,14 +73,40 @@ export class BidsPage {
   draw() {
     const { identity } = this.#model;
     const entries = this.#entries();
-    const rows = entries.slice(0, this.#shown).map((entry) => ({ ...entry, ...this.#now(entry) }));
+    const denied = new Set(stored().flatMap(({ denies }) => denies));
+    const rows = entries.slice(0, this.#shown).map((entry) => ({
+      ...entry, ...this.#now(entry), isDenied: denied.has(entry.hash),
+      isSignable: identity.account !== null && entry.act !== 'bids' && identity.name.startsWith('#'),
+    }));
     this.#more.hidden = entries.length <= rows.length;
     this.#all.hidden = this.#auctionId === null;
     setText(this.#status, this.#statusMessage(identity, entries.length));
     const drawn = JSON.stringify(rows);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
-    this.#list.replaceChildren(...rows.map(rowOf));
+    this.#list.replaceChildren(...rows.map((row) => rowOf(row, (bid) => this.#save(bid))));
+  }
+
+  // Saves the newest signed receipt that confirms the bid. After the end it has the result, too.
+  async #save(bid) {
+    const { auction_id: id, hash, header, isSignable } = bid;
+    let newest = null;
+    try {
+      if (isSignable) newest = await readSigned(id, this.#model.identity);
+      this.#finish('');
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      this.#finish(` ${error.message}`);
+    }
+    const confirming = [...stored(), ...(newest === null ? [] : [newest])]
+      .filter(({ confirms }) => confirms.includes(hash));
+    const signed = confirming.at(-1) ?? newest;
+    if (signed !== null) {
+      saveFile(new Blob([signedFile(signed)], { type: 'application/json' }), `receipt-${id}.json`);
+    } else if (header !== undefined) {
+      saveFile(new Blob([receiptFile(bid)], { type: 'text/plain;charset=utf-8' }),
+        `receipt-${id}-${bid.index}.txt`);
+    }
   }
 
   async #read() {
@@ -142,7 +171,7 @@ function wordsOf({ act, amount, max_amount: most, count, currency = null }) {
   }
 }
 
-function rowOf(entry) {
+function rowOf(entry, save) {
   const { auction_id: id, auctionName, standing, timestamp, header, hasProof } = entry;
   const words = wordsOf(entry);
   const name = shortened(auctionName, TEXT_SHOWN);
@@ -152,7 +181,9 @@ function rowOf(entry) {
   });
   setData(badge, 'standing', standing ?? '');
   const files = element('div', { className: 'own-bid-files' });
-  if (header !== undefined) files.append(receiptButton({ ...entry, name, words }));
+  if (header !== undefined || entry.isSignable) {
+    files.append(receiptButton({ ...entry, name, words }, save));
+  }
   if (hasProof) {
     files.append(named(element('a', {
       href: `${auctionPath(id)}/proof`, download: `proof-${id}.jsonl`,
@@ -165,16 +196,16 @@ function rowOf(entry) {
       badge),
     element('div', { className: 'own-bid-words' },
       element('span', { textContent: words }), timeElement(timestamp)),
-    files);
+    files,
+    entry.isDenied
+      ? element('p', { className: 'field-problem', textContent: texts.receipts.denied }) : '');
 }
 
-function receiptButton(entry) {
+function receiptButton(entry, save) {
   const button = element('button', {
     className: 'link-button', type: 'button', textContent: texts.receipts.receipt,
   });
-  button.addEventListener('click', () => saveFile(
-    new Blob([receiptFile(entry)], { type: 'text/plain;charset=utf-8' }),
-    `receipt-${entry.auction_id}-${entry.index}.txt`));
+  button.addEventListener('click', () => save(entry));
   return named(button, texts.receipts.receiptOf({ bid: entry.words, lot: entry.name }));
 }
 

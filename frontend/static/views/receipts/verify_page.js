@@ -1,5 +1,6 @@
 // Checks a proof in the browser, without sending it.
 
+import { read, RequestError } from '../../connection/requests.js';
 import { formatFullTime, formatMoney } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { PROOF_FILE_BYTES, RECEIPT_FILE_BYTES, TEXT_SHOWN } from '../../limits.js';
@@ -11,6 +12,7 @@ import { statusLine } from '../../parts/form_status.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { checkChain, InvalidProof, readProof } from '../../state/proof_chain.js';
 import { readReceipt } from '../../state/receipts.js';
+import { statementOf } from '../../state/signed_receipts.js';
 import { texts } from '../../texts/texts.js';
 
 export class VerifyPage {
@@ -24,6 +26,8 @@ export class VerifyPage {
   #acts = new VirtualList(texts.receipts.acts, actRow);
   #line = element('pre', { className: 'broken-line' });
   #found = element('section', { className: 'panel', hidden: true });
+  #keys = element('ul', { className: 'receipt-keys' });
+  #signed = null; // the statement in the chosen file, if it is a signed receipt
 
   constructor() {
     const form = element('form', {
@@ -47,22 +51,42 @@ export class VerifyPage {
       form, this.#found,
       element('section', { className: 'panel' },
         element('h3', { textContent: texts.receipts.winner }),
-        element('p', { className: 'note', textContent: texts.receipts.winnerHint })));
+        element('p', { className: 'note', textContent: texts.receipts.winnerHint })),
+      element('section', { className: 'panel' },
+        element('h3', { textContent: texts.receipts.key }),
+        element('p', { className: 'note', textContent: texts.receipts.keyHint }), this.#keys),
+      element('section', { className: 'panel' },
+        element('h3', { textContent: texts.receipts.limits }),
+        element('p', { className: 'note', textContent: texts.receipts.limitsHint })));
   }
 
-  open() {}
+  async open() {
+    let lines;
+    try {
+      const { keys } = await read('api/log/keys');
+      lines = keys.map(({ fingerprint, since }) => (
+        texts.receipts.keySince({ fingerprint, time: formatFullTime(since) })));
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      lines = [error.message];
+    }
+    this.#keys.replaceChildren(...lines.map((textContent) => element('li', { textContent })));
+  }
+
   close() {}
   tick() {}
   draw() {}
 
   async #takeReceipt() {
     const { file } = this.#receiptFile;
+    this.#signed = null;
     if (file === undefined) return;
     const text = file.size > RECEIPT_FILE_BYTES ? '' : await file.text();
-    const receipt = readReceipt(text);
-    const problem = receipt === null ? texts.receipts.noReceiptInFile : null;
-    if (!this.#receiptFile.showProblem(problem)) return;
-    this.#receipt.control.value = /index=.*/.exec(text)[0];
+    this.#signed = statementIn(text);
+    const isReceipt = this.#signed !== null || readReceipt(text) !== null;
+    if (!this.#receiptFile.showProblem(isReceipt ? null : texts.receipts.noReceiptInFile)) return;
+    this.#receipt.control.value = this.#signed === null
+      ? /index=.*/.exec(text)[0] : lastLineOf(this.#signed);
     this.#receipt.clear();
   }
 
@@ -84,8 +108,12 @@ export class VerifyPage {
     const text = await file.text();
     try {
       const { auctionId, acts, head } = await checkChain(text, receipt);
+      if (this.#signed !== null && !hasSigned(text, this.#signed)) {
+        throw new InvalidProof(texts.receipts.notInProof);
+      }
       const words = texts.receipts.holds({ lot: auctionId, count: acts, head });
-      this.#show(receipt === null ? words : `${words} ${texts.receipts.contained}`, 'done');
+      const hasReceipt = receipt !== null || this.#signed !== null;
+      this.#show(hasReceipt ? `${words} ${texts.receipts.contained}` : words, 'done');
       this.#showActs(text, 0, receipt);
     } catch (error) {
       if (!(error instanceof InvalidProof)) throw error;
@@ -117,6 +145,32 @@ export class VerifyPage {
     const height = box.querySelector('li')?.offsetHeight ?? 0;
     box.scrollTop = Math.max(0, broken * height - box.clientHeight / 2);
   }
+}
+
+function statementIn(text) {
+  try {
+    return statementOf(JSON.parse(text));
+  } catch {
+    return null;
+  }
+}
+
+// In the form of a Gavel-Receipt header; its hash covers the earlier lines. A sealed bid has none.
+function lastLineOf({ lines, hashes }) {
+  const line = lines.at(-1);
+  if (line === undefined) return '';
+  return `index=${line.index}, time_us=${line.time_us}, hash="${hashes.at(-1)}"`;
+}
+
+// True if an intact proof has the sealed bids and the end that the house has signed.
+function hasSigned(text, { sealed_bids: sealed, end }) {
+  const { header, acts } = readProof(text);
+  const objects = acts.map(({ object }) => object);
+  const offers = objects.flatMap((act) => (Array.isArray(act.offers) ? act.offers : [act])
+    .map((offer) => `${act.time_us} ${offer?.amount?.commitment}`));
+  const hashes = [...objects.slice(1).map(({ before }) => before), header.object.head];
+  return sealed.every((bid) => offers.includes(`${bid.time_us} ${bid.commitment}`))
+    && (end === undefined || hashes.includes(end?.head));
 }
 
 function problemWith(file) {

@@ -58,7 +58,8 @@ export function invoicePage(invoice, issued, model) {
     paper: invoice, to: invoice, issued,
     facts: [[texts.invoice.reference, invoice.reference], ...bankFacts(payee)],
   }, chargesTable(issued ?? invoice, invoice.currency), ...exemptionBlock(issued ?? invoice),
-  paymentsTable(invoice, model), ...textBlock(payee?.payment));
+  paymentsTable(invoice, model), ...textBlock(payee?.payment),
+  ...textBlock(invoice.receipt_key && `${texts.receipts.key}: ${invoice.receipt_key}`));
 }
 
 /**
