@@ -100,6 +100,7 @@ test('each phone gets a signed, encrypted message in its language, also after a 
   async () => {
     const { operator, ann, outbid } = await house();
     const [english, german] = [await subscribed(ann), await subscribed(ann, 'de')];
+    const french = await subscribed(ann, 'fr');
     const { public_key: publicKey } = await ann.request('GET', '/api/push');
     const id = await outbid('Lamp <b>');
     const { headers, title, body, path } = await english.message(1);
@@ -114,6 +115,7 @@ test('each phone gets a signed, encrypted message in its language, also after a 
     assert.equal(aud, new URL(english.subscription.endpoint).origin);
     assert.ok(exp > Date.now() / 1_000 && exp <= Date.now() / 1_000 + 24 * 3_600);
     assert.match((await german.message(1)).title, /Überboten: Lamp/);
+    assert.match((await french.message(1)).title, /Enchère dépassée\s: Lamp/);
     assert.deepEqual((await operator.request('GET', '/api/webhooks')).webhooks, []);
     assert.doesNotMatch(JSON.stringify(await operator.request('GET', '/api/accounts')), /p256dh/);
 

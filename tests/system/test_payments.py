@@ -60,6 +60,29 @@ class Mails(InvoicesTest, MachinesTest):
                      if mail["Subject"].startswith("Invoice")]
         self.assertEqual(sign_in(gavel, link_in(invoice)).number, ann.number)
 
+    def test_a_guest_gets_the_sign_in_link_and_the_invoice_in_their_language(self) -> None:
+        # The subject of the sign-in mail, that of the invoice, and a line of the invoice.
+        expected = {
+            "es-ES": ("Inicie sesión en Hill", "Factura 1 de Hill",
+                      "Comisión del comprador, lote 1: 20,00\u00a0GBP"),
+            "fr-FR": ("Connexion à Hill", "Facture 2 de Hill",
+                      "Frais acheteur, lot 2\u00a0: 20,00\u00a0£GB"),
+            "it-IT": ("Accesso a Hill", "Fattura 3 da Hill",
+                      "Diritti d\u2019asta, lotto 3: 20,00\u00a0£"),
+            "nl-NL": ("Inloggen bij Hill", "Factuur 4 van Hill", "Opgeld, kavel 4: £\u00a020,00"),
+        }
+        gavel = self.gavel = self.machine()
+        self.ask("PUT", "/house", {"name": "Hill"})
+        sale = self.sale()
+        for tag, (sign_in_subject, subject, line) in expected.items():
+            with self.subTest(tag):
+                address = f"{tag.lower()}@example.org"
+                guest = self.guest(gavel, address, language=tag)
+                self.assertEqual(self.server.mail_to(address)["Subject"], sign_in_subject)
+                self.sold(sale, guest, 100)
+                self.issue(invoice_path(sale, guest))
+                self.assertIn(line, self.mail(address, subject))
+
     def test_each_document_is_mailed_whole_after_the_mail_server_was_away(self) -> None:
         gavel = self.gavel = self.machine()
         self.ask("PUT", "/house", {"name": "Riverside", "address": "1 Quay", "tax_number": "GB 1",
