@@ -84,18 +84,24 @@ test('a sealed bid has a signed receipt, whose key is on the page and the invoic
       (await ann.page.locator('.papers').textContent()).includes(`Key for bid receipts: ${key}`)));
   });
 
-test('a maximum gets its receipt at once, and a public bid when the page is idle', { timeout },
+test('a public bid gets its receipt when the page is idle', { timeout }, async (t) => {
+  const { ann, stored, save, proof } = await openLot(t, {});
+  await ann.typeBid('12');
+  await stored(1);
+  assert.match(verified(t, await proof(), (await save()).text), /1 line of the bidder\n/);
+});
+
+test('the stored receipt for maximums is saved if the house gives no newer one', { timeout },
   async (t) => {
     const { room, ann, stored, save, proof } = await openLot(t, { proxy: true, increments: 1 });
-    await ann.typeBid('12');
+    await ann.typeBid('12', 'Your maximum');
     await stored(1);
     await ann.typeBid('60.5', 'Your maximum');
     await stored(2);
     await room.api('POST', 'close');
-    // The stored receipt is saved if the house gives no newer one.
     await ann.page.route('**/receipt', (route) => route.fulfill({ json: {} }));
     assert.match(verified(t, await proof(), (await save()).text),
-      /2 lines of the bidder\n[^]*opens 1 secret amount/);
+      /2 lines of the bidder\n[^]*opens 2 secret amounts/);
   });
 
 test('the guest is warned if the house has recorded another amount', { timeout }, async (t) => {
