@@ -545,6 +545,21 @@ TEST_CASE("with accounts, an account has six streams, and an address a thousand"
     CHECK(Stream(g, "", 0, "192.0.2.9").is_open());
 }
 
+TEST_CASE("signed-in guests behind one address do not use up each other's streams") {
+    Gateway g(AccessMode::accounts);
+    std::vector<Stream> streams;
+    const std::string hall = "192.0.2.8";
+    for (std::size_t i = 0; i < 2 * limits::max_streams_of_address; ++i) {
+        streams.emplace_back(g, std::to_string(i), 1 + (i % 499), hall);
+        REQUIRE(streams.back().is_open());
+    }
+    for (std::size_t i = 0; i < limits::max_streams_of_address; ++i) {
+        REQUIRE(Stream(g, "", 0, hall).is_open());
+    }
+    CHECK_FALSE(Stream(g, "", 0, hall).is_open());
+    CHECK(Stream(g, "late", 500, hall).is_open());
+}
+
 TEST_CASE("a request with a credential can leave out the bidder") {
     Gateway g;
     const Headers token{{"Authorization", "Bearer gavel_x"}};

@@ -27,22 +27,17 @@ constexpr int retry_jitter_ms = 500;
 
 FairShare::Place StreamQuota::take(FairShare::Place place, const std::string& address,
                                    AccountNumber account) {
-    const auto count = [this](const std::string& name) {
-        const auto found = streams_->find(name);
-        return found == streams_->end() ? 0 : found->second;
-    };
-    std::vector<std::string> names = {address};
-    if (count(address) >= limits::max_streams_of_address) return nullptr;
-    if (account != house_account) {
-        names.push_back(name_of_account(account));
-        if (count(names.back()) >= limits::max_streams_of_account) return nullptr;
+    // All guests in a hall have one address, so a stream with an account counts only for that.
+    const bool has_account = account != house_account;
+    const std::string name = has_account ? name_of_account(account) : address;
+    std::size_t& count = (*streams_)[name];
+    if (count >= (has_account ? limits::max_streams_of_account : limits::max_streams_of_address)) {
+        return nullptr;
     }
-    for (const auto& name : names) ++(*streams_)[name];
-    return {streams_.get(), [streams = streams_, place = std::move(place), names](const void*) {
-                for (const auto& name : names) {
-                    const auto found = streams->find(name);
-                    if (--found->second == 0) streams->erase(found);
-                }
+    ++count;
+    return {streams_.get(), [streams = streams_, place = std::move(place), name](const void*) {
+                const auto found = streams->find(name);
+                if (--found->second == 0) streams->erase(found);
             }};
 }
 

@@ -27,8 +27,8 @@ namespace gavel::gateway {
 class StreamQuota {
   public:
     // Returns a place that has the given one, and counts until its last copy is destroyed; null if
-    // the account or the address has too many. Without an account (house_account), the address
-    // counts alone.
+    // the account has too many. Only a stream without an account (house_account) counts for its
+    // address.
     FairShare::Place take(FairShare::Place place, const std::string& address,
                           AccountNumber account);
 
