@@ -189,8 +189,9 @@ TEST_CASE("dishonest house: a price above the bidder's true amount contradicts h
     REQUIRE(proof.find(R"("winner":"ann","price":9000)") != std::string::npos);
     REQUIRE(check_proof(proof).holds());
     CHECK(fault_in(check_proof(proof, std::nullopt, {receipt_after(honest, 2, "ann")})) ==
-          "the proof contradicts the amounts that the receipt opens; "
-          R"(act 5: by the rules the winner is "shill")");
+          "the proof contradicts the bidder's true amounts (50.0); "
+          R"(act 5: by the rules the winner is "shill", )"
+          R"(but by the proof the lot was sold to "ann" for 9000.0)");
 
     const History rising{with_seed(create(proxy_rules(), 10)), maximum(only_lot, "ann", 50),
                          close(only_lot)};
@@ -199,8 +200,9 @@ TEST_CASE("dishonest house: a price above the bidder's true amount contradicts h
                                  rising);
     REQUIRE(check_proof(proof).holds());
     CHECK(fault_in(check_proof(proof, std::nullopt, {receipt_after(rising, 2, "ann")})) ==
-          "the proof contradicts the amounts that the receipt opens; "
-          R"(act 3: by the rules the leader is "shill")");
+          "the proof contradicts the bidder's true amounts (50.0); "
+          R"(act 3: by the rules the leader is "shill", )"
+          R"(but by the proof the lot was sold to "ann" for 9005.0)");
 }
 
 TEST_CASE(
@@ -209,7 +211,7 @@ TEST_CASE(
     ProofReport report = verified_with(
         vickrey_with(bid(only_lot, "ann", 9'999), bid(only_lot, "shill", 9'000)), sealed);
     CHECK(report.holds());
-    const std::string listed = "CHECK act 4, of time_us 1700000003000000, is a secret bid";
+    const std::string listed = "CHECK act 4, of 2023-11-14 22:13:23 UTC, is a secret bid";
     const std::string unopened = " in the bidder's name that the receipt does not open";
     CHECK(warnings_in(report) ==
           std::vector<std::string>{
@@ -279,7 +281,33 @@ TEST_CASE("signed receipts: a file that the house has not signed proves nothing 
     openings[0]["salt"] = "00";
     CHECK(fault_with("openings", openings).starts_with("each opening needs `salt`"));
     CHECK(fault_in(verified_with(honest, "Gavel-Receipt: index=2"))
-              .starts_with("the file is not a signed bid receipt"));
+              .starts_with("the receipt's file is not a signed bid receipt"));
+}
+
+TEST_CASE("signed receipts: a later sale to another bidder is reported") {
+    History history = vickrey_with(idle_entry());
+    const std::string receipt = receipt_after(history, history.size(), "ann");
+    history.push_back({.action = OfferLot{only_lot, "bob"}});
+    history.push_back({.action = AnswerLotOffer{only_lot, "bob", true}});
+    const ProofReport report = verified_with(history, receipt);
+    CHECK(report.holds());
+    CHECK(warnings_in(report) ==
+          std::vector<std::string>{
+              R"(CHECK when the receipt was signed, the lot was sold to "ann" for 30.0; )"
+              "a later act has changed that"});
+    CHECK(std::ranges::count(report.notes, R"(the lot was sold to "bob" for 30.0)") == 1);
+}
+
+TEST_CASE("signed receipts: a mistaken file is named, and does not read like a forgery") {
+    const Auction lot = book_after(vickrey_with(idle_entry())).at(only_lot);
+    const std::string proof = proof_of(lot, "log");
+    const std::string receipt = receipt_for(lot, "ann");
+    CHECK(fault_in(check_proof(receipt)).starts_with("the file is a bid receipt"));
+    CHECK(fault_in(check_proof(receipt, std::nullopt, {proof}))
+              .starts_with("the receipt's file is a proof"));
+    CHECK(fault_in(check_proof(R"({"error":"auction not found"})")) ==
+          R"(the file is not a proof, but this error of the server: "auction not found")");
+    CHECK(fault_in(check_proof(proof + proof)).find("begins another proof") != std::string::npos);
 }
 
 TEST_CASE("signed receipts: one for a sealed lot is the same whatever the others have bid") {

@@ -189,7 +189,8 @@ TEST_CASE(
     CHECK(proof.find(R"("value":80})") != std::string::npos);
     const auto report = check_proof(proof);
     CHECK(report.holds());
-    CHECK(report.notes.size() == 3);
+    CHECK(report.notes.size() == 4);
+    CHECK(report.notes[2] == R"(the lot was sold to "ann" for 239.0)");
 }
 
 TEST_CASE("one altered byte is found, wherever it is") {

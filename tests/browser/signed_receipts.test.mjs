@@ -78,6 +78,15 @@ test('a sealed bid has a signed receipt, whose key is on the page and the invoic
       sealed.text.replace(/(commitment\\":\\")\w{8}/, '$100000000'));
     await ann.shows('#verify-form .form-status', room.texts.receipts.notInProof);
 
+    await checkOnPage(ann, await proof(), sealed.text.replace(id, '7'));
+    await ann.shows('#verify-form .form-status', room.texts.receipts.ofOtherLot);
+
+    // Another device knows neither her amount nor its salt.
+    await ann.page.evaluate(() => localStorage.removeItem('gavel.receipts'));
+    assert.deepEqual(JSON.parse((await save()).text).openings, []);
+    await ann.shows('.table-status', room.texts.receipts.lacksAmounts);
+    await expectText(ann.ownBids, /Bought for €10\.00/);
+
     await ann.go('#/mine/purchases');
     await ann.page.getByRole('button', { name: /^Print/ }).click();
     await eventually(async () => assert.ok(

@@ -11,6 +11,7 @@ import { loadJson, saveText } from './storage.js';
 /** @typedef {{index: number, time_us: number, amount?: Amount, max_amount?: Amount}} Line */
 /**
  * @typedef {object} Statement the signed part of a receipt
+ * @property {string} auction_id
  * @property {string[]} hashes
  * @property {Line[]} lines one for each hash
  * @property {{time_us: number, commitment: string}[]} sealed_bids
@@ -82,12 +83,18 @@ export function stored() {
 
 /**
  * The text of a receipt's file, with the salts and amounts of the secret bids that it confirms.
+ * `lacksAmounts`: it has further secret bids, such as those from another device.
  * @param {Stored} receipt
  */
 export function signedFile({ file, confirms }) {
   const openings = receipts().filter(({ hash, salt }) => salt && confirms.includes(hash))
     .map((bid) => ({ salt: bid.salt, value: bid.max_amount ?? bid.amount }));
-  return `${JSON.stringify({ ...file, openings }, null, 2)}\n`;
+  const { lines = [], sealed_bids: sealed = [] } = statementOf(file) ?? {};
+  const secret = lines.filter((line) => typeof (line.max_amount ?? line.amount) === 'object');
+  return {
+    text: `${JSON.stringify({ ...file, openings }, null, 2)}\n`,
+    lacksAmounts: openings.length < secret.length + sealed.length,
+  };
 }
 
 /**

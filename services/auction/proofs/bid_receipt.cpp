@@ -73,8 +73,9 @@ std::vector<BidReceipt::Opening> read_openings(const json& file) {
     std::vector<BidReceipt::Opening> openings;
     for (const json& opening : list) {
         auto salt = from_hex(text_member(opening, "salt"));
-        require_in_receipt(salt && salt->size() == limits::salt_bytes,
-                           "each opening needs `salt`, the 32 hex digits of the header Gavel-Salt");
+        require_in_receipt(
+            salt && salt->size() == limits::salt_bytes,
+            "each opening needs `salt`, the 32 lower-case hex digits of the header Gavel-Salt");
         openings.push_back({std::move(*salt), amount_in(opening, "value")});
     }
     return openings;
@@ -140,9 +141,13 @@ BidReceipt read_receipt(std::string_view file) {
                        "the file is too large for a bid receipt");
     const json object = try_parse_json(file);
     const std::string statement = text_member(object, "signed");
-    require_in_receipt(!statement.empty(),
-                       "the file is not a signed bid receipt: it must be a JSON object with "
-                       "`signed`, `public_key` and `signature`");
+    require_in_receipt(
+        !file.starts_with(R"({"gavel":"proof")"),
+        "the receipt's file is a proof: give the proof first, and the receipt after --receipt");
+    require_in_receipt(
+        !statement.empty(),
+        "the receipt's file is not a signed bid receipt: it must be a JSON object with "
+        "`signed`, `public_key` and `signature`");
     const std::string key = text_member(object, "public_key");
     auto fingerprint = fingerprint_of_key(key);
     require_in_receipt(fingerprint.has_value(), "the receipt has no public key for Ed25519");

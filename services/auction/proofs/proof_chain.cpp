@@ -37,6 +37,17 @@ std::string canonical(const json& value) {
     return out;
 }
 
+// A proof has several lines of JSON. These files are one JSON object, and are easily taken for it.
+void refuse_other_files(std::string_view text) {
+    const json whole = text.starts_with(R"({"gavel":)") ? json() : try_parse_json(text);
+    if (whole.contains("signed")) {
+        fail_proof("the file is a bid receipt, not a proof: give it after --receipt");
+    }
+    if (const std::string error = text_member(whole, "error"); !error.empty()) {
+        fail_proof("the file is not a proof, but this error of the server: " + in_quotes(error));
+    }
+}
+
 }  // namespace
 
 void fail_proof(std::uint64_t n, std::uint64_t index, std::string what) {
@@ -53,6 +64,12 @@ void fail_proof(std::string what) {
 
 std::string act_name(std::uint64_t n) {
     return "act " + std::to_string(n);
+}
+
+std::string in_quotes(const std::string& text) {
+    std::string out;
+    append_json_string(out, text);
+    return out;
 }
 
 std::uint64_t number_in(const json& object, const char* name) {
@@ -82,6 +99,7 @@ json object_in(std::string_view text, std::size_t line_number) {
 ProofChain::ProofChain(std::string_view text) {
     const auto lines = lines_of(text);
     if (lines.empty()) fail_proof("the file is empty");
+    refuse_other_files(text);
     header_ = object_in(lines[0], 1);
     if (text_member(header_, "gavel") != "proof" || number_in(header_, "version") != 1) {
         fail_proof("the file is no proof of version 1");
@@ -119,6 +137,10 @@ const json* ProofChain::opened(std::uint64_t n, const std::string& field,
 
 void ProofChain::read(std::string_view text, std::size_t line_number) {
     json object = object_in(text, line_number);
+    if (object.contains("gavel")) {
+        fail_proof("line " + std::to_string(line_number) +
+                   " begins another proof: put each proof into a file of its own");
+    }
     if (const auto n = number_in(object, "opens"); n != 0) {
         const std::string field = text_member(object, "field");
         const std::uint64_t offer = number_in(object, "offer");

@@ -32,6 +32,8 @@ using SecretPlace = std::tuple<std::uint64_t, std::string, std::uint64_t>;
 
 // "act 3"
 std::string act_name(std::uint64_t n);
+// As JSON, so that no text of a file can pass for a line of the report.
+std::string in_quotes(const std::string& text);
 // The member, if it is a whole number that is not negative; otherwise 0.
 std::uint64_t number_in(const nlohmann::json& object, const char* name);
 // Without their line feeds.

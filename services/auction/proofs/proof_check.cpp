@@ -154,8 +154,10 @@ ProofReport check_proof(std::string_view proof, const std::optional<std::string_
         std::vector<BidReceipt> receipts;
         for (const std::string& file : receipt_files) {
             receipts.push_back(read_receipt(file));
-            notes.push_back("the receipt is signed by the key " + receipts.back().fingerprint +
-                            "; compare it with the key on the house's pages or invoices");
+            std::string note = "the receipt is signed by the key " + receipts.back().fingerprint +
+                               "; compare it with the key on the house's pages or invoices";
+            if (std::find(notes.begin(), notes.end(), note) == notes.end())
+                notes.push_back(std::move(note));
         }
         const ProofChain chain(proof);
         report.auction_id = chain.auction_id();
@@ -183,6 +185,9 @@ ProofReport check_proof(std::string_view proof, const std::optional<std::string_
                     "leads to the same prices");
             }
             own.check_result(replayed, notes);
+            if (!replayed.results.empty()) {
+                notes.push_back("the lot was " + in_words(replayed.results.rbegin()->second));
+            }
             notes.emplace_back(chain.is_over() ? "the rules give this winner and this price"
                                                : "the rules give these prices; it is not over");
         }

@@ -408,6 +408,13 @@ class Replay {
 
 }  // namespace
 
+std::string in_words(const AuctionResult& result) {
+    if (result.kind == AuctionResult::Kind::sold) {
+        return "sold to " + in_quotes(result.winner) + " for " + format_decimal(result.price);
+    }
+    return result.kind == AuctionResult::Kind::cancelled ? "cancelled" : "unsold";
+}
+
 // Searches depth first. If no guess fits, throws the fault of the one that got furthest.
 Replayed replay_proof(const ProofChain& chain, const OwnAmounts& own) {
     const std::vector<Money> prices = prices_of(chain);

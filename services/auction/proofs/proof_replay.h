@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <string>
 
 #include "common/base/money.h"
 #include "services/auction/proofs/proof_chain.h"
@@ -14,6 +15,9 @@ namespace gavel::auction {
 
 // Secret amounts that a bidder has opened herself.
 using OwnAmounts = std::map<SecretPlace, Money>;
+
+// As in: the lot was … `sold to "ann" for 50.0`
+std::string in_words(const AuctionResult& result);
 
 struct Replayed {
     std::size_t assumed = 0;  // amounts that nobody has opened

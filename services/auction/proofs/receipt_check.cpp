@@ -1,12 +1,15 @@
 #include "services/auction/proofs/receipt_check.h"
 
 #include <algorithm>
+#include <array>
+#include <cstdio>
 #include <set>
 #include <utility>
 
 #include "common/base/json.h"
 #include "common/base/json_text.h"
 #include "common/http/json_request.h"
+#include "services/auction/book/heads.h"
 #include "services/auction/book/journal.h"
 #include "services/auction/proofs/proof_check.h"
 
@@ -15,22 +18,18 @@ namespace {
 
 using nlohmann::json;
 
-// As JSON, so that no text of a file can pass for a line of the report.
-std::string in_quotes(const std::string& text) {
-    std::string out;
-    append_json_string(out, text);
-    return out;
-}
-
-std::string in_words(const AuctionResult& result) {
-    if (result.kind == AuctionResult::Kind::sold) {
-        return "sold to " + in_quotes(result.winner) + " for " + format_decimal(result.price);
-    }
-    return result.kind == AuctionResult::Kind::cancelled ? "cancelled" : "not sold";
-}
-
 std::string counted(std::size_t count, const std::string& noun) {
     return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+// "2026-01-31 20:15:07 UTC"
+std::string time_in_words(std::int64_t time_us) {
+    const std::int64_t day = utc_day_of(time_us);
+    const auto seconds = static_cast<int>((time_us - (day * us_per_day)) / 1'000'000);
+    std::array<char, 32> clock{};
+    std::snprintf(clock.data(), clock.size(), " %02d:%02d:%02d UTC", seconds / 3'600,
+                  seconds / 60 % 60, seconds % 60);
+    return utc_day_text(day) + clock.data();
 }
 
 constexpr const char* fetch_again = "; if the proof is older than the receipt, download it again";
@@ -92,7 +91,7 @@ void ReceiptCheck::fail_if_restored(const BidReceipt& receipt, std::int64_t time
         const std::string generation = text_member(act.object, "generation");
         if (!generation.empty() && generation != receipt.generation && before_us <= time_us &&
             time_us <= act.time_us) {
-            fail_proof(act, "the house accepted the bid of time_us " + std::to_string(time_us) +
+            fail_proof(act, "the house accepted the bid of " + time_in_words(time_us) +
                                 " in an earlier generation of its log, and has lost it: it was "
                                 "restored from a backup before " +
                                 act_name(act.n));
@@ -141,7 +140,7 @@ void ReceiptCheck::check_sealed_bids(const BidReceipt& receipt) const {
     });
     for (const BidReceipt::SealedBid& bid : receipt.sealed_bids) {
         const std::string signed_bid =
-            "the house has signed a sealed bid of time_us " + std::to_string(bid.time_us);
+            "the house has signed a sealed bid of " + time_in_words(bid.time_us);
         const auto found = secret_bids_.find(bid.commitment);
         if (found == secret_bids_.end()) {
             fail_if_restored(receipt, bid.time_us);
@@ -237,7 +236,12 @@ void ReceiptCheck::check_result(const Replayed& replayed, std::vector<std::strin
     for (const BidReceipt& receipt : receipts_) {
         if (!receipt.end) continue;
         const auto result = replayed.results.find(receipt.end->acts);
-        if (result != replayed.results.end() && result->second == receipt.end->result) continue;
+        if (result != replayed.results.end() && result->second == receipt.end->result) {
+            if (replayed.results.rbegin()->second == result->second) continue;
+            notes.push_back("CHECK when the receipt was signed, the lot was " +
+                            in_words(result->second) + "; a later act has changed that");
+            continue;
+        }
         fail_proof(receipt.end->acts, 0,
                    "the house has signed that the lot was " + in_words(receipt.end->result) +
                        ", but by the proof it was " +
@@ -253,8 +257,17 @@ void ReceiptCheck::check_result(const Replayed& replayed, std::vector<std::strin
                 "depends on maximums of the bidder that the receipt does not open");
             return;
         }
+        std::string amounts;
+        for (const auto& [place, amount] : own_) {
+            amounts += (amounts.empty() ? "" : ", ") + format_decimal(amount);
+        }
+        const std::string stated =
+            replayed.results.empty()
+                ? ""
+                : ", but by the proof the lot was " + in_words(replayed.results.begin()->second);
         fail_proof(fault.n, fault.index,
-                   "the proof contradicts the amounts that the receipt opens; " + fault.what);
+                   "the proof contradicts the bidder's true amounts (" + amounts + "); " +
+                       fault.what + stated);
     }
     notes.push_back("the receipt opens " + counted(own_.size(), "secret amount") +
                     ", with which the rules give the same prices");
@@ -264,11 +277,14 @@ void ReceiptCheck::list_unopened_bids(std::vector<std::string>& notes) const {
     const std::vector<SecretPlace> places = unopened_bids();
     if (places.empty()) return;
     for (const auto& [n, field, offer] : places) {
+        const ProofAct& act = chain_.acts()[n - 1];
         const json* const amount = chain_.opened(n, field, offer);
-        notes.push_back("CHECK " + act_name(n) + ", of time_us " +
-                        std::to_string(chain_.acts()[n - 1].time_us) + ", is a secret bid" +
+        const std::string clerk = text_member(act.object, "entered_by");
+        notes.push_back("CHECK " + act_name(n) + ", of " + time_in_words(act.time_us) +
+                        ", is a secret bid" +
                         (amount == nullptr ? "" : " of " + json_text(*amount)) +
-                        " in the bidder's name that the receipt does not open");
+                        " in the bidder's name that the receipt does not open" +
+                        (clerk.empty() ? "" : "; it was entered by " + in_quotes(clerk)));
     }
     const bool has_result =
         chain_.is_over() && text_member(chain_.acts().back().object, "status") != "CANCELLED";

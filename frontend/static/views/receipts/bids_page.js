@@ -102,7 +102,9 @@ export class BidsPage {
       .filter(({ confirms }) => confirms.includes(hash));
     const signed = confirming.at(-1) ?? newest;
     if (signed !== null) {
-      saveFile(new Blob([signedFile(signed)], { type: 'application/json' }), `receipt-${id}.json`);
+      const { text, lacksAmounts } = signedFile(signed);
+      saveFile(new Blob([text], { type: 'application/json' }), `receipt-${id}.json`);
+      if (lacksAmounts) this.#finish(` ${texts.receipts.lacksAmounts}`);
     } else if (header !== undefined) {
       saveFile(new Blob([receiptFile(bid)], { type: 'text/plain;charset=utf-8' }),
         `receipt-${id}-${bid.index}.txt`);
@@ -138,10 +140,17 @@ export class BidsPage {
     const known = new Set(kept.map(({ index }) => index));
     const others = this.#ownBids.bids
       .filter(({ id }) => !known.has(String(parseEventId(id)?.index)))
-      .map((bid) => ({ act: 'bid', ...bid }));
+      .map((bid) => ({ act: this.#isSecondPrice(bid) ? 'buy_now' : 'bid', ...bid }));
     return [...kept, ...others]
       .filter(({ auction_id: id }) => this.#auctionId === null || id === this.#auctionId)
       .reverse().sort((a, b) => b.timestamp - a.timestamp);
+  }
+
+  // The history of a Vickrey lot has the price in the place of the winner's bid.
+  #isSecondPrice({ auction_id: id }) {
+    const { identity, store } = this.#model;
+    const rules = store.auction(id)?.rules;
+    return rules?.format === 'vickrey' && identity.is(rules.winner);
   }
 
   // The current state of the auction.

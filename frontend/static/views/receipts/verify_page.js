@@ -28,6 +28,7 @@ export class VerifyPage {
   #found = element('section', { className: 'panel', hidden: true });
   #keys = element('ul', { className: 'receipt-keys' });
   #signed = null; // the statement in the chosen file, if it is a signed receipt
+  #isFileUnusable = false;
 
   constructor() {
     const form = element('form', {
@@ -80,10 +81,12 @@ export class VerifyPage {
   async #takeReceipt() {
     const { file } = this.#receiptFile;
     this.#signed = null;
+    this.#isFileUnusable = false;
     if (file === undefined) return;
     const text = file.size > RECEIPT_FILE_BYTES ? '' : await file.text();
     this.#signed = statementIn(text);
     const isReceipt = this.#signed !== null || readReceipt(text) !== null;
+    this.#isFileUnusable = !isReceipt;
     if (!this.#receiptFile.showProblem(isReceipt ? null : texts.receipts.noReceiptInFile)) return;
     this.#receipt.control.value = this.#signed === null
       ? /index=.*/.exec(text)[0] : lastLineOf(this.#signed);
@@ -99,7 +102,7 @@ export class VerifyPage {
       this.#receipt.showProblem(written === '' || receipt !== null
         ? null : texts.receipts.noReceipt),
     ].every(Boolean);
-    if (!right) return;
+    if (!right || this.#isFileUnusable) return;
     if (globalThis.crypto?.subtle === undefined) {
       this.#show(texts.receipts.insecure, 'refused');
       return;
@@ -107,6 +110,10 @@ export class VerifyPage {
     this.#show(texts.receipts.checking, 'waiting');
     const text = await file.text();
     try {
+      const lot = this.#signed?.auction_id;
+      if (lot !== undefined && (readProof(text).header.object.auction_id ?? lot) !== lot) {
+        throw new InvalidProof(texts.receipts.ofOtherLot);
+      }
       const { auctionId, acts, head } = await checkChain(text, receipt);
       if (this.#signed !== null && !hasSigned(text, this.#signed)) {
         throw new InvalidProof(texts.receipts.notInProof);
@@ -120,6 +127,7 @@ export class VerifyPage {
       this.#show(error.message, 'refused');
       if (error.act > 0) this.#showActs(text, error.act, receipt);
     }
+    this.#status.scrollIntoView({ block: 'center' }); // on a phone it is behind the bottom bar
   }
 
   #show(words, outcome) {
@@ -135,7 +143,8 @@ export class VerifyPage {
     this.#found.hidden = false;
     this.#acts.draw(acts.map(({ object }, i) => ({
       n: i + 1, object, currency, broken,
-      isReceipts: receipt !== null && String(object.index) === receipt.index,
+      isReceipts: (receipt !== null && String(object.index) === receipt.index)
+        || Boolean(this.#signed?.sealed_bids.some((bid) => bid.time_us === object.time_us)),
     })));
     const line = acts[broken - 1]?.line;
     this.#line.hidden = line === undefined;
