@@ -85,9 +85,9 @@ const LISTS = ['tables', 'sales', 'items'];
 const BILLS = ['tables', 'invoices'];
 const GUIDE = 'running-a-sale.html';
 const OF_LOTS = `${GUIDE}#2-enter-the-sale-and-its-lots`;
-const OF_GUESTS = `${GUIDE}#3-invite-the-guests-and-rehearse`;
-const OF_BIDS = `${GUIDE}#4-during-the-sale`;
-const OF_GIFTS = `${GUIDE}#gifts-and-seats`;
+const OF_GUESTS = 'guest-list.html';
+const OF_BIDS = `${GUIDE}#entering-bids-for-guests`;
+const OF_GIFTS = 'paddle-raise.html';
 const OF_BILLS = `${GUIDE}#5-the-checkout`;
 
 /**
@@ -198,15 +198,16 @@ export const STAFF_PAGES = {
   },
   settlement: {
     name: texts.settlement.title, view: 'SettlementPage', styles: BILLS, may: desk, group: 'settle',
-    help: OF_BILLS,
+    help: 'checkout.html#handing-lots-over',
   },
   consignors: {
     name: texts.checkout.consignors, view: 'ConsignorsPage', styles: [...BILLS, 'tiers'], may: desk,
-    group: 'settle', help: OF_BILLS, applies: hasConsignors,
+    group: 'settle', help: 'checkout.html#paying-consignors', applies: hasConsignors,
   },
   report: {
-    name: texts.checkout.report, view: 'ReportPage', styles: BILLS, group: 'settle', help: OF_BILLS,
+    name: texts.checkout.report, view: 'ReportPage', styles: BILLS, group: 'settle',
     may: (identity) => identity.isAtDesk || identity.mayAudit, applies: isSale,
+    help: `${GUIDE}#6-after-the-sale`,
   },
 
   sales: {
@@ -223,7 +224,7 @@ export const STAFF_PAGES = {
   },
   credits: {
     name: texts.paying.credits, view: 'CreditsPage', styles: BILLS, may: desk, group: 'house',
-    help: OF_BILLS,
+    help: 'checkout.html#a-guest-has-paid-too-much',
   },
   house: {
     name: texts.room.house, view: 'HouseForm', styles: ['forms'], may: operator, group: 'house',
