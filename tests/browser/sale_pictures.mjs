@@ -1,4 +1,5 @@
-// Takes the pictures of docs/running-a-sale.md from a sale with accounts: node sale_pictures.mjs
+// Takes the pictures of docs/running-a-sale.md and docs/live-sale.md from sales with accounts.
+// `npm run pictures` also takes the README's picture, and shrinks all of them with pngquant.
 
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
@@ -8,6 +9,7 @@ import { fillCatalogue } from './catalogue.mjs';
 import { DashboardPage, launchBrowser } from './dashboard_page.mjs';
 import { eventually, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
+import { LiveRoom } from './live_room.mjs';
 
 const LAPTOP = { width: 1_200, height: 780 };
 const PHONE = { width: 390, height: 760 };
@@ -89,6 +91,20 @@ try {
   await desk.page.keyboard.press('Enter');
   await expectText(desk.page.getByRole('main'), /Total/);
   await save(desk, 'payment');
+
+  // The clerk types a room bid and a warning, but an online bid reaches the server first.
+  const closesWithBrowser = { after() {} };
+  const room = await LiveRoom.open(closesWithBrowser, browser, Object.assign(gavel, { operator }), [
+    { name: LOT, images: lot.images, starting_bid: 1_200, increments: 50, reserve: 1_300 },
+    { name: 'Six dining chairs', units: 6 }, { name: 'A weekend by the sea' },
+  ]);
+  const clerk = await room.console({ locale: 'en-GB' });
+  await clerk.type('n ');
+  await clerk.typeAhead(' w', async () => {
+    await bidders[1].placeBid(room.ids[0], 1_250);
+    await clerk.expect('ask', /1,300/);
+  });
+  await save(clerk, 'console');
 } finally {
   await browser.close();
   await gavel.dispose();
