@@ -10,12 +10,12 @@
 // or its effect (AuctionBook::decide()).
 namespace gavel::auction {
 
-// The refusals that the log's owner answers without an entry (house/admission.h).
+// Which refusals the log's owner returns at once, without appending an entry (house/admission.h).
 enum class Admission : std::uint8_t {
     always,              // none: the book decides
     needs_auction,       // the auction does not exist
     needs_open_auction,  // also: it is over, or the action's refusal_of() in admission.cpp says so
-    needs_limit,         // those of an account with the limit 0, which any stranger can make
+    needs_limit,         // refusals of accounts with the limit 0, which any stranger can create
 };
 
 // The sender to whom an idempotency key belongs if the caller has no account (api/idempotency.h).
@@ -36,8 +36,9 @@ class ActionTraits {
         : admission(of_admission), key_path(of_key_path), key_owner(of_key_owner), line(of_line) {}
 
     Admission admission;
-    // The scope of a key is stored, so these never change. "": /auctions; other texts follow
-    // /auctions/ID; null: the path of the request.
+    // The path in the scope of an idempotency key. Scopes are stored, so these paths must never
+    // change. "" means /auctions, any other text is appended to /auctions/ID, and null means the
+    // path of the request.
     const char* key_path;
     KeyOwner key_owner;
     Line line;
@@ -99,8 +100,8 @@ GAVEL_ACTION(SetPartyTerms,      always,             nullptr,      client,      
 GAVEL_ACTION(SkipInvoiceNumbers, always,             nullptr,      client,      none)
 GAVEL_ACTION(RecallAuction,      always,             nullptr,      client,      none)
 GAVEL_ACTION(RecallLedger,       always,             nullptr,      client,      none)
-// A prepare has the admission and the key of its action. action_of() in journal.h finds the act of
-// a transaction.
+// A prepare uses the admission and the key of the action that it prepares. action_of() in journal.h
+// determines which act a transaction adds to the journal.
 GAVEL_ACTION(PrepareTransaction, always,             nullptr,      client,      none)
 GAVEL_ACTION(CommitTransaction,  always,             nullptr,      client,      none)
 GAVEL_ACTION(AbortTransaction,   always,             nullptr,      client,      none)

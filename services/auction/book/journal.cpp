@@ -70,7 +70,7 @@ Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_v
     const bool times_salts = rules_version >= Command::rules_with_signed_receipts;
     if (times_salts && journal.timed_from == 0 && auction.rule_state)
         journal.timed_from = act.index;
-    // A line may read the earlier acts, so this one counts only afterwards.
+    // act_line() may read the journal's earlier acts, so `acts` is incremented only afterwards.
     const std::string line = act_line(auction, act, journal.acts + 1, journal.head);
     ++journal.acts;
     journal.head = sha256_of({line});

@@ -23,14 +23,16 @@ inline LiveMove move_of(const Offer& offer) {
 // The price for which the lot is or was sold.
 Money hammer_price(const Auction& auction);
 
-// The refusal of the rules in the lot's present state. An undo can end it.
+// Why the rules refuse the move in the lot's present state; nothing if they allow it. An undo can
+// make a refused move valid again.
 std::optional<OutcomeCode> live_refusal(const Auction& auction, const LiveMove& move,
                                         Hammer::Edition edition = Hammer::Edition::strict);
 
 // Adds a result of the Hammer to the list of bids.
 void append_live_bids(Auction& auction, const std::vector<LiveBid>& shown, std::int64_t log_us);
 
-// The lot is on the block, or its winner has no name. For any auction.
+// Refuses to close a live lot that is on the block, or whose winner has not been named. Accepts any
+// auction, live or not.
 std::optional<OutcomeCode> refusal_to_close(const Auction& auction);
 
 }  // namespace gavel::auction

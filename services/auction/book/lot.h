@@ -56,7 +56,8 @@ struct EditAuction {
     std::optional<std::string> seller = {};
     std::optional<std::optional<Currency>> currency = {};
     std::optional<std::string> lot_number = {};  // in its sale
-    // Set by the log's owner if it changes rules: a plain auction has no seed yet (CreateAuction).
+    // Set by the log's owner if the edit changes rules, because a plain auction has no seed yet
+    // (see CreateAuction).
     std::string seed = {};
     std::optional<Increments> increments = {};
     std::optional<std::optional<Money>> buy_now_price = {};

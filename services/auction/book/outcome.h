@@ -11,7 +11,7 @@
 // What a command has done, or why it has done nothing.
 namespace gavel::auction {
 
-// Snapshots have the numbers of the codes, so their order must not change.
+// Snapshots store the codes as numbers, so their order must not change.
 //
 // Of clients' commands, only those with the codes `accepted` and `bulk` change an auction.
 // `prepared` and `aborted` also change transactions.
@@ -95,7 +95,7 @@ enum class OutcomeCode : std::uint8_t {
     below_price,           // an award below the public price, without force
     reserve_not_met,       // an award while the reserve is not met, without force
     reserve_rises,         // after the first bid
-    not_own_entry,         // a clerk undoes anything but the own last entry, or too late
+    not_own_entry,         // a clerk can undo only their own last entry, and only for a short time
 
     // Invoices.
     fees_rise,      // for buyers, after the first bid
@@ -110,7 +110,7 @@ enum class OutcomeCode : std::uint8_t {
     key_on_disk,  // a batch that has left the book may have the key; not remembered
 
     own_invoice,          // a clerk's command would change the clerk's invoice or statement
-    donation_over_limit,  // a guest's own
+    donation_over_limit,  // a guest's own donation would exceed her limit
     nothing_to_replace,
 
     ledger_on_disk,  // the command needs a RecallLedger first; not remembered
@@ -177,7 +177,7 @@ enum class OutcomeCode : std::uint8_t {
     desk_session,  // the credential may not give or raise a consent
     charge_pending,
     no_pending_charge,
-    needs_operator,  // a clerk charges a bill with lines of the desk
+    needs_operator,  // a clerk may not charge a card for lines that the desk added
     restore_unconfirmed,
     order_held,  // the account holds another order
     order_paid,  // it is no longer held
@@ -357,7 +357,8 @@ struct Outcome {
     AccountNumber account = 0;          // accounts_changed: the account, or the first new one
     // These two are 0 if there is an auction_id.
     SaleId sale_id = 0;  // of a command on a sale or its ledger
-    // The number of extended or marked auctions, or of issued documents; or the item or order.
+    // The number of auctions extended or marked, or of documents issued. For a command on an item
+    // or an order, its id.
     std::uint32_t affected = 0;
 
     bool is_replayed = false;  // of an earlier command with the same key; set by the house
@@ -383,8 +384,8 @@ enum class SubmitError : std::uint8_t {
     old_node,    // a node of the cluster has an older version, which does not know this command
     key_quota,   // the client has used too many idempotency keys
     keys_unreadable,     // the disk may have its idempotency key, and cannot be read now
-    archive_unreadable,  // likewise for the ledger that it needs
-    clocks_disagree,     // by one of them, the time of its auction is over
+    archive_unreadable,  // the ledger that it needs is on disk, and cannot be read now
+    clocks_disagree,     // the servers' clocks differ, and by one of them its auction has ended
 };
 
 // Receives the outcome of a command. Null unless the error is `none`.

@@ -58,7 +58,8 @@ struct Sale {
     struct Lot {
         std::string number;
         AuctionId id = 0;  // the auction may have left the book
-        // It has no place among the ends: it is live, or was withdrawn before the sale opened.
+        // The lot takes no slot in the staggered ends: it is a live lot, or was withdrawn before
+        // the sale opened.
         bool is_skipped = false;
         bool operator==(const Lot&) const = default;
     };
@@ -71,7 +72,8 @@ struct Sale {
         bool operator==(const Burst&) const = default;
     };
 
-    // What stays of a ledger that has left for the archive. `ledger` then has only its indexes.
+    // What stays of a ledger that has left for the archive. `ledger` then keeps only
+    // `changed_index` and `fees_index`.
     struct ArchivedLedger {
         std::uint64_t left_at = 0;  // the entry of the log; 0: it is in the book
         std::uint64_t size_bytes = 0;
