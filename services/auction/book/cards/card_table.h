@@ -12,7 +12,7 @@
 #include "services/auction/book/outcome.h"
 
 // What the book knows of payment providers (services/auction/cards/README.md). Times are Unix
-// times, and `party` is a buyer as lots name it.
+// times, and `party` is a buyer's name as it appears on lots, like "#42".
 namespace gavel::auction {
 
 class AccountTable;
@@ -47,10 +47,11 @@ struct GiveUpRefund {
     bool operator==(const GiveUpRefund&) const = default;
 };
 
-// Money that leaves a card payment, or a payment that could not be recorded.
+// A refund or dispute of a card payment, or a payment that could not be recorded (a mismatch).
 struct CardCase {
     enum class Kind : std::uint8_t { refund, dispute, mismatch };
-    // It only rises, so a late report changes nothing. `done`: the money has left the house.
+    // The status only advances in this order, so a report that arrives late changes nothing. `done`
+    // means that the money has left the house.
     enum class Status : std::uint8_t { open, done, failed };
 
     Kind kind = Kind::refund;
@@ -66,7 +67,8 @@ struct CardCase {
     ReducedLine reduces = {};
     std::int64_t time_us = 0;
     std::int64_t changed_us = 0;
-    // Of `units`, if it is not the sale's. The ledger then gets no entry by itself.
+    // The currency of `units`, if it differs from the sale's. Such a case is not entered in the
+    // ledger automatically.
     std::optional<Currency> currency = {};
     bool is_inquiry = false;   // a dispute that takes no money
     bool is_given_up = false;  // a refund that counts as failed until the provider reports its end
@@ -101,7 +103,7 @@ struct CardFact {
     std::string id = {};   // of the session, refund or dispute; "": there is none
     std::string payment = {};
     std::int64_t units = 0;
-    CardCase::Status status = CardCase::Status::open;  // `failed`: a charge has ended by its card
+    CardCase::Status status = CardCase::Status::open;  // `failed`: the card caused a charge to fail
     std::string text = {};                             // the URL of a session, or a reason
     // The rest is empty before format 22.
     std::int64_t time_us = 0;               // of the charge, session, refund or dispute
@@ -109,14 +111,14 @@ struct CardFact {
     std::string party = {};                 // of a found session
     bool is_live = false;                   // likewise
     bool is_inquiry = false;
-    bool is_charge = false;  // a found one
+    bool is_charge = false;  // the found payment is a charge of a saved card
 
     bool is_of_case() const { return kind == Kind::refund || kind == Kind::dispute; }
     bool operator==(const CardFact&) const = default;
 };
 
-// A card page, or the charge of a saved card, until the provider reports its end. It has all values
-// of the call to the provider, so that a new leader repeats the same call.
+// A card page, or the charge of a saved card, until the provider reports its end. It stores all
+// parameters of the call to the provider, so that a new leader repeats the same call.
 struct Checkout {
     enum class Purpose : std::uint8_t {
         bill,
@@ -132,12 +134,12 @@ struct Checkout {
     std::string session = {};
     std::string url = {};
     std::uint64_t index = 0;  // of its entry; 0 before format 22
-    // No guest gets the page of a checkout with one of these flags.
-    bool is_found = false;    // after a restore
-    bool is_unknown = false;  // to the provider; the key of its account may return
+    // If one of these flags is set, the checkout's page is not offered to any guest.
+    bool is_found = false;    // a restore lost it, and a search at the provider found it
+    bool is_unknown = false;  // to the provider; the house may switch back to the former API key
     Purpose purpose = Purpose::bill;
     OrderId order = 0;
-    std::uint64_t credential = 0;  // of a saving
+    std::uint64_t credential = 0;  // Purpose::saving: the credential that asked for the page
     std::string card = {};         // of a charge: SavedCard::key
     bool is_stopped = false;       // its order was released, or its charge must not be made
 
@@ -167,7 +169,8 @@ struct CardAttempt {
     bool operator==(const CardAttempt&) const = default;
 };
 
-// Where a restored log ended. Higher numbers of accounts may have had other owners.
+// The point at which a restored log ended. The lost entries may have given account numbers above
+// `last_account` to other people than those who hold them now.
 struct RestorePoint {
     std::uint64_t index = 0;  // of the entry that begins the new generation
     std::int64_t time_us = 0;
@@ -175,7 +178,7 @@ struct RestorePoint {
     bool operator==(const RestorePoint&) const = default;
 };
 
-// It belongs to the house, and stays when the ledger of a sale leaves for the archive.
+// One table for the whole house. It stays in the book when a sale's ledger is archived.
 struct CardTable {
     std::map<std::string, ProviderPayment> payments;  // by provider_id
     std::map<std::string, Checkout> checkouts;        // by key, until they are paid or have ended
@@ -189,13 +192,15 @@ struct CardTable {
     std::vector<CardAttempt> attempts = {};  // of the last day, the oldest first
 
     const std::vector<CardCase>& cases_of(SaleId sale) const;
-    // The position in cases_of() the fact's sale; their number if the case is new.
+    // The index of the fact's case in cases_of(fact.sale_id), or the size of that list if the case
+    // is new.
     std::size_t case_named_by(const CardFact& fact) const;
     // Null unless a checkout has taken this payment.
     const ProviderPayment* card_payment(const std::string& id) const;
-    // The paid session whose sale or buyer a restore has lost; null if this payment is none.
+    // The paid session whose sale or buyer a restore has lost; null if `payment` is not such a
+    // session's payment.
     const CardCase* unassigned(const std::string& payment) const;
-    // The buyer has paid a page that waits for the desk.
+    // True if a card payment of this buyer could not be recorded, and the desk must resolve it.
     bool has_mismatch(SaleId sale, const std::string& party) const;
     // The payment, refund or dispute has moved no real money.
     bool is_test(const std::string& id) const;
@@ -218,12 +223,14 @@ struct CardTable {
     bool may_have_lost_page(SaleId sale, const std::string& party) const;
     // The payment is in a ledger, or waits for the desk as a mismatch.
     bool has_seen(const std::string& payment) const;
-    // `is_dated`: by the rules of format 22.
+    // True if applying the fact would change anything. `is_dated` selects the rules of format 22
+    // and later.
     bool is_changed_by(const CardFact& fact, bool is_dated, const SavedCards& saved) const;
     bool operator==(const CardTable&) const = default;
 };
 
-// The buyer who has this party's invoice, also after a merge of accounts.
+// The buyer whose invoice takes this party's payments: the party itself, or its holder if a merge
+// of accounts has moved the invoice.
 std::string payer_of(const Sale& sale, const std::string& party, const AccountTable& accounts);
 
 }  // namespace gavel::auction

@@ -6,8 +6,8 @@
 
 #include "services/auction/book/ledger/ledger.h"
 
-// The charges of saved cards. The ledger has each result (CardCharge), and the CardTable an
-// intention for each charge whose result is not known.
+// Charges of saved cards. The ledger records the result of each charge (CardCharge). While the
+// result is unknown, the CardTable also holds a Checkout for the charge.
 namespace gavel::auction {
 
 struct CardTable;
@@ -33,7 +33,8 @@ struct GiveUpCharges {
     bool operator==(const GiveUpCharges&) const = default;
 };
 
-// An operator has entered the desk's payments that a restore has lost.
+// The action by which an operator confirms that the desk's payments that a restore lost have been
+// entered again.
 struct ConfirmRestore {
     bool operator==(const ConfirmRestore&) const = default;
 };

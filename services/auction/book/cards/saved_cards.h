@@ -23,7 +23,7 @@ struct SaveCard {
     bool operator==(const SaveCard&) const = default;
 };
 
-// It also ends the account's consents.
+// The action that removes an account's saved card. It also ends the account's consents.
 struct RemoveCard {
     AccountNumber account = 0;
     bool operator==(const RemoveCard&) const = default;
@@ -42,10 +42,11 @@ struct ConsentToCharges {
 // under `key`.
 struct SavedCard {
     std::string key;      // of the intention
-    std::string session;  // of the provider's page, from which the customer is found to delete it
+    std::string session;  // of the card page; identifies the provider's customer for deletion
     bool is_live = false;
-    std::uint64_t credential = 0;  // that has saved it
-    // The account has got another address, or a merge, since. The desk may have arranged either.
+    std::uint64_t credential = 0;  // the one that saved the card
+    // Since the card was saved, the account's email address has changed or another account was
+    // merged into it. The desk could have arranged either in order to sign in as the guest.
     bool has_new_sign_in = false;
 
     // The desk can sign in as any guest, so not every session of the account may give consent.
@@ -77,7 +78,7 @@ struct SavedCards {
 
     // Null if the account has none.
     const SavedCard* find(AccountNumber account) const;
-    // Retires the account's former card.
+    // Stores the card, and retires the account's previous one.
     void keep(AccountNumber account, SavedCard card);
     void retire(AccountNumber account);
     // `into` takes over the card of `account`, unless it has one.
