@@ -12,7 +12,7 @@
 namespace gavel::auction {
 namespace {
 
-// 12A to 12Z, then numbers at the end of the catalogue.
+// Copies of lot 12 are numbered 12A to 12Z. Further copies are numbered after the last lot.
 std::string number_of_copy(const Sale& sale, const std::string& original) {
     for (char letter = 'A'; letter <= 'Z' && original.size() < limits::max_lot_number_bytes;
          ++letter) {

@@ -16,7 +16,7 @@ Outcome AuctionBook::decide(const BeginGeneration& generation, const Command& co
     return {.code = OutcomeCode::accepted};
 }
 
-// apply() has already added the first key, if this command has brought it.
+// If the book had no key, apply() has already added this command's secret as the first key.
 Outcome AuctionBook::decide(const AddReceiptKey& key, const Command& command) {
     if (command.key_secret.empty()) return {.code = OutcomeCode::ignored};
     if (key.replaces && receipt_keys_.back().index() != last_index_) {

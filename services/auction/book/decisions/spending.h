@@ -20,7 +20,8 @@ std::optional<OutcomeCode> refusal_of_buyer(const AuctionBook& book, const Aucti
                                             const std::string& bidder);
 
 // For a price that the house enters, the limit is counted at public prices. `shown` is the public
-// cost that this price replaces. `force` lifts the account's limit, but not that of all accounts.
+// cost that this price replaces. `force` overrides the account's own limit, but not the ceiling
+// that applies to every account (any_amount).
 std::optional<Outcome> refusal_by_limit(const AuctionBook& book, const Auction& auction,
                                         const std::string& bidder, Money price, const Cost& shown,
                                         bool force);
