@@ -16,8 +16,9 @@ namespace gavel::auction {
 // Defined in snapshot.cpp.
 void write_auction_to(Encoder& out, const Auction& auction);
 
-// A snapshot whose auctions are being written, some at a time, while the book goes on (copy on
-// write): an auction that is to change or leave before its turn is written just before that.
+// A snapshot that is written a few auctions at a time while the book keeps applying commands. It
+// uses copy on write: an auction that is about to change or be archived before its turn is written
+// early, just before the change.
 class SnapshotDraft {
   public:
     // The snapshot has the bytes of `before`, of the auctions, and of `after`. Borrows the auctions

@@ -56,7 +56,7 @@ struct Layout {
         with_edits = 13,  // and images, categories, removed images
         with_settlements = 14,
         with_archive = 15,
-        with_short_journals = 16,  // which leave out what the list of bids has
+        with_short_journals = 16,  // journals omit what the list of bids already stores
     };
 };
 
