@@ -14,7 +14,8 @@ namespace gavel::auction {
 
 // What an account has in one sale.
 struct Guest {
-    // People see the first one. The others are from entries that a merge has joined with this one.
+    // Only the first paddle is displayed. The others come from entries that were merged into this
+    // one.
     std::vector<std::string> paddles = {};
     std::optional<std::int64_t> limit_units = {};  // no value: the account's own
     std::string table = {};
@@ -32,7 +33,7 @@ struct ChangeGuests {
         std::optional<std::string> table = {};
         std::optional<bool> is_checked_in = {};
         bool invites = false;  // queues a mail, unless the sale is a rehearsal
-        bool removes = false;  // the entry; the other members do not count
+        bool removes = false;  // removes the entry; the other fields are ignored
         bool operator==(const Change&) const = default;
     };
     SaleId sale_id = 0;
@@ -51,7 +52,7 @@ class GuestList {
     // 0: no entry has it.
     AccountNumber with_paddle(std::string_view paddle) const;
 
-    // The first of the changes whose paddle another entry would have, too; null if there is none.
+    // The first change that would give the same paddle to two entries; null if there is none.
     const ChangeGuests::Change* first_clash(const std::vector<ChangeGuests::Change>& changes) const;
     // REQUIRES: there is no first_clash()
     void apply(const std::vector<ChangeGuests::Change>& changes);

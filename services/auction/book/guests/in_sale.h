@@ -8,13 +8,14 @@
 #include "services/auction/book/sale.h"
 
 // An account's limit and paddle in a sale, which follow from the guest list and the account. All
-// code asks these functions. A merged account has the limit of its holder, and its entry.
+// other code must use these functions to find them. A merged account uses its holder's limit and
+// its holder's entry on the guest list.
 namespace gavel::auction {
 
 class AccountTable;
 
-// The account's limit is the sale's `card_limit`: it has a saved card and a consent, a lower limit
-// of its own, and no entry with a limit.
+// True if the sale's `card_limit` applies to the account. That requires a saved card and a consent,
+// a lower limit of the account's own, and no limit in its entry on the guest list.
 bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
 // The house has given the account a limit or a role. A saved card or a ticket is no approval.
@@ -24,8 +25,8 @@ bool is_approved(const Sale& sale, const AccountTable& accounts, AccountNumber n
 // `sale` is null for a lot outside sales. A number that is no account has no limit.
 std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number);
 
-// The most that the account can pay for a lot or an order, if its other costs are these. Nothing if
-// the account is not active.
+// The most that the account can pay for a lot or an order, if it has already committed
+// `other_units`. Nothing if the account is not active.
 std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& accounts,
                                           AccountNumber number, std::int64_t other_units);
 
@@ -33,8 +34,9 @@ std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& 
 // card can raise it. False for the account of a sign-in slip that nobody has used yet.
 bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
-// "": it has none. Once the list has paddles, an account's own paddle counts only if the account is
-// on the list without another one, the house has chosen that paddle, and no entry has it.
+// The account's paddle in the sale; "" if it has none. Once the guest list has any paddles, an
+// account's own paddle is valid only if the account is listed without a paddle, the house chose
+// that paddle for it, and no entry of the list uses it.
 std::string paddle_in(const Sale* sale, const AccountTable& accounts, AccountNumber number);
 
 // The holder who has this paddle by the same rule; 0: nobody.
