@@ -17,7 +17,7 @@ struct GiftLine {
     std::string text;      // of a free line, or the title of a lot
     std::string lot_number;
     std::int64_t units = 0;
-    std::optional<std::int64_t> value;  // of all its units; without one, nothing of it is a gift
+    std::optional<std::int64_t> value;  // of all its units; if unknown, no part of it is a gift
     std::int64_t gift = 0;
     // Unix time. In Gifts, that of the order or of the lot's end, and 0 for a donation. In a
     // receipt, that of the gift.
@@ -44,7 +44,7 @@ struct Gifts {
 
 // An issued gift receipt. What it states never changes. No line is on two receipts in force.
 struct GiftReceipt {
-    // 0: it stands for the receipt of an invoice that was paid before format 22, which had none.
+    // 0 for the receipt of an invoice that was paid before format 22, when receipts had no numbers.
     std::uint64_t number = 0;
     std::int64_t time_us = 0;
     Gifts gifts;  // empty in a correction that only withdraws receipts

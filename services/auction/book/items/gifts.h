@@ -9,12 +9,12 @@
 // What a buyer has given, and which receipt that needs.
 namespace gavel::auction {
 
-// Of the invoice as it is now, paid or not. Of a consigned lot, only the part that the house keeps
-// can be a gift.
+// The gifts on the invoice as it is now, paid or not. For a consigned lot, only the part that the
+// house keeps can be a gift.
 Gifts gifts_of(const Sale& sale, const Party& buyer);
 
-// The Unix time of the payment since which the buyer has paid the present total; 0: there is none.
-// The return of a credit does not move it, so a gift stays in its tax year.
+// The Unix time of the payment from which on the buyer's payments have covered the present total; 0
+// if they do not. Refunding an overpayment does not change it, so a gift stays in its tax year.
 std::int64_t paid_in_full_us(const Sale& sale, const Party& buyer);
 
 // The next receipt of a buyer.
@@ -30,14 +30,13 @@ struct DueReceipt {
 std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std::int64_t donated_us,
                                       bool replaces_all = false);
 
-// ---- Before format 22, when receipts were computed for each reading
-// ------------------------------
+// ---- Before format 22, when receipts were computed on each read --------------------------------
 
-// It counted the money of consignors.
+// The gift as format 21 computed it, which included the part of a price that goes to the consignor.
 Units gift_of_format_21(const Sale& sale, const Party& buyer);
 
-// A credit has paid for a gift that came after the last payment, so no payment has sent its
-// receipt.
+// True if the buyer's credit covers a gift that was made after the last payment. Receipts were sent
+// on payment, so no payment has triggered one for this gift.
 bool has_prepaid_gift(const Sale& sale, const Party& buyer);
 
 // The receipt of a settled invoice with gifts, without a number, an addressee and a profile.

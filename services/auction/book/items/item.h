@@ -9,8 +9,8 @@
 #include "common/base/crypto.h"
 #include "services/auction/book/auction.h"
 
-// Things that many can have without bidding: gifts to an appeal, seats, tickets. Amounts are in
-// units of Money, without tax.
+// Items, which many guests can order without bidding: gifts to an appeal, seats, tickets. Amounts
+// are in units of Money, without tax.
 namespace gavel::auction {
 
 // Both count from 1 in their sale.
@@ -37,13 +37,13 @@ struct ItemDetails {
     bool operator==(const ItemDetails&) const = default;
 };
 
-// The public side, which stays in the book when the ledger leaves.
+// The public data of an item. It stays in the book when the sale's ledger is archived.
 struct Item {
     ItemDetails details;
     std::int64_t count = 0;  // of the ordered units
     std::int64_t total = 0;
-    std::map<OrderId, std::string> givers = {};  // the last ones who have consented, each once
-    std::uint32_t kept_orders = 0;               // that wait for their buyer
+    std::map<OrderId, std::string> givers = {};  // latest buyers who show their name, each once
+    std::uint32_t kept_orders = 0;               // gifts of unknown paddles, with no buyer yet
     std::int64_t held = 0;  // units of the held orders; they are not in `count`
 
     // REQUIRES: it has a stock
@@ -51,7 +51,8 @@ struct Item {
     bool operator==(const Item&) const = default;
 };
 
-// The private side, in the ledger. A standing order with a buyer is also a free line of an invoice.
+// An order of an item. Orders are private, and stored in the ledger. A standing order with a buyer
+// is also a free line of an invoice.
 struct Order {
     ItemId item = 0;
     std::string bidder;  // "": the desk has kept the gift of an unknown paddle
@@ -62,7 +63,8 @@ struct Order {
     std::string by = {};  // the account at the desk; "": the buyer has ordered
     bool is_void = false;
     bool shows_name = false;  // not known before format 22
-    // The sums of the discounts on its line. A gift that is refunded in full counts as returned.
+    // The quantity returned and the amount taken off by the discounts on the order's line. A gift
+    // that is refunded in full counts as returned.
     std::int64_t returned = 0;
     std::int64_t reduced = 0;
     bool is_prepaid = false;  // it stands only once it is paid, and counts against no limit
@@ -108,7 +110,7 @@ struct PlaceOrder {
     // Only from the desk.
     std::string paddle = {};
     bool is_once = false;  // refused if the desk has entered the same before
-    OrderId replaces = 0;  // a kept gift
+    OrderId replaces = 0;  // the gift of an unknown paddle that this order replaces
     // Only for an order that its buyer pays at once: the address to which the card page returns.
     std::string return_url = {};
     bool is_live = false;  // the provider is not in test mode
