@@ -10,7 +10,7 @@
 namespace gavel::auction {
 
 // The first outcome of each command with a key, in the table for its kind of key. Part of the book,
-// whose snapshots have the three tables in different places. Not thread-safe.
+// whose snapshots store the three tables separately. Not thread-safe.
 struct FirstOutcomes {
     KeyTable keys;
     IdempotencyTable older_keys;  // of commands before Command::rules_with_packing

@@ -62,8 +62,8 @@ class KeyIndex {
 
     std::uint64_t first_ = 0;
     std::vector<Batch> batches_;
-    // Only a means to search `batches_` quickly: it has each of their marks, and may have others.
-    // Empty without batches.
+    // An index for searching `batches_` quickly. It contains all of their marks, and may still
+    // contain marks of evicted batches. Empty if there are no batches.
     std::vector<Bucket> buckets_;
 };
 

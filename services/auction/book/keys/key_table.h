@@ -19,9 +19,9 @@ namespace gavel::auction {
 // same log gives the same table. Not thread-safe, nor are its const functions.
 //
 // Only the newest keys are here. When they fill a batch, it leaves the book for the archive, and a
-// KeyIndex keeps five bytes of each key's hash. So the book knows without a file that a key is new,
-// or which batch may have it. Then the log's owner reads that batch, and either responds with the
-// first outcome, or appends the command with Command::searched_batches.
+// KeyIndex keeps five bytes of each key's hash. So the book can tell without reading the disk that
+// a key is new, or which batch may contain it. Then the log's owner reads that batch, and either
+// responds with the first outcome, or appends the command with Command::searched_batches.
 class KeyTable {
   public:
     struct Batch {
@@ -29,7 +29,7 @@ class KeyTable {
         std::string state;
     };
 
-    // Half of a SHA-256: nobody can make a key that counts as another sender's.
+    // Half of a SHA-256, so that nobody can craft a key that collides with another sender's.
     static KeyHash hash(const IdempotencyKey& key);
 
     // The first outcome of one of the newest keys; `key_reused` when it came with another request.
@@ -37,12 +37,12 @@ class KeyTable {
     // The same for the keys in a Batch::state. Throws MalformedBytes.
     static std::optional<Outcome> find_in(std::string_view state, const IdempotencyKey& key,
                                           std::int64_t now_us);
-    // All keys of the batches below this number were forgotten when this one left the book. Throws
-    // MalformedBytes.
+    // Returns the number of the oldest batch that was still needed when the batch `state` was
+    // archived. All keys of earlier batches had expired by then. Throws MalformedBytes.
     static std::uint64_t first_needed_beside(std::string_view state);
 
-    // The batches from the number `first` on that may have the key. One new key in 10,000 has such
-    // a batch when there are 100 million.
+    // The batches from the number `first` on that may have the key. With 100 million stored keys,
+    // one new key in 10,000 is a false match.
     std::vector<std::uint64_t> batches_with(const IdempotencyKey& key, std::uint64_t first) const;
     // The batches from first_batch() to the one before end_batch() have keys of the last day.
     std::uint64_t first_batch() const { return index_.first(); }
@@ -52,7 +52,8 @@ class KeyTable {
     void evict(std::int64_t now_us);
     bool full() const { return index_.full(); }
     void remember(const IdempotencyKey& key, const Outcome& outcome, std::int64_t now_us);
-    // The newest keys leave the table if there are so many, or they have limits::key_batch_bytes.
+    // Removes the newest keys and returns them as a batch, once there are at least `keys` of them
+    // or they take limits::key_batch_bytes.
     std::optional<Batch> take_batch(std::size_t keys);
 
     bool operator==(const KeyTable& other) const {
@@ -76,7 +77,7 @@ class KeyTable {
     std::unordered_map<KeyHash, std::size_t, FirstBytes> places_;  // in entries_
     std::int64_t last_us_ = 0;                                     // of the newest entry
     KeyIndex index_;
-    // A command asks for its key several times.
+    // Caches the last hash, because a command's key is looked up several times.
     mutable IdempotencyKey hashed_key_;
     mutable std::optional<KeyHash> last_hash_;
 };
