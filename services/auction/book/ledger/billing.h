@@ -18,11 +18,12 @@ namespace gavel::auction {
 
 struct DueReceipt;
 
-// Applies commands to the ledgers of sales, and numbers the invoices of all of them. It reaches no
-// auction, event or journal, since those are public. Part of the book. Not thread-safe.
+// Applies commands to the ledgers of sales, and numbers the invoices of all of them. Ledgers are
+// private, so it never touches auctions, events or journals, which are public. Part of the book.
+// Not thread-safe.
 class Billing {
   public:
-    // Of a command. Borrows the tables.
+    // The context in which one command is applied. Borrows the tables.
     struct Context {
         std::uint64_t index;  // of its entry in the log
         std::int64_t log_us;
@@ -37,7 +38,8 @@ class Billing {
             return rules_version >= Command::rules_with_complete_documents;
         }
         bool has_saved_cards() const { return rules_version >= Command::rules_with_saved_cards; }
-        // With the time, since a restored log gives the same index to another entry.
+        // The key of this entry's call to the provider. It includes the time, because after a
+        // restore the same index can belong to another entry.
         std::string intention_key() const {
             return "gavel-" + std::to_string(log_us) + '-' + std::to_string(index);
         }
@@ -74,12 +76,13 @@ class Billing {
                                                std::int64_t unix_us) const;
     // The log goes on from a backup, which lacks the card pages that were opened after it.
     void note_restore(const Context& context);
-    // Issues a document for all that the party's earlier ones lack, and mails an invoice. Returns
-    // `accepted` also if nothing is due.
+    // Issues a document for everything that the party's earlier documents do not cover, and mails
+    // it if it is an invoice. Returns `accepted` also if nothing is due.
     OutcomeCode issue_due(Sale& sale, const PartyId& id, const Context& context,
                           Side side = Side::buyer);
-    // From format 22 on, in consequences.cpp. Once for each ledger, before its first change: notes
-    // which invoices are open, and keeps the receipts of the others.
+    // From format 22 on, in consequences.cpp. Runs once for each ledger, before its first change.
+    // Notes which invoices are open, and stores the gift receipts already sent for the settled
+    // ones.
     static void begin_receipts(Sale& sale, const Context& context);
     // After each entry: announces the invoices that it has settled, and issues the gift receipts
     // and corrections that have become due.
@@ -99,7 +102,7 @@ class Billing {
     static std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids,
                                    const MarkSettlement& mark, const Context& context);
 
-    // Of the house's documents; a rehearsal counts by itself.
+    // The last numbers in the house's series of documents. A rehearsal has its own counters.
     std::uint64_t last_issued_number() const { return last_invoice_number_; }
     std::uint64_t last_statement_number() const { return last_statement_number_; }
     std::uint64_t last_receipt_number() const { return last_receipt_number_; }
@@ -124,10 +127,11 @@ class Billing {
     Outcome decide(Sale& sale, const RemoveInvoiceLine& removal, const Context& context);
     static Outcome decide(Sale& sale, const SetPartyTerms& terms, const Context& context);
     Outcome decide(Sale& sale, const RecordPayment& payment, const Context& context);
-    // Of a buyer, without checks.
+    // Adds lines to a buyer's invoice, without checks.
     static void add_lines(Sale& sale, Party& buyer, std::vector<InvoiceLine> lines,
                           const Context& context);
-    // Likewise. The money has moved at this Unix time, now or earlier.
+    // Records a buyer's payment, without checks. `moved_us` is the Unix time at which the money
+    // moved, now or earlier.
     void enter(Sale& sale, const RecordPayment& payment, const Context& context,
                std::int64_t moved_us);
     Outcome decide(Sale& sale, const IssueInvoices& issue, const Context& context);
@@ -136,10 +140,12 @@ class Billing {
     Outcome decide(Sale& sale, const PlaceOrder& wanted, const Context& context);
     Outcome decide(Sale& sale, const VoidOrder& voided, const Context& context);
     static void charge_order(Sale& sale, OrderId id, bool shows_name, const Context& context);
-    // The buyer gets a discount (sign 1), or loses it (-1): order, item and limit follow.
+    // Updates the order, the item and the buyer's committed sum when a discount on an order's line
+    // is added (sign 1) or removed (-1).
     static void count_reduction(Sale& sale, const Party& buyer, const InvoiceLine& discount,
                                 int sign, const Context& context);
-    // Why the buyer cannot get back the units that the discount has returned.
+    // Why the discount cannot be removed, which would give the returned units back to the buyer.
+    // Nothing if it can.
     static std::optional<OutcomeCode> refusal_to_restore(const Sale& sale, const Party& buyer,
                                                          const InvoiceLine& discount);
 
@@ -172,7 +178,8 @@ class Billing {
     // In issuing.cpp.
     OutcomeCode issue_to(Sale& sale, Party& party, const IssueInvoices& issue,
                          const Context& context);
-    // The next one of a series, which has these counters in the house and in a rehearsal.
+    // Takes the next number of a series: from `of_rehearsal` in a rehearsal, and otherwise from
+    // `of_house`.
     std::uint64_t take_number(const Sale& sale, std::uint64_t& of_house,
                               std::uint64_t& of_rehearsal) const;
     std::uint64_t take_number(Sale& sale, Side side);

@@ -7,7 +7,8 @@
 #include "common/base/money.h"
 #include "services/auction/book/ledger/ledger.h"
 
-// The actions on the ledger of a sale. `party` is a buyer or a consignor as lots name it: "#42".
+// The actions on the ledger of a sale. `party` is a buyer or a consignor by the name that appears
+// on lots, like "#42".
 namespace gavel::auction {
 
 struct AddInvoiceLine {
@@ -20,7 +21,7 @@ struct AddInvoiceLine {
     Side side = Side::buyer;  // a consignor gets only charges
     // The rest is for discounts.
     ReducedLine reduces = {};
-    bool is_in_full = false;   // all that the line or its returned units cost, and not `amount`
+    bool is_in_full = false;   // ignores `amount`: the full cost of the line or returned units
     bool has_no_rate = false;  // `tax` is not used; set by the log's owner from format 22 on
     bool operator==(const AddInvoiceLine&) const = default;
 };
@@ -33,7 +34,7 @@ struct RemoveInvoiceLine {
     bool operator==(const RemoveInvoiceLine&) const = default;
 };
 
-// Issues a document for all that earlier ones lack.
+// Issues a document for everything that the party's earlier documents do not cover.
 struct IssueInvoices {
     SaleId sale_id = 0;
     std::string party;  // "": all parties
@@ -68,8 +69,8 @@ struct SetPartyTerms {
 };
 
 // Later documents of all sales get numbers above `last`. After a restore, buyers may have documents
-// that the log has lost. It replaces an earlier one, so a slip can be corrected until the next
-// document is issued.
+// that the log has lost. This action overrides an earlier SkipInvoiceNumbers, so a mistyped number
+// can be corrected until the next document is issued.
 struct SkipInvoiceNumbers {
     std::uint64_t last = 0;
     bool operator==(const SkipInvoiceNumbers&) const = default;

@@ -9,7 +9,8 @@ namespace gavel::auction {
 
 // The position in Ledger::profiles of the house's present profile.
 std::uint32_t keep_profile(Ledger& ledger, const SettingsTable& settings);
-// The version of people with the party's present name and address, which then stay for good.
+// Returns the version of the people's records (attachments/people.h) that contains the party's
+// current name and address. That name and address are then kept permanently.
 std::uint64_t keep_name(const Sale& sale, const Party& party, const Billing::Context& context);
 
 InvoiceMessage message_about(const Party& buyer, std::uint64_t number, Units amount);

@@ -21,8 +21,8 @@ namespace gavel::auction {
 
 class AccountTable;
 
-// A buyer or consignor: an account, or a free name without the case of its ASCII letters.
-// Ledger::spelling_of() joins the spellings of other letters.
+// A buyer or consignor: an account, or a free-text name with its ASCII letters in lower case.
+// Ledger::spelling_of() matches names that differ in the case of other letters.
 struct PartyId {
     AccountNumber account = 0;
     std::string name = {};
@@ -146,8 +146,9 @@ struct Party {
     std::vector<InvoiceLine> fee_lines = {};  // free lines of the statement
     std::vector<Document> statements = {};
     std::vector<GiftReceipt> receipts = {};
-    bool was_open = false;  // its balance after the entry before; kept from format 22 on
-    // They stay with this party after a merge, which ends the consent that they count against.
+    bool was_open = false;  // it owed money after the previous log entry; from format 22 on
+    // Charges stay with this party after a merge. They count against a consent, and a merge ends
+    // that consent.
     std::vector<CardCharge> charges = {};
     std::int64_t own_donations = 0;  // that the buyer has added herself, from format 25 on
 
@@ -171,7 +172,7 @@ struct Party {
     bool has_entries_as_consignor() const {
         return !payouts.empty() || !fee_lines.empty() || !statements.empty();
     }
-    // It has more than documents.
+    // True if the party has anything on this side besides issued documents.
     bool has_position(Side side) const {
         if (!lines(side).empty()) return true;
         return side == Side::buyer
@@ -197,7 +198,8 @@ struct Ledger {
     std::uint64_t changed_index = 0;          // the last entry of the log that changed a party
     std::uint64_t fees_index = 0;             // the last one that changed the fees
     std::uint64_t last_rehearsal_statement = 0;
-    // folded_name() and PartyId::name of the parties in which they differ. It is not stored.
+    // Pairs of folded_name() and PartyId::name, for the parties where the two differ. Rebuilt when
+    // the ledger is read, not stored.
     std::set<std::pair<std::string, std::string>> spellings = {};
     std::vector<Order> orders = {};
     std::uint64_t last_rehearsal_receipt = 0;
@@ -221,7 +223,7 @@ struct Ledger {
     // Follows the result and the title of a lot that is over.
     void note(const Auction& auction, const AccountTable& accounts, std::uint64_t index,
               std::int64_t now_us, std::uint8_t rules_version);
-    // Somebody has entered something that must not get lost.
+    // True if the ledger contains orders, invoices or consignors' entries, which must not be lost.
     bool has_entries() const;
     bool operator==(const Ledger&) const = default;
 };

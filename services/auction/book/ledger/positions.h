@@ -8,8 +8,8 @@
 
 #include "services/auction/book/sale.h"
 
-// What the parties of a sale owe and get now. All of it is computed from the ledger and the fees,
-// with the arithmetic of rules/invoice_sums.h.
+// What each party of a sale currently owes or is owed: its position. All of it is computed from the
+// ledger and the fees, with the arithmetic of rules/invoice_sums.h.
 namespace gavel::auction {
 
 Units sum_of(const std::vector<Payment>& payments);
@@ -23,7 +23,7 @@ Charges position_of(const Sale& sale, const Party& buyer);
 Charges position_of(const Sale& sale, const Party& party, Side side);
 // The part of the position that no document has.
 Charges not_issued(const Charges& position, const Party& party, Side side = Side::buyer);
-// The position of the first document after the last cancellation.
+// The index of the first document after the last cancellation.
 std::size_t first_in_force(const std::vector<Document>& documents);
 Units balance_of(const Sale& sale, const Party& buyer);
 

@@ -25,24 +25,25 @@ std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::in
 
 struct Discounts {
     OutcomeCode code = OutcomeCode::accepted;
-    // Without ids. With a refusal, the part that is possible: a refund to a card is recorded
-    // whatever has become of its line meanwhile.
+    // The lines have no ids yet. If `code` is a refusal, they hold the part that is still possible,
+    // because a refund to a card must be recorded even if its line has changed in the meantime.
     std::vector<InvoiceLine> lines = {};
 };
 
-// Without a line or a rate, it names the only line of the invoice, or is divided among the rates.
+// If the command gives neither a line nor a tax rate, the discount applies to the invoice's only
+// line. If there is no such line, it is divided among the tax rates.
 Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add);
 // They lower the total by `gross`, which is positive. REQUIRES: reduced.names_line()
 Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_t gross,
                                const ReducedLine& reduced);
-// Of any payment. Unless it names a line, money that was paid too much goes back without a
-// discount.
+// The discounts that a refund with `reduces_price` gives; none for other payments. Unless the
+// refund refers to a line, the part that only returns an overpayment gives no discount.
 Discounts discounts_for_payment(const Sale& sale, const Party& buyer, const RecordPayment& payment);
 
 // The buyer with the discounts that pending refunds to cards will give on single lines.
 Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards);
 
-// These two follow the loss of a line, or a change of its amount or rate.
+// These two adjust the discounts after a line was removed, or its amount or tax rate changed.
 void fit_discounts_to_lines(const Sale& sale, Party& buyer);
 // The part of a discount for the whole bill that would make a tax negative moves to other rates.
 void fit_discounts_to_rates(const Sale& sale, Party& buyer);
