@@ -55,7 +55,8 @@ class AuctionTable {
 
     // Sets Auction::resting_since_us. REQUIRES: the auction is over
     void rest(Auction& auction, std::int64_t since_us);
-    // The auction that rests longest, if it began to until this log time; otherwise null.
+    // The auction that has rested longest, if its rest began at or before this log time; otherwise
+    // null.
     const Auction* resting_since(std::int64_t log_us) const;
     // The auction leaves the book. all() keeps it until drop_archived(), which takes one pass for
     // any number of them. REQUIRES: it rests, and is from to_change()
@@ -74,7 +75,7 @@ class AuctionTable {
   private:
     std::vector<std::unique_ptr<const Auction>> auctions_;
     std::unordered_map<AuctionId, const Auction*> by_id_;
-    const Auction* last_used_ = nullptr;  // by a command: most look-ups ask for it again
+    const Auction* last_used_ = nullptr;  // cached, since most look-ups repeat the last one
     std::uint64_t created_count_ = 0;
     ByTime due_;
     ByTime resting_;

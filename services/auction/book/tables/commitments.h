@@ -11,7 +11,8 @@
 namespace gavel::auction {
 
 // The lots to which an account's limit applies together: those of one sale, or those of one
-// currency that have no sale. A sale's id, or the functions below. Snapshots contain the numbers.
+// currency that have no sale. The value is a sale's id, or comes from scope_of_currency().
+// Snapshots store these values.
 using LimitScope = std::uint64_t;
 
 // Lots that left the book before there were scopes. They count for each currency.
@@ -67,7 +68,7 @@ class Commitments {
     const std::vector<Sum>& sums() const { return sums_; }
 
   private:
-    // Stops far above every limit, so that many currencies cannot overflow it.
+    // The sum is capped far above any limit, so that adding many currencies cannot overflow.
     template <class Counts>
     std::int64_t sum_if(Counts counts) const {
         std::int64_t units = 0;

@@ -14,7 +14,8 @@
 
 namespace gavel::auction {
 
-// An invoice was issued or paid. An invitation has only its guest, as `buyer`.
+// A message that an invoice was issued or paid. Invitations use this type too, with only `buyer`
+// set, to the invited guest.
 struct InvoiceMessage {
     std::string buyer;
     std::uint64_t number = 0;  // 0: it was paid without a document
@@ -25,9 +26,9 @@ struct InvoiceMessage {
     }
 };
 
-// Messages that follow from no public event: reminders and invoices. The notifier reads them
-// beside the feed, and delivers them like other notices. They stay as long as it may try that. Part
-// of the book.
+// Messages that follow from no public event: reminders and invoices. The notifier reads them beside
+// the feed, and delivers them like other notices. They are kept for as long as it may attempt
+// delivery. Part of the book.
 class MessageTable {
   public:
     struct Messages {
@@ -51,7 +52,8 @@ class MessageTable {
         all_.push_back({index, now_us, queued.kind, queued.accounts});
         return true;
     }
-    // These are never refused. The limits of ledgers bound them, and the book counts invitations.
+    // Never refuses. The limits on ledgers already bound the number of these messages, and the book
+    // checks the number of invitations before it calls this.
     void add(Notice::Kind kind, SaleId sale_id, std::vector<InvoiceMessage> invoices,
              std::uint64_t index, std::int64_t now_us) {
         all_.push_back({index, now_us, kind, {}, sale_id, std::move(invoices)});

@@ -9,14 +9,15 @@
 
 namespace gavel::auction {
 
-// Paddles with one key are the same: case and the leading zeros of numbers do not count.
+// Two paddles are the same if their keys are equal. The key ignores case and leading zeros.
 std::string paddle_key(std::string_view paddle);
 
 // The paddles that the house has chosen. Any other account has its number as a paddle, unless that
 // is a chosen one, and takes no memory here. Part of the book. Not thread-safe.
 class PaddleTable {
   public:
-    // "": another account has displaced its default.
+    // The account's paddle; "" if it has no chosen one and its number was chosen as another
+    // account's paddle.
     std::string of(AccountNumber number) const;
     // 0: the paddle was chosen for no account.
     AccountNumber chosen_for(std::string_view paddle) const;

@@ -18,7 +18,8 @@ class ReceiptKey {
   public:
     // Only for a Decoder, which then reads it.
     ReceiptKey() = default;
-    // `secret` is limits::seed_bytes random bytes. The others are of the entry that adds it.
+    // `secret` is limits::seed_bytes random bytes. `index` and `since_us` are those of the log
+    // entry that adds the key.
     ReceiptKey(std::string secret, std::uint64_t index, std::int64_t since_us)
         : secret_(std::move(secret)), index_(index), since_us_(since_us), key_(secret_) {}
 
