@@ -10,7 +10,7 @@
 
 #include "services/auction/rules/rising_price.h"
 
-// The ways in which the house corrects a slip. The log stores the numbers of these values.
+// The ways in which the house corrects a mistake. The log stores the numbers of these values.
 namespace gavel::auction {
 
 enum class CorrectionKind : std::uint8_t {
@@ -21,7 +21,7 @@ enum class CorrectionKind : std::uint8_t {
 };
 inline constexpr std::array correction_kinds = {"void_bid", "award", "void_result", "amend"};
 
-// Codes, because the log cannot forget free text.
+// Reasons are fixed codes, because free text could never be erased from the log.
 enum class CorrectionReason : std::uint8_t {
     typing_error,
     bidder_request,

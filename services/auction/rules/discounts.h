@@ -15,7 +15,8 @@ Units saved_by(Units discount, Units net, Percent percent, std::int64_t step);
 Units largest_discount(Units net, Percent percent, Units most, Units gross, std::int64_t step);
 
 // Discounts, without ids, that lower the total by exactly `gross`. Each tax rate bears its share,
-// and a rest from rounding has no tax. REQUIRES: `gross` is at most the total
+// and any remainder from rounding becomes an untaxed discount. REQUIRES: `gross` is at most the
+// total
 std::vector<InvoiceLine> discounts_for(const Charges& position, Units gross, std::int64_t step);
 
 // Discounts, without ids, that add up to `net`. Each tax rate bears its share of the net sums.

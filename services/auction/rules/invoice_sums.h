@@ -18,7 +18,8 @@ using Units = __int128_t;
 using Percent = std::uint32_t;
 inline constexpr Percent hundred_percent = 100'000;
 
-// The percentage for the part of a price from the tier before up to `below_units`.
+// The percentage that applies to the part of a price between the previous tier's limit and
+// `below_units`.
 struct Tier {
     std::int64_t below_units = 0;  // 0: no end, in the last tier
     Percent percent = 0;
@@ -137,8 +138,8 @@ inline std::int64_t fee_on(std::int64_t price_units, const Tiers& tiers, std::in
     return static_cast<std::int64_t>(rounded(fee_product(price_units, tiers), step));
 }
 
-// A buyer would pay more with `after` at some price up to `most_units`. Both premiums are linear
-// between the ends of their tiers, so these ends decide.
+// True if a buyer would pay more with `after` at some price up to `most_units`. Both premiums are
+// linear between the limits of their tiers, so it is enough to compare them at those limits.
 inline bool costs_buyers_more(const Fees& after, const Fees& before, std::int64_t most_units) {
     const auto rises_at = [&](const Tier& tier) {
         const std::int64_t price = tier.below_units == 0 ? most_units : tier.below_units;
