@@ -60,7 +60,8 @@ class Hammer {
     // Removes the bidder's latest offer, or all of them. Returns none if there is no offer. A lot
     // that is knocked down to this bidder becomes passed.
     std::vector<LiveBid> void_offers(LiveLot& lot, const std::string& bidder, bool all) const;
-    // The reserve has fallen.
+    // Call after the reserve was lowered. Raises the price to it if the leader's maximum reaches
+    // it.
     std::vector<LiveBid> lift_to_reserve(LiveLot& lot) const;
 
   private:
@@ -82,14 +83,15 @@ class Hammer {
 };
 
 // The entry that an undo takes back; null if there is none. It is never an `open`, a `park` or a
-// maximum that was left while the lot was upcoming. Before a `park`, it is a bid.
+// maximum that was left while the lot was upcoming. Of the entries before a `park`, only bids can
+// be undone.
 const LiveLot::Entry* next_to_undo(const LiveLot& lot);
 
 // The act is an undo, and takes back a `pass_out`.
 bool undoes_copy(const LiveLot& lot, LiveAct act);
 
-// The act lets maximums bid against the room, or restores earlier bids. Only such an act can have
-// LiveMove::voids.
+// True for the acts that let maximums bid against the room or that restore earlier bids. Only these
+// acts may carry LiveMove::voids.
 bool can_void_offers(const LiveLot& lot, LiveAct act);
 
 inline bool is_knocked_down_to(const LiveLot& lot, const std::string& bidder) {

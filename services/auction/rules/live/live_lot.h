@@ -20,7 +20,7 @@ inline constexpr std::array live_calls = {"", "fair_warning", "last_call"};
 enum class BidSource : std::uint8_t { online, absentee, room };
 inline constexpr std::array bid_sources = {"online", "absentee", "room"};
 
-// The first is a bidder's, all others are the clerk's.
+// A bidder sends `bid`. The clerk sends all other acts.
 enum class LiveAct : std::uint8_t {
     bid,
     open,
