@@ -12,7 +12,8 @@ namespace gavel::auction {
 void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
                     const Surroundings& around);
 
-// A chargeback may take back what the lot's buyer has paid. False unless around.is_known().
+// True if a dispute that still needs attention may take back what the lot's buyer has paid. False
+// unless around.is_known().
 bool is_disputed(const Sale& sale, AuctionId lot, const Surroundings& around);
 
 // The report's member that divides the method `card` between Stripe and the desk's terminal.

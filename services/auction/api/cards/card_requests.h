@@ -11,20 +11,22 @@
 
 namespace gavel::auction {
 
-// Throws HTTPError if the house has no key.
+// Throws HTTPError if no Stripe key is configured.
 void require_cards(const CardCourier& courier);
 
-// A Responder that an exception destroys answers 500, so a refusal must go through it.
+// Calls `submit`, and passes any HTTPError that it throws to `logged`. If the exception escaped, it
+// would destroy that Responder, which would then answer 500 instead of the refusal.
 void submit_or_refuse(const std::function<void(const Responder&)>& submit, const Responder& logged);
 
 // A response that has waited for Stripe keeps the headers that it had when its command was logged.
 Response with_headers(Response response, const Headers& first);
 
 // The requests that wait for Stripe. The caller has found the sale and the buyer, and checked that
-// the client may see the invoice. All functions throw HTTPError. Loop thread only. Borrows both.
+// the client may see the invoice. All functions throw HTTPError. Loop thread only. Borrows the
+// submitter and the courier.
 class CardRequests {
   public:
-    // Renders the invoice as it is then.
+    // Renders the invoice as it is at the time of the call.
     using Invoice = std::function<Response()>;
     using Submit = std::function<void(const Responder& logged)>;
 
@@ -42,7 +44,8 @@ class CardRequests {
 
     CardMode mode() const;
 
-    // The address to which a page returns, from the request's `return_to`. Throws without a key.
+    // The URL to which the guest returns from a card page, from the request's `return_to`. Throws
+    // if no Stripe key is configured.
     std::string return_url(const JSONRequest& request) const;
     // Logs the action, and responds with the `url` of its page as soon as Stripe has opened that.
     void open_page(const JSONRequest& request, Action action, const Page& page,
@@ -68,7 +71,7 @@ class CardRequests {
         std::int64_t deadline_us;
         Responder respond;
         int rounds = 0;
-        bool is_repeated = false;  // its idempotency key is known
+        bool is_repeated = false;  // the client has used this idempotency key before
     };
 
     Response answer_with(const Page& page, const Outcome& outcome,

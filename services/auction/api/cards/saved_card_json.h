@@ -13,7 +13,7 @@ namespace gavel::auction {
 
 class People;
 
-// By CardCharge::Status.
+// Indexed by CardCharge::Status.
 inline constexpr std::array charge_statuses = {"pending", "succeeded", "failed", "skipped",
                                                "given_up"};
 
@@ -35,7 +35,8 @@ std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const Auct
 void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
                       const nlohmann::json& person, const Surroundings& around);
 
-// The member `restore`, while charges wait for the payments that a restore has lost.
+// Adds the member `restore` while charges are held back after a restore, because the backup may
+// lack some payments.
 void add_restore_state(JSONMembers& members, const CardTable& cards);
 
 }  // namespace gavel::auction
