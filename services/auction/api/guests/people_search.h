@@ -18,7 +18,7 @@ class GuestQuery {
 
     // The account of "#42"; 0 for any other text.
     AccountNumber account() const { return account_; }
-    // Digits alone mean a paddle, and no part of a name or an address.
+    // False for a query of digits alone: it is compared with paddles, not with names or addresses.
     bool asks_for_person() const { return !words_.empty(); }
     bool begins_paddle(std::string_view paddle) const;
     // Each word is a part of the text, which comes from PeopleSearch.
@@ -30,9 +30,9 @@ class GuestQuery {
     std::vector<std::string> words_;
 };
 
-// Keeps the names and e-mail addresses of accounts in the form that a search compares, because
-// reading a record takes a hundred times as long as comparing its text. It has only the accounts
-// that were searched. Loop thread only. Borrows the people.
+// Caches the names and e-mail addresses of accounts in the form that a search compares, because
+// reading a record takes a hundred times as long as comparing its text. An account is added when a
+// search first reaches it. Loop thread only. Borrows the people.
 class PeopleSearch {
   public:
     explicit PeopleSearch(const People& people) : people_(people) {}

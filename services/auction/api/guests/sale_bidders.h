@@ -11,8 +11,8 @@
 namespace gavel::auction {
 
 // Finds the accounts that have taken part in a sale. Sealed bids count only after their lot has
-// ended, since the list of bids does not have them before. That list only grows, so this class
-// remembers how far it has read, for the sales that were asked for last. Not thread-safe.
+// ended, since they enter its list of bids only then. That list only grows, so this class remembers
+// how far it has read it, for the most recently used sales. Not thread-safe.
 class SaleBidders {
   public:
     // The sale must have its ledger.
@@ -27,7 +27,7 @@ class SaleBidders {
     struct Known {
         std::unordered_map<AuctionId, std::size_t> read_bids;
         std::set<AccountNumber> bidders;
-        std::uint64_t read_index = 0;  // of the log
+        std::uint64_t read_index = 0;  // the log's last index at the last scan
         std::uint64_t last_use = 0;
     };
     const Known& read_new_bids(const AuctionBook& book, SaleId id);
