@@ -8,8 +8,8 @@ namespace gavel::auction {
 
 class SaleObject;
 
-// Adds `documents` and `addressee_changed`. Each document is the whole description from which its
-// mail and its paper are written, so neither takes a date or a name from anywhere else.
+// Adds `documents` and `addressee_changed`. Each document contains everything that its mail and its
+// printed form show, so neither takes a date or a name from anywhere else.
 void add_documents(SaleObject& out, const Sale& sale, const Party& party, Side side,
                    const nlohmann::json& person);
 

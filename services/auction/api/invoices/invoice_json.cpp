@@ -27,7 +27,7 @@ void add_head(SaleObject& out, const Sale& sale, const Party& party, Side side,
     const std::vector<Document>& documents = party.issued(side);
     const AccountNumber holder = around.merged_into(party);
     if (holder != 0) out.number("merged_into", static_cast<std::int64_t>(holder));
-    // A merged account has a name only on its documents.
+    // A merged account keeps only the name on its documents, so that of the newest one is shown.
     out.addressee(holder == 0 || documents.empty()
                       ? person
                       : addressee_at(person, documents.back().people_version));
@@ -41,7 +41,7 @@ void add_open_lot(SaleObject& out, const Auction* lot) {
     out.lot(lot->id, {lot->place->lot_number, lot->name});
 }
 
-// A guest without an account has no place for an address.
+// A guest without an account cannot store an address, so a missing one causes no warning.
 std::vector<std::string> document_warnings(const Party& party, const nlohmann::json& person,
                                            const Surroundings& around) {
     std::vector<std::string> codes = around.house_warnings();
@@ -117,7 +117,7 @@ void add_lot_proceeds(SaleObject& out, const Sale& sale, AuctionId id) {
               is_free ? 0 : commission_on(lot.price_units, tiers, sale.details.fees, step));
 }
 
-// Of a merged account's past sale, the name is its holder's.
+// A merged account, which can remain a party of a past sale, is shown with its holder's name.
 std::string present_name(const Party& party, const Surroundings& around) {
     const AccountNumber holder = around.merged_into(party);
     return text_member(around.person_behind({holder == 0 ? party.bidder : name_of_account(holder)}),

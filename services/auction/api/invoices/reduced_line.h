@@ -11,9 +11,11 @@ class Fields;
 
 // Reads `line` with `quantity`, or `auction_id` with `premium`. Throws HTTPError 400.
 ReducedLine read_reduced_line(const Fields& fields);
-// A refund that names a line reduces the price. Throws HTTPError 400.
+// Reads `reduce_price`. If the refund names a line, the field defaults to true and must not be
+// false. Throws HTTPError 400.
 bool read_reduce_price(const Fields& fields, const ReducedLine& reduced);
-// An object with the same members. REQUIRES: reduced.names_line()
+// Appends an object with the members that read_reduced_line() reads.
+// REQUIRES: reduced.names_line()
 void append_reduced_line(std::string& out, const ReducedLine& reduced);
 
 }  // namespace gavel::auction

@@ -30,7 +30,7 @@ class SaleObject : public JSONObject {
         if (!value.empty()) return text(name, value);
         begin(name) += "null";
     }
-    // Calls `each` with the object for each item, and the item.
+    // Writes an array with one object for each item. `each(object, item)` adds its members.
     void list(std::string_view name, const auto& items, const auto& each) {
         begin(name) += '[';
         for (const auto& item : items) {

@@ -19,12 +19,13 @@ using PersonOf = std::function<nlohmann::json(AccountNumber)>;
 
 enum class CardMode : std::uint8_t { off, test, live };
 
-// What invoices and statements show beside a party's own entries. It keeps its results, so a list
-// reads the lots once. Borrows the book, and is valid until that changes.
+// The context that invoices and statements show beside a party's own entries: names, paddles, open
+// lots and warnings. It caches its results, so a list of invoices scans the lots only once. Borrows
+// the book, and is valid until the book changes.
 class Surroundings {
   public:
     struct OpenLots {
-        std::vector<const Auction*> led;  // at public prices, so no sealed lot
+        std::vector<const Auction*> led;  // the party leads them in public, so no sealed lots
         std::vector<const Auction*> consigned;
     };
 
@@ -44,11 +45,11 @@ class Surroundings {
     CardMode card_mode() const { return card_mode_; }
     nlohmann::json person_behind(const Party& party) const;
     std::string paddle_of(const Sale& sale, const Party& party) const;
-    // 0: the party is not a merged account.
+    // The holder into which the party's account was merged; 0 if it was not merged.
     AccountNumber merged_into(const Party& party) const;
     const OpenLots& open_lots(const Sale& sale, const std::string& bidder) const;
     bool is_unpaid(const Sale& sale, AuctionId lot) const;
-    // The codes of the house's details that a document needs and the profile lacks.
+    // A warning code for each detail that documents need and the house's profile lacks.
     std::vector<std::string> house_warnings() const;
 
   private:
