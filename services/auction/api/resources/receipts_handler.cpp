@@ -72,7 +72,8 @@ class ReceiptsHandler : public JSONRequestHandler {
 
     // ---- Receipts -------------------------------------------------------------------------------
 
-    // All names under which the caller can have bid. No caller can ask for those of another.
+    // All names under which the caller may have bid. They come from the credentials, so nobody can
+    // request the receipt of another bidder.
     std::vector<std::string> names_of(const CallingAccount& caller,
                                       const JSONRequest& request) const {
         std::vector<std::string> names;
@@ -110,7 +111,8 @@ class ReceiptsHandler : public JSONRequestHandler {
             return respond(
                 JSONResponse::error(404, "this auction is from before there were proofs"));
         }
-        // A hall shares one address, so accounts have shares of their own.
+        // All guests in a hall share one IP address, so the limit is per account where there is
+        // one.
         auto place = drafts_.take(caller.role ? caller.name() : client_of(request));
         if (place == nullptr) {
             return respond(
@@ -122,7 +124,8 @@ class ReceiptsHandler : public JSONRequestHandler {
         const auto draft = std::make_shared<Draft>(
             Draft{id, std::move(writer), house_.live().archived(id), std::move(place), respond});
         if (!book().receipt_keys().empty()) return continue_draft(draft);
-        // The house has had no command since its upgrade.
+        // There is no key yet if the house has logged no command since its upgrade, so add one
+        // first.
         house_.submit({.action = AddReceiptKey{}},
                       lifetime_.guard([this, draft](SubmitError refusal, const Outcome* outcome) {
                           if (outcome == nullptr) return draft->respond(answer_for(refusal));
