@@ -13,7 +13,7 @@ class BidMetrics {
   public:
     static bool counts(const Command& command);
 
-    // REQUIRES: counts(command). `outcome` is null if the command has none.
+    // REQUIRES: counts(command). `outcome` is null if the command has failed without an outcome.
     void note(const Outcome* outcome);
     // For a bid that was written to the log.
     void note_duration(std::int64_t duration_us) { durations_.add_us(duration_us); }

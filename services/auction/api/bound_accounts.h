@@ -7,14 +7,14 @@
 #include "services/auction/house/auction_house.h"
 #include "services/contract/account.h"
 
-// When the house must be able to reach an account's owner. Both functions take time in proportion
-// to the auctions in the book.
+// Decides whether the house must still be able to reach an account's owner. Both functions take
+// time in proportion to the auctions in the book.
 
 namespace gavel::auction {
 
-// Calls `then` with true if the account sells an open lot, may still win one, or owes for one. Its
-// owner then keeps the name, an address and the account. `respond` gets a failure of the archive,
-// and any HTTPError of `then`.
+// Calls `then` with true if the account sells an open lot, may still win one, has a held order, or
+// owes or is owed money. Its owner must then keep the name, an address and the account. If the
+// archive cannot be read, or `then` throws HTTPError, the error is sent through `respond`.
 void find_open_business(AuctionHouse& house, AccountNumber number, const Responder& respond,
                         std::function<void(bool)> then);
 

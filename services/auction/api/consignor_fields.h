@@ -6,8 +6,9 @@
 
 namespace gavel::auction {
 
-// Throws HTTPError 403 if the request of a create or an edit has a field that only the house may
-// give a lot of this sale. It reads the request, because the action also has the sale's defaults.
+// Throws HTTPError 403 if a create or edit request contains a field that only the house may set on
+// a lot of this sale. It checks the request instead of the action, because the action also contains
+// the sale's defaults.
 void require_consignor_fields(const nlohmann::json& object, bool is_create, const Sale& sale,
                               const CallingAccount& caller);
 

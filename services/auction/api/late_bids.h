@@ -16,10 +16,10 @@ class LateBids {
         AuctionId auction_id = 0;
         std::uint64_t sequence = 0;  // of the lot when the bid came
         std::string bidder;
-        Money amount;  // of a maximum: the ask
+        Money amount;  // for a maximum bid, the ask instead of the secret amount
     };
 
-    // Keeps the command's bid if the lot would have taken it on the block.
+    // Keeps the command's bid if the lot would have accepted it before the hammer.
     void note(const AuctionBook& book, const Command& command);
     // Null if there was none since the lot's last act.
     const Late* find(const Auction& auction) const;

@@ -11,9 +11,9 @@
 
 namespace gavel::auction {
 
-// A crowd bids the ask of a live lot at the same moment, and only one bid can have it. While the
-// first one is on its way through the log, the book cannot refuse the others yet. They wait here
-// for its outcome, so that they are refused without an entry. Loop thread only.
+// Many people bid the ask of a live lot at the same moment, and only one of them can be accepted.
+// Until the first bid is applied, the book cannot refuse the others. They wait here for its
+// outcome, so that they can be refused without a log entry. Loop thread only.
 class RivalBids {
   public:
     // A lot, and an amount in units.

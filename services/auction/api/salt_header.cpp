@@ -27,7 +27,7 @@ void SaltHeader::add_to(Response& response, const Auction& lot,
     if (!lot.journal.has_timed_salts(receipt.index)) return;
     std::string value;
     bool has_salt = false;
-    std::size_t offer = 0;  // a line has only the accepted offers
+    std::size_t offer = 0;  // position in the journal's line, which omits refused offers
     for (std::size_t i = 0; i < std::clamp<std::size_t>(outcomes.size(), 1, hidden_.size()); ++i) {
         if (!outcomes.empty() && outcomes[i].code != OutcomeCode::accepted) continue;
         if (offer > 0) value += ", ";

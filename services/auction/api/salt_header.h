@@ -10,8 +10,9 @@
 namespace gavel::auction {
 
 // The header Gavel-Salt, with which a bidder can open the commitment to her own amount
-// (docs/proofs.md). A salt reveals the amount to anybody who tries all amounts. So only the
-// response to the bid has it, and the response to a repeated request, which has the amount too.
+// (docs/proofs.md). Anybody who knows a salt can find the amount by trying all amounts. So the
+// header is sent only in response to the bid, or to a repetition of it, which contains the amount
+// anyway.
 class SaltHeader {
   public:
     SaltHeader() = default;

@@ -46,8 +46,9 @@ std::uint64_t keys_in(const Command& command, const AuctionBook& book) {
     return is_refused ? std::max<std::uint64_t>(bids->offers.size(), 1) : 1;
 }
 
-// Adds what the log's owner decides: the seed for the commitments to an auction's secrets; for a
-// new one also whether it needs an account for good, and the rule of its soft close.
+// Adds the values that the log's owner decides: the seed for the commitments to an auction's
+// secrets and, for a new auction, whether it permanently requires accounts, and which bids extend
+// its soft close.
 void complete_action(Action& action, AccessMode mode, AuctionHouse& house) {
     auto* edit = std::get_if<EditAuction>(&action);
     const auto* const correct = std::get_if<CorrectAuction>(&action);
@@ -67,13 +68,14 @@ void complete_action(Action& action, AccessMode mode, AuctionHouse& house) {
         create->rules->soft_close && house.rules_version() >= Command::rules_with_sales;
 }
 
-// Strangers make such accounts, so their refused bids and orders must not enter the log for a key's
-// sake.
+// True for a bidder whose limit is 0. Anybody can create such an account, so its refused bids and
+// orders are not logged merely to record their idempotency keys.
 bool cannot_spend(const CallingAccount& caller, const AccountTable& accounts) {
     return caller.role == Role::bidder && accounts.find(caller.number)->rights.limit_units == 0;
 }
 
-// A seller's proof of the name gives no right to add or close lots of a sale.
+// True if the action adds or closes a lot of a sale. A seller who has only proved her name may do
+// neither.
 bool changes_sale(const Action& action, const Auction* auction) {
     return visit_requested(action, [auction]<class T>(const T& known) {
         if constexpr (std::is_same_v<T, CreateAuction>) return known.sale_id != 0;
@@ -144,13 +146,15 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     Command command;
     if (caller.role) command.caller = caller.name();
     command.action = std::move(action);
-    command.time_us = house_.clock().to_log_us(began_us);  // for admission; the house renews it
+    command.time_us = house_.clock().to_log_us(began_us);  // for admission; set again at append
     if (request != nullptr) read_keys(*request, caller, command);
-    // After the keys were read: a repeated request has the same ones, whatever the auction knows.
+    // This must follow read_keys(), so that a repeated request has the same fingerprint even if the
+    // auction has learned another spelling of the name since.
     if (mode == AccessMode::open && auction != nullptr) {
         use_known_spelling(command.action, *auction, house_.live());
     }
-    // During an upgrade, only an award that has a rival waits for the new format.
+    // `competes` needs the new format. During an upgrade it is cleared if no other bidder leads, so
+    // that only an award that really competes must wait for the upgrade.
     auto* const correct = std::get_if<CorrectAuction>(&command.action);
     if (correct != nullptr && auction != nullptr &&
         house_.rules_version() < Command::rules_with_strict_corrections) {
@@ -165,7 +169,8 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
                                is_house ? respond : naming_account(caller, respond), salts});
 }
 
-// No refusal may come before the search: the first command with the key may have been accepted.
+// The key must be searched before anything refuses the command, because the first command with this
+// key may have been accepted.
 void Submitter::search_key(Command command, const Sender& sender) {
     house_.search_key(
         std::move(command),
@@ -244,14 +249,16 @@ void Submitter::wait_for_rival(const RivalBids::Ask& ask, Command command, Sende
 
 void Submitter::read_keys(const JSONRequest& request, const CallingAccount& caller,
                           Command& command) const {
-    // The house is no account: several programs may act for it.
+    // Keys are scoped to the caller's account. The house does not count as one, since several
+    // programs may act for it.
     const bool has_account = caller.number != house_account;
     command.idempotency =
         read_idempotency(request, command.action, has_account ? command.caller : std::nullopt);
     command.session = read_session(request);
     if (takes_condition(command.action)) command.unchanged_since = read_unchanged_since(request);
     const bool prepares = std::holds_alternative<PrepareTransaction>(command.action);
-    // A coordinator repeats a request with another transaction id.
+    // A coordinator repeats a request with another transaction id, so the fingerprint must not
+    // depend on that id.
     if (prepares && command.session) command.session->fingerprint = fingerprint_of(command.action);
     match_older_fingerprint(command, house_.live().book(), request);
 }
@@ -307,7 +314,7 @@ void Submitter::answer(const Render& render, const SaltHeader& salts, const Outc
     if (is_replayed && outcome.code != OutcomeCode::key_reused) {
         response.headers.set(replayed_header, "true");
     }
-    // A refusal that was not appended has the index of another command's entry.
+    // A refusal gets no receipt: if it was not appended, its index is that of another command.
     if (!has_effect(outcome)) return respond(std::move(response));
     const auto add_evidence = [this, salts](Response& to, const Outcome& of,
                                             const Receipt& receipt) {

@@ -31,8 +31,9 @@ class Submitter {
     Submitter(const Submitter&) = delete;
     Submitter& operator=(const Submitter&) = delete;
 
-    // Submits the command, if the caller has the right to it, and answers with its outcome.
-    // `request` has its keys and its condition; null: there are none. Throws HTTPError.
+    // Submits the command, if the caller has the right to it, and answers with its outcome. The
+    // keys and the condition are read from `request`; if it is null, there are none. Throws
+    // HTTPError.
     void submit(const Caller& sender, const JSONRequest* request, Action action, Render render,
                 const Responder& respond);
     void submit(const JSONRequest& request, Action action, Render render,
@@ -56,7 +57,7 @@ class Submitter {
     const LateBids& late_bids() const { return late_bids_; }
 
   private:
-    // What a command needs of its request until the response.
+    // The parts of a request that are kept until its command is answered.
     struct Sender {
         CallingAccount caller;
         std::string client;  // client_of() the request, if it has a key and no account
@@ -64,7 +65,7 @@ class Submitter {
         Render render;
         Responder reply;
         SaltHeader salts;
-        int waits = 0;  // for rivals
+        int waits = 0;  // how often the bid has waited for a rival
     };
 
     // Responds with a final outcome or a refusal, or passes the command to the house.
@@ -78,7 +79,8 @@ class Submitter {
     // Answers a command whose outcome no later entry can change (admission.h). Returns false for
     // all others.
     bool answer_if_final(const Command& command, const Sender& sender);
-    // Likewise for a bid that a live lot refuses now. Lets the sender's `render` note a late one.
+    // Answers a bid that a live lot refuses in its present state; returns false for all other
+    // commands. Also wraps the sender's `render`, so that a bid after the hammer enters LateBids.
     bool answer_if_missed(const Command& command, Sender& sender);
     // Admits the bid again when the one before it on the same ask is decided.
     void wait_for_rival(const RivalBids::Ask& ask, Command command, Sender sender);
