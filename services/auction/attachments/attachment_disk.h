@@ -28,14 +28,15 @@ struct Attachment {
     bool is_record() const { return version_of_record(*bytes) != 0; }
 };
 
-// The attachments that one node has. Records are small, and stay in memory as well. Loop thread
-// only; each of the two files has a thread of its own, so that no sign-in waits for a picture.
+// The attachments that one node stores. Records are small, and stay in memory as well. Loop thread
+// only. Pictures and records have a file and a thread each, so that no sign-in waits for a picture.
 // Borrows the host.
 class AttachmentDisk {
   public:
     struct Image {
         std::uint64_t bytes = 0;
-        std::int64_t used_us = 0;  // uploaded, or last named by an auction; time of the loop
+        // When it was uploaded, or last found in use by an auction, on the loop's clock.
+        std::int64_t used_us = 0;
     };
     using Done = std::function<void(bool is_done)>;
 
@@ -50,11 +51,11 @@ class AttachmentDisk {
 
     // Stores one picture, or records. REQUIRES: the hashes are right
     void store(std::vector<Attachment> attachments, Done done);
-    // Notes that an auction names the picture. False if this node does not have it.
+    // Notes that an auction uses the picture, which delays its expiry. False if it is not here.
     bool touch(const Digest& sha256);
     // Passes null if this node does not have the picture. A damaged one is dropped.
     void read_image(const Digest& sha256, std::function<void(const ImageBytes&)> found);
-    // From now on this node does not have them. Failed deletions are repeated.
+    // The attachments count as absent at once. A failed deletion is repeated later.
     void erase_images(const std::vector<Digest>& hashes);
     void erase_record(const Digest& sha256);
     // Calls back with true once no byte of an erased record is in a file, or with false after a

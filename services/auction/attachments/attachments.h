@@ -19,19 +19,21 @@
 
 namespace gavel::auction {
 
-// Bytes that the log names by their SHA-256: pictures, which are too large for it, and the records
-// of people, which must be erasable. So each node finds out from its own book which ones it needs.
+// Data that the log refers to only by its SHA-256: pictures, which are too large for the log, and
+// the records of people, which must be erasable. Each node finds out from its own book which
+// attachments it needs.
 //
-// - An attachment is on a majority of the voters, or in the log's database, before the command
-//   that names it is appended.
-// - A node fetches what its book names and its disk lacks: records at once, pictures when somebody
-//   asks for them and in a comparison every few seconds. It is not ready before the first one.
-// - A record has the version of the one ChangePeople that can name it. Once the book has reached
-//   this version, a record that it does not name never will be named, and each node erases it. No
-//   clock decides that.
-// - A picture that no auction names expires a day after its upload, or after a restart of the node.
-//   One that an operator has removed (RemoveImage) is not served from that entry on, and is soon
-//   deleted.
+// - An attachment is stored on a majority of the voters, or in the log's database, before the
+//   command that refers to it is appended.
+// - A node fetches the attachments that its book refers to and its disk lacks: records at once,
+//   pictures on request and in a comparison of book and disk every few seconds. The node is not
+//   ready until the first comparison has ended.
+// - A record contains the version of the only ChangePeople that can refer to it. If the book has
+//   reached this version and does not refer to the record, it never will, so each node erases the
+//   record. No clock is involved.
+// - A picture that no auction uses expires a day after its upload, or a day after a restart of the
+//   node. A picture that an operator has removed (RemoveImage) is not served from that entry on,
+//   and is soon deleted.
 //
 // Loop thread only. Borrows the house and the table.
 class Attachments {
@@ -40,7 +42,7 @@ class Attachments {
         std::string images_path = {};  // "": in memory
         std::string people_path = {};
         OtherCopies::Nodes other_nodes = [] { return std::vector<OtherCopies::Node>(); };
-        AttachmentTable* table = nullptr;  // null: the log is in no database
+        AttachmentTable* table = nullptr;  // null unless the log is in a database
         // Called after a failed sync: the process must end.
         std::function<void(const std::string&)> on_fatal = {};
     };
@@ -56,7 +58,8 @@ class Attachments {
     AttachmentDisk& disk() { return disk_; }
     const AttachmentDisk& disk() const { return disk_; }
 
-    // Stores one picture, or records, so that a command may name them.
+    // Stores one picture, or records, here and on a majority of the voters or in the log's
+    // database. After that, a command may refer to them.
     void add(const std::vector<Attachment>& attachments, Done done);
     // Stores them on this node only. REQUIRES: the hashes are right
     void add_copy(const std::vector<Attachment>& attachments, Done done);
@@ -75,8 +78,9 @@ class Attachments {
     bool may_come(const Digest& sha256) const {
         return is_missing(sha256) && !lost_images_.contains(sha256);
     }
-    // Null: neither this node nor the others that answer have it. `age_us`: since its upload.
-    // Not `is_final`: too few places have answered, or this node could not store it.
+    // `bytes` is null if neither this node nor any other that answers has the picture. `age_us` is
+    // the time since its upload. `is_final` is false if too few places have answered, or if this
+    // node could not store the picture.
     using Found = std::function<void(const ImageBytes& bytes, std::int64_t age_us, bool is_final)>;
     void find_image(const Digest& sha256, Found found);
     // Does not ask the other nodes.
@@ -91,8 +95,8 @@ class Attachments {
         return has_compared_ && missing_records_.size() == lost_.size();
     }
     std::size_t lost_records() const { return lost_.size(); }
-    // `arrived` gets each account whose record has become readable; `settled` is called after them,
-    // and whenever has_all_records() may have changed.
+    // `arrived` is called for each account whose record has become readable. `settled` is called
+    // after those calls, and whenever has_all_records() may have changed.
     void on_records(std::function<void(AccountNumber)> arrived, std::function<void()> settled);
 
   private:
@@ -125,10 +129,10 @@ class Attachments {
     AttachmentDisk disk_;
     OtherCopies others_;
     std::uint64_t fetched_images_ = 0;
-    bool has_compared_ = false;  // records, at least once
+    bool has_compared_ = false;  // compare_records() has run at least once
     bool is_ready_ = false;
 
-    std::uint64_t people_version_ = 0;  // of named_
+    std::uint64_t people_version_ = 0;  // the version that named_ reflects
     std::deque<ShortHash> named_;       // the record of each account
     // Records on this disk or in the table that the book does not name, with their versions.
     std::map<Digest, std::uint64_t> unnamed_;
@@ -144,7 +148,7 @@ class Attachments {
     std::set<Digest> lost_images_;                  // missing, and no other place had them
     std::set<Digest> newly_missing_;                // missing in the comparison that is under way
     std::uint64_t next_compared_ = 0;               // NamedImages::next of that comparison
-    std::vector<Digest> to_fetch_;                  // after it
+    std::vector<Digest> to_fetch_;                  // still to be fetched after that comparison
     bool is_comparing_ = false;
     bool has_failed_copy_ = false;  // in this comparison
     std::vector<Done> waiting_for_next_;

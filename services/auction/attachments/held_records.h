@@ -22,11 +22,12 @@ inline ShortHash short_hash_of(const Digest& sha256) {
     std::memcpy(&beginning, sha256.data(), sizeof beginning);
     return beginning;
 }
-// The lowest hash that begins so.
+// The lowest hash with this beginning.
 Digest first_hash_with(ShortHash beginning);
 
-// The records of people in memory, by their SHA-256. There is one for each person, so only the
-// first bytes of a hash are kept, and a search computes the rest.
+// The records of people in memory, by their SHA-256. There is one for each person, so to save
+// memory only the first bytes of a hash are kept. A lookup hashes each candidate to compare the
+// rest.
 class HeldRecords {
   public:
     class Record {
@@ -35,7 +36,7 @@ class HeldRecords {
 
         std::string_view bytes() const { return {bytes_.get(), size_}; }
         RecordStore::Slot slot() const { return slot_; }
-        // By the book; for Attachments.
+        // Whether the book refers to this record. Attachments maintains the flag.
         bool is_named() const { return is_named_; }
         void set_named() const { is_named_ = true; }
 

@@ -12,8 +12,8 @@
 
 namespace gavel::auction {
 
-// Finds the account that has an identity, such as an address, with eight bytes for each. It keeps
-// only hashes, so a search reads the identities of each candidate.
+// Finds the account that owns an identity, such as an e-mail address. It stores only eight bytes
+// per identity, a hash and the account, so a search must read the identities of each candidate.
 class IdentityIndex {
   public:
     void add(const std::string& identity, AccountNumber account) {
@@ -23,7 +23,7 @@ class IdentityIndex {
             entries.push_back(entry);
     }
 
-    // `identities_of` returns those that an account has now. Outdated entries are dropped here.
+    // `identities_of` returns an account's current identities. Outdated entries are dropped here.
     template <class IdentitiesOf>
     std::optional<AccountNumber> find(const std::string& identity,
                                       const IdentitiesOf& identities_of) {

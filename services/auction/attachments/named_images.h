@@ -13,14 +13,14 @@ namespace gavel::auction {
 // The images that the action gives to an auction, a sale or an item.
 std::vector<Digest> images_in(const Action& action);
 
-// Some of the images that the house names: its logo and those of sales and items, then those of the
-// auctions in the book, then those of auctions that have left it. An auction that leaves between
-// two pages is on one of them.
+// One page of the images that the house uses: first its logo and the images of sales and items,
+// then those of the auctions in the book, then those of archived auctions. An auction that is
+// archived between two pages is not missed.
 struct NamedImages {
     std::vector<Digest> hashes;
     std::uint64_t next = 0;  // `from` for the next page; 0: this is the last one
 };
-// `from` is 0 for the first page, which has the images of `count` auctions.
+// `from` is 0 for the first page. A page covers at most `count` auctions or archived images.
 NamedImages named_images(const AuctionBook& book, std::uint64_t from, std::size_t count);
 
 }  // namespace gavel::auction

@@ -34,14 +34,16 @@ class OtherCopies {
 
     bool has_table() const { return table_ != nullptr; }
 
-    // Sends one picture, or records. Returns a function for the result of this node's own write.
-    // Calls `done` with true once the database or a majority of the voters has them.
+    // Sends one picture, or records. Calls `done` with true once the database or a majority of the
+    // voters has stored them. The caller must pass the result of this node's own write to the
+    // returned function.
     Done send(const std::vector<Attachment>& attachments, Done done);
 
     struct Fetched {
         std::vector<Attachment> found;
-        bool is_final = true;  // every place that could have the others has answered
-        // With this node, a majority of the voters lacks the picture: no upload was acknowledged.
+        bool is_final = true;  // every place that could have the missing ones has answered
+        // A majority of the voters, counting this node, lacks the picture. So no upload of it can
+        // have been acknowledged.
         bool majority_lacks = false;
     };
     enum class Kind : std::uint8_t { image, records };
@@ -59,8 +61,10 @@ class OtherCopies {
     Scheduler& loop_;
     const Nodes nodes_;
     AttachmentTable* const table_;
-    std::size_t first_asked_ = 0;  // the node that had the last one; a dead one costs seconds
-    bool is_failing_ = false;      // the database
+    // The node that supplied the last attachment. It is asked first, since asking a dead node costs
+    // seconds.
+    std::size_t first_asked_ = 0;
+    bool is_failing_ = false;  // the last use of the database has failed
     Lifetime lifetime_;
     std::unique_ptr<Executor> table_thread_;
 };

@@ -33,7 +33,7 @@ class People {
         AccountNumber account = house_account;
         nlohmann::json patch;
         std::string identity = {};
-        // Refused with 412 unless the account has these.
+        // If set, the change is refused with 412 unless the account's values are equal to these.
         std::optional<Digest> if_record = {};
         std::optional<std::uint32_t> if_revocations = {};
         // A person from the file of release 0.2. Ignored unless the account is from that time and
@@ -59,9 +59,10 @@ class People {
     void when_complete(std::function<void(bool is_complete)> then);
     // An empty object for an account without a record. Of a deleted one only what invoices need.
     nlohmann::json of(AccountNumber account) const;
-    // The same after Change::is_merge, which may still be under way.
+    // Like of(), but combined with the people of the merged accounts, as Change::is_merge will
+    // store it. That change may still be under way.
     nlohmann::json joined(AccountNumber holder) const;
-    // REQUIRES: within when_complete()
+    // REQUIRES: called from a callback of when_complete()
     std::optional<AccountNumber> owner_of(const std::string& identity);
 
     void change(Change change, Done done);
@@ -75,7 +76,7 @@ class People {
         ChangePeople command;
         std::vector<Attachment> records = {};
         std::vector<Waiting> callers = {};   // in the order of the command's changes
-        std::vector<Waiting> others = {};    // whose change is in ChangePeople::ends_upgrade
+        std::vector<Waiting> others = {};    // callers with Change::ends_upgrade
         std::set<std::string> touched = {};  // accounts ("#42") and identities
         std::size_t bytes = 0;
     };
@@ -97,7 +98,7 @@ class People {
     AuctionHouse& house_;
     IdentityIndex owners_;
     std::deque<AccountNumber> unindexed_;
-    bool is_indexing_ = false;  // in a later turn of the loop
+    bool is_indexing_ = false;  // a step of indexing is scheduled
     WaitingReads incomplete_;
     std::deque<Waiting> waiting_;
     bool is_writing_ = false;
