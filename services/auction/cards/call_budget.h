@@ -7,8 +7,8 @@
 
 namespace gavel::auction {
 
-// Spaces all calls to Stripe evenly, so that no second has more than Stripe allows. Times are
-// steady.
+// Spaces all calls to Stripe evenly, to stay within Stripe's limit of calls per second. Times are
+// from the steady clock.
 class CallBudget {
   public:
     // No call may begin before this time.

@@ -19,12 +19,12 @@
 
 namespace gavel::auction {
 
-// Carries the book's intentions to Stripe, and Stripe's facts to the log, while this node owns the
-// log. All of its own state is a schedule, which a new owner makes again from the book. Loop thread
-// only. Borrows the house and its people.
+// While this node owns the log, sends the book's intentions to Stripe, and appends Stripe's results
+// to the log as facts. Its only state is a schedule, which a new owner rebuilds from the book. Loop
+// thread only. Borrows the house and its people.
 class CardCourier {
   public:
-    // Gets Stripe's code if it has refused to open a card page, else "".
+    // `refusal` is Stripe's error code if Stripe has refused to open a card page, else "".
     using Attended = std::function<void(const std::string& refusal)>;
 
     CardCourier(AuctionHouse& house, People& people, StripeSettings settings);
@@ -43,13 +43,14 @@ class CardCourier {
     // The steady time until which a request that begins now may wait for Stripe.
     std::int64_t deadline() const;
 
-    // Calls `then` once the log has Stripe's present state of the buyer's checkouts and refunds,
-    // and `with_list` of all refunds and disputes; at the latest at this steady time.
+    // Calls `then` once the log reflects Stripe's present state of the buyer's checkouts and
+    // refunds, or at `deadline_us` (steady clock) at the latest. With `with_list`, it also waits
+    // for the list of all refunds and disputes.
     void attend(SaleId sale, const std::string& party, bool with_list, std::int64_t deadline_us,
                 Attended then);
     // Calls `then` once status() has the result of a new test, or at the deadline.
     void test(Attended then);
-    // Reads this object of Stripe soon, if it is the house's.
+    // Schedules an early read of the Stripe object with this id or payment, if the book knows it.
     void hasten(const std::string& id, const std::string& payment);
 
   private:
@@ -62,11 +63,11 @@ class CardCourier {
     using Waiters = std::vector<std::shared_ptr<Waiter>>;
     struct Work {
         std::function<void(Stripe&)> run = {};  // empty: the book has no such job
-        std::int64_t calls = 1;                 // that it usually makes
+        std::int64_t calls = 1;                 // how many calls it usually makes
     };
 
-    // A checkout, a pending refund, a retired card, or a job of the whole account. Times are
-    // steady.
+    // The schedule for a checkout, a pending refund, a retired card, or a task for the whole Stripe
+    // account. Times are from the steady clock.
     struct Job {
         SaleId sale = 0;
         std::string party;
@@ -74,7 +75,8 @@ class CardCourier {
         std::int64_t quiet_since_us = 0;
         std::int64_t not_before_us = 0;
         std::int64_t due_us = 0;
-        // The page was opened after its guest's request had ended, so nobody can have used it.
+        // Set if the page was opened after its guest's request had ended. Nobody can have used the
+        // page, so the first attend() before this time does not wait for it to be read.
         std::int64_t unseen_until_us = 0;
         int failures = 0;
         Stripe::Earlier earlier = Stripe::Earlier::unknown;
@@ -89,7 +91,7 @@ class CardCourier {
     std::int64_t unix_us() const;
     bool has_dated_cards() const;
 
-    // When jobs run.
+    // These decide when jobs run.
     void tick();
     void plan();
     Job& want(const std::string& key, std::uint64_t version);
@@ -105,12 +107,12 @@ class CardCourier {
     void continue_charge(Job& job, const Stripe::Report& report, const Waiters& waiters);
     void finish(const std::string& key, const Stripe::Report& report, Waiters waiters);
 
-    // What they do, in card_work.cpp.
+    // These do the work of the jobs, in card_work.cpp.
     Work work_for(const std::string& key, const Job& job) const;
     Work work_on_checkout(const std::string& key, const Checkout& checkout) const;
     Work work_on_charge(const std::string& key, const Checkout& charge, const Job& job) const;
     Work work_on_retired(const std::string& key, const RetiredCard& card) const;
-    // Its order is released, or that order's buyer is suspended or deleted.
+    // True if the checkout is stopped, or is for an order whose buyer is suspended or deleted.
     bool is_withdrawn(const Checkout& checkout) const;
     bool has_open_page(const Sale& sale, const std::string& buyer) const;
     bool uses_saved_cards() const;
@@ -118,7 +120,7 @@ class CardCourier {
     void run(const std::string& key, Work work);
     void take_report(const std::string& key, Stripe::Report& report);
     void take_changes(const Stripe::Report& report);
-    // Adds what only the book knows. Returns false if the fact must not enter the log.
+    // Completes the fact with data from the book. Returns false if it must not enter the log.
     bool prepare(CardFact& fact) const;
     void log_facts(const std::string& key, Stripe::Report report, const Waiters& waiters);
     // Adds a saved card to its account's record, or removes a deleted one, and then logs the fact.
@@ -127,13 +129,14 @@ class CardCourier {
     void log_fact(const std::string& key, CardFact fact, Stripe::Report rest,
                   const Waiters& waiters);
 
-    // The keys of the account's jobs. No intention or session has one with a blank.
+    // The keys of the jobs for the whole Stripe account. They contain a blank, so they cannot
+    // collide with the key of an intention or a session.
     static constexpr const char* changes_job = " changes";
     static constexpr const char* cases_job = " cases";
     static constexpr const char* search_job = " search";
     static constexpr const char* test_job = " test";
     static constexpr const char* live_job = " live";
-    static constexpr std::string_view retired_prefix = "retired ";  // and the card's key
+    static constexpr std::string_view retired_prefix = "retired ";  // followed by the card's key
 
     AuctionHouse& house_;
     People& people_;
@@ -145,9 +148,10 @@ class CardCourier {
     bool was_owner_ = false;       // at the last plan()
     bool has_test_cards_ = false;  // with a live key; checked when this node becomes the owner
     std::int64_t open_pages_ = 0;
-    std::int64_t changes_since_seconds_ = -1;  // by Stripe's clock; negative: none was read yet
-    std::set<std::string> seen_events_;        // since then
-    std::map<std::string, Job> jobs_;          // by the key of the checkout, refund or job
+    // Where the next list of changes starts, on Stripe's clock. Negative until the first list.
+    std::int64_t changes_since_seconds_ = -1;
+    std::set<std::string> seen_events_;  // ids of the events since that time
+    std::map<std::string, Job> jobs_;    // by the key of the checkout, refund or job
     std::vector<Executor*> idle_;
     std::vector<std::unique_ptr<Executor>> threads_;
     Lifetime lifetime_;

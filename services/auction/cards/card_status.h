@@ -9,7 +9,7 @@
 
 namespace gavel::auction {
 
-// What this node's calls say about the setup of cards. Not thread-safe.
+// The problems with the Stripe setup that this node's calls have revealed. Not thread-safe.
 class CardStatus {
   public:
     struct Problem {
@@ -32,8 +32,8 @@ class CardStatus {
         const auto [entry, is_new] = problems_.try_emplace(topic, Problem{call, unix_us});
         return std::exchange(entry->second.call, call).code != call.code || is_new;
     }
-    // Stripe has refused the call because of one amount, session or payment. A declined card is no
-    // fault of the call.
+    // Stripe has refused the call because of one amount, session or payment, not because of the
+    // setup. A declined card (402) does not count.
     static bool is_single_refusal(const StripeCall& call) {
         return call.is_refusal() && !is_about_setup(call) && call.status != 402;
     }

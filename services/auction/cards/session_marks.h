@@ -20,9 +20,9 @@ struct SessionMarks {
 SessionMarks marks_of(const std::string& key, const Checkout& checkout, const AuctionBook& book,
                       const std::string& log_id);
 
-// Gives the fact about a found session its sale and buyer, unless the book lacks them, or the
-// buyer's number may have meant somebody else. Returns false if the session is not a lost one of
-// this house.
+// Sets the sale and the buyer of a session that was found after a restore. They stay unset if the
+// book lacks them, or if the buyer's number may have meant somebody else. Returns false unless the
+// session belongs to this house and was lost by the restore.
 bool claim_session(CardFact& found, const SessionMarks& marks, const AuctionBook& book,
                    const std::string& log_id);
 

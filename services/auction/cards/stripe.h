@@ -34,7 +34,8 @@ class Stripe {
         bool has_failed = false;  // the job must be repeated
         std::string card = {};    // of the fact `saved`: the JSON for the account's record
     };
-    // What the courier knows about earlier attempts at a refund or a charge.
+    // What the courier knows about earlier attempts at a refund or a charge: there were none, they
+    // had no effect, or they may have had one.
     enum class Earlier : std::uint8_t { none, without_effect, unknown };
     // A charge as the courier sees it now.
     struct ChargeState {
@@ -58,10 +59,10 @@ class Stripe {
     void charge(const Checkout& checkout, const SessionMarks& marks, const ChargeState& state);
     // Deletes the card's customer, and with it the card.
     void delete_card(const std::string& key, const RetiredCard& card);
-    // These three read what the account has got since a Unix time.
+    // These three list the objects that were created in the Stripe account since a Unix time.
     void list_cases(std::int64_t since_seconds);
     void list_sessions(std::int64_t since_seconds);
-    // A negative time: only the newest ones.
+    // With a negative time, reads only the first page, which contains the newest events.
     void list_changes(std::int64_t since_seconds);
     // Tries each permission that Gavel needs. No money moves.
     void test(std::int64_t unix_us, bool with_saved_cards);
@@ -69,8 +70,9 @@ class Stripe {
     Report take_report();
 
   private:
-    // Stripe replays a 500 for the same key. Another key is safe for a session, since no guest gets
-    // a URL that is not in the log, and for a payment, since no other one is confirmed.
+    // Stripe answers a repeated idempotency key with the same 500, so a creation tries up to this
+    // many keys. A duplicate is harmless: a guest only ever receives the session URL that is in the
+    // log, and only the payment that is in the log is confirmed.
     static constexpr int creation_keys = 3;
 
     void add_missing(const Checkout& checkout, CardFact fact, std::int64_t age_seconds);
@@ -83,7 +85,8 @@ class Stripe {
                                  const std::string& key);
     // Returns true if the refund must not be sent: it exists, or that is not known.
     bool look_for(const CardCase& refund, bool may_exist);
-    // After a call that has failed.
+    // After a failed call: ends the refund as failed if Stripe has refused the call and the refund
+    // cannot exist. Otherwise the job is repeated.
     void end_or_keep(const CardCase& refund, bool may_exist);
     void add_refund_fact(const CardCase& refund, CardCase::Status status, std::string reason);
 

@@ -22,8 +22,8 @@ class StripeAmounts {
     bool can_charge(Units balance) const;
 
   private:
-    std::int64_t smallest_units_;  // of the currency
-    std::int64_t units_in_one_;    // of Stripe's amounts
+    std::int64_t smallest_units_;  // units of Money in the currency's smallest amount
+    std::int64_t units_in_one_;    // units of Money in a Stripe amount of 1
     std::int64_t step_units_;
     std::int64_t least_amount_ = 1;
     std::int64_t most_amount_ = 99'999'999;

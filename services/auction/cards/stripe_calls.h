@@ -19,7 +19,8 @@ struct StripeCall {
     std::string code = {};     // "": it has succeeded
     std::string message = {};  // Stripe's, without any key
     std::string request_id = {};
-    // It names a session, payment or refund, so a 400 or 404 says nothing about the setup.
+    // The call refers to one session, payment or refund, so a 400 or 404 says nothing about the
+    // setup.
     bool is_about_object = false;
     bool may_have_arrived = true;
 
@@ -32,7 +33,8 @@ struct StripeCall {
 const nlohmann::json& member_of(const nlohmann::json& object, const char* name);
 // An id or a code; "" for anything else.
 std::string word_in(const nlohmann::json& object, const char* name);
-// The `code` of an error object. A decline that the cardholder can overcome has its own.
+// The `code` of an error object, or its `decline_code` if that is "authentication_required", a
+// decline that the cardholder can overcome.
 std::string code_of_error(const nlohmann::json& error);
 
 // Sends requests to Stripe's API, and notes how they end. Every call blocks. One thread at a time.

@@ -13,11 +13,12 @@ namespace gavel::auction {
 inline constexpr std::int64_t stripe_second_us = 1'000'000;
 
 std::optional<Currency> currency_in(const nlohmann::json& object);
-// 0 if it is no amount.
+// 0 if the member is not a valid amount.
 std::int64_t units_in(const nlohmann::json& object, const char* name);
-// 0 if it is no time.
+// 0 if the member is not a valid time.
 std::int64_t seconds_in(const nlohmann::json& object, const char* name);
-// The end of that second, so that the event follows what Gavel has logged within it.
+// Stripe's times are whole seconds. Returns the last microsecond of that second, so that the event
+// sorts after everything that Gavel has logged within it.
 std::int64_t time_in(const nlohmann::json& object, const char* name);
 SessionMarks marks_in(const nlohmann::json& object);
 
@@ -26,7 +27,7 @@ std::string since_query(std::int64_t seconds);
 std::string marks_form(const SessionMarks& marks);
 std::string currency_code_of(const Checkout& checkout);
 std::int64_t amount_of(const Checkout& checkout);
-// The sale and the account, like "17-42". Stripe gets no name of a guest.
+// The sale and the account, like "17-42". The names of guests are never sent to Stripe.
 std::string reference_of(const Checkout& checkout);
 
 }  // namespace gavel::auction

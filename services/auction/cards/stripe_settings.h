@@ -11,7 +11,7 @@ namespace gavel::auction {
 
 struct StripeSettings {
     std::string secret_key = {};      // "": cards are off
-    std::string webhook_secret = {};  // "": messages are refused
+    std::string webhook_secret = {};  // "": webhook messages are refused
     WebURL url = {};
     std::string public_url = {};  // of the dashboard, to which guests return
     // Blocks. The simulator replaces it.
