@@ -34,7 +34,7 @@ class SalesWithLedgers {
 // Loop thread only. Part of the house.
 class ArchivedLedgers {
   public:
-    // Gets null if the archive cannot be read now.
+    // The argument is null if the archive cannot be read now.
     using Read = std::function<void(const SalesWithLedgers*)>;
     // Runs on another thread.
     using IsWanted = std::function<bool(const PartyId&, const Party&)>;
@@ -42,12 +42,13 @@ class ArchivedLedgers {
 
     explicit ArchivedLedgers(AuctionHouse& house) : house_(house) {}
 
-    // With the ledgers that were read last.
+    // The sales of the book, and the cached ledgers that were most recently read from the archive.
     SalesWithLedgers in_memory() const;
-    // Calls `then` with the ledgers of these sales, at once if they are in memory. If they are more
-    // than limits::archived_ledgers_in_memory, they keep only the parties that are wanted.
+    // Calls `then` with the ledgers of these sales, at once if they are in memory. If more than
+    // limits::archived_ledgers_in_memory must be read, they keep only the parties that `is_wanted`
+    // accepts.
     void read(const std::set<SaleId>& ids, const IsWanted& is_wanted, const Read& then);
-    // The whole ledger, which in_memory() has during the call of `then`.
+    // Reads one whole ledger. While `then` runs, in_memory() contains it, too.
     void read(SaleId id, const Read& then) { read({id}, {}, then); }
 
     // Appends the ledger to the log, in pieces. It continues what an earlier owner has begun.

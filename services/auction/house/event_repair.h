@@ -16,8 +16,9 @@
 
 namespace gavel::auction {
 
-// Adds the events up to entry `target` to the store, as far as the log has them: it needs the first
-// entry. Returns the index up to which the store has all events. Blocks; `stopping` ends it early.
+// Replays the log to add the events up to entry `target` to the store. That is possible only if the
+// log still has its first entry. Returns the index up to which the store has all events. Blocks;
+// `stopping` ends it early.
 std::uint64_t remake_events(const CommandLog& log, EventStore& store, std::uint64_t target,
                             const std::atomic<bool>& stopping);
 
@@ -45,7 +46,7 @@ class EventRepair {
         std::function<void()> on_repaired;
     };
 
-    // REQUIRES: the store's thread has had no task
+    // REQUIRES: no task has been submitted to the store's thread yet
     explicit EventRepair(Parts parts);
     ~EventRepair();
     EventRepair(const EventRepair&) = delete;
@@ -65,7 +66,7 @@ class EventRepair {
     const Parts parts_;
     const std::string draft_path_;
     bool is_damaged_ = false;
-    // The second file. Only tasks use it, one at a time.
+    // The second file. Only tasks on the two threads use it, one at a time.
     std::unique_ptr<EventStore> draft_;
     std::unique_ptr<FeedBackfill> backfill_;
     TimerId check_timer_;

@@ -14,10 +14,10 @@
 
 namespace gavel::auction {
 
-// Finds the receipt of a repeated write that LiveBook::receipt() no longer has: a snapshot has no
-// receipts. A receipt's hash follows from all earlier lines of the journal, so a long journal is
-// hashed in steps, between which the loop serves other requests. Later searches begin at the
-// nearest step.
+// Finds the receipt for a repeated write when LiveBook::receipt() no longer has it, since snapshots
+// contain no receipts. A receipt's hash depends on all earlier lines of the journal, so a long
+// journal is hashed in steps, between which the loop serves other requests. The end of each step is
+// remembered as a mark, and later searches begin at the nearest mark.
 //
 // Loop thread only. Borrows scheduler and book.
 class ReceiptSearch {

@@ -25,8 +25,8 @@ class RecentBids {
     std::optional<std::vector<Event>> between(std::uint64_t after, std::uint64_t through) const;
 
   private:
-    // The members that such an Event has. A whole one is three times as large, and the newest
-    // events would push the book out of the CPU's cache.
+    // Only the members that bids and extensions use. A whole Event is three times as large, so
+    // keeping those would push the book out of the CPU's cache.
     struct Kept {
         std::uint64_t index = 0;
         std::uint32_t n = 0;

@@ -11,7 +11,8 @@
 
 namespace gavel::auction {
 
-// What a search compares of a lot. All arguments are searchable_text().
+// The texts of a lot that a search compares. The member functions expect arguments that are
+// normalized with searchable_text().
 class SearchText {
   public:
     explicit SearchText(const Auction& auction)

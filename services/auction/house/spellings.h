@@ -13,8 +13,8 @@
 
 namespace gavel::auction {
 
-// Finds a free name among the first limits::max_compared_names bids of one lot, without unpacking
-// them for each new bid.
+// Finds how a free name was first spelled among the first limits::max_compared_names bids of one
+// lot. It keeps a hash of each name, so that the bids are not unpacked again for each new bid.
 class Spellings {
   public:
     // REQUIRES: `bids` is always the list of the same lot
