@@ -10,11 +10,11 @@
 // HTTPError 400.
 namespace gavel::auction {
 
-// Null is any amount.
+// Null means no limit, and is returned as any_amount.
 std::int64_t read_limit_units(const nlohmann::json& value, const char* name = "limit");
 void append_limit(JSONMembers& members, std::int64_t units, const char* name = "limit");
 
-// "" for null. Only the number of an account is written with #.
+// "" for null. A paddle must not contain #, which marks the number of an account.
 std::string read_paddle(const nlohmann::json& value);
 
 }  // namespace gavel::auction

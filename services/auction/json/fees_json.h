@@ -20,10 +20,10 @@ std::int64_t read_signed_units(const Field& field);
 
 // "20", "7.125"
 void append_percent(std::string& out, Percent percent);
-// With the decimals of the currency, and further ones if it has them: "-41.30".
+// Writes at least the currency's decimals, and more if the amount needs them: "-41.30".
 void append_units(std::string& out, Units units, const Currency& currency);
 void append_tiers(std::string& out, const Tiers& tiers, const Currency& currency);
-// Only the members that are set. Those of consignors are for the staff.
+// Writes only the fees that are set. The fees that consignors pay are shown only to the staff.
 void append_fees(std::string& out, const Fees& fees, const Currency& currency, bool is_for_staff);
 
 }  // namespace gavel::auction

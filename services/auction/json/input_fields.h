@@ -33,7 +33,7 @@ struct Field {
         if (text.size() <= max_bytes) return text;
         throw bad_request(name + " is longer than " + std::to_string(max_bytes) + " bytes");
     }
-    // The value that `find` has for the text.
+    // Looks the text up with `find`. Throws with the message `error` if it is unknown.
     template <class Value>
     Value named(std::optional<Value> (*find)(std::string_view), const char* error) const {
         if (auto known = find(text())) return *std::move(known);
@@ -65,7 +65,8 @@ struct Field {
     static constexpr std::uint64_t most = 1'000'000'000'000;
 };
 
-// The value whose name the field has. `names` has all values; those before `first` are refused.
+// Converts the field's text to an enum value. `names` lists the names of all values in order; those
+// before index `first` are refused.
 template <class Value>
 Value read_code(const Field& field, const auto& names, std::size_t first = 0) {
     std::string all;
@@ -95,7 +96,8 @@ class Fields {
         return *field;
     }
 
-    // For a change in which an absent field stays, and null gives it the default of its type.
+    // Reads a field of an edit. If it is absent, `wanted` stays unchanged. If it is null, `wanted`
+    // is set to the default of its type.
     template <class Value>
     void take(const char* name, std::optional<Value>& wanted, const auto& read) const {
         if (!object_.contains(name)) return;

@@ -15,8 +15,9 @@ ActLive read_live_act(const nlohmann::json& object);
 // The same from a line of a proof.
 ActLive read_live_line(const nlohmann::json& line);
 
-// Adds `min_next_bid` and `live` as they are after this number of bids. Earlier states are not
-// kept: one of them has the present stage, and a sequence with which every act is stale.
+// Adds `min_next_bid` and `live` for the lot after `bid_count` bids. Earlier states are not kept,
+// so for an earlier count this shows the present state with an outdated sequence. Any act that is
+// based on it is then refused as stale.
 void append_live_state(JSONMembers& members, const Auction& auction, std::uint32_t bid_count);
 // Adds `live` of a lot that is over.
 void append_live_result(JSONMembers& members, const Auction& auction);

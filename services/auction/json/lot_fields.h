@@ -8,8 +8,8 @@
 #include "common/base/json_writer.h"
 #include "services/auction/book/command.h"
 
-// The one list of a lot's fields, from which creates, edits, their allowed names, the public
-// details and the search follow.
+// The single list of a lot's fields. It drives the parsing of creates and edits, the check for
+// unknown fields, the details in responses, and the search.
 namespace gavel::auction {
 
 struct Field;  // input_fields.h
@@ -35,7 +35,8 @@ struct LotField {
     void (*read)(const Field& field, CreateAuction& create) = nullptr;
     // Null if the field cannot be edited. REQUIRES: the object has the member `name`
     void (*read_edit)(const nlohmann::json& object, const char* name, EditAuction& edit) = nullptr;
-    // Edits name and refuse their fields in another order than creates.
+    // The field's position when an edit is validated, and in an edit's error texts. That order
+    // differs from the one for creates.
     int place_in_edit = last_in_edit;
     // Writes the value if it is set. Null unless it is a member of LotDetails.
     void (*write)(JSONMembers& members, const char* name, const LotDetails& details) = nullptr;

@@ -15,7 +15,7 @@ namespace gavel::auction {
 void read_announcement(const nlohmann::json& object, EditSale& edit);
 ScreenChoice read_screen(const nlohmann::json& object);
 
-// The description and the sponsors are long, so only a whole sale has them.
+// The description and the sponsors are long, so they are written only if `is_whole`.
 void append_announcement(JSONMembers& members, const SaleDetails& details, bool is_whole);
 void append_screen(std::string& out, const SaleDetails& details);
 
