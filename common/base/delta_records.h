@@ -12,16 +12,17 @@
 
 namespace gavel {
 
-// Append-only records of which each is coded as the difference to the one before. A run of 16
-// begins anew, so reading any record decodes at most so many. Thread safety: like std::string.
+// Append-only records, each encoded as the difference from the previous one. The encoding restarts
+// every 16 records (a run), so a read decodes at most 16. Thread safety: like std::string.
 class DeltaRecords {
   public:
     static constexpr std::size_t run_length = 16;
-    // The record with this number must not depend on an earlier one.
+    // True for the first record of a run, which must not depend on an earlier record.
     static bool begins_run(std::size_t number) { return number % run_length == 0; }
 
     DeltaRecords() = default;
-    // Takes the text() of other records. Calls `read` with a ByteReader and the number of each.
+    // Restores the records from a saved text(). Calls `read` with a ByteReader and the number of
+    // each record; `read` must consume that record.
     template <class Read>
     DeltaRecords(std::string text, Read read) {
         for (ByteReader in(text); !in.at_end(); ++size_) {
@@ -69,7 +70,7 @@ class DeltaRecords {
     }
 
     AppendText text_;
-    std::vector<AppendText::Place> runs_;  // where each but the first begins
+    std::vector<AppendText::Place> runs_;  // where each run but the first begins
     std::size_t size_ = 0;
 };
 

@@ -39,7 +39,7 @@ class JSONMembers {
         begin(name);
         out_ += value ? "true" : "false";
     }
-    // Adds members that are already rendered; "" has none.
+    // Adds members that are already rendered as JSON. Does nothing for "".
     void members(std::string_view written) {
         if (written.empty()) return;
         if (!first_) out_ += ',';
@@ -62,8 +62,8 @@ class JSONMembers {
     bool first_;
 };
 
-// A JSON object at the end of a text, which is complete after the destructor. After another object
-// it begins with a comma, as the next one of a list.
+// Appends a JSON object to a text; the destructor writes the closing brace. If the text ends with
+// another object, a comma is written first, so that consecutive objects form a list.
 class JSONObject : public JSONMembers {
   public:
     explicit JSONObject(std::string& out)

@@ -13,7 +13,7 @@ namespace gavel {
 namespace {
 
 constexpr std::size_t signature_bytes = 64;
-constexpr std::size_t max_pem_bytes = 1'024;  // a key has 113
+constexpr std::size_t max_pem_bytes = 1'024;  // an Ed25519 public key takes 113 bytes
 constexpr std::size_t fingerprint_digits = 32;
 constexpr std::size_t digits_in_a_group = 4;
 
@@ -38,7 +38,7 @@ PublicKey read_public_key(std::string_view pem) {
     const auto no_password = [](char*, int, int, void*) { return -1; };
     if (file) key.reset(PEM_read_bio_PUBKEY(file.get(), nullptr, no_password, nullptr));
     if (key && EVP_PKEY_get_id(key.get()) != EVP_PKEY_ED25519) key.reset();
-    ERR_clear_error();  // a TLS connection of this thread would take old errors for its own
+    ERR_clear_error();  // or a TLS connection on this thread would report these errors as its own
     return key;
 }
 

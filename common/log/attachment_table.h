@@ -8,13 +8,14 @@
 
 namespace gavel {
 
-// Bytes that a log names by their SHA-256, in the database that has the log. All functions block,
-// and throw std::runtime_error when the database is down. One thread at a time.
+// Stores attachments, which log entries refer to by their SHA-256, in the same database as the log.
+// All functions block, and throw std::runtime_error when the database is down. One thread at a
+// time.
 class AttachmentTable {
   public:
     struct Row {
         Digest sha256{};
-        std::uint64_t version = 0;  // for the caller, which decides by it when a row can be deleted
+        std::uint64_t version = 0;  // the caller uses it to decide when the row can be deleted
         std::string bytes = {};
     };
     struct Summary {

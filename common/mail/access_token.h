@@ -29,8 +29,8 @@ class AccessToken {
     // Null if the client acts for itself.
     const std::shared_ptr<RefreshToken>& refresh_token() const { return refresh_token_; }
 
-    // Fetches a token unless the last one is still valid; then it blocks. Returns the reason of a
-    // failure, without secrets, or "".
+    // Fetches a new token unless the last one is still valid. Blocks while it fetches. Returns the
+    // reason for a failure, without secrets, or "" on success.
     std::string refresh(std::int64_t unix_seconds, const std::stop_token& cancelled);
     const std::string& text() const { return text_; }
     // For a token that the mail server has refused.

@@ -19,8 +19,8 @@ class MailConnection {
     MailConnection(const MailConnection&) = delete;
     MailConnection& operator=(const MailConnection&) = delete;
 
-    // Blocks until the server has answered, the time limit or the cancellation. `unix_seconds` is
-    // the time now.
+    // Blocks until the server answers, the time limit expires or the call is cancelled.
+    // `unix_seconds` is the current time.
     MailOutcome send(const Mail& mail, std::int64_t unix_seconds, const std::stop_token& cancelled);
 
     // Why the last mail was not sent.

@@ -13,7 +13,7 @@ class RefreshToken {
   public:
     struct Version {
         std::string text;
-        std::uint64_t number = 0;  // of the replacements that have led to it
+        std::uint64_t number = 0;  // how many times the first token has been replaced
     };
 
     // `first` is the token in the settings.

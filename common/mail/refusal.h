@@ -12,8 +12,8 @@ namespace gavel {
 // the sender's account there, some with a permanent code; such a reply is MailResult::failed.
 MailResult result_of_refusal(std::string_view reply, std::string_view recipient);
 
-// A server's words for the log and for operators: one short line of ASCII, without the secrets.
-// It has no recipient either, since addresses must be erasable and reasons are stored.
+// Turns a server's reply into one short line of ASCII for the log and for operators. Removes the
+// secrets. Also removes the recipient, because reasons are stored and addresses must be erasable.
 std::string shown_reason(std::string text, const std::vector<std::string>& secrets,
                          std::string_view recipient = "");
 

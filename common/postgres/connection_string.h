@@ -9,7 +9,7 @@
 
 namespace gavel {
 
-// The text is a URL of PostgreSQL, valid or not, or has USER:PASSWORD@ or password=.
+// True if the text is a PostgreSQL URL, valid or not, or contains USER:PASSWORD@ or password=.
 bool may_have_password(std::string_view text);
 
 // The message, with a placeholder for each of the texts that may_have_password().
@@ -18,7 +18,8 @@ std::string without_passwords(std::string message, const std::vector<std::string
 // The reason why libpq cannot read the connection string, without any part of it; "" if it can.
 std::string syntax_error_in(const std::string& url);
 
-// libpq would take a part of the password for the host, the port or another value that it quotes.
+// True if libpq would mistake a part of the password for the host, the port or another value that
+// it quotes in error messages.
 bool has_misplaced_password(const std::string& url);
 
 // Advice for both kinds of mistake.

@@ -14,13 +14,13 @@ class UnknownSchema : public std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-// The way from every released version of a database's schema to the current one, for SQLite
-// (schema.h) and PostgreSQL. To change a schema, append a step, and change the SQL that creates a
-// new database. A step never changes after its release.
+// The chain of steps from every released version of a database's schema to the current one, for
+// SQLite (schema.h) and PostgreSQL. To change a schema, append a step, and change the SQL that
+// creates a new database. A step never changes after its release.
 struct Migrations {
     std::int64_t oldest_version = 1;
-    // SQL; each step leads to the next version. "": the tables stay, but earlier programs cannot
-    // read what is written to them from now on.
+    // The SQL of each step, which leads to the next version. An empty step leaves the tables as
+    // they are; it marks a change of their content that earlier programs cannot read.
     std::vector<std::string> steps = {};
 
     std::int64_t current_version() const {

@@ -21,7 +21,7 @@ class Catalogue {
         std::string_view pattern;
     };
 
-    // `folder` is that of its files, for error messages.
+    // `folder` is where the language files come from. It is used only in error messages.
     explicit Catalogue(std::string folder) : folder_(std::move(folder)) {}
 
     // `file_name` is like "pt-BR.json" or "pt_BR.json". The file has an object of sections, each an
@@ -33,7 +33,7 @@ class Catalogue {
     std::vector<std::string> languages() const;
     // The language that serves a reader of this tag best; "" if there is none.
     std::string language_for(std::string_view tag) const;
-    // The same for the first tag of an Accept-Language header that has one.
+    // Applies language_for() to the tags of an Accept-Language header, and returns the first match.
     std::string preferred_language(std::string_view accept_language) const;
 
     // The message "section.key" of the language, or else of the language without its last part, or

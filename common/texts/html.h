@@ -11,8 +11,8 @@ namespace gavel {
 // For text, and for attributes in double quotes. It also suits XML.
 std::string escaped(std::string_view text);
 
-// True for a URL that begins with https://, http:// or mailto:, continues, and has neither blanks
-// nor control characters.
+// True for a URL that consists of https://, http:// or mailto: and at least one more character, and
+// contains neither spaces nor control characters.
 bool is_link(std::string_view text);
 
 enum class Links : std::uint8_t { as_text, as_anchors };
@@ -22,9 +22,10 @@ enum class Links : std::uint8_t { as_text, as_anchors };
 // has the same rules in parts/paragraphs.js; tests/browser/event.test.mjs compares the two.
 std::string paragraphs_html(std::string_view text, Links links);
 
-// For a colour like #1a2b3c, the same hue but dark enough: white text on it, and text in it on the
-// page's light backgrounds, have a contrast of 4.5 (WCAG 2.2, 1.4.3). "" for any other text. The
-// page has the same rule in readableAccent(); tests/browser/first_visit.test.mjs compares the two.
+// Darkens a colour like #1a2b3c, keeping its hue, until it has a contrast of 4.5 (WCAG 2.2, 1.4.3)
+// both behind white text and as text on the page's light backgrounds. Returns "" for any other
+// input. The page has the same rule in readableAccent(); tests/browser/first_visit.test.mjs
+// compares the two.
 std::string readable_accent(std::string_view colour);
 
 }  // namespace gavel

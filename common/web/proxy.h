@@ -9,7 +9,8 @@
 namespace gavel {
 
 // The value of https_proxy or HTTPS_PROXY. "" for a URL without TLS, and for a host that no_proxy
-// or NO_PROXY lists: "*", or names with their subdomains, addresses and networks, with commas.
+// or NO_PROXY exempts. That variable is a comma-separated list of host names (which include their
+// subdomains), addresses and networks, or "*".
 std::string proxy_for(const WebURL& url);
 
 struct HTTPProxy {

@@ -11,11 +11,11 @@ namespace gavel {
 
 // Like call_web(), for a server that the operator has chosen: Gavel itself, Stripe or the identity
 // provider. It calls any address, whatever `allow_private` says, and lets a proxy resolve the name.
-// Without TLS only the time limits the head of the response.
+// Without TLS, the size of the response's headers is bounded only by the time limit.
 WebResponse call_trusted_server(const WebRequest& request, const std::stop_token& cancelled = {});
 
-// Like call_trusted_server(), but keeps connections open for later calls. It has at most as many as
-// there were calls at once. Any thread.
+// Like call_trusted_server(), but keeps connections open for later calls. It never keeps more
+// connections than the peak number of concurrent calls. Any thread.
 class TrustedClient {
   public:
     TrustedClient();

@@ -42,12 +42,12 @@ struct PushSubscription {
 };
 
 struct PushMessage {
-    // Every push service accepts so many.
+    // The largest text that every push service accepts.
     static constexpr std::size_t max_bytes = 3'993;
 
     std::string text;
-    // The service replaces a waiting message that has the same one. 1 to 32 characters of
-    // base64url.
+    // The push service replaces an undelivered message that has the same topic. 1 to 32 characters
+    // of base64url.
     std::string topic;
     std::int64_t lifetime_seconds = 0;
 };

@@ -13,7 +13,8 @@ namespace gavel {
 // request needs no lookup. Loop thread only.
 class RouteMetrics {
   public:
-    // `pattern` is the route's, never the path that a client sent: that would allow endless labels.
+    // `pattern` is the route's pattern, never the path that a client sent, since clients could then
+    // create any number of metric labels.
     RouteMetrics(std::string method, std::string pattern)
         : method_(std::move(method)), pattern_(std::move(pattern)) {}
 

@@ -8,9 +8,9 @@
 
 namespace gavel {
 
-// Which requests to a route the audit log gets, and which of their values.
+// Which requests to a route are recorded in the audit log, and which of their values.
 struct Audit {
-    // Each value includes the requests of those above it.
+    // Each value also records the requests that the values above it record.
     enum class When : std::uint8_t {
         never,            // the route is between services; only gateways write the audit log
         refused,          // with 401 or 403
@@ -23,10 +23,10 @@ struct Audit {
         : when(its_when), values(its_values) {}
 
     When when;
-    // The members of the body whose values a row has, separated by blanks. Of all others it says
-    // only that they were set, so a new secret or personal member does not leak.
+    // The members of the body whose values are recorded, separated by spaces. For any other member
+    // the row records only that it was set, so a new secret or personal member does not leak.
     std::string_view values;
-    // The row has the path without its last segment.
+    // If true, the last segment of the path is left out of the audit row.
     bool has_secret_in_path = false;
 };
 
@@ -37,7 +37,8 @@ enum class AnsweredBy : std::uint8_t {
     // Any node that has read its log. Its state may be old, unless the query has
     // `level=linearizable` or `min_index`. For reads only.
     any_node,
-    // Likewise, but only while the node knows a leader. Without one it gets no new entries.
+    // Like any_node, but only while the node knows a leader, since otherwise it receives no new
+    // entries.
     node_with_leader,
     // The leader; other nodes forward the request. A leader that was cut off can still answer from
     // its old state, unless the query has `level=linearizable`. It sends 401, 403 and 404 only
@@ -45,7 +46,7 @@ enum class AnsweredBy : std::uint8_t {
     leader,
     // The leader, and only after a majority has confirmed it.
     confirmed_leader,
-    // The machine that has what RoutePolicy::needs names.
+    // A machine that provides the resource in RoutePolicy::needs.
     equipped_machine,
 };
 
@@ -53,8 +54,8 @@ enum class AnsweredBy : std::uint8_t {
 enum class ClientLimit : std::uint8_t {
     none,
     rate,
-    // No rate, since a browser requests all pictures of a list at once. Unread pictures delay only
-    // other pictures.
+    // No rate limit, since a browser requests all pictures of a list at once. Pictures that a
+    // client is slow to read delay only other pictures.
     pictures,
 };
 
@@ -66,7 +67,8 @@ struct RoutePolicy {
     Audit audit;
     AnsweredBy node;
     ClientLimit limit;
-    // For AnsweredBy::equipped_machine, in the words of the route's service.
+    // For AnsweredBy::equipped_machine: the resource that the route requires. Each service defines
+    // its own names for resources.
     std::string_view needs;
     // A node may forward the request twice, although it has no idempotency key.
     bool is_idempotent = false;

@@ -56,7 +56,8 @@ class Router {
     void include(const Route& route, const Decorator& decorator = nullptr);
     // Adds all routes of a part of the service.
     void include(const Router& part, const Decorator& decorator = nullptr);
-    // Throws std::logic_error if there is no such route. REQUIRES: the route has no request
+    // Throws std::logic_error if there is no such route.
+    // REQUIRES: no request to the route is in progress
     void decorate(std::string_view method, std::string_view pattern, const Decorator& decorator);
     void decorate_all(const Decorator& decorator);
 
@@ -66,12 +67,12 @@ class Router {
     const Route& at(std::string_view method, std::string_view pattern) const;
     // Null if no route matches.
     const Route* find(std::string_view method, std::string_view path) const;
-    // Like find(). Also sets the request's path parameters, and the route that counts it.
+    // Like find(). Also sets the request's path parameters, and the metrics that will count it.
     const Route* select(JSONRequest& request) const;
     // The routes that match the path with any method.
     std::vector<const Route*> routes_of(std::string_view path) const;
-    // For a request without a route. Returns false for an unknown path. Else OPTIONS gets the
-    // methods of the path in `Allow`, and any other method throws HTTPError 405.
+    // For a request that matches no route. Returns false if the path is unknown. Otherwise answers
+    // OPTIONS with the path's methods in `Allow`, and throws HTTPError 405 for any other method.
     bool answer_other_method(const JSONRequest& request, const Responder& respond) const;
 
   private:

@@ -9,8 +9,8 @@ namespace gavel {
 // others.
 inline constexpr const char* proxied_header = "Gavel-Proxied";
 
-// The request has come through a trusted reverse proxy, which does not say that its client used
-// plain HTTP. REQUIRES: RequestGuard has checked the request
+// True if the request came through a trusted reverse proxy, and the proxy does not report that the
+// client used plain HTTP. REQUIRES: RequestGuard has checked the request
 inline bool is_proxied(const JSONRequest& request) {
     const bool is_from_frontend = request.is_from_service();
     if (is_from_frontend) return request.header(proxied_header).has_value();

@@ -14,9 +14,10 @@
 
 namespace gavel {
 
-// Sends responses on a thread of its own while the loop makes the next ones. One sync of the log
-// ends many requests, and their sends would take a fifth of the loop's time. The first responses of
-// a turn are not worth waking a thread, so their connections send them. Loop thread only.
+// Sends responses on a separate thread while the loop builds the next ones. One sync of the log
+// completes many requests, and sending their responses would take a fifth of the loop's time.
+// Waking the thread does not pay for a few responses, so the first ones of each turn of the loop
+// are sent directly by their connections. Loop thread only.
 class ResponseSends {
   public:
     class Send {
@@ -39,7 +40,7 @@ class ResponseSends {
         Task on_unsent_;
     };
 
-    // Without a further processor it takes no response.
+    // On a machine with a single CPU no thread is used, and takes_next() is always false.
     explicit ResponseSends(Scheduler& scheduler);
     ResponseSends(Scheduler& scheduler, bool has_thread);
 
