@@ -19,11 +19,11 @@ namespace gavel::raft {
 
 // Greets the other members, and finds those that have moved.
 //
-// The log has the addresses of the members, but only a leader can change it, and an election needs
-// the addresses. So a node looks for a silent member at the URL of JOIN, at the URL in that
-// member's own greeting, and where other members have found it. It uses such a URL once the
-// member's disk has answered there, and only while the address in the log stays silent. A wrong
-// setting therefore breaks no working link.
+// The members' addresses are in the log. Only a leader can change the log, but electing a leader
+// needs working addresses. So a node looks for a silent member in three other places: the URL in
+// the setting JOIN, the URL in that member's own greeting, and the URL where other members have
+// found it. The node uses such a URL once a response from there carries the member's disk id, and
+// only while the address in the log stays silent. A wrong setting therefore breaks no working link.
 //
 // Loop thread only. Borrows the links and the identity.
 class MemberSearch {
@@ -31,11 +31,12 @@ class MemberSearch {
     struct Options {
         std::string join_url;
         std::string advertised_url;
-        // Without advertised_url, the others try this port at the address of the greeting; 0: none.
+        // If advertised_url is empty, the other members try this port on the host that the greeting
+        // came from; 0: none.
         std::uint16_t port = 0;
         Headers caller;
     };
-    // Gets the results from the addresses in the log.
+    // Receives the results of the greetings that were sent to the addresses in the log.
     using Greeted = std::function<void(const std::vector<ServiceResult>&)>;
 
     MemberSearch(PeerLinks& links, const NodeIdentity& self, Options options);
@@ -44,7 +45,7 @@ class MemberSearch {
     void set_members(const Membership& membership);
     // Starts a round of greetings, unless one is under way.
     void greet(const Greeted& greeted);
-    // A member may not be at its address in the log.
+    // True if some member may have moved away from its address in the log.
     [[nodiscard]] bool needs_round() const { return !missing_.empty() || has_new_hint_; }
 
     // Reads the greeting of a member, which came from the host `peer`.

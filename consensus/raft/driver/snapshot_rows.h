@@ -21,12 +21,13 @@ std::uint64_t add_snapshot_row(Database& database, const std::string& compressed
 std::uint64_t drop_snapshot_row(Database& database, std::uint64_t id);
 std::vector<std::uint64_t> unlisted_snapshot_rows(Database& database);
 
-// The rows of the snapshot with this number, in order.
+// Records which rows make up the snapshot with this number, in order.
 void add_row_list(Database& database, std::uint64_t number, const std::vector<SnapshotRow>& rows);
-// Nothing if the snapshot has bytes of its own.
+// Nothing if the snapshot is not stored as a list of shared rows.
 std::optional<std::vector<SnapshotRow>> find_row_list(Database& database, std::uint64_t number);
 
-// So many bytes of the rows from `offset` on. `name` is that of their snapshot in messages.
+// Reads `bytes` bytes of the rows' uncompressed content, starting at `offset`. `name` identifies
+// the snapshot in error messages.
 std::string read_listed_rows(Database& database, const std::vector<SnapshotRow>& rows,
                              std::uint64_t offset, std::uint64_t bytes, const std::string& name);
 

@@ -12,18 +12,19 @@
 
 namespace gavel::raft {
 
-// Stores long snapshots in steps so short that the log's writes between them hardly wait. A piece
-// that the snapshot before had, too, keeps its rows, so the work follows what has changed. The
-// first snapshot of a process writes all.
+// Stores large snapshots in short steps, so that writes to the log can run between the steps and
+// hardly wait. A piece that was also in the previous snapshot reuses its rows, so the work is
+// proportional to what has changed. The first snapshot after the process starts writes every piece.
 //
 // One thread at a time: pack() needs the CPU, and store() the disk.
 class SnapshotWriter {
   public:
-    // Sets the size and the checksum of `meta` by itself.
+    // Ignores the size and the checksum in `meta`; the writer computes them.
     void begin(const SnapshotMeta& meta, Pieces pieces);
     // Compresses the next rows that are not stored yet.
     void pack();
-    // Stores these rows, and after the last ones the snapshot. After a failure, begin() again.
+    // Stores the rows from pack(), and after the last rows the snapshot itself. After a failure,
+    // call begin() again.
     RaftStorage::Result store(RaftStorage& storage);
     bool is_stored() const { return is_stored_; }
     const SnapshotMeta& meta() const { return meta_; }
