@@ -14,7 +14,7 @@
 
 namespace gavel::frontend {
 
-// The dashboard's files, and those that follow from them: index.html around a document, and the
+// The dashboard's files, and those generated from them: index.html filled with a document, and the
 // texts of each language with their fallbacks (README.md). Immutable; any thread.
 class Dashboard {
   public:
@@ -25,10 +25,10 @@ class Dashboard {
         const StaticFile* file = nullptr;  // null: there is none
         bool is_immutable = false;         // its path has a hash of its content
     };
-    // Also has a substitute for some files that a page from before an upgrade asks for.
+    // Returns a substitute for some files that only a page loaded before an upgrade requests.
     Found find(std::string_view path) const;
 
-    // One that has texts, for an Accept-Language header.
+    // The best available language for an Accept-Language header; English if none matches.
     std::string language_for(std::string_view accept_language) const;
     // The text of a message; "" for an unknown key.
     std::string text(std::string_view language, std::string_view key,
@@ -38,7 +38,7 @@ class Dashboard {
         std::string html;
         std::string policy;  // its Content-Security-Policy
     };
-    // False if index.html has no places to fill, so that it is the same for all.
+    // False if index.html has no {{placeholders}}, and so is the same for every visitor.
     bool has_places() const;
     // `house` is the response to GET /api/house, or null.
     Page page(const std::string& language, const nlohmann::json& house,

@@ -16,8 +16,8 @@ struct Document {
     std::string title = {};
     std::string head = {};
     std::string body = {};
-    std::string root = {};     // the dashboard's folder, relative to the page; "": it is the page
-    std::string address = {};  // that the script goes on to, like "#/auctions/12"
+    std::string root = {};     // the dashboard's folder, relative to the page; "" on the front page
+    std::string address = {};  // the view that the script opens, like "#/auctions/12"
 };
 
 // Borrows all members.

@@ -13,7 +13,7 @@ namespace gavel::frontend {
 // Tells the gateway who the client of this request is.
 void name_client(const JSONRequest& request, Headers& headers);
 
-// A read for the client of this request.
+// Builds a GET request to the gateway on behalf of the client of `request`.
 ServiceRequest question_for(const JSONRequest& request, std::string target,
                             std::int64_t timeout_ms);
 

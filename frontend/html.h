@@ -10,7 +10,8 @@
 
 namespace gavel::frontend {
 
-// In a <script> element "</script>" would end it, and "<!--" would keep it from ending.
+// Escapes "<" in JSON for use inside a <script> element, where "</script>" would end the element
+// and "<!--" could keep it from ending.
 std::string for_script_element(std::string_view json_value);
 
 // Null unless the text is a JSON object.

@@ -32,7 +32,7 @@ class PublicPages {
     struct Sitemap;
     using Shared = std::shared_ptr<const Visit>;
     using Write = std::function<Document(const Site&)>;
-    // Gets null for the status 404.
+    // Receives the JSON body of the response, or null if the status is 404.
     using UseAnswer = std::function<void(const nlohmann::json&)>;
 
     void show_front(const Shared& visit);
@@ -44,7 +44,7 @@ class PublicPages {
 
     // After a failure it answers the visit, and does not call `then`.
     void read(const Shared& visit, std::string target, UseAnswer then);
-    // Passes "" after a failure, so that a page comes without the house instead of not at all.
+    // Passes "" after a failure, so that the page is still served, without the house's profile.
     void read_house(const Shared& visit, std::function<void(const std::string&)> then);
     void answer(const Shared& visit, Write write);
     std::string language_of(const Visit& visit, const std::string& of_house) const;
@@ -53,7 +53,8 @@ class PublicPages {
     const Dashboard& dashboard_;
     const std::string public_url_;
 
-    // All guests of a hall load the front page, so it is written once for each profile.
+    // Every guest in a hall loads the front page, so it is cached until the house's profile
+    // changes.
     struct Front {
         StaticFile file;
         std::string policy;
