@@ -19,7 +19,8 @@ namespace gavel::accounts {
 // scheduler and the disk.
 class AuditCopier {
   public:
-    // With a name for each. The clients are valid until the end of this turn of the loop.
+    // Returns the name of each other machine and a client for it. The clients are valid until the
+    // end of this turn of the loop.
     using Machines = std::function<std::vector<std::pair<std::string, ServiceClient*>>()>;
 
     AuditCopier(Scheduler& loop, AccountsDisk& disk, Machines machines)

@@ -13,9 +13,10 @@
 
 namespace gavel::accounts {
 
-// Mails to addresses that no account has: sign-in links, and the notice to a former address.
-// Anybody can ask for them, so they stay out of the log. They wait in this machine's file, sealed,
-// until the server has them or they are useless. Loop thread only; borrows all arguments.
+// Mails to addresses that belong to no account: sign-in links, and the notice to a former address.
+// Anybody can trigger such mails, so they are kept out of the replicated log. They wait, encrypted,
+// in this machine's database file until the mail server accepts or refuses them, or they expire.
+// Loop thread only; borrows all arguments.
 class AwaitedMails {
   public:
     // `stored` are the mails that waited at the end of the last process.

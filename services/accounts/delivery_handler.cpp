@@ -36,13 +36,13 @@ Response delivery_answer(const MailOutcome& outcome, const Mailer& mailer) {
 
 constexpr std::int64_t push_lifetime_seconds = 6 * 3'600;
 
-// An accepted offer of the lot has replaced the result of the bids.
+// If an offer for the lot was accepted, its price takes precedence over the highest bid.
 Money price_in(const json& auction) {
     const json settlement = auction.value("settlement", json::object());
     return read_money(settlement.value("price", auction.at("current_bid")), "price");
 }
 
-// A sum may be 0, or above the limit of an amount.
+// Does not use read_money(), since a sum may be 0 or exceed the limit for a single amount.
 Money money_of_sum(const json& sum) {
     return {std::llround(sum.get<double>() * Money::units_per_whole)};
 }
@@ -87,7 +87,7 @@ struct DeliveryHandler::Draft {
     bool is_push = false;
     std::string served = {};  // see PushHandler::send()
     Notice::Kind kind = Notice::Kind::won;
-    std::map<std::uint64_t, Money> amounts = {};  // by auction: that of its last notice
+    std::map<std::uint64_t, Money> amounts = {};  // by auction: the amount in its last notice
     AccountNumber addressed = house_account;  // the holder, or an account that was merged into it
     Holder holder = {};
     std::map<std::uint64_t, MailedLot> lots = {};
@@ -96,7 +96,7 @@ struct DeliveryHandler::Draft {
     std::set<std::uint64_t> numbers = {};  // of these documents; see Notice::number
     std::map<std::string, std::vector<std::uint64_t>> won_in_sales =
         {};                             // whose cost is not read yet
-    std::vector<MailedLot> debts = {};  // without a lot
+    std::vector<MailedLot> debts = {};  // debts that belong to no lot
     Money card_amount = {};
 
     std::string address() const {
@@ -114,7 +114,8 @@ struct DeliveryHandler::Draft {
             kind == Notice::Kind::corrected || (kind == Notice::Kind::won && !corrections.empty());
         const MailedLot::Standing standing = standing_in(auction, holder);
         const bool has_won = standing == MailedLot::Standing::has_won;
-        // The buyer of a copy that an undo has discarded may have had the mail about the win.
+        // An undo can discard a copy of a live lot. Its buyer may already have been mailed about
+        // the win, so the correction is sent although the lot is discarded.
         const bool is_voided_copy = kind == Notice::Kind::corrected && auction.contains("live") &&
                                     !corrections.empty() &&
                                     corrections.back().at("kind") == "void_result";
@@ -256,7 +257,8 @@ void DeliveryHandler::read_lots(const std::shared_ptr<Draft>& draft) {
     }
 }
 
-// Tax is rounded once for the lots of a sale, so the first of them has the cost of all.
+// Tax is rounded once for all lots won in a sale, so their total cost is assigned to the first of
+// them, and 0 to the others.
 void DeliveryHandler::read_costs(const std::shared_ptr<Draft>& draft) {
     if (draft->won_in_sales.empty()) return send(draft);
     const auto sale = draft->won_in_sales.extract(draft->won_in_sales.begin());
@@ -296,7 +298,8 @@ void DeliveryHandler::read_invoices(const std::shared_ptr<Draft>& draft) {
     });
 }
 
-// A notice from before format 22 names no receipt. If its invoice is open again, it needs no mail.
+// A notice from before format 22 carries no receipt number. If its invoice has been reopened since,
+// no mail is sent.
 void DeliveryHandler::read_gift_receipts(const std::shared_ptr<Draft>& draft) {
     if (draft->sales.empty()) return send(draft);
     const std::uint64_t sale_id = draft->sales.extract(draft->sales.begin()).value();
@@ -309,7 +312,8 @@ void DeliveryHandler::read_gift_receipts(const std::shared_ptr<Draft>& draft) {
     }));
     parts_.directory.ask("GET", target, nullptr, next, [draft, next](const json& answer) {
         const json& receipt = answer.at("gift_receipt");
-        // Only an issued receipt has this member. A correction may leave no gift.
+        // Only an issued receipt has `issued_at`. It is mailed even if a correction has reduced the
+        // gift to 0.
         if (receipt.at("gift") > 0 || receipt.contains("issued_at"))
             draft->papers.push_back(receipt);
         next(no_content());
@@ -426,7 +430,8 @@ void DeliveryHandler::remind(const JSONRequest& request, const Responder& respon
                     respond);
 }
 
-// A gateway of release 0.2 sends these. The outbox has all but its reminders from the log.
+// Handles messages from a gateway of release 0.2. Only the payment reminders are queued, since the
+// outbox derives all other messages from the log.
 void DeliveryHandler::take_older_messages(const JSONRequest& request, const Responder& respond) {
     mailer();
     std::vector<AccountNumber> debtors;

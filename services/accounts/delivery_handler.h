@@ -38,7 +38,7 @@ class DeliveryHandler : public JSONRequestHandler {
   private:
     struct Draft;
 
-    // `since_us`: Unix time of the first notices to mail.
+    // `since_us` is the Unix time from which notices are mailed.
     void open_outbox(std::int64_t since_us);
     Mailer& mailer() const;
     void deliver_mail(const JSONRequest& request, const Responder& respond);

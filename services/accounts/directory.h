@@ -18,27 +18,27 @@ namespace gavel::accounts {
 struct Holder {
     AccountNumber account = house_account;  // house_account: nobody was found
     nlohmann::json person = nlohmann::json::object();
-    std::string record = {};  // changes with the person
+    std::string record = {};  // changes whenever `person` changes
     std::uint32_t revocations = 0;
     std::string generation = {};
     bool is_lost = false;  // no node has the record at present, so `person` is empty
-    std::vector<AccountNumber> merged = {};  // into the account
+    std::vector<AccountNumber> merged = {};  // the accounts that were merged into this one
 
-    // A lot's name for a bidder, like "#7", is one of this person's numbers.
+    // True if `bidder`, a name like "#7" in a lot, is this account or one that was merged into it.
     bool is(const std::string& bidder) const;
     std::string text(const char* member) const;
     // The address for mails about lots; "" if the person has none, or wants none.
     std::string address_for_messages() const;
 };
 
-// The sender of mails.
+// The auction house, as the sender of mails.
 struct House {
     nlohmann::json profile = nlohmann::json::object();
     std::shared_ptr<const MailPicture> logo = nullptr;  // null also if it cannot be read now
 };
 
-// Asks the auction service, which has the people and the lots. If a request fails, or `then` throws
-// HTTPError, `respond` gets the answer. Loop thread only; borrows the clients.
+// A client of the auction service, which stores the people and the lots. If a request fails, or
+// `then` throws HTTPError, the error is sent to `respond`. Loop thread only; borrows the clients.
 class Directory {
   public:
     using UseObject = std::function<void(const nlohmann::json&)>;
@@ -49,11 +49,12 @@ class Directory {
         : auctions_(auctions), people_(people) {}
 
     void read(AccountNumber account, const Responder& respond, UseHolder then);
-    // Of a merged account, the one that stays.
+    // Like read(), but for an account that was merged into another one, reads that other account.
     void read_recipient(AccountNumber account, const Responder& respond, UseHolder then);
     void find(const std::string& identity, const Responder& respond, UseHolder then);
-    // Finds the owner of the identity, or gives the person a new account. With the hashes `link`
-    // and `cookie` of a mailed link, it refuses one that was used.
+    // Finds the owner of the identity, or creates an account for the person. If `link` is given, it
+    // holds the hashes `link` and `cookie` of a mailed link, and a link that was already used is
+    // refused.
     void sign_up(const std::string& identity, const nlohmann::json& person,
                  const Responder& respond, UseHolder then, const nlohmann::json& link = nullptr);
     // `change` has `patch`, and perhaps conditions.
@@ -65,7 +66,7 @@ class Directory {
 
     void read_house(const Responder& respond, std::function<void(const House&)> then);
 
-    // Any request that may be repeated. A null body is none.
+    // Sends any request that is safe to repeat. If `body` is null, no body is sent.
     void ask(const char* method, const std::string& target, const nlohmann::json& body,
              const Responder& respond, UseObject then);
 

@@ -21,8 +21,8 @@ struct MailButton {
 
 // Who writes a mail, and how its reader wants texts, amounts and dates. Pure.
 struct Letterhead {
-    // `profile` is the house's, and may be empty. The language and the region are the reader's. In
-    // place of "" they are the house's language and the country of its time zone.
+    // `profile` is the house's, and may be empty. The language and the region are the reader's. If
+    // empty, they default to the house's language and to the country of the house's time zone.
     Letterhead(std::string of_public_url, const nlohmann::json& profile,
                const std::string& of_language, const std::string& region = "",
                std::shared_ptr<const MailPicture> of_logo = nullptr);

@@ -8,9 +8,9 @@
 
 namespace gavel::accounts {
 
-// The tables of accounts.db (AccountsStore) for the mails that this machine was asked for: their
-// quotas, and those that wait. They have no address in plain text. Threads and failures: see
-// ExclusiveDatabase.
+// The tables of accounts.db (AccountsStore) for mails requested from this machine: the requests
+// that count against the quotas, and the mails not yet sent. No address is stored in plain text.
+// Threads and failures: see ExclusiveDatabase.
 class MailStore {
   public:
     static const char* const schema;

@@ -12,8 +12,8 @@
 
 namespace gavel::accounts {
 
-// Encrypts what leaves this service and comes back, with the cluster's secret. So any machine can
-// open it. Loop thread only; borrows the host.
+// Encrypts data that leaves this service and comes back later. The keys derive from the cluster's
+// secret, so any machine can decrypt the data. Loop thread only; borrows the host.
 class Sealer {
   public:
     // Seals with the first secret, and opens with any. Each purpose has keys of its own.
@@ -28,21 +28,22 @@ class Sealer {
     std::vector<Digest> keys_;
 };
 
-// A link that is sent by e-mail. It carries its meaning, sealed, so that nothing is stored before
-// it is used. The log notes the use (UseMailedLink), and knows whether the link was revoked.
+// A link that is sent by e-mail. The link itself carries these fields, encrypted, so nothing is
+// stored before it is used. The log records the use (UseMailedLink), and knows whether the link was
+// revoked.
 struct MailedLink {
     enum class Use : std::uint8_t {
-        sign_up,      // to the account of `email`, which had none
-        sign_in,      // to the account
-        new_address,  // gives `email` to the account
-        message,      // to the account, with a bidder's rights at most
+        sign_up,      // creates an account for `email`
+        sign_in,      // signs in to `account`
+        new_address,  // sets the address of `account` to `email`
+        message,      // signs in to `account`, with at most a bidder's rights
     };
 
     Use use = Use::sign_up;
     std::int64_t expires_us = 0;  // Unix time
     AccountNumber account = house_account;
     std::uint32_t revocations = 0;  // of the account
-    // After a restore, the number may be that of another person's account.
+    // Needed because, after a restore, the account number may belong to another person.
     std::string generation = {};
     std::string email = {};
     std::string language = {};     // of the person who asked for it; "": unknown

@@ -43,8 +43,9 @@ class PushHandler : public JSONRequestHandler {
 
     using MessageIn = std::function<PushMessage(const std::string& language)>;
     // Sends the message to each browser of the holder, and forgets those that are gone. Answers as
-    // `POST /mails` does. A deferred message also has `retry_after_us`, and `served`: the browsers
-    // that need no further attempt. The caller passes that text to the next one.
+    // `POST /mails` does. The response for a deferred message also has `retry_after_us`, and
+    // `served`: the browsers that need no further attempt. The caller passes `served` to the next
+    // attempt.
     void send(const Holder& holder, const std::string& served, const MessageIn& message_in,
               const Responder& respond);
     void append_to(MetricsPage& page) const;
@@ -60,7 +61,8 @@ class PushHandler : public JSONRequestHandler {
         AccountNumber account = house_account;
         std::string served;
         std::vector<Call> calls = {};
-        std::vector<std::int64_t> waits_us = {};  // the least, for each browser that is not served
+        // The minimum wait for each browser not yet served.
+        std::vector<std::int64_t> waits_us = {};
     };
     struct Thread {
         std::unique_ptr<Executor> executor;

@@ -16,8 +16,9 @@ namespace gavel::accounts {
 // Keeps the newest refresh token of the mail server's grant in a setting of the log, so that it
 // survives a restart and reaches the other machines.
 //
-// The setting's name and its key are derived from the first token, which only the environment has.
-// So the log and its backups reveal nothing, and a new grant never gets a token of the old one.
+// The setting's name and its encryption key are derived from the first token, which exists only in
+// the environment. So the log and its backups reveal nothing, and a new grant never picks up a
+// token of the old one.
 //
 // Loop thread only; borrows the host and the directory.
 class RefreshTokenKeeper {
@@ -27,8 +28,8 @@ class RefreshTokenKeeper {
     RefreshTokenKeeper(const RefreshTokenKeeper&) = delete;
     RefreshTokenKeeper& operator=(const RefreshTokenKeeper&) = delete;
 
-    // Gives the newer one of both tokens to the log or to this process: now, after each
-    // replacement, and once a minute.
+    // Compares this process's token with the one in the log, and replaces the older with the newer.
+    // Runs now, after each replacement, and once a minute.
     void synchronize();
     // True once the log was read.
     bool is_ready() const { return is_ready_; }
@@ -46,7 +47,7 @@ class RefreshTokenKeeper {
     bool is_ready_ = false;
     bool is_busy_ = false;
     bool runs_again_ = false;         // the token was replaced while it was busy
-    std::int64_t paid_until_us_ = 0;  // each write costs an hour; time of the loop
+    std::int64_t paid_until_us_ = 0;  // rate limit, in loop time: each write adds an hour
     TimerId timer_;
     Lifetime lifetime_;
 };

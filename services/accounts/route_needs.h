@@ -6,8 +6,9 @@
 
 namespace gavel::accounts {
 
-// What a machine needs to answer a route. After an upgrade from release 0.2, only the first machine
-// may have it; the others then pass the request on. Each need includes the people.
+// What a machine needs to answer a route. After an upgrade from release 0.2, it may be that only
+// the first machine meets a need; the others then forward the request to it. Every need implies
+// `people`.
 struct Need {
     static constexpr std::string_view people = "people";
     static constexpr std::string_view mail_server = "mail server";

@@ -12,13 +12,14 @@
 
 namespace gavel::accounts {
 
-// Knows where the people are, and passes requests under /people there.
+// Finds out where the records of people are stored, and routes requests under /people there.
 //
-// While a node of release 0.2 is in the cluster, the log cannot have people: they stay in the file
-// of the machine that had the accounts service, and the other machines pass their requests to it.
-// Then that machine adds them to the log, a few hundred at a time, and ends with an entry that says
-// so. Only then does it erase them. A step that is repeated after a crash changes nothing, because
-// the log takes such a person only for an account without a record.
+// While a node of release 0.2 is in the cluster, the log cannot store people. They stay in the file
+// of the machine that ran the accounts service, and the other machines forward their requests to
+// it. Once no such node is left, that machine adds the people to the log, a few hundred at a time,
+// and ends with an entry that marks the move as complete. Only then does it erase them from its
+// file. Repeating a step after a crash changes nothing, because the log accepts such a person only
+// for an account that has no record yet.
 //
 // Loop thread only. Borrows all arguments.
 class OlderPeopleMove : public ServiceClient {
@@ -31,10 +32,11 @@ class OlderPeopleMove : public ServiceClient {
 
     // Looks once a second until the log has all people.
     void start();
-    // Calls back at once if the log has them. Else asks the auction service, and waits for a move.
+    // Calls back at once if the people are known to be in the log. Otherwise asks the auction
+    // service first, and waits for the move if this machine has to make it.
     void find_place(std::function<void(Place)> then);
     void send(ServiceRequest request, Callback callback) override;
-    // At the last look, a node of release 0.2 has answered for the leader.
+    // True if the last request for the state was answered by a leader of release 0.2.
     bool has_older_leader() const { return has_older_leader_; }
 
   private:

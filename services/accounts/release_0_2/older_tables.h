@@ -25,13 +25,15 @@ class OlderTables {
     // Borrows the file.
     explicit OlderTables(ViewFile& file);
 
-    // The file has people, or their bytes.
+    // True if the file holds people, or may still hold remains of them after an interrupted
+    // erasure.
     bool has_people();
     const std::map<AccountNumber, nlohmann::json>& people() const { return people_; }
     // Answers a request under /people as the auction service does, except that it creates no
     // account. Throws HTTPError.
     Response answer(const JSONRequest& request);
-    // The log has the people. When this returns, no byte of them is in the file.
+    // Call this once the people are in the log. When it returns, no byte of them is left in the
+    // file.
     void erase_people();
 
     // `sha256`: of the link's secret, as hex digits.
