@@ -12,8 +12,8 @@
 
 namespace gavel {
 
-// Compares a backup with the book that its log leads to. All functions throw std::runtime_error
-// with a sentence that says what to do.
+// Checks a backup against the book that results from replaying its log. All functions throw
+// std::runtime_error with a sentence that says what to do.
 
 // Checks the hashes of the state and of all entries, and applies them.
 auction::AuctionBook replay_backup(const BackupFolder& folder, const Backup& backup);
@@ -24,11 +24,11 @@ PeopleRecords people_in(const BackupFolder& folder, const Backup& backup);
 std::vector<AccountNumber> accounts_without(const auction::AuctionBook& book,
                                             const PeopleRecords& records);
 PeopleRecords records_named_by(const auction::AuctionBook& book, PeopleRecords records);
-// The pictures that the book names, unless they are removed or among these files.
+// The pictures that the book refers to but that are not in `files`, except removed ones.
 std::set<Digest> pictures_without(const auction::AuctionBook& book, const std::set<Digest>& files);
 
 struct CheckedBackup {
-    // The pictures and records that its book names and that it lacks, in words; "" if none.
+    // The pictures and records that the book refers to but the backup lacks, in words; "" if none.
     std::string missing;
     // 0: none was issued
     std::uint64_t last_invoice_number = 0;

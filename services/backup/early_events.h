@@ -8,11 +8,11 @@
 
 namespace gavel {
 
-// A log that begins with a snapshot cannot make the events of earlier entries, nor the auctions
-// that have left the book by then. Its export takes both from the file of the events
-// (services/auction/house/event_store.h), in parts. All functions throw std::runtime_error.
+// If a log begins with a snapshot, a replay cannot recreate the events of earlier entries, nor the
+// auctions that had left the book by then. So an export of such a log takes both from the event
+// file (services/auction/house/event_store.h), in parts. All functions throw std::runtime_error.
 
-// The file has all events of this log up to the entry.
+// True if the file belongs to this log and holds all events up to the entry `through`.
 bool has_early_events(const std::string& path, const std::string& log_id, std::uint64_t through);
 
 // Also reads the file of a running server.
@@ -23,7 +23,7 @@ void read_early_events(const std::string& path, std::uint64_t through,
 void write_early_events(const std::string& path, const std::string& log_id, std::uint64_t through,
                         const std::function<std::optional<std::string>()>& next);
 
-// Both in one step.
+// Combines read_early_events() and write_early_events().
 void copy_early_events(const std::string& path, const std::string& copy, const std::string& log_id,
                        std::uint64_t through);
 

@@ -8,7 +8,7 @@
 namespace gavel {
 
 // A new backup replaces the copies of history.db and accounts.db in its folder. These functions
-// look into the copies, so that it loses nothing by that. They throw StorageError.
+// inspect the copies, so that the replacement loses no data. They throw StorageError.
 
 // Each machine's history has only the events that clients have posted to it. Adds those of the
 // earlier copy that the new one lacks.

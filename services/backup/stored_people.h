@@ -25,7 +25,7 @@ std::string lines_of(const PeopleRecords& records);
 PeopleRecords read_people(const std::string& path);
 PeopleRecords read_people(AttachmentTable& table);
 
-// Adds the records that the file lacks. Creates no file for none.
+// Adds the records that the file lacks. If `records` is empty, the file is not created.
 void store_people(const std::string& path, PeopleRecords records);
 void store_people(AttachmentTable& table, const PeopleRecords& records);
 

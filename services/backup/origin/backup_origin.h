@@ -27,7 +27,8 @@ class BackupOrigin {
 
     struct People {
         std::uint64_t index = 0;  // the backup ends at this entry
-        bool is_exact = false;  // the file has the records that the book names there, and no others
+        // The file holds exactly the records that the book refers to at `index`.
+        bool is_exact = false;
     };
     // Nothing for a server of release 0.2.
     virtual std::optional<People> copy_people(const std::string& path) = 0;
@@ -43,21 +44,22 @@ class BackupOrigin {
     // The events and the archive, of which the backup needs those up to the entry `through`.
     virtual void copy_events(const std::string& path, std::uint64_t through) = 0;
 
-    // The images that auctions name, without those that an operator has removed. Nothing if only a
-    // replay of the log finds them.
+    // The images that auctions refer to, except those that an operator has removed. Nothing if the
+    // origin cannot list them, and the caller must replay the log to find them.
     virtual std::optional<std::set<Digest>> list_images() = 0;
     // Nothing if there is no intact copy.
     virtual std::optional<std::string> find_image(const Digest& sha256) = 0;
 
-    // The backup is complete.
+    // Tells the origin that the backup is complete.
     virtual void report_backup() = 0;
     // Deletes the entries up to `through` that a snapshot replaces. Returns the end of a sentence.
     virtual std::string drop_log(std::uint64_t through) = 0;
 };
 
-// Reads one of the `files` only if its service has no room to copy it.
+// Copies through the running services. Reads one of the `files` directly only if its service lacks
+// the disk space to make a copy.
 std::unique_ptr<BackupOrigin> running_services(const BackupSource& source, const DataFiles& files);
-// Keeps a server from starting with these files while it exists.
+// While the returned object exists, no server can start with these files.
 std::unique_ptr<BackupOrigin> stopped_machine(const DataFiles& files);
 
 }  // namespace gavel

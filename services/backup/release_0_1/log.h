@@ -38,9 +38,10 @@ class Log {
     std::uint64_t last_index_ = 0;
 };
 
-// Replaces such a log by that of a Raft group of one node, with the same id and entries, so the
-// files of events and views continue. The new file gets the name when it is complete: after a crash
-// or a full disk the next call begins again. Does nothing for any other file. `peers`: RAFT_PEERS.
+// Replaces such a log by that of a Raft group of one node. The id and the entries stay the same, so
+// the files of events and views remain valid. The new file is renamed into place only when it is
+// complete, so after a crash or a full disk the next call starts over. Does nothing for any other
+// file. `peers`: RAFT_PEERS.
 void upgrade_log(const std::string& path, const std::map<raft::NodeId, std::string>& peers);
 
 }  // namespace gavel::release_0_1
