@@ -78,7 +78,8 @@ struct TokenCheck {
         return proved;
     }
 
-    // False if the name is not free. Else throws HTTPError unless the token has that name.
+    // Returns false if `name` is not a free name (is_free_name()). Otherwise returns true if the
+    // token proves that name, and throws HTTPError if it does not.
     bool proves(const std::string& name, const std::string& what) const {
         const auto proved = name_of_token();
         const std::string normalized = normalize_name(name);

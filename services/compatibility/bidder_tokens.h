@@ -14,17 +14,17 @@
 
 namespace gavel::compatibility {
 
-// Carries a client's token from the port that it has called to the auction service, which alone
-// needs the key. forwarded() passes it on.
+// The header that carries a client's token from the port where it arrived to the auction service,
+// so that only that service needs the key. forwarded() passes it on.
 inline constexpr const char* bidder_token_header = "Gavel-Bidder-Token";
 
 // `expires_s`: Unix time. Throws std::runtime_error for a name that no bidder can have.
 std::string make_bidder_token(std::string_view key, const std::string& name,
                               std::int64_t expires_s);
 
-// Requires the token of the name for a maximum bid, a hidden bid and a retraction, and to create or
-// close an auction with a seller. Other bids need none, but a token that is sent must be the
-// bidder's. Operators need none. Empty for the key "". Borrows the host.
+// Requires the bidder's token for a maximum bid, a hidden bid and a retraction, and the seller's
+// token to create or close an auction with a seller. Other bids need none, but a token that is sent
+// must be the bidder's. Operators need none. Returns no checks if `key` is empty. Borrows the host.
 auction::NameCheck bidder_token_check(const std::string& key, Host& host);
 
 }  // namespace gavel::compatibility

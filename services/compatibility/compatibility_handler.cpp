@@ -12,7 +12,7 @@
 namespace gavel::compatibility {
 namespace {
 
-// "" for a request that is no create, or that its service refuses.
+// "" if the request does not create an auction, or if its service will refuse it.
 std::string warning_for(const JSONRequest& request, std::string_view path) {
     const bool is_rest = path == "/api/auctions" || path == "/auctions";
     if (!is_rest && path != "/auction.AuctionGateway/Execute") return "";

@@ -21,8 +21,8 @@ class NamedMembers {
   public:
     NamedMembers(Host& host, JSONRequestHandler& node, raft::NodeSettings settings);
 
-    // Calls `start_node` once this node is a member of a cluster. Until then the node would found
-    // one with RAFT_PEERS, or be refused by them.
+    // Calls `start_node` once this node is a member of a cluster. If it started earlier, it would
+    // found a new cluster with RAFT_PEERS, or be refused by those peers.
     void start_when_added(std::function<void()> start_node);
 
   private:
@@ -30,7 +30,7 @@ class NamedMembers {
     void ask_peers();
     void add_member(const JSONRequest& request, const Responder& respond,
                     const Router::Route& next);
-    // Asks the new node for its disk, then the cluster to add it.
+    // Asks the new node for its disk id, then asks the cluster to add it.
     void greet(raft::JoinRequest wanted, const Responder& respond);
 
     Host& host_;
