@@ -6,8 +6,8 @@
 
 namespace gavel {
 
-// The prices of a lot with `units` are for one unit, and its buyer takes all. Limits, totals,
-// invoices, the settlement and mails all get the amount that somebody owes from here.
+// The prices of a lot with `units` are per unit, and the buyer takes all units. Limits, totals,
+// invoices, the settlement and mails all use this function for the amount owed.
 inline Money amount_due(Money price, std::int64_t units) {
     price.units *= units;
     return price;

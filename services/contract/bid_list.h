@@ -15,18 +15,18 @@ namespace gavel {
 struct Bid {
     std::string bidder;  // "": nobody leads after a retraction
     Money amount;
-    std::int64_t time_us = 0;  // in the book log time, in documents Unix time
+    std::int64_t time_us = 0;  // log time in the book, Unix time in documents
     bool automatic = false;    // Gavel made the bid, up to the bidder's maximum
     // The bidder whose retracted or voided offer has led to this entry; "" for a bid.
     std::string retracted_by = {};
     bool operator==(const Bid&) const = default;
 };
 
-// The bids of an auction, which are only appended. Most of a server's memory is bids, so this list
-// packs a bid of an account into about 13 bytes. Snapshots and pages of the book have the same
-// bytes, and a copy shares most of them. Only the last bid, which most commands need, is there as a
-// Bid, and the one before it if both are from one offer; the others are made when they are read.
-// Thread safety: like std::vector.
+// The append-only list of an auction's bids. Bids take most of a server's memory, so the list packs
+// a bid by an account into about 13 bytes. Snapshots and pages of the book use the same bytes, and
+// a copy of the list shares most of them. The last bid, which most commands need, is also kept
+// unpacked, as is the one before it if both result from one offer. The others are unpacked when
+// they are read. Thread safety: like std::vector.
 class BidList {
   public:
     class Iterator;
@@ -42,7 +42,7 @@ class BidList {
     // The length of all names together.
     std::size_t name_bytes() const { return name_bytes_; }
     void push_back(Bid bid);
-    // The auction is over: frees the space for further bids.
+    // Call this when the auction is over: frees the space reserved for further bids.
     void shrink_to_fit();
 
     // REQUIRES: number < size()

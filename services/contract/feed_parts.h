@@ -9,10 +9,10 @@
 
 namespace gavel {
 
-// One entry can describe each lot of a sale, and its events may exceed any response. So a page of
-// `GET /feed` may end within an entry, if the request has feed_from_header. The page's `index` is
-// then the entry before that one, and feed_next_header has the `n` of the next event. The reader
-// sends that number in feed_from_header, to any node; 0 asks for the whole entry.
+// One log entry can describe every lot of a sale, so its events may not fit into one response. If
+// the request has feed_from_header, a page of `GET /feed` may therefore end within an entry. The
+// page's `index` is then that of the previous entry, and feed_next_header holds the `n` of the next
+// event. The reader sends that number in feed_from_header, to any node; 0 asks for the whole entry.
 inline constexpr const char* feed_from_header = "Gavel-Feed-From";
 inline constexpr const char* feed_next_header = "Gavel-Feed-Next";
 
@@ -23,7 +23,8 @@ class FeedParts {
     // each after a "&".
     ServiceRequest request(std::uint64_t after, const std::string& query);
     // Takes the content of a response. Returns nothing if the page needs another request. Throws
-    // std::runtime_error if it does not fit; the page then begins again.
+    // std::runtime_error if the response does not continue the earlier parts; the page then starts
+    // over.
     std::optional<FeedPage> add(FeedPage page, const Headers& headers);
 
   private:

@@ -10,9 +10,9 @@ namespace gavel {
 
 class JSONReader;
 
-// A restore keeps the id of the log and its entries up to the backup. The entries that the log got
-// after the backup are lost, and others take their indexes. So each restore begins a generation
-// with a random id, which tells the two apart.
+// A restore keeps the id of the log and its entries up to the backup. Entries appended after the
+// backup are lost, and new entries reuse their indexes. So each restore begins a generation with a
+// random id, which tells the new entries from the lost ones.
 
 // The id of each generation, by its first entry. Empty for a log that was never restored.
 using Generations = std::map<std::uint64_t, std::string>;

@@ -12,8 +12,9 @@
 //     name, email, language
 //     region     the country of the browser that asked for a mailed link, like "GB"
 //     address, tax_number   for invoices
-//     former     [{through, name, address, tax_number}]: of invoices up to a version of the people
-//     key        of the address, for the link that ends its messages
+//     former     [{through, name, address, tax_number}]: earlier values, each for the invoices
+//                issued up to the version `through` of the people
+//     key        the secret in the unsubscribe link for `email`
 //     other_emails   {ACCOUNT: address}, of merged accounts; they sign in until `email` changes
 //     quiet      true: the person wants no mails about lots
 //     subjects   {"ISSUER SUBJECT": true}, the identities at OpenID Connect providers
@@ -25,7 +26,7 @@
 // A change is a JSON merge patch (RFC 7386), so members that a version does not know survive it.
 namespace gavel {
 
-// Texts by which exactly one person is found.
+// An identity is a text that identifies exactly one person, and is used to look that person up.
 std::string email_identity(std::string_view email);  // without case
 std::string subject_identity(std::string_view subject);
 std::string passkey_identity(std::string_view id);
@@ -38,15 +39,16 @@ void remove_identity(nlohmann::json& person, const std::string& identity);
 // Throws HTTPError 409 if the person would have too many passkeys or bytes.
 nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch);
 
-// The person with all that it lacks of a merged account's person, as far as the limits of a record
-// allow. `account` is the number of that account.
+// Returns `person`, with what it lacks filled in from `merged`, as far as the limits of a record
+// allow. `merged` is the person of the merged account, and `account` is that account's number.
 nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged,
                              const std::string& account);
 
 // {name, address, tax_number?} of an invoice that was issued at this version of the people.
 nlohmann::json addressee_at(const nlohmann::json& person, std::uint64_t version);
-// Adds the name and address of `before` to the former ones of `after`, if they differ and an
-// invoice needs them. `invoiced_version` is that of the last invoice, or 0.
+// If an issued invoice shows a name or address that `after` changes, saves the values of `before`
+// in the member `former` of `after`. `invoiced_version` is the version of the people at the last
+// invoice, or 0 if there is none.
 void keep_addressee(nlohmann::json& after, const nlohmann::json& before,
                     std::uint64_t invoiced_version);
 

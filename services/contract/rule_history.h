@@ -12,8 +12,8 @@
 
 namespace gavel {
 
-// The values that follow from an auction's rules, after each of several successive numbers of bids.
-// A bid changes few characters of them, and only these are stored.
+// The history of the values that an auction's rules derive, with one state for each consecutive bid
+// count. A bid changes only a few characters of the state, so only the difference is stored.
 class RuleHistory {
   public:
     struct State {
@@ -21,7 +21,7 @@ class RuleHistory {
         std::int64_t closing_time_us = 0;
     };
 
-    // If the state does not follow the last one, the history begins again with it.
+    // If `bid_count` is not the successor of the last one, the history restarts with this state.
     void note(std::uint32_t bid_count, std::string_view members, std::int64_t closing_time_us) {
         if (bid_count != first_ + records_.size()) {
             records_ = {};
