@@ -38,7 +38,7 @@ class AuctionsAPI {
     void read(const JSONRequest& request, const Responder& respond);
 
   private:
-    // Adds the time until the answer to a bid to the activity.
+    // Wraps the callback so that it records the bid's latency in the activity figures.
     WritePath::Callback measured(WritePath::Callback callback) const;
     void read_forgotten(const JSONRequest& request, const Responder& respond);
     // Calls `render` once the view includes ?min_index= and every write that this gateway has

@@ -9,8 +9,9 @@
 
 namespace gavel::gateway {
 
-// Answers GetHistory of the Go dialect: the newest events, then each of them again, followed by the
-// text that the Go platform sent to subscribers.
+// Answers GetHistory of the Go dialect. The response has two halves. The first lists the newest
+// events. The second lists them again, each followed by the update text that the Go platform sent
+// to subscribers.
 //
 // A long history is read twice, a page at a time, and a page is requested when the client has taken
 // the one before. So it needs the memory of one page, and never blocks the loop for long. The

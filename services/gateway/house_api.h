@@ -48,8 +48,8 @@ class HouseAPI {
     Response read_documentation(const JSONRequest& request);
 
   private:
-    // The profile of the house as of AuctionsView::settings_index(), so that many visitors do not
-    // reach the auction service.
+    // The profile of the house, cached as of AuctionsView::settings_index(), so that a crowd of
+    // visitors puts no load on the auction service.
     struct House {
         std::string log_id;
         std::uint64_t settings_index = 0;

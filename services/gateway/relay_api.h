@@ -29,7 +29,8 @@ class RelayAPI {
     void read_notifications(const JSONRequest& request, const Responder& respond);
     void read_transactions(const JSONRequest& request, const Responder& respond);
 
-    // These send the request to its path without /api: the first two at the auction service.
+    // These three forward the request to its path without /api: the first two to the auction
+    // service, the third to the notifier.
     void read_linearizable(const JSONRequest& request, const Responder& respond);
     AfterCheck write(const JSONRequest& request);
     AfterCheck ask_notifier(const JSONRequest& request);

@@ -47,7 +47,7 @@ class SetupAPI {
     bool is_protected(const JSONRequest& request) const;
 
     const Parts parts_;
-    std::int64_t phone_arrived_s_ = 0;  // Unix time; 0: none has since the start
+    std::int64_t phone_arrived_s_ = 0;  // Unix time of the last note_phone() from a phone; 0: none
 };
 
 }  // namespace gavel::gateway

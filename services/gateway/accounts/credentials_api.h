@@ -30,7 +30,7 @@ class CredentialsAPI {
     void list_links(const JSONRequest& request, const Responder& respond);
     void create_link(const JSONRequest& request, const Responder& respond);
     void delete_link(const JSONRequest& request, const Responder& respond);
-    // Whether a link that was not mailed still works. Does not use it.
+    // Reports whether a link, other than a mailed one, still works. Does not use the link up.
     void check_link(const JSONRequest& request, const Responder& respond);
     // Links to the caller's own account: for a second device, and for an operator to print.
     AfterCheck create_device_link(const JSONRequest& request);

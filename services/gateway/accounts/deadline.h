@@ -10,9 +10,9 @@
 
 namespace gavel::gateway {
 
-// For work that calls several services in a row, each with a time limit of its own. From now on,
-// the check of the caller and all these calls together get the time of one; then the answer is 504,
-// and the work goes on. Borrows the loop.
+// For work that calls several services in sequence, each call with its own time limit. The check of
+// the caller and all these calls share one such limit, counted from now. When it expires, the
+// client receives 504, but the work continues. Borrows the loop.
 inline AfterCheck with_deadline(Scheduler& loop, AfterCheck work) {
     return [&loop, began_us = loop.now_us(), work = std::move(work)](const auto& caller,
                                                                      const Responder& respond) {

@@ -29,7 +29,7 @@ class SetupSessions {
     Host& host_;
     const std::string cluster_secret_;
     const std::string path_;
-    std::string unsaved_;  // the lines that the disk has refused
+    std::string unsaved_;  // the file's content, if writing it has failed
 };
 
 }  // namespace gavel::gateway

@@ -7,7 +7,8 @@
 
 namespace gavel::gateway {
 
-// Turns the `Location` of a new resource into its public path: services name their own.
+// Turns the `Location` of a new resource, which a service sends as its internal path, into the
+// public path.
 void add_location(Response& response);
 
 // Turns the next_header of a page into a `Link` to the next page (RFC 8288): `target`, the URL of

@@ -14,7 +14,7 @@ std::uint64_t auction_id_of(const JSONRequest& request);
 // The path of the same resource at a service behind the gateway. REQUIRES: it begins with /api
 std::string path_after_api(const JSONRequest& request);
 
-// The client's If-None-Match alone, for a read that outlives its request.
+// A copy of only the client's If-None-Match header, for a read that outlives its request.
 Headers known_tags(const JSONRequest& request);
 // The answer with an ETag of its body; 304 if that is among the `known` tags.
 Response with_content_tag(const Headers& known, Response answer);

@@ -12,8 +12,8 @@ namespace gavel::gateway {
 
 // Serves rows of the route table, and refuses callers that a row does not admit: 401 without a
 // credential, 403 for a suspended account or another role. A check costs a request to the auction
-// service; rows for anybody, and rows that this service checks itself, cost nothing. Loop thread
-// only; borrows the lookup and the APIs.
+// service. Rows that are open to anybody, and rows whose callers the auction service checks itself,
+// need no such request. Loop thread only; borrows the lookup and the APIs.
 class RouteHandler final : public JSONRequestHandler {
   public:
     RouteHandler(std::vector<Route> routes, APIs apis, const AccountLookup& lookup,

@@ -30,24 +30,27 @@ constexpr Callers anybody{.roles = Roles::all(), .guests = Guests::always, .susp
 constexpr Callers any_account{.roles = Roles::all(), .suspended_too = true};
 constexpr Callers active_accounts{.roles = Roles::all()};
 constexpr Callers operators{.roles = {Role::manager}};
-// Clerks reach only the accounts of guests.
+// Clerks can access only the accounts of guests.
 constexpr Callers desk{.roles = {Role::clerk, Role::manager}};
 constexpr Callers staff{.roles = {Role::clerk, Role::auditor, Role::manager}};
 constexpr Callers donors{.roles = {Role::bidder, Role::seller, Role::clerk, Role::manager}};
 constexpr Callers auditors{.roles = {Role::auditor, Role::manager}};
-// For themselves; the desk for other accounts; in open mode anybody under a free name.
+// Bidders act for themselves, and the desk for other accounts. In open mode anybody may act under a
+// free name.
 constexpr Callers bidders{.roles = {Role::bidder, Role::seller, Role::clerk, Role::manager},
                           .guests = Guests::in_open_mode};
-// For their own lots; operators for all; in open mode anybody for lots without an owner.
+// Sellers act on their own lots, and operators on all. In open mode anybody may act on a lot
+// without an owner.
 constexpr Callers sellers{.roles = {Role::seller, Role::manager}, .guests = Guests::in_open_mode};
-// For their own lots; operators for all.
+// Sellers access their own lots, and operators all.
 constexpr Callers consignors{.roles = {Role::seller, Role::manager}};
-// For themselves; in open mode anybody for a free name.
+// Accounts access their own wins. In open mode anybody may access those of a free name.
 constexpr Callers winners{
     .roles = Roles::all(), .guests = Guests::in_open_mode, .suspended_too = true};
 
-// The auction service checks these callers, in the order of its log (auction/rules/access.h), so
-// the request needs no lookup before it. The row only states the result, and the test proves it.
+// The auction service checks these callers itself, in log order (auction/rules/access.h), so the
+// gateway does not look them up. The row only documents whom that service admits, and a test
+// verifies it.
 constexpr Callers by_log(Callers callers) {
     callers.is_checked_by_auction_service = true;
     return callers;
@@ -73,7 +76,8 @@ constexpr RoutePolicy audited_with_credential(std::string_view values = "") {
 // Acts of bidders, which the desk can do for them. The amount of a bid can be secret.
 constexpr RoutePolicy audited_for_others =
     policy(Audit::When::for_others, "bidder", ClientLimit::rate);
-// Reads, and new lots with their pictures. The log has each lot with its caller.
+// Reads, and new lots with their pictures: only refusals are audited. The replicated log already
+// records each new lot with its caller.
 constexpr RoutePolicy unaudited = policy(Audit::When::refused, "", ClientLimit::rate);
 constexpr RoutePolicy picture = policy(Audit::When::refused, "", ClientLimit::pictures);
 constexpr RoutePolicy unlimited = policy(Audit::When::refused, "", ClientLimit::none);
@@ -126,7 +130,7 @@ std::vector<Route> rest_routes() {
          &RelayAPI::read_secret},
         {"GET", "/api/reserves", by_log(consignors), unaudited, &RelayAPI::read_secret},
 
-        // Sales. The staff also reads their commission.
+        // Sales. For the staff, the responses also include the commission.
         {"POST", "/api/sales", operators, audited(of_sale), &RelayAPI::write},
         {"GET", "/api/sales", anybody, unaudited, &RelayAPI::read_secret},
         {"GET", "/api/sales/<sale_id>", anybody, unaudited, &RelayAPI::read_secret},
@@ -332,8 +336,8 @@ std::vector<Route> rest_routes() {
          &AccountsAPI::unsubscribe},
         {"POST", "/api/sign_out", anybody, audited("everywhere"), &CredentialsAPI::sign_out},
 
-        // Accounts and credentials. Only the desk reaches those of others; the rest read at most
-        // their names. A token creates no tokens, and gives no other role than bidder.
+        // Accounts and credentials. Only the desk can access other people's; other callers can read
+        // at most their names. A token cannot create tokens, or grant any role but bidder.
         {"GET", "/api/accounts", any_account, unaudited, &AccountsAPI::list_accounts},
         {"POST", "/api/accounts", by_log(desk),
          audited("count role limit expires_at paddle paddles"), &AccountsAPI::create_accounts},
@@ -408,8 +412,8 @@ std::function<ClientLimit(const JSONRequest&)> limits_of_routes() {
     return [rows](const JSONRequest& request) {
         const std::string_view path = request.path();
         if (const auto* const row = rows->find(request.method(), path)) return row->policy.limit;
-        // Wrong calls of the API count, too, and so do the pages that list lots. Other paths are
-        // metrics, the page of one lot, and the dashboard's files.
+        // Requests to unknown API paths are rate-limited too, as are the pages that list lots. The
+        // remaining paths are not: metrics, the page of one lot, and the dashboard's files.
         const bool is_of_api = path.starts_with(api_path) || path.starts_with("/auction.");
         const bool lists_lots = path.starts_with("/sales/") || path == "/sitemap.xml";
         return is_of_api || lists_lots ? ClientLimit::rate : ClientLimit::none;

@@ -24,7 +24,8 @@ std::function<ClientLimit(const JSONRequest&)> limits_of_routes();
 // The routes that take a form from a page of any site (RequestGuard::Options).
 std::vector<std::string> cross_site_paths();
 
-// Callers::needs_credential_first for a request that no row matches.
+// True for a write under /api/auctions. If no row matches such a request, it is still treated as if
+// it had Callers::needs_credential_first.
 bool is_unknown_write_to_lots(const JSONRequest& request);
 
 }  // namespace gavel::gateway

@@ -15,7 +15,7 @@ namespace gavel::gateway {
 // once for all streams. Only the distance to the earlier text differs between them, and CopyingPart
 // writes it with the fixed codes of RFC 1951, section 3.2.6.
 
-// Bytes of a text that an earlier text has, too.
+// A run of bytes that occurs both in a text and in an earlier text.
 struct SharedRun {
     std::uint32_t at = 0;    // in the text
     std::uint32_t from = 0;  // in the earlier text
@@ -25,7 +25,8 @@ struct SharedRun {
 // How far a gzip stream can refer back.
 inline constexpr std::size_t gzip_window_bytes = 32'768;
 
-// In the order of the text, and without overlaps in it.
+// The runs that `text` shares with `earlier`, ordered by their place in `text`, where they do not
+// overlap.
 std::vector<SharedRun> copies_from(std::string_view earlier, std::string_view text);
 
 // A part of a gzip stream, like gzip_part(), but it can refer to the text before it.
@@ -33,8 +34,8 @@ class CopyingPart {
   public:
     CopyingPart();
 
-    // `runs` are copies_from() a text that has begun `distance` bytes before this one. Runs that
-    // are out of reach are written as they are.
+    // `runs` is the result of copies_from() for an earlier text that starts `distance` bytes before
+    // this one in the stream. Runs beyond the gzip window are written as literals.
     void add(std::string_view text, std::span<const SharedRun> runs = {}, std::size_t distance = 0);
     // The reader can decompress everything that was added. REQUIRES: it is the last call.
     std::string finish();

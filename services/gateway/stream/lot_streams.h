@@ -27,21 +27,23 @@ namespace gavel::gateway {
 
 // The request for a stream with `lots`.
 struct ViewerRequest {
-    std::vector<std::uint64_t> lots;            // each once
-    std::optional<std::uint64_t> sale_id = {};  // also its totals, and its lot on the block
-    std::vector<std::string> bidders = {};      // also the notices to these
-    AccountNumber account = house_account;      // also those to accounts that are merged with it
+    std::vector<std::uint64_t> lots;            // without duplicates
+    std::optional<std::uint64_t> sale_id = {};  // adds this sale's totals and its lot on the block
+    std::vector<std::string> bidders = {};      // adds the notices to these bidders
+    AccountNumber account = house_account;      // adds the notices to accounts merged with it
     bool has_quick_pings = false;
     bool is_gzip = false;
     std::optional<StreamEventId> last_event = {};
 };
 
-// Sends the streams with `lots`, whose cost depends on the named lots, and not on the bids.
+// Serves the streams that were requested with `lots`. Their cost depends on the number of lots
+// requested, not on the number of bids.
 //
-// An event only marks its lot. Once a second each marked lot is rendered, and a round gives each
-// viewer the states that it does not have (LotViewer). A called live lot is rendered at the end of
-// the feed's page, and has a round of its own. A notice to a bidder goes only to that bidder's
-// viewers. A notice for everybody is sent with its lot's state: each bid can cause one.
+// An event only marks its lot as changed. Once a second each marked lot is rendered, and a round (a
+// pass over all viewers) sends each viewer the states that it lacks (LotViewer). A live lot that is
+// being called does not wait: it is rendered at the end of the feed's page, and triggers an extra
+// round. A notice to a bidder goes only to that bidder's viewers. A notice for everybody is sent
+// together with its lot's state, since every bid can cause one.
 //
 // The EventHub owns this, and passes on the view's changes. Loop thread only; borrows everything.
 class LotStreams {
@@ -60,14 +62,15 @@ class LotStreams {
     void set_paused(bool is_paused) { is_paused_ = is_paused; }
 
     void on_event(const Event& event, const AuctionDocument& auction);
-    // Follows the event that has caused the notice. `frame` is its text for streams.
+    // Call this after on_event() for the event that caused the notice. `frame` is the notice's text
+    // for streams.
     void on_notice(const Notice& notice, std::string_view frame);
     void on_page_end();
     void on_restart();
 
   private:
     struct Lot : ViewedTopic {
-        // It stays here if the view forgets it before it is rendered.
+        // Keeps the entry alive, in case the view forgets the lot before it is rendered.
         std::shared_ptr<const AuctionsView::Entry> entry;
         std::uint32_t changed_n = 0;                  // of its last event
         std::map<Notice::Kind, std::string> notices;  // for everybody, since the last rendering
@@ -83,8 +86,8 @@ class LotStreams {
         ViewerRequest request;  // its bidders are comparable_name()s
         LotViewer stream;
         std::shared_ptr<Sale> sale = nullptr;
-        std::vector<std::uint64_t> unknown_lots = {};  // this gateway may be behind
-        std::uint64_t second = 0;                      // the last one whose states it has got
+        std::vector<std::uint64_t> unknown_lots = {};  // not in the view yet, which may be behind
+        std::uint64_t second = 0;                      // the last second whose states were sent
         std::int64_t last_sent_us = 0;
         bool wants_snapshot = true;
         bool is_behind = false;  // it was passed over, because its reader had not taken all bytes
@@ -102,7 +105,7 @@ class LotStreams {
     void render(Lot& lot, bool is_urgent);
     void follow_in_sale(const Sale& sale, const std::shared_ptr<Lot>& lot);
     void find_unknown_lots(Viewer& viewer);
-    // The kept ones to these bidders, of the entries after this one.
+    // Queues the kept notices to these bidders that come from log entries later than `after`.
     void queue_notices(Viewer& viewer, const std::vector<std::string>& bidders,
                        std::uint64_t after) const;
     // Returns the bidders that are new to the viewer.
@@ -131,7 +134,7 @@ class LotStreams {
     std::set<std::pair<std::string, std::uint64_t>> viewers_of_bidders_;
     std::uint64_t last_viewer_ = 0;
     MergedAccounts merged_;
-    std::uint64_t merged_through_ = 0;  // it has all merges up to this entry
+    std::uint64_t merged_through_ = 0;  // merged_ includes all merges up to this log entry
 
     // By id. Those without a viewer are removed each second.
     std::map<std::uint64_t, std::shared_ptr<Lot>> lots_;
@@ -145,8 +148,8 @@ class LotStreams {
     std::deque<KeptNotice> notices_;
     bool has_new_lots_ = false;  // in this second
 
-    // By sale: the last entry that has created, edited or corrected one of its lots. For the other
-    // sales it is not after `catalogues_known_from_`.
+    // By sale: the last log entry that created, edited or corrected one of its lots. For a sale
+    // that is not in the map, that entry is at or before `catalogues_known_from_`.
     std::map<std::uint64_t, std::uint64_t> catalogue_indexes_;
     std::uint64_t catalogues_known_from_ = 0;
 

@@ -14,7 +14,7 @@
 
 namespace gavel::gateway {
 
-// The events with one state of a lot or a sale. All its viewers share them.
+// One state of a lot or a sale, rendered as stream events. All its viewers share the text.
 class SharedState {
   public:
     // `change` numbers the changes of all lots and sales, from 1.
@@ -23,9 +23,10 @@ class SharedState {
 
     const std::string& text() const { return text_; }
     std::uint64_t change() const { return change_; }
-    // It does not wait for the next second.
+    // An urgent state is sent at once, not with the next second's round.
     bool is_urgent() const { return is_urgent_; }
-    // The first viewer with this earlier state searches them for all. Valid until the next call.
+    // The runs that this state shares with `earlier`. The result is cached, so one search serves
+    // all viewers. Valid until the next call.
     const std::vector<SharedRun>& runs_from(const SharedState& earlier) const;
 
   private:
@@ -42,8 +43,8 @@ struct ViewedTopic {
     bool is_called = false;  // a live lot, from its opening until it is parked or final
 };
 
-// One stream with `lots`: the states that it has got, and its coding. It has no queue of states,
-// so a slow reader gets the newest ones when it reads again. Loop thread only.
+// One stream with `lots`: tracks which states it was sent, and compresses its output. States are
+// not queued, so a slow reader receives only the newest ones when it reads again. Loop thread only.
 class LotViewer {
   public:
     using Text = std::shared_ptr<const std::string>;
@@ -75,7 +76,7 @@ class LotViewer {
     };
     struct Followed {
         std::shared_ptr<const ViewedTopic> topic;
-        std::uint64_t change = 0;  // the viewer has the state after it
+        std::uint64_t change = 0;  // the last change that the viewer was sent
         bool is_named = true;
         SentState sent = {};
     };

@@ -11,13 +11,13 @@
 
 namespace gavel::gateway {
 
-// The accounts that belong to one person, so that an open stream gets the notices to all of them.
-// The feed has only the number of merges, since others must not learn which they are. Loop thread
-// only.
+// Tracks which accounts belong to one person, so that an open stream receives the notices to all of
+// them. The feed carries only the count of merges, since the public must not learn which accounts
+// were merged. Loop thread only.
 class MergedAccounts {
   public:
     std::uint64_t count() const { return holders_.size(); }
-    // All numbers of the person with this one. Empty if that is the only one.
+    // All account numbers of the person who owns `number`. Empty if that is the only one.
     std::vector<AccountNumber> numbers_of(AccountNumber number) const;
     // Calls `then` after a successful read. Does nothing while another one is under way.
     void read(ServiceClient& auctions, std::function<void()> then);
