@@ -33,7 +33,7 @@ class ClusterAgreement : public JSONRequestHandler {
         // The format that all nodes knew when the log began; 0 if it is unknown.
         std::uint8_t founders_version;
         bool begins_alone;
-        bool is_elected;  // a leader has other running voters, unless it is the only one
+        bool is_elected;  // if so, a new leader has other running voters, unless it is the only one
         // Called when waits_for_others() may have become false.
         std::function<void()> on_settled;
     };
@@ -43,8 +43,9 @@ class ClusterAgreement : public JSONRequestHandler {
     // Starts a round of messages if this node leads, and else ends the rounds. Call it after each
     // change of the leader.
     void exchange();
-    // This node has heard no leader since its start, so it has only its wall clock. If that is
-    // ahead, auctions would end early. As the leader it asks the others first.
+    // True if this node has not heard from a leader since it started, and so has only its wall
+    // clock. If that clock is ahead, auctions would end early. So a leader in this state first asks
+    // the other nodes for the time.
     bool waits_for_time() const;
     // This node has just begun to lead, and the others may know the time or allow a newer format.
     bool waits_for_others() const;
@@ -65,7 +66,7 @@ class ClusterAgreement : public JSONRequestHandler {
     const std::function<void()> on_settled_;
     CommonRules rules_;
     TimerId clock_timer_;
-    int spare_rounds_;  // that a first leader repeats while no other clock has answered
+    int spare_rounds_;  // extra rounds that a first leader runs while no other node has answered
     std::set<LogNode::Id> differing_clocks_;  // that were reported
     bool has_asked_others_ = false;           // as the leader; each node has answered or failed to
     bool has_marked_lots_ = false;            // as the leader; see RequireAccounts

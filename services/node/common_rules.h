@@ -11,9 +11,10 @@ namespace gavel {
 
 // The newest version of the rules that all nodes of a cluster know (Command::rules_version).
 //
-// Only the leader asks the other nodes for their versions. A version that all of them had once is
-// "agreed": the nodes pass it on, so that it outlasts the leader. A node that has not answered
-// counts as having the agreed version, and one that has answered as having its own.
+// Only the leader asks the other nodes for their versions. A version that all of them have
+// supported at some time is "agreed". The nodes pass it on to each other, so it survives a change
+// of leader. A node that has not answered is assumed to have the agreed version; one that has
+// answered counts with the version that it reported.
 class CommonRules {
   public:
     explicit CommonRules(std::uint8_t own) : own_(own) {}

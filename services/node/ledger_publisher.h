@@ -13,10 +13,11 @@
 
 namespace gavel {
 
-// Copies invoices and statements to the database of the log, for the treasurer's views. They have
-// no names, which could not be erased there, and rehearsals are left out. Only the owner of the log
-// does it, in passes over all that has changed since the pass before; a new owner, and one whose
-// database has failed, begins with everything. Loop thread only. Borrows everything.
+// Copies invoices and statements to the database of the log, for the treasurer's views. People's
+// names are omitted, because they could not be erased there; rehearsals are left out too. Only the
+// owner of the log publishes. Each pass copies what has changed since the previous one. A new owner
+// starts with a full pass, and so does one whose database has failed. Loop thread only. Borrows
+// everything.
 class LedgerPublisher {
   public:
     LedgerPublisher(Host& host, auction::AuctionHouse& house, table_log::LogDatabase& database,
@@ -36,7 +37,7 @@ class LedgerPublisher {
     struct Progress {
         std::uint64_t stored_index = 0;  // the database has all changes up to it
         std::uint64_t pass_index = 0;    // at which this pass has begun
-        auction::SaleId sale = 0;        // the last party of this pass
+        auction::SaleId sale = 0;        // with `party`: the last one visited in this pass
         auction::PartyId party = {};
     };
     Progress progress_;

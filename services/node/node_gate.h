@@ -27,7 +27,7 @@ class NodeGate {
 
     // Throws HTTPError for a malformed request.
     void pass(const JSONRequest& request, const Responder& respond, const Router::Route& route);
-    // Passes the requests again that wait for ClusterAgreement.
+    // Calls pass() again for the requests that are waiting for ClusterAgreement.
     void release_waiting();
     // "self", the leader's URL, or "" if there is no known leader.
     std::string leader() const;

@@ -13,13 +13,14 @@ namespace auction {
 class AuctionHouse;
 }  // namespace auction
 
-// The first machine of a cluster has no JOIN, so on an empty folder it begins a new house. Only the
-// calls of the other members show the mistake. After such a call the new house serves nobody until
-// its process ends.
+// The first machine of a cluster has no JOIN, so if it starts on an empty folder by mistake, it
+// creates a new house. Only requests from the other members reveal the mistake. After such a
+// request, the new house serves nobody until its process ends.
 //
-// The cluster's secret may be lost with the folder, so a call counts without it. Anybody can send
-// one, so it stops only a house without data, and stores nothing. A write can precede the first
-// call, so a call with the secret also stops a house that has begun seconds ago.
+// The cluster's secret may have been lost with the folder, so a request counts even without the
+// secret. But anybody can send such a request, so it stops only a house that has no data, and
+// nothing about it is stored. A client may write data before the first member calls, so a request
+// with the secret also stops a house with data, if that house was created only seconds ago.
 //
 // Loop thread only. Borrows the node and the house.
 class SecondHouseGuard {
