@@ -9,11 +9,12 @@
 
 namespace gavel::notifier {
 
-// Of each webhook, and of the mails, so that the list fits into a setting. Only the machine that
-// attempted them knows further ones.
+// The most failed deliveries that are shared through the log, for each webhook and for the mails,
+// so that the list fits into a setting. Further failures are known only to the machine that
+// attempted them.
 inline constexpr std::size_t max_shared_failures = 300;
 
-// A notice on any machine: its entry of the log, and a hash of its message id.
+// Identifies a notice on every machine: its log index, and a hash of its message id.
 using NoticeKey = std::pair<std::uint64_t, std::uint32_t>;
 // The number of attempts of each failed delivery. The answer of the server stays out of the log,
 // since it may contain an address, which must be erasable.
@@ -32,10 +33,11 @@ class FailedDeliveries {
 
     explicit FailedDeliveries(ViewFile& file) : file_(file) {}
 
-    // The list for the log: the newest ones, and those about bidding only if there is room.
+    // Returns the list for the log: the newest failures. Those of notices about bidding (outbid,
+    // extended, prolonged) are included only if there is room.
     Failures share(std::int64_t webhook);
-    // Adopts the log's list, and returns whether it has changed. Deliveries that have left it are
-    // pending again; the progress of the webhook says which of them are done.
+    // Adopts the log's list, and returns whether it has changed. Deliveries that are no longer in
+    // the list become pending again; the webhook's progress then tells which of them are done.
     bool adopt(std::int64_t webhook, const Failures& failures);
     // Applies all lists to the notice with this id and to later ones.
     void mark_new(std::int64_t first_new_notice);
@@ -45,7 +47,7 @@ class FailedDeliveries {
     Failures stored(std::int64_t webhook);
     void store(std::int64_t webhook, const Failures& failures);
     void mark(std::int64_t webhook, const Failures& failures, std::int64_t first_notice);
-    // The same with the ids of the notices in this file, from `first_notice` on.
+    // Returns `failures` keyed by the notices' ids in this file, for ids from `first_notice` on.
     std::map<std::int64_t, int> by_id(const Failures& failures, std::int64_t first_notice);
 
     ViewFile& file_;

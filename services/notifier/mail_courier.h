@@ -27,10 +27,10 @@ class MailCourier {
         Host& host;
         MailDisk& disk;
         ServiceClient* accounts = nullptr;  // null: mails wait
-        std::function<bool()> may_send;     // of several machines, one does
+        std::function<bool()> may_send;     // true on the one machine that sends
         std::function<void()> on_progress;  // after attempts were recorded
         const char* path = "/mails";        // of the accounts service
-        // At a time. The upper limit applies only while the answers come quickly.
+        // Limits on concurrent calls. max_calls applies only while responses come quickly.
         std::size_t usual_calls = limits::usual_mail_calls;
         std::size_t max_calls = limits::max_mail_calls;
     };
@@ -46,7 +46,8 @@ class MailCourier {
     void resume();
     // Why the last attempt has failed for all mails; "" if it has not.
     const std::string& trouble() const { return trouble_; }
-    // Counting takes a disk access, so each page has the numbers of the page before.
+    // Counting needs the disk and is asynchronous, so each metrics page shows the counts from the
+    // previous call.
     void append_to(MetricsPage& page);
 
   private:

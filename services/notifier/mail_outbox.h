@@ -28,7 +28,7 @@ struct PendingMail {
     int attempts = 0;           // before this one
     std::int64_t since_us = 0;  // Unix time of the oldest notice
     std::vector<Item> items;
-    std::string served;  // that of the last attempt
+    std::string served;  // MailAttempt::served of the last attempt
 };
 
 // What became of an attempt; see DeliveryHandler of the accounts service.
@@ -58,14 +58,15 @@ class MailOutbox {
     MailOutbox(const MailOutbox&) = delete;
     MailOutbox& operator=(const MailOutbox&) = delete;
 
-    // Messages of the log that follow from no event, in its order. They replace those that were
-    // staged before, and become notices with the page that has their entry (NoticeStore::append()).
+    // Stages messages that are in the log but result from no event, in log order. They replace
+    // those staged before. Each becomes a notice when the feed page with its entry is stored
+    // (NoticeStore::append()).
     void stage(std::deque<Notice> messages) { staged_ = std::move(messages); }
     const std::deque<Notice>& staged() const { return staged_; }
 
     // The entry of the log after which notices are mailed; nothing if none are.
     std::optional<std::uint64_t> since_index();
-    // At the last call of since_index(). Any thread.
+    // Whether mailing was on at the last call of since_index(). Any thread.
     bool was_on() const { return was_on_; }
     // Queues the notices with this id and later ones. REQUIRES: within ViewFile::write()
     void enqueue(std::int64_t first_new_notice);
@@ -87,8 +88,8 @@ class MailOutbox {
     Counts counts();
     // For operators: {status, waiting, failed, mails: […]}, with the newest that are not sent.
     nlohmann::json describe();
-    // Queues the failed ones again, and makes the waiting ones due. Returns the number of the
-    // former.
+    // Queues the failed mails again, and makes the waiting ones due. Returns the number of failed
+    // ones.
     std::uint64_t send_again();
 
   private:

@@ -15,13 +15,14 @@ inline constexpr const char* timed_numbers_setting = "timed-notice-numbers";
 // Gives notices the rising numbers that clients see as `id`, and use for `?after=`.
 //
 // A log begins with counted numbers, 1, 2, 3, …, for the stored notices. Releases up to 0.3 have
-// only these, so their logs keep the numbers that clients know. But machines count alike only while
-// they store the same notices, which ends with the first webhook, mail or invoice, and a restore
-// would use the numbers of lost notices again.
+// only these, so their logs keep the numbers that clients know. Counting has two faults. Machines
+// arrive at the same numbers only while they store the same notices, which ends with the first
+// webhook, mail or invoice. And a restore would reuse the numbers of lost notices.
 //
 // So after timed_numbers_setting, or the first restore, numbers are timed: the time of the notice
-// in microseconds, or the number before it plus one if that is higher. Each public notice takes
-// one, stored or not, and no private notice does. So they depend on nothing but the feed.
+// in microseconds, or the previous number plus one if that is higher. Every public notice consumes
+// a number, whether or not it is stored, and no private notice does. So the numbers depend only on
+// the feed.
 //
 // Used by the disk's thread only, within ViewFile::write(). One object numbers one page.
 class NoticeNumbers {

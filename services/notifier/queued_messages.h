@@ -11,9 +11,9 @@
 
 namespace gavel::notifier {
 
-// Messages such as reminders are private, so the feed only says that there are some. Before this
-// passes such a page on to the view, it fetches them and stages them in the outbox. Loop thread
-// only. Borrows all arguments.
+// Messages such as reminders are private, so a page of the feed says only that some exist. For such
+// a page, this class fetches the messages and stages them in the outbox before it passes the page
+// on to the view. Loop thread only. Borrows all arguments.
 class QueuedMessages : public FeedView {
   public:
     QueuedMessages(ServiceClient& auctions, MailDisk& disk, FeedView& view)
