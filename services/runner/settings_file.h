@@ -17,8 +17,9 @@ struct SettingsFile {
 // Reads lines `NAME=VALUE` as editors and shell scripts have them: with a byte order mark, any line
 // ends, `export`, quotes around the value, and comments, which begin with `#` after a blank.
 //
-// Earlier releases knew no comments after a value. So a secret keeps its `#`, and so does a path
-// that `exists` with it; both are doubts. `path` names the file in messages. Throws ConfigError.
+// Earlier releases allowed no comment after a value. So in a secret, a `#` and the text after it
+// remain part of the value, as they do in a path that `exists` in that form. Both cases are
+// reported in `doubts`. `path` names the file in messages. Throws ConfigError.
 SettingsFile parse_settings_file(std::string_view text, const std::string& path,
                                  const std::function<bool(const std::string&)>& exists);
 

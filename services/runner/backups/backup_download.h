@@ -17,8 +17,8 @@ class BackupPacker;
 
 // Answers GET /api/setup/backup: makes a backup in the subfolder `download` of DATA_DIR, sends it
 // as an archive, and deletes it. There is one download at a time. If the backup takes longer than a
-// request may wait, the request gets 503 and its repetition gets that backup. Loop thread only;
-// borrows the host.
+// request may wait, the request is answered with 503, and a retry receives that backup. Loop thread
+// only; borrows the host.
 class BackupDownload {
   public:
     BackupDownload(Host& host, const std::string& data_dir);

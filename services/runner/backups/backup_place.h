@@ -24,8 +24,8 @@ Diagnosis test_new_backup_folder(const std::string& folder, const std::string& l
 // The folder at which the drive of an existing folder is mounted; "" if the folder is missing.
 std::string mount_point_of(const std::string& folder);
 
-// Runs `gavel backup` in a process of its own. That has a low priority, and the
-// memory that a replay of the log needs is not the server's.
+// Runs `gavel backup` in a separate process, which has a low priority. The memory needed to replay
+// the log is then not allocated in the server's process.
 Diagnosis run_backup_command(const std::string& folder, bool only_verifies,
                              const std::stop_token& cancelled);
 

@@ -6,9 +6,10 @@ namespace gavel {
 
 struct Backup;
 
-// Completes a restore for the server that will start in this folder. Accounts stay on, and the page
-// asks for the other settings and offers the time since the backup to running lots. If root
-// restores, the files go to the owner of the folder. Throws std::runtime_error.
+// Completes a restore for the server that will start in this folder. Accounts stay on. The Setup
+// page will ask for the other settings, and offer to extend running lots by the time since the
+// backup. If root runs the restore, the files are handed to the folder's owner. Throws
+// std::runtime_error.
 void prepare_restored_folder(const std::string& data_dir, const Backup& backup);
 
 }  // namespace gavel

@@ -13,8 +13,8 @@ void require_root_and_package(const std::string& command);
 // Runs a program that must succeed.
 void require_program(std::vector<std::string> arguments);
 
-// The text of a file in which other people write too, with these lines between two comments that
-// mark them as Gavel's. They replace earlier ones; without lines, the comments are removed, too.
+// Edits the text of a file that other people also edit: puts `lines` between two comments that mark
+// them as Gavel's, replacing any such block. If `lines` is empty, the comments are removed too.
 std::string with_own_lines(std::string text, const std::string& lines);
 
 // Replaces or creates a file in one step. It keeps its owner and mode; anybody can read a new one.

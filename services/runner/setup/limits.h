@@ -8,9 +8,9 @@
 namespace gavel::limits {
 
 inline constexpr std::size_t max_setting_bytes = 4'000;  // a longer value: 400
-// New settings with which the process has died this often are given up.
+// Trial settings are dropped after the process has died with them this many times.
 inline constexpr int max_trial_starts = 3;
-// These two are below the time for which a frontend waits.
+// These two are shorter than the frontend's timeout.
 inline constexpr std::int64_t connection_test_ms = 20'000;  // then the test has failed
 inline constexpr std::int64_t download_wait_ms = 25'000;    // then 503; the backup continues
 inline constexpr std::int64_t download_keep_ms = 60'000;    // a backup that nobody has fetched

@@ -38,8 +38,8 @@ bool is_page_setting(const std::string& name);
 // tell the operator. It is replaced as a whole, so a kill leaves either the old file or the new
 // one.
 //
-// A change is first saved as `trial`, and the process starts again. If it starts with the trial,
-// that replaces `values`; else the trial is dropped, and `failure` says why.
+// A change is first saved as `trial`, and the process restarts. If the start succeeds, `trial`
+// replaces `values`. Otherwise it is dropped, and `failure` says why.
 struct SavedSetup {
     SettingValues values;
     std::optional<SettingValues> trial;

@@ -46,7 +46,8 @@ class SetupService : public JSONRequestHandler {
   private:
     using Test = std::function<Diagnosis(const std::stop_token& cancelled)>;
 
-    // Does what needs the book, once that is there. Returns whether it has done so.
+    // Runs the part of the start that needs the book. Returns false while the book is not
+    // available.
     bool finish_start();
     void wait_for_book();
 
@@ -63,8 +64,8 @@ class SetupService : public JSONRequestHandler {
     const char* read_only_because() const;
     void require_changeable() const;
     Test test_of_folder(const std::string& folder) const;
-    // Runs it on the thread, and then calls `then` on the loop. Throws HTTPError 503 during
-    // another.
+    // Runs `work` on the thread, and then calls `then` on the loop. Throws HTTPError 503 while
+    // another test is running.
     void run_test(Test work, std::function<void(const Diagnosis&)> then);
 
     const Parts parts_;
