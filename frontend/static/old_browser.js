@@ -1,5 +1,5 @@
-// Shows a message in browsers that cannot run the dashboard. This is no module and uses no new
-// syntax, so that they can run it. The server writes the message into index.html.
+// Shows a message in browsers that cannot run the dashboard. So that they can run this script, it
+// is not a module and uses no new syntax. The server writes the message into index.html.
 
 // Safari has these from version 15.4.
 if (!('hasOwn' in Object && 'findLast' in Array.prototype && 'HTMLDialogElement' in window)) {

@@ -1,5 +1,5 @@
-// A page of release 0.4 that has stayed open across an upgrade gets this in place of a module that
-// is gone. It waits until the new page has replaced it.
+// The server sends this in place of a removed module when a page of release 0.4 has stayed open
+// across an upgrade. It reloads the page, and blocks the import until the new page has loaded.
 
 location.reload();
 await new Promise(() => {});

@@ -14,7 +14,8 @@ function show(event) {
 }
 
 /**
- * The origin can have other pages, such as /docs. The hall's screen must keep what it shows.
+ * Whether a notification may navigate this tab. That excludes other pages of the origin, such as
+ * /docs, and the hall's screen, which must keep what it shows.
  * @param {{url: string}} tab
  */
 function isDashboard({ url }) {
