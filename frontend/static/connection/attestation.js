@@ -4,9 +4,11 @@
 import { toBase64url } from '../format/text.js';
 import { decodePartialCBOR } from '../vendor/cbor.js';
 
-// After the site's hash, the flags, the counter and the device's model.
+// Offset of the credential id's length in the authenticator data. It follows the hash of the
+// relying party's id, the flags, the signature counter and the AAGUID.
 const ID_LENGTH_AT = 32 + 1 + 4 + 16;
-// RFC 9053, section 7. The labels below 0 are the numbers of a key.
+// COSE key parameters (RFC 9053, section 7). Negative labels hold the key material: x and y for an
+// elliptic curve, n and e for RSA.
 const KEY_TYPE = 1;
 const ELLIPTIC = 2;
 

@@ -12,7 +12,7 @@ export function chargesPath(saleId) {
 }
 
 /**
- * Resolves when the server has taken them all; their results follow.
+ * Resolves once the server has accepted all the charges. Their results arrive later.
  * @param {string} saleId
  * @param {Wanted[]} wanted
  * @param {OnRetry} onRetry

@@ -1,4 +1,5 @@
-// Finds the guest whom the desk is typing. A hint and the entry that follows it share a request.
+// Looks up the guest whom the clerk is typing in. The hint shown while typing and the entry that is
+// then submitted share one request.
 
 import { GUEST_HINT_DELAY_MS, GUEST_KEPT_MS, PEOPLE_UPDATE_MS } from '../limits.js';
 import { findPeople } from '../state/people.js';
@@ -18,13 +19,13 @@ export class GuestFinder {
   #accounts = [];
   #accountsAt = -Infinity;
 
-  /** @param {() => void} [onFound] hint() has something new */
+  /** @param {() => void} [onFound] is called when hint() can return a new result */
   constructor(onFound = () => {}) {
     this.#onFound = onFound;
   }
 
   /**
-   * Undefined until the server has answered. It is asked after a pause in typing.
+   * Returns undefined until the server has answered. The request is sent after a pause in typing.
    * @param {string | null} saleId
    * @param {string} text
    */
@@ -42,8 +43,8 @@ export class GuestFinder {
   }
 
   /**
-   * Throws a RequestError. Only a named guest is taken from the last request, since another desk
-   * may just have given out the paddle.
+   * Throws a RequestError. A finished request is reused only if it found a guest with a name, since
+   * another desk may just have given out a paddle that was unassigned.
    * @param {string | null} saleId
    * @param {string} text
    * @returns {Promise<Found>}
@@ -68,7 +69,7 @@ export class GuestFinder {
     }
   }
 
-  /** The next hint is read anew. */
+  /** Discards the cached result, so that the next hint asks the server again. */
   forget() {
     clearTimeout(this.#timer);
     this.#awaited = '';

@@ -26,7 +26,7 @@ function guestOf(entry) {
 }
 
 /**
- * One page.
+ * Reads one page of the guest list.
  * @param {string} saleId
  * @param {Record<string, string | number>} parameters
  */
@@ -53,14 +53,15 @@ export async function readGuests(saleId, parameters = {}) {
 }
 
 /**
- * All accounts as they are in the sale, for files that name many people.
+ * Reads all accounts, each with its paddle in this sale. For files that refer to many people.
  * @param {string | null} saleId
  * @returns {Promise<Guest[]>}
  */
 export async function readPeopleOf(saleId) {
   if (saleId === null) return readAccounts();
   const [accounts, guests] = await Promise.all([readAccounts(), readGuests(saleId, { all: 1 })]);
-  // A merged account's own paddle counts only while its holder's does.
+  // A merged account keeps its own paddle only if the account that it was merged into also uses its
+  // own paddle in this sale.
   const byNumber = new Map(guests.map((guest) => [guest.number, guest]));
   const own = new Map(accounts.map((/** @type {Account} */ one) => [one.number, one.paddle]));
   return accounts.map((/** @type {Account} */ account) => {
@@ -90,7 +91,7 @@ export async function findGuests(saleId, typed) {
 }
 
 /**
- * More changes than one request takes are not all or none.
+ * Long lists are split into several requests, so a failure can leave some of the changes applied.
  * @param {string} saleId
  * @param {Api.GuestChange[]} changes
  * @param {OnRetry} onRetry

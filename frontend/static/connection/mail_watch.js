@@ -10,7 +10,7 @@ import { Poll } from './poll.js';
  */
 
 export class MailWatch {
-  // Both are null without an answer, and undefined if the server does not have them.
+  // Each is null without an answer, and undefined if the server lacks the route or denies access.
   /** @type {Outbox | null | undefined} */
   outbox = null;
   /** @type {MailServer | null | undefined} */
@@ -40,8 +40,8 @@ export class MailWatch {
   }
 
   /**
-   * Why the mail server takes no mails. The leader sends those about lots, and each machine its own
-   * sign-in links, so either can know it.
+   * Why the mail server accepts no mails. The leader sends the mails about lots, and each machine
+   * sends its own sign-in links, so either of the two answers can report the problem.
    * @returns {string | null}
    */
   get serverTrouble() { return this.server?.trouble ?? this.outbox?.trouble ?? null; }

@@ -76,8 +76,9 @@ export function retryLater(retry) {
 }
 
 /**
- * The imports of a module keep their URLs. If the browser remembers that one of them failed, only
- * a new page helps. A page that never lost its connection stays, so a broken module causes no loop.
+ * A retry changes only the entry's URL, not the URLs of the modules that it imports. If the browser
+ * remembers that one of those failed, only a reload helps. A page that never lost its connection is
+ * not reloaded, so that a broken module cannot cause a reload loop.
  * @param {string} href
  */
 async function reloadIfStuck(href) {

@@ -1,5 +1,5 @@
-// Gives the store the effect of each write before the write returns. The stream can be seconds
-// late, and a view must not describe a result from the state before it.
+// Applies the effect of each write to the store before the write returns. The stream can be seconds
+// late, and a view must not describe the result of a write from the state before it.
 
 import { AUCTIONS_PER_PAGE } from '../limits.js';
 import { read, RequestError } from './requests.js';
@@ -13,7 +13,7 @@ const OF_SALE = /^api\/sales\/(\d+)(?:\/(?:open|pause|resume|close))?$/;
 const CONFLICTS = [409, 412];
 
 /**
- * Further calls change nothing.
+ * Starts applying writes to the store. Calling it again has no effect.
  * @param {Model} model
  */
 export function followWrites(model) {
@@ -25,7 +25,8 @@ export function followWrites(model) {
       await updateLots(model, written, index);
       await updateSale(model, written, index);
     } catch (error) {
-      // The write has its answer, and the stream brings the state later.
+      // The write itself was answered, so ignore the failed read: the stream delivers the state
+      // later.
       if (!(error instanceof RequestError)) throw error;
     }
   });
@@ -49,7 +50,7 @@ async function updateLots({ store }, { path, answer }, index) {
 }
 
 /**
- * The answer to a change of a sale lacks the lots, which change with it.
+ * Changing a sale also changes its lots. The response does not include them, so they are read here.
  * @param {Model} model
  * @param {Written} written
  * @param {bigint} index

@@ -1,5 +1,5 @@
-// Requests name a bidder by the account, and the desk types paddles. These can change, so the
-// server is asked each time.
+// Requests identify a bidder by account, but the desk types paddles. A paddle can be reassigned, so
+// the server is asked for its account each time.
 
 import { displayName } from '../state/account_names.js';
 import { labelOf } from '../state/people.js';
@@ -31,7 +31,8 @@ async function accountWith(paddle, saleId) {
 }
 
 /**
- * As requests name it. Throws a RequestError if nobody has the paddle.
+ * Returns the bidder in the form that requests use: a paddle becomes "#" and the account's number.
+ * Throws a RequestError if nobody has the paddle.
  * @param {Model['identity']} identity
  * @param {string} typed the result of readBidder()
  * @param {string | null} saleId
@@ -41,7 +42,7 @@ export async function findBidder(identity, typed, saleId) {
 }
 
 /**
- * The fields of a lot, with the account of a typed `seller`.
+ * Returns the fields of a lot, with a paddle in `seller` replaced by its account.
  * @template {{seller?: string | null}} Fields
  * @param {Model['identity']} identity
  * @param {Fields} fields

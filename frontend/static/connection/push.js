@@ -6,7 +6,7 @@ import { language } from '../texts/texts.js';
 import { read } from './requests.js';
 import { write } from './writes.js';
 
-// The account and the server's key for which the browser has subscribed.
+// Storage key of the account and the server's public key for which the browser has subscribed.
 const SUBSCRIBED = 'gavel.push';
 const WORKER = 'service_worker.js';
 

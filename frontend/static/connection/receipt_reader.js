@@ -1,5 +1,5 @@
-// Fetches the signed receipts for the user's bids: at once for a secret amount, which no public list
-// shows, and otherwise when the user has not bid for a while.
+// Fetches the signed receipts for the user's bids. A secret amount appears in no public list, so
+// its receipt is fetched at once. The others are fetched when the user has not bid for a while.
 
 import { RECEIPT_ATTEMPTS, RECEIPT_FETCH_SECONDS, RECEIPT_IDLE_MS } from '../limits.js';
 import { receipts } from '../state/receipts.js';

@@ -1,4 +1,5 @@
-// A guest's requests about her saved card, her consents, and the order that she pays at once.
+// A guest's requests about her saved card, her consents to charges, and an order that is held until
+// she pays.
 
 import { itemsPath } from './items.js';
 import { RequestError } from './requests.js';
@@ -20,7 +21,8 @@ export async function askForCardPage(path, fields, hash, onRetry) {
   /** @type {() => Promise<{answer: Answer}>} */
   const ask = () => write('POST', path, { ...fields, return_to: `/${hash}` }, onRetry);
   const { answer } = await ask().catch((/** @type {unknown} */ error) => {
-    // The key was that of an earlier press without an answer. The next request has a new one.
+    // The idempotency key belonged to an earlier, unanswered request whose checkout has ended. The
+    // second request uses a new key.
     if (error instanceof RequestError && error.code === 'checkout_ended') return ask();
     throw error;
   });
@@ -28,7 +30,7 @@ export async function askForCardPage(path, fields, hash, onRetry) {
 }
 
 /**
- * Leaves the dashboard.
+ * Leaves the dashboard for the provider's page that saves a card.
  * @param {string} hash the address to which the guest returns
  * @param {OnRetry} onRetry
  */
@@ -39,7 +41,8 @@ export async function goToSaveCard(hash, onRetry) {
 }
 
 /**
- * After a return from the provider. Never fails, since the server also asks by itself.
+ * Asks the server to check the result after the guest returns from the provider. A failed request
+ * is ignored, since the server also asks the provider by itself.
  * @param {Identity} identity
  */
 export async function checkOwnPages(identity) {

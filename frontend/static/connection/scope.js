@@ -35,13 +35,15 @@ export class Scope {
     if (!isInOneSale || (stream.saleId !== null && stream.saleId !== saleId)) {
       this.#widen();
     } else if (showsList && !this.#isWide && stream.saleId !== saleId) {
-      // A complete snapshot of all lots has those of the sale, which are shown in the meantime.
+      // A complete snapshot of all lots includes this sale's, so it stays on screen until the new
+      // one arrives. A truncated snapshot may lack them.
       if (store.truncated) store.clear();
       stream.follow(saleId);
     }
     if (!store.loaded) return;
     backlog?.need(saleId);
-    // The backlog reads the lots with the user's bids in any case, but not those that they sell.
+    // The backlog always reads the lots that the user has bid on, but not those that the user
+    // sells.
     if (section === 'mine' ? identity.maySell : !isInOneSale) backlog?.need(null);
   }
 

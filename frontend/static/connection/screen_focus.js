@@ -1,9 +1,10 @@
 // In a large sale, a guest's page follows only the lots that it shows, that the user watches or has
 // bid on, and that wait for the block. A hidden tab takes only notices.
 //
-// The other lots in the store get old meanwhile. That is harmless while nothing on the screen
-// depends on their bids and ends, so all other pages and orders have the whole stream. The texts
-// of all lots are needed for searches and counts: they are read again when the catalogue changes.
+// The other lots in the store become stale meanwhile. That is harmless while nothing on the screen
+// depends on their bids and end times; pages and sort orders that do depend on them use the whole
+// stream. Searches and counts need the texts of all lots, so these are read again when the
+// catalogue changes.
 
 import {
   AUCTIONS_PER_PAGE, CATALOGUE_SPREAD_MS, FOCUS_EVERY_MS, FOCUS_FROM_LOTS, FOCUS_SPARE_LOTS,
@@ -15,8 +16,8 @@ import { readLeanAuction } from './reads.js';
 import { read, RequestError } from './requests.js';
 
 /**
- * The lots on the screen, and whether their choice depends on the bids of others. null for a page
- * that needs every event.
+ * The lots on the screen, and whether other people's bids can change which lots these are. null for
+ * a page that needs every event.
  * @typedef {{ids: string[], dependsOnAll: boolean} | null} Screen
  * @typedef {{saleId: string | null, ids: string[], bidder: string}} Focus
  */
@@ -44,7 +45,7 @@ export class ScreenFocus {
     this.#onNotice = onNotice;
     this.#catalogue = new Catalogue(model);
     document.addEventListener('visibilitychange', () => this.#apply());
-    // A hidden tab is not drawn.
+    // A hidden tab is not drawn, so no draw would call update() after these changes.
     model.identity.listen(() => this.update());
     model.sales.listen(() => this.update());
   }
@@ -91,7 +92,7 @@ export class ScreenFocus {
     const screen = this.#screen();
     if (screen === null || sale === null || sale.lot_count < FOCUS_FROM_LOTS) return null;
     if (stream.index === null || !store.loaded || !backlog?.has(sale.id)) return null;
-    // The stream has the notices to one name.
+    // A narrow stream carries the notices for only one bidder name.
     if (identity.isAtDesk || identity.account?.merged.length) return null;
     const bidder = identity.name;
     const watched = watchList.auctions.filter(isOpen);
@@ -140,7 +141,8 @@ export class ScreenFocus {
   }
 
   /**
-   * A notice to the user comes before the state of its lot, or without it.
+   * Reads the lot of a notice to the user, since the stream sends the lot's new state only after
+   * the notice, or not at all.
    * @param {string} id
    */
   async #readLot(id) {
@@ -164,8 +166,9 @@ function covers(focus, wanted) {
     && wanted.ids.every((id) => focus.ids.includes(id));
 }
 
-// Only one visible tab names its lots, and the others share the whole stream: a browser has few
-// connections to a server. Without locks each visible tab has a stream in any case.
+// A browser allows only a few connections to a server. So only the visible tab that holds this lock
+// opens a stream for its own lots, and the others share the whole stream. Where locks are not
+// available, each visible tab has its own stream anyway.
 class Turn {
   #onGiven;
   /** @type {AbortController | null} */

@@ -23,7 +23,7 @@ export class ServerSearch {
   }
 
   /**
-   * Does nothing if the search is that of the last call.
+   * Does nothing if the search is the same as in the last call.
    * @param {string} words
    * @param {string | null} category
    */

@@ -91,7 +91,7 @@ function send(path, options) {
 }
 
 /**
- * It is not repeated, since it may send a mail.
+ * The request is never retried, since it may send a mail.
  * @param {Api.SetupTest} test
  * @returns {Promise<Api.Diagnosis>}
  */

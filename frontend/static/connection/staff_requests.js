@@ -157,7 +157,7 @@ export async function createLots(auctions, onRetry) {
 }
 
 /**
- * Possible until the first bid.
+ * The server allows this only until the lot's first bid.
  * @param {string} id
  * @param {Api.AuctionChange} fields those that change
  * @param {() => void} onRetry
@@ -177,7 +177,7 @@ export async function sendLiveAct(id, act) {
 }
 
 /**
- * A bid for a guest.
+ * Places a bid on behalf of a guest.
  * @param {string} id
  * @param {Api.NewBid} bid
  * @param {() => void} onRetry
