@@ -1,7 +1,7 @@
 // All that a guest needs after the first view.
 
-// It has run already. With this import the bundler keeps the first view's code in one file, instead
-// of splitting off each part that an entry shares with it.
+// This module has already run. Importing it makes the bundler keep the first view's code in one
+// file, instead of splitting off each part that an entry shares with it.
 import '../app.js';
 
 export { followWrites } from '../connection/own_writes.js';
