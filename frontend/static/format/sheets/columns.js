@@ -1,4 +1,4 @@
-// Finds the line with the names of the columns, and guesses which field each column has.
+// Finds the header line of a sheet, and guesses which field each column holds.
 
 import { isGeneral, namesWithin, plainName } from './header_words.js';
 
@@ -30,7 +30,7 @@ import { isGeneral, namesWithin, plainName } from './header_words.js';
 /** @typedef {{column: Column, field: string | null}} Assignment */
 
 /**
- * Two plausible readings. Each choice gives fields to columns, by their index.
+ * An ambiguity that the user must resolve. Each choice assigns fields to columns.
  * @typedef {object} Doubt
  * @property {string} field
  * @property {(Assignment & {words?: string, also?: Assignment[]})[]} choices
@@ -63,15 +63,15 @@ export function gridOf(sheet, kind, chosen = new Map(), hasNames = undefined) {
   const proposals = proposalsFor(grid.columns, isGuessed, fields, required);
   const refined = refine?.(grid.columns, isGuessed) ?? [];
   const open = proposals.filter(({ choices: [{ column }] }) => column.field === null);
-  // The rules of the kind may have a wider question about the same field.
+  // Drop a tie if refine() has reassigned its column and asks its own question about that field.
   const ties = doubts.filter(({ field, choices: [{ column }] }) => (
     column.field === field || !refined.some((doubt) => doubt.field === field)));
   return { grid, doubts: [...ties, ...open, ...refined] };
 }
 
 /**
- * The keys under which a name is looked up. "Price (retail)" is a retail price before it is a
- * price.
+ * The keys under which a header is looked up, in order. "Price (retail)" is tried as "retail price"
+ * before it is tried as "price".
  * @param {Cell} name
  */
 function readingsOf(name) {
@@ -96,7 +96,7 @@ function meaningsOf(fields) {
 }
 
 /**
- * Returns a function that says whether a cell is one of their names.
+ * Returns a function that tests whether a cell is a known name of one of these fields.
  * @param {Fields} fields
  */
 export function nameTest(fields) {
@@ -115,8 +115,8 @@ function isData(cell) {
 }
 
 /**
- * Counts the cells of a line that speak for a header, and those that speak against it. A number
- * may be a label, such as a year or a day, if the cells below it are of another kind.
+ * Counts the cells of a line that suggest a header (known names), and those that suggest data. A
+ * number, such as a year or a day, may be a column label if the cells below it are of another kind.
  * @param {Line} line
  * @param {Line[]} below
  * @param {(cell: Cell, index: number) => boolean} isName
@@ -136,8 +136,8 @@ function signsOf({ cells }, below, isName) {
 }
 
 /**
- * The line with the most known names names the columns. Without any, the first one of several
- * cells may do so, unless it has a number or an address.
+ * The header is the line with the most known names. If no line has any, the first line with several
+ * cells may be the header, unless it contains a number or an email address.
  * @param {Line[]} lines
  * @param {Fields} fields
  * @param {boolean | undefined} hasNames
@@ -182,7 +182,8 @@ function widthOf(head, lines, separator) {
 }
 
 /**
- * The columns have no fields yet. `above` and `hidden` are the lines that are not read.
+ * Returns the columns, without assigning fields to them. `above` and `hidden` are the lines that
+ * are not imported.
  * @param {import('./csv_lines.js').Sheet} sheet
  * @param {Fields} fields
  * @param {boolean | undefined} hasNames
@@ -200,7 +201,7 @@ function findColumns({ lines: all, separator, hiddenColumns = [] }, fields, hasN
     : widthOf(head, full.length > 0 ? full : body, separator);
   /** @type {Column[]} */
   const columns = Array.from({ length: width }, (_, index) => {
-    // A heading between the lines says nothing about its column.
+    // Prefer lines with several cells: a subheading between the rows says nothing about its column.
     const values = valuesAt(full, index);
     return {
       index, name: String(head?.cells[index] ?? ''), field: null,
@@ -235,7 +236,7 @@ function valuesAt(lines, index) {
  */
 function meaningsWithin({ name: header, values }, fields, meanings) {
   const finds = namesWithin(header, (name) => meanings.has(name));
-  // "Old starting bid" has "starting bid", and so it does not have "bid".
+  // Only the best match counts: "Old starting bid" matches "starting bid", and so not "bid".
   return finds.filter(({ name }) => name === finds[0].name)
     .flatMap((find) => (meanings.get(find.name) ?? []).map((meaning) => ({ ...find, ...meaning })))
     .filter(({ field, isSecret }) => (
@@ -243,9 +244,9 @@ function meaningsWithin({ name: header, values }, fields, meanings) {
 }
 
 /**
- * Asks about each unused column whose header contains the name of a field that is still missing,
- * or that another column has only by a general name. A general name within a header counts only if
- * its field is required or usual.
+ * Asks about each unused column whose header contains the name of a field, if that field is still
+ * missing or was only guessed for a column called "Name". A general name within a header counts
+ * only if its field is required or usual.
  * @param {Column[]} columns
  * @param {(column: Column) => boolean} isGuessed
  * @param {Fields} fields
@@ -277,7 +278,7 @@ function proposalsFor(columns, isGuessed, fields, required) {
 }
 
 /**
- * Gives the columns their fields: a specific name beats a general one, wherever it stands.
+ * Assigns fields to the columns. A specific name beats a general one, whatever the column order.
  * @param {Column[]} columns
  * @param {Fields} fields
  * @param {Map<number, string | null>} chosen by the user

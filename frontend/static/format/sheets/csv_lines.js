@@ -5,7 +5,7 @@ import Papa from '../../vendor/papaparse.js';
 import { FORMULA } from '../csv.js';
 
 /**
- * The facts about a workbook's cell beside its value.
+ * What is known about a workbook's cell besides its value.
  * @typedef {object} Look
  * @property {string} [currency] the sign or code of its format
  * @property {number} [stored] the value, if the format hides cents of it
@@ -55,11 +55,11 @@ export function readCsv(file, most = Infinity, isName = () => false) {
     if (plain.some((cell) => cell !== '')) lines.push({ number, cells: plain, hasOpenQuote });
     number += written.split('\n').length - 1;
   };
-  // A misplaced quote would swallow the lines after it. So its line is read as it is written, and
-  // the reading begins again below.
+  // A misplaced quote would swallow the lines after it. So its line is read with quotes as ordinary
+  // characters, and parsing restarts at the next line.
   for (let repairs = 0; text !== '' && lines.length <= most; repairs += 1) {
     const rest = text;
-    // With so many of them, the file does not use quotes for quoting.
+    // After this many misplaced quotes, assume that the file does not use quotes for quoting.
     const isLiteral = repairs >= QUOTE_REPAIRS;
     let from = 0;
     text = '';
@@ -105,7 +105,7 @@ function asWritten(line, separator) {
 }
 
 /**
- * People type a blank after the separator, also before a quote.
+ * Handles a quoted cell that begins with blanks, since people type a blank after the separator.
  * @param {string[]} cells
  * @param {string} written
  * @param {string} separator
@@ -125,8 +125,8 @@ function withoutGuard(cell) {
 }
 
 /**
- * The sign between the names of the columns, or else the one that most lines contain. A comma may
- * also be a decimal sign, so it comes late.
+ * Guesses the separator: the character that separates the most known column names, or else the one
+ * that most lines contain. A comma may also be a decimal point, so a tab or a semicolon wins a tie.
  * @param {string} text
  * @param {(cell: string) => boolean} isName
  */

@@ -1,5 +1,5 @@
-// The codes of currencies. Chrome lists them only from version 99; before, a code is known by
-// having a name.
+// Recognises currency codes. Chrome can list them only from version 99. In earlier versions, a code
+// counts as valid if the browser knows a display name for it.
 
 const CODES = Intl.supportedValuesOf?.('currency');
 const NAMES = new Intl.DisplayNames('en', { type: 'currency', fallback: 'none' });

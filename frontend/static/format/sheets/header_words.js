@@ -24,7 +24,8 @@ const GENERAL = new Set(('name number no nr nummer item artikel objekt lot los t
   + 'price preis amount betrag bid gebot minimum lead letter position pos').split(' '));
 
 /**
- * Without case, accents, blanks, signs, notes in brackets, and the number of one of many.
+ * Normalises a header: drops case, accents, blanks, punctuation, notes in brackets, and digits (as
+ * in "Image 2").
  * @param {string | number} name
  */
 export function plainName(name) {

@@ -46,7 +46,8 @@ function styleOf(pattern, dayZero) {
   const { type, isDate, isPercent, maxDecimals, scale } = getFormatInfo(pattern);
   if (isDate) return (days) => ({ cell: shownTime(dayZero + days * DAY_MS) ?? days });
   if (isPercent) return (part) => ({ cell: `${round(100 * part, maxDecimals)}%` });
-  // "[$€-407]" has a sign and a locale, and "_€" is a blank of that width.
+  // In a format, "[$€-407]" is a currency sign with a locale, but "_€" is only a blank as wide as
+  // "€".
   const currency = pattern.replace(/\[\$|_.|\\/g, '').match(/\p{Sc}|\b[A-Z]{3}\b/gu)
     ?.find((name) => name.length === 1 || isCurrencyCode(name));
   // The number of a lot or a paddle, such as 007 or A-12.

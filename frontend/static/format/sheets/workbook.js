@@ -8,7 +8,8 @@ import { readWorksheet } from './worksheet.js';
 import { isTrue, walkXml } from './xml.js';
 
 const { Unzip, UnzipInflate, unzipSync } = fflate;
-// A piece unpacks to at most a thousand times its size.
+// The archive is unpacked in pieces of this size. DEFLATE expands a piece about a thousandfold at
+// most, which bounds the memory used before the next size check.
 const PIECE_BYTES = 8 * 1024;
 
 /**
@@ -22,7 +23,7 @@ export function readWorkbook(bytes) {
     const parts = unpacked(bytes);
     if (parts === null) return 'too_large';
     const unread = new Map(Object.entries(parts).map(([name, part]) => [pathOf(name), part]));
-    // Each part is read once, even if a thousand sheets name it.
+    // Each part is read only once, even if a thousand sheets refer to it.
     return sheetsIn((path = '') => {
       const part = unread.get(path);
       unread.delete(path);
@@ -37,7 +38,7 @@ export function readWorkbook(bytes) {
 }
 
 /**
- * The path of a part within the archive, where case does not count.
+ * The path of a part within the archive, in lower case because part names ignore case.
  * @param {string} target
  * @param {string} from the part that names it
  */
@@ -104,7 +105,8 @@ function readStrings(xml) {
 }
 
 /**
- * The XML files of the archive; null if they are too large. The sizes that it states may be false.
+ * Unpacks the XML files of the archive, or returns null if they are too large. The sizes that the
+ * archive states may be false, so the real ones are checked too.
  * @param {Uint8Array} bytes
  */
 function unpacked(bytes) {

@@ -67,7 +67,8 @@ export function readWorksheet(xml, book) {
     c: () => {
       const shown = shownOf(stored, book);
       if (shown.cell === '') return;
-      // The search for columns visits the whole rectangle.
+      // The search for columns visits every cell of the bounding rectangle, so its area is limited
+      // too.
       width = Math.max(width, place.column + 1);
       height = Math.max(height, place.row, lines.size);
       if (width * height > WORKBOOK_CELLS) book.spend(Infinity);
@@ -95,7 +96,8 @@ function shownOf({ type = 'n', style = '0', value: written, text, formula }, boo
   // Some writers store a value both in `v` and in `is`. The type says which of them counts.
   const isText = Boolean(text) && (type === 'inlineStr' || !written);
   const value = isText ? text : written ?? text;
-  // Some writers store 0 for each formula. An empty text is a result.
+  // Some writers store 0 for each formula instead of calculating it. An empty string, however, is a
+  // real result.
   const hasNoResult = value === undefined
     || (type === 'n' && (value === '' || (value === '0' && book.isUncalculated)));
   if (formula !== undefined && hasNoResult) {
@@ -127,7 +129,8 @@ function put(line, column, { cell, look }, book) {
 }
 
 /**
- * A merged cell belongs to each of its lines, in its first column, and covers all other values.
+ * Copies the value of a merged cell into the first column of each row that it spans, and clears the
+ * other cells that it covers.
  * @param {string} range such as A2:B3
  * @param {Map<number, Line>} lines
  * @param {Book} book

@@ -7,7 +7,8 @@ import { decode, Parser } from '../../vendor/saxen.js';
 const withoutPrefix = (/** @type {string} */ name) => name.slice(name.indexOf(':') + 1);
 
 /**
- * The library cuts the number of a character to 16 bits, which breaks emoji.
+ * Decodes entities. Numeric ones are decoded here, since the library truncates their code points to
+ * 16 bits, which breaks emoji.
  * @param {string} text
  */
 function decoded(text) {
