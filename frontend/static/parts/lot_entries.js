@@ -8,7 +8,7 @@ import { LOT_FIELDS } from '../state/lot_fields.js';
 import { texts } from '../texts/staff_texts.js';
 
 /**
- * A sentence if the server would refuse this value of a lot's field, or else null.
+ * Returns an error message if the server would refuse this value for the lot's field, or else null.
  * @param {LotFieldName<'text' | 'note'> | 'lot_number'} name
  * @param {string} text
  */
@@ -24,8 +24,8 @@ export function unitsProblem(text) {
 }
 
 /**
- * Returns a function that finds a lot by its number. A "#" before the number counts only if a lot
- * has it.
+ * Returns a function that finds a lot by its number. A leading "#" is ignored, unless it is part of
+ * a lot's number.
  * @param {Lot[]} lots of one sale
  * @returns {(text: string) => Lot | undefined}
  */

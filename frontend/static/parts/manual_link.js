@@ -1,10 +1,10 @@
-// Links to the manual, which the server has under manual/.
+// Links to the manual, which the server serves under manual/.
 
 import { texts } from '../texts/staff_texts.js';
 import { element } from './element.js';
 
 /**
- * It opens another tab, so that no entry of the page is lost.
+ * The link opens another tab, so that nothing typed into this page is lost.
  * @param {string} path
  * @param {string} textContent
  */

@@ -17,14 +17,15 @@ export class Menu {
     const list = element('div', {}, ...entries);
     const root = element('details', { className: 'menu' }, this.#summary, list);
     this.root = root;
-    // Before the entry's own listener, so that a dialog returns the focus to the visible button.
+    // Close before the entry's own listener runs, so that a dialog that it opens returns the focus
+    // to the menu's button and not to the hidden entry.
     list.addEventListener('click', () => this.#close(), { capture: true });
     root.addEventListener('keydown', (/** @type {KeyboardEvent} */ { key }) => {
       if (key === 'Escape') this.#close();
     });
     for (const type of ['pointerdown', 'focusin']) {
       document.addEventListener(type, ({ target }) => {
-        // Safari gives the focus of a clicked button to an element around it.
+        // When a button is clicked, Safari focuses one of its ancestors instead of the button.
         const isAround = type === 'focusin' && target instanceof Node && target.contains(root);
         if (target instanceof Node && !root.contains(target) && !isAround) root.open = false;
       });

@@ -56,7 +56,7 @@ function partsOf(word) {
     outsideLink(link, link.replace(/^mailto:/, '')), rest.slice(end)];
 }
 
-/** A block with such a text, which is hidden while that is empty. */
+/** A block that shows a user's text as paragraphs. It is hidden while the text is empty. */
 export class Story {
   #text = '';
   root = element('div', { className: 'story data', hidden: true });

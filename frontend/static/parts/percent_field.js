@@ -12,7 +12,7 @@ import { Field } from './field.js';
 /** @typedef {import('../state/fees.js').Tier} Tier */
 
 /**
- * Returns null for no text, and undefined for text that is no percentage.
+ * Returns null for empty text, and undefined for text that is not a percentage.
  * @param {string} written
  */
 export function readPercent(written) {

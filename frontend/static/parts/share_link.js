@@ -1,5 +1,5 @@
-// Shares the link of a lot or a sale, which has a preview in chats. Where the browser has no dialog
-// for this it copies the link, and without access to the clipboard, as on plain HTTP, it shows it.
+// Shares the link of a lot or a sale; chat apps show a preview for it. If the browser has no share
+// dialog, the link is copied. If the clipboard is unavailable too, as on plain HTTP, it is shown.
 
 import { texts } from '../texts/texts.js';
 import { button } from './button.js';
