@@ -9,7 +9,7 @@ import { addOffers, offersOf } from './receipts.js';
 const LOT = /^[1-9]\d{0,19}(b(_\d{1,16}(\.\d{1,16})?-[0-9a-z]{1,9})*)?$/;
 
 /**
- * Open lots come first, and among them those with a bid.
+ * Encodes as many lots as fit. Open lots come first, and among them those with a bid.
  * @param {Model} model
  * @returns {{state: string, isComplete: boolean}}
  */
@@ -18,7 +18,7 @@ export function deviceState({ identity, standings, store, watchList }) {
   const ids = new Set([...watchList.ids, ...offers.map(({ auction_id: id }) => id)]);
   const lots = [...ids].reverse().map((id) => {
     const own = offers.filter((offer) => offer.auction_id === id);
-    // An offer can count only until a later one is as high.
+    // Leave out an offer if a later one is at least as high, since it can no longer matter.
     const counting = own.filter((offer) => (
       !own.some(({ amount, time }) => time > offer.time && amount >= offer.amount)));
     const hasBid = own.length > 0 || standings.has(id);
@@ -44,7 +44,8 @@ function stageOf(lot) {
 }
 
 /**
- * Adds to what this browser has. Anybody can write a link, so a state with any fault is ignored.
+ * Merges a state from another device into this browser's. Anybody can write a link, so a state that
+ * is malformed in any part is ignored entirely.
  * @param {string} state
  * @param {Model} model
  */

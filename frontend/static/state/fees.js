@@ -1,5 +1,5 @@
-// The cost of a lot for its buyer, rounded as in services/auction/rules/invoice_sums.h. Invoices
-// have the server's sums; this is for prices that nobody has bid yet.
+// Calculates the cost of a lot for its buyer, rounded as in services/auction/rules/invoice_sums.h.
+// This is for prices that nobody has bid yet; invoices show the server's sums.
 
 import { decimalsOf } from '../format/locale.js';
 import { AMOUNT_DECIMALS } from '../limits.js';
@@ -14,7 +14,7 @@ const unitsOf = (/** @type {number} */ amount) => BigInt(Math.round(amount * UNI
 const rateOf = (/** @type {number} */ percent) => BigInt(Math.round(percent * 1_000));
 
 /**
- * Those of the sale, with the lot's own tax rate.
+ * The fees of the lot's sale. The lot's own tax rate, if it has one, replaces the sale's.
  * @param {{sale_id?: string | null, hammer_tax_percent?: number | null}} lot
  * @param {import('./sales.js').Sales} sales
  * @returns {Fees}

@@ -15,7 +15,7 @@
 const bids = (identity) => identity.mayBid;
 
 /**
- * By the beginning of the address, in which * is any part. The first page that fits counts.
+ * The keys are address prefixes, in which * matches any one part. The first match is used.
  * @type {Record<string, Page>}
  */
 export const PAGES = {

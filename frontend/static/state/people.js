@@ -1,5 +1,5 @@
-// Finds people by what the desk types, and writes their labels. A bare number is a paddle, and only
-// the number of an account has a #.
+// Finds people by what the desk types, and formats their labels. A bare number is a paddle; an
+// account's number is written with "#".
 
 import { bytesOf, shortened } from '../format/text.js';
 import { PADDLE_BYTES, TEXT_SHOWN } from '../limits.js';
@@ -13,7 +13,7 @@ import { searchable } from './auction.js';
  */
 
 /**
- * A guest who has signed up by mail may have an address and no name.
+ * Checks the email address too, since a guest who signed up by mail may have no name yet.
  * @param {Pick<Person, 'name' | 'email'>} person
  */
 export function isUnusedSlip({ name, email }) {
@@ -21,7 +21,7 @@ export function isUnusedSlip({ name, email }) {
 }
 
 /**
- * As paddle_key() of the server.
+ * Normalises a paddle in the same way as the server's paddle_key().
  * @param {string} paddle
  */
 export function paddleKey(paddle) {
@@ -44,8 +44,9 @@ export function wordsOf(name) {
 }
 
 /**
- * The surest sign decides: number, paddle, whole address, the beginnings of a name's words, and
- * last a part of an address. A merged account finds the one that stays.
+ * Returns the matches of the first test that finds anybody: account number, paddle, whole email
+ * address, the beginnings of a name's words, and last a part of an email address. A merged account
+ * is replaced by the account that it was merged into.
  * @template {Person} One
  * @param {One[]} people
  * @param {string} typed
@@ -60,7 +61,8 @@ export function findPeople(people, typed) {
 }
 
 /**
- * For a list that gets shorter with each letter: any sign counts, and any part of a text.
+ * A looser filter for a list that shrinks as the user types: it accepts a match by any test of
+ * findPeople(), and any substring of the name or the email address.
  * @param {string} typed
  * @returns {(person: Person) => boolean}
  */
@@ -93,7 +95,7 @@ function signsOf(text) {
   /** @type {(person: Person) => boolean} */
   const hasPaddle = ({ number, name, paddle = String(number ?? name), other_paddles: others }) => (
     [paddle, ...others ?? []].some((one) => one !== null && paddleKey(one) === key));
-  // 1 does not find 12, nor the guest at table 1.
+  // A number matches only a whole paddle: 1 finds neither paddle 12 nor a guest named "Table 1".
   if (/^\d+$/.test(text)) return [hasPaddle];
   const words = wordsOf(text);
   const part = searchable(text);

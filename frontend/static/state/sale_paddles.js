@@ -22,8 +22,8 @@ export function followPaddles(listener, hasPaddles) {
 }
 
 /**
- * Null if the account has none. Until it is known, the likeliest answer: the account's number, or
- * undefined in a sale whose guest list has paddles.
+ * Returns the account's paddle, or null if it has none. Until the server has answered, returns the
+ * likeliest value: the account's number, or undefined in a sale whose guest list has paddles.
  * @param {string} saleId
  * @param {string} number
  */
@@ -45,7 +45,8 @@ function likelyPaddle(saleId, number) {
 }
 
 /**
- * At most `count` accounts of one sale, which the caller reads; null if there are none.
+ * Removes and returns at most `count` accounts of one sale, whose paddles the caller must read.
+ * Returns null if no paddle is missing.
  * @param {number} count
  */
 export function takeMissingPaddles(count) {
@@ -58,7 +59,7 @@ export function takeMissingPaddles(count) {
 }
 
 /**
- * Returns whether the page shows something else now.
+ * Returns true if the paddle differs from the one that the page has shown so far.
  * @param {string} saleId
  * @param {string | number} number
  * @param {string | null} paddle

@@ -8,7 +8,8 @@ import { REFRESH_RETRY_MS, SALES_DELAY_MS } from '../limits.js';
 /** In place of a sale's id: the lots that belong to no sale. */
 export const NO_SALE = 'none';
 
-// A live lot ends as the next one opens, and the reads of all phones must not delay its first bids.
+// One live lot ends just as the next opens. All phones then read the sales again, so their requests
+// are spread over this time in order not to delay the first bids.
 const LIVE_SPREAD_MS = 2_000;
 
 export class Sales {
@@ -183,8 +184,8 @@ export function isForCharity(sale, house) {
 
 /**
  * The sale that a page shows unless the user chooses another. It is a rehearsal only if the house
- * has no real sale. Guests get a listed sale: the newest that is open or paused, else the next in
- * preview, else the last that has closed.
+ * has no real sale. Guests see a listed sale: the newest that is open or paused, else the next in
+ * preview, else the newest closed one.
  * @param {Sale[]} all oldest first
  * @param {string[]} [states] for a page of the staff, which gets the newest sale in the first of
  *   these states that any sale has

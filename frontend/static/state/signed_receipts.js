@@ -28,7 +28,7 @@ import { loadJson, saveText } from './storage.js';
 const KEY = 'gavel.signed_receipts';
 
 /**
- * Returns null for another value than a signed receipt. It does not check the signature.
+ * Returns null if the value is not a signed receipt. It does not check the signature.
  * @param {Partial<Api.SignedReceipt> | null} file
  * @returns {Statement | null}
  */
@@ -83,7 +83,8 @@ export function stored() {
 
 /**
  * The text of a receipt's file, with the salts and amounts of the secret bids that it confirms.
- * `lacksAmounts`: it has further secret bids, such as those from another device.
+ * `lacksAmounts` is true if the receipt covers other secret bids too, such as those from another
+ * device.
  * @param {Stored} receipt
  */
 export function signedFile({ file, confirms }) {
@@ -112,8 +113,8 @@ async function isConfirmed(bid, { hashes, lines, sealed_bids: sealed }) {
 }
 
 /**
- * A commitment counts as right if it cannot be checked: browsers hash only on pages with HTTPS, and
- * a cluster gives no salts during an upgrade.
+ * A commitment is accepted if it cannot be checked: browsers offer hashing only on HTTPS pages, and
+ * a cluster returns no salts during an upgrade.
  * @param {KeptBid} bid
  * @param {Amount | undefined} amount
  */
@@ -121,7 +122,7 @@ async function isAmountOf(bid, amount) {
   const value = bid.max_amount ?? bid.amount;
   if (typeof amount !== 'object') return amount === value;
   if (bid.salt === undefined || globalThis.crypto?.subtle === undefined) return true;
-  // The gateway passes a whole amount on as 50.0.
+  // The gateway forwards the whole amount 50 as "50.0", and the commitment covers that text.
   const text = Number.isInteger(value) ? `${value}.0` : String(value);
   const salted = new Uint8Array([...fromHex(bid.salt), ...bytesOf(text)]);
   return toHex(new Uint8Array(await crypto.subtle.digest('SHA-256', salted))) === amount.commitment;
