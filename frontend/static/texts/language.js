@@ -7,8 +7,8 @@ const KEY = 'gavel.language'; // one choice for all servers of this host
 /** @typedef {{name: string, guests: string, staff: string}} Language */
 
 /**
- * By its tag: the name of each language, and the paths of its texts. The server lists them. Unit
- * tests run without a page, and add the texts themselves.
+ * The name of each language and the paths of its texts, by language tag. The server writes this
+ * list into the page. Unit tests run without a page, and add the texts themselves.
  * @type {Record<string, Language>}
  */
 const LISTED = JSON.parse(
@@ -21,8 +21,8 @@ export const language = [chosenLanguage(), globalThis.document?.documentElement.
   .find((tag) => Object.hasOwn(LANGUAGES, tag)) ?? 'en';
 
 /**
- * Messages by section and key, grouped by the language that they are in: the server takes those
- * that a translation lacks from another language.
+ * Messages by section and key, grouped by the language that they are written in. A file can hold
+ * several languages, since the server fills the gaps of a translation from another language.
  * @typedef {Record<string, Record<string, Record<string, string>>>} TextFile
  */
 
