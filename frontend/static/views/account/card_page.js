@@ -132,7 +132,8 @@ export class CardPage {
   }
 
   /**
-   * A session that the desk may have opened can agree to more only for a card that it saves itself.
+   * The desk may have opened this session for the guest. Such a session can raise the agreed amount
+   * only with a card that was saved in it.
    * @param {number} amount
    */
   #needsNewCard(amount) {

@@ -1,5 +1,6 @@
-// The page from which a guest went to sign in: a lot, or the items or card page of a sale. It is
-// stored, since a provider's page and a scanned card both load the dashboard anew.
+// The page that a guest left in order to sign in: a lot, or the items or card page of a sale. It is
+// stored, since returning from a provider's page and scanning a sign-in slip both reload the
+// dashboard.
 
 import { WANTED_LOT_MS } from '../../limits.js';
 import { addressIn, hashOf } from '../../parts/router.js';
@@ -24,7 +25,8 @@ export function wantedId() {
 }
 
 /**
- * No lot has the id of a sale.
+ * The page to which a mailed link leads. The id is unambiguous, since lots and sales never share
+ * one.
  * @param {string} id from a mailed link
  * @param {Model['sales']} sales
  */
@@ -36,7 +38,7 @@ export function pageOfLink(id, sales) {
   return ['sales', id, sale.item_count ? 'give' : 'card'];
 }
 
-/** Returns false if there is none. */
+/** Goes back to the stored page. Returns false if there is none. */
 export function returnToPage(path = wantedPage()) {
   if (path === null) return false;
   saveText(KEY, '');
