@@ -11,7 +11,7 @@ import { texts } from '../../texts/texts.js';
 const CHANGED_MEANWHILE = 412;
 
 /**
- * Calls send(), and once more if it takes the sale's terms and the user accepts them.
+ * Calls send(). If the server requires the sale's terms and the user accepts them, calls it again.
  * @template T
  * @param {{sale_id: string | null}} auction
  * @param {import('../../state/identity.js').Identity} identity
