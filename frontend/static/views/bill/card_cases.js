@@ -11,7 +11,8 @@ const BY_STATUS = {
 };
 
 /**
- * Trouble has the provider's reason and the id under which its dashboard lists the payment.
+ * For a case that needs attention, adds the provider's reason and the id under which the provider's
+ * dashboard lists the payment.
  * @param {Api.CardCase} one
  * @param {string} currency
  */
@@ -32,7 +33,8 @@ function sentenceFor({ kind, status, reason, inquiry, given_up: isGivenUp }) {
 }
 
 /**
- * A pending refund has a reason while Stripe refuses to report on it.
+ * A pending refund counts too if it has a `reason`, which means that Stripe refuses to report on
+ * it.
  * @param {Api.CardCase} one
  */
 export function isTrouble({ status, reason }) {

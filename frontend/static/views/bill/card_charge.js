@@ -92,7 +92,7 @@ function chargeButton(panel, { sale_id: saleId, balance, currency }, account, ca
     throw new RequestError(trouble.trim(), 409);
   }), 'button button-primary');
   node.name = 'charge-card';
-  // Clerks settle bills with Enter, and one too many must not take a guest's money.
+  // Clerks settle bills with Enter, and pressing it once too often must not charge a guest's card.
   node.addEventListener('keydown', (event) => {
     if (event.key === 'Enter') event.preventDefault();
   });

@@ -1,4 +1,4 @@
-// Asks for what the desk does when Stripe and the invoice disagree.
+// Dialogs with which the desk corrects an invoice that disagrees with Stripe.
 
 import { changePaper } from '../../connection/staff_requests.js';
 import { AmountField } from '../../parts/amount_field.js';

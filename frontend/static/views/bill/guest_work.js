@@ -20,7 +20,7 @@ const SHOWN = [...UNBILLED, 'failed_mail'];
 export async function readGuestWork({ sale_id: saleId, account, bidder }) {
   const { open_work: all } = await readOpenWork(saleId, account);
   if (account !== null) return all.filter(({ kind }) => SHOWN.includes(kind));
-  // The server cannot select the work of a bidder without an account.
+  // The server cannot filter open work by a bidder who has no account, so it is filtered here.
   const lots = all.flatMap((work) => work.lots ?? []).filter((lot) => lot.bidder === bidder);
   return lots.length === 0 ? [] : [{ kind: 'knocked_down', count: lots.length, lots }];
 }

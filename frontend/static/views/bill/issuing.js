@@ -1,4 +1,4 @@
-// Issues and replaces the documents of buyers and consignors, and says beforehand what they lack.
+// Issues and replaces the documents of buyers and consignors, after warning of missing details.
 
 import { read } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
@@ -20,7 +20,8 @@ const LACKS = {
 };
 
 /**
- * A statement without tax needs no number, until it has one.
+ * Whether a document must be issued. A consignor's statement without tax needs no numbered
+ * document, unless one was issued before.
  * @param {Paper} paper
  */
 export function isDue({ needs_issue: isChanged, payouts, tax, documents }) {
@@ -124,7 +125,7 @@ async function post(path, onRetry, tag) {
 }
 
 /**
- * The house's tax number is missed only where tax is charged, or a buyer is exempt from it.
+ * A missing tax number of the house is reported only if tax is charged, or the buyer is exempt.
  * @param {{warnings?: Api.PaperWarnings, taxes: {percent: number}[], tax_exempt?: boolean}} paper
  */
 function lacking({ warnings = [], taxes, tax_exempt: isExempt }) {

@@ -12,7 +12,8 @@ import { caseWords } from './card_cases.js';
 export function buyerNotes(invoice) {
   const { leading_lots: leading = [], consigned_open_lots: open, currency } = invoice;
   const led = leading.map((lot) => `${lineWords(lot)} (${moneyOf(lot.price, currency)})`);
-  // A failed refund is shown with the others, since a later one may have replaced it.
+  // Unless every card case has ended well, all of them are listed, since a later refund may have
+  // replaced a failed one.
   const { card_cases: cases = [] } = invoice;
   const isClear = cases.every(({ status }) => status === 'succeeded' || status === 'won');
   const asConsignor = [

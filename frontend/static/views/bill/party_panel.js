@@ -1,7 +1,8 @@
 // One buyer or consignor at the desk: the balance, a form that settles it, and the details.
 //
-// A payment has the tag of the state that its form was filled from. A change by somebody else
-// updates the details but not the form, so the server refuses a payment that two clerks both take.
+// A payment is sent with the ETag of the state from which its form was filled. A change by somebody
+// else updates the details but not the form, so if two clerks take the same payment, the server
+// refuses the second.
 
 import { readTagged, RequestError } from '../../connection/requests.js';
 import { changePaper, isOutdated, sendLiveAct } from '../../connection/staff_requests.js';
@@ -30,8 +31,9 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * @typedef {{path: string, paper: Whole, tag: string | null}} State
  */
 /**
- * `recorded` says what a first step has recorded of the same money, and `others` has the bills that
- * this step has paid.
+ * The state from which the form was filled. Money above the balance is recorded in two steps:
+ * `recorded` describes the first (a donation or another guest's payment), and `others` lists the
+ * bills that it paid.
  * @template Whole
  * @typedef {State<Whole> & {recorded?: string, others?: {path: string, paper: Whole}[]}} FormState
  */
@@ -113,7 +115,7 @@ export class PartyPanel {
     this.#form.addEventListener('input', () => this.#drawButton());
     this.#form.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
       if (event.key !== 'Enter' || event.isComposing) return;
-      // The Enter that has opened the panel may still be down.
+      // Ignore repeats, since the Enter that opened the panel may still be held down.
       if (!event.repeat && event.target !== this.#method.control) return;
       event.preventDefault();
       if (!event.repeat) this.#submit.click();
@@ -187,7 +189,8 @@ export class PartyPanel {
   }
 
   /**
-   * Returns whether a card has paid the whole bill since then. The form then only hands over.
+   * Returns true if a card payment has settled the whole bill since `before`. The form is then left
+   * only with handing over the lots.
    * @param {Whole} before
    */
   #showArrival({ payments = [], currency }) {
@@ -213,7 +216,7 @@ export class PartyPanel {
    * @param {(onRetry: OnRetry) => Promise<unknown>} request may resolve with words for the user
    */
   change(request) {
-    // A checkbox must not show a change that is not sent.
+    // While busy, the change is not sent. Redraw, so that a checkbox does not show it as made.
     if (this.#status.busy) return this.#drawDetails();
     return this.#status.follow((/** @type {OnRetry} */ onRetry) => this.act(() => request(onRetry)),
       (/** @type {unknown} */ words) => (typeof words === 'string' ? words : ''));
@@ -291,7 +294,8 @@ export class PartyPanel {
   }
 
   /**
-   * After an error the state stays, and its tag prevents a payment that rests on it.
+   * After a failed read the old state stays. If it is outdated, its ETag makes the server refuse a
+   * payment that is based on it.
    * @param {boolean} fillsForm
    */
   async #readQuietly(fillsForm) {
@@ -460,8 +464,8 @@ export class PartyPanel {
   }
 
   /**
-   * Raises the balance to this amount, and resolves with the new state. The tag keeps a repeated
-   * attempt from adding a second donation.
+   * Adds a donation that raises the balance to this amount, and resolves with the new state. The
+   * ETag keeps a repeated attempt from adding a second donation.
    * @param {FormState<Whole>} state
    * @param {number} amount
    * @param {OnRetry} onRetry
@@ -553,7 +557,8 @@ export class PartyPanel {
   }
 
   /**
-   * Shows the present state, and resolves with the error for a payment that rested on an older one.
+   * Shows the present state, and resolves with the error for a payment that was based on an older
+   * one.
    * @param {State<Whole>} state
    */
   async #outdated({ path, paper }) {
@@ -566,7 +571,7 @@ export class PartyPanel {
 }
 
 /**
- * Adds to the error of a payment what a first step has recorded already.
+ * Prefixes a payment's error with what the first step has already recorded.
  * @param {string} recorded '' without such a step
  * @param {Paper} paper
  * @param {unknown} error
@@ -578,7 +583,7 @@ function afterRecording(recorded, paper, error) {
 }
 
 /**
- * Money that a provider has moved is no slip of the desk.
+ * Undo is for the desk's mistakes, so it is not offered for a payment made through a provider.
  * @param {Paper} paper
  */
 function canUndo(paper) {

@@ -24,7 +24,7 @@ import { ReducedLineFields } from './reduced_line.js';
 class ReductionFields {
   #paper;
   #line;
-  // No answer is preselected: one forgives a debt, and the other brings reminders.
+  // No answer is preselected: "yes" forgives a debt, and "no" leads to payment reminders.
   #reduces = new Field(texts.checkout.reduces, select('reduces', {
     '': '', yes: texts.checkout.reducesYes, no: texts.checkout.reducesNo,
   }));
@@ -43,7 +43,7 @@ class ReductionFields {
   }
 
   /**
-   * Returns null after showing a problem. The return of a credit needs no answer.
+   * Returns null after showing a problem. A refund that only returns a credit needs no answer.
    * @param {number} amount
    * @returns {Omit<Payment, 'amount' | 'method'> | null}
    */
@@ -57,7 +57,7 @@ class ReductionFields {
 }
 
 /**
- * Without the part that is already on its way to a card.
+ * The buyer's credit, less the refunds that are already on their way to a card.
  * @param {Paper} paper
  */
 function creditOf({ balance, card_cases: cases = [] }) {

@@ -1,7 +1,7 @@
 // Pays another guest's bill with the money that exceeds the open one.
 //
-// The server has no request for two invoices. The other guest's payment is recorded first, so what
-// remains after a failure is the ordinary payment of the bill that the desk has on its screen.
+// No request can pay two invoices at once. The other guest's payment is recorded first, so that
+// after a failure only the ordinary payment of the bill on the screen remains to be made.
 
 import { readTagged } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';

@@ -22,7 +22,7 @@ import { moneyOf, partyWords } from '../settlement/bill_tables.js';
  */
 
 /**
- * Subtracts without the error of binary fractions, which the server would refuse.
+ * Subtracts and rounds, since the server would refuse an amount with a floating-point error.
  * @param {number} amount
  * @param {number} part
  */
