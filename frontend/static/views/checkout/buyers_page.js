@@ -1,5 +1,5 @@
-// The checkout for buyers. A number, Enter and Enter take the balance, mark the lots as collected,
-// and issue and print the invoice.
+// The checkout for buyers. Typing a paddle and pressing Enter twice records the balance as paid,
+// marks the lots as collected, and issues and prints the invoice.
 
 import { changePaper, markLots } from '../../connection/staff_requests.js';
 import { opened } from '../../parts/confirmation.js';
@@ -174,7 +174,8 @@ function collect({ lines, bidder }, onRetry) {
 }
 
 /**
- * For the buyer to scan. Resolves when they are shown, with words if there are none.
+ * Shows the payment codes for the buyer to scan. Resolves once they are shown, or with a message if
+ * there are none.
  * @param {Invoice} invoice
  */
 async function showCodes(invoice) {

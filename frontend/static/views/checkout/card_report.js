@@ -1,4 +1,5 @@
-// The report's parts about cards: Stripe apart from the desk's terminal, and each payment as CSV.
+// The report's parts about cards: separate sums for Stripe and for the desk's terminal, and a CSV
+// file of all card payments.
 
 import { read } from '../../connection/requests.js';
 import { salePath } from '../../connection/writes.js';

@@ -1,4 +1,5 @@
-// Whether Stripe takes the house's calls, a test of that, and the payments without a buyer.
+// Shows whether Stripe accepts the house's API calls, offers a test of that, and lists the payments
+// that belong to no buyer.
 
 import { Poll } from '../../connection/poll.js';
 import { write } from '../../connection/writes.js';

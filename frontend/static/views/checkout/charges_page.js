@@ -184,7 +184,7 @@ export class ChargesPage {
     this.#readAgain();
   }
 
-  /** The request has the amounts that the operator has seen, whatever changes meanwhile. */
+  /** Sends the amounts that the operator saw in the preview, even if bills have changed since. */
   async #askToCharge() {
     const { id } = this.#sale;
     if (id === null || this.#preview === null) return;
@@ -222,7 +222,7 @@ function isReady({ obstacle }) {
 }
 
 /**
- * A bill above its consent is sent too, so that its guest gets a link to pay.
+ * A bill that exceeds the guest's consent is sent too, so that the guest receives a link to pay.
  * @param {Api.DueCharge} row
  */
 function isSent({ obstacle }) {

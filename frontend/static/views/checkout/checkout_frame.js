@@ -1,5 +1,5 @@
-// What the pages that settle a sale share: their sale, and an answer about that sale. Invoices have
-// no events, so the answer is polled.
+// The frame of the pages that settle a sale. It tracks their sale and polls one resource of that
+// sale, since invoices have no events.
 
 import { Poll } from '../../connection/poll.js';
 import { salePath } from '../../connection/writes.js';
@@ -19,7 +19,7 @@ export class CheckoutFrame {
   #poll = null;
   #answer = '';
 
-  /** For the content, which is hidden while its answer lacks a sale. */
+  /** Holds the page's content. It is hidden if the page needs a sale and the address has none. */
   body = element('div');
   root = element('div', { className: 'view sheet checkout' }, this.#note, this.body);
 

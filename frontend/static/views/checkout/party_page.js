@@ -1,5 +1,5 @@
-// Lists the buyers or the consignors of a sale, and opens one of them by anything that
-// findPeople() knows.
+// Lists the buyers or the consignors of a sale, and opens the one whom the desk types in, by any
+// text that findPeople() accepts.
 
 import { findGuests } from '../../connection/guests.js';
 import { read, RequestError } from '../../connection/requests.js';
@@ -84,7 +84,7 @@ export class PartyPage {
 
   /** @param {import('../frame/page_sale.js').Address} address */
   async open(address) {
-    // After the heading of a new view has got the focus.
+    // Deferred, since the heading of a new view receives the focus first.
     queueMicrotask(() => this.#goToSearch());
     this.#frame.open(address);
     const party = address.query.get('party');
@@ -110,7 +110,7 @@ export class PartyPage {
     this.#actions.lastChild?.before(action);
   }
 
-  /** @param {Party[] | null} parties null for another sale */
+  /** @param {Party[] | null} parties null when the sale changes */
   #take(parties) {
     // After a reload the search is hidden until the sale is known.
     const isIdle = document.activeElement?.matches('body, h2');
@@ -166,7 +166,8 @@ export class PartyPage {
     if (text === '') throw new RequestError(texts.checkout.findHint);
     const answer = await findGuests(this.#frame.sale?.id ?? '', text);
     const guests = await withOffList(answer, text);
-    // Somebody with the same name may have won since the last poll.
+    // Unless a number identifies one guest, read the list again: somebody with the same name may
+    // have won since the last poll.
     const opened = this.#opened;
     const isSure = guests.length === 1 && !guests[0].merged && /^#?\d+$/.test(text);
     if (isSure) return guests[0];

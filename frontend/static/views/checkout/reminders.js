@@ -8,7 +8,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 
-/** @param {(words: string) => void} show gets the result */
+/** @param {(words: string) => void} show is called with the result */
 export function reminderButton(show) {
   return button(texts.settlement.remind, async () => {
     const words = await askAndSend({
@@ -21,7 +21,7 @@ export function reminderButton(show) {
 
 /** @param {OnRetry} onRetry */
 async function remind(onRetry) {
-  // The names come first: an error after the mails would make the user send them again.
+  // Read the names first: if that failed after the mails were sent, the user would send them again.
   const names = new Map((await readAccounts()).map((one) => [`#${one.number}`, guestWords(one)]));
   try {
     /** @type {{answer: {reminded: number, unreachable?: string[]}}} */

@@ -1,5 +1,5 @@
 // The treasurer's report of a sale: on the screen, on paper and as CSV, all from the same sections.
-// The CSV also has a line for each sold lot. A second one lists the givers.
+// The CSV file also lists each sold lot. A second CSV file lists the givers.
 
 import { read } from '../../connection/requests.js';
 import { salePath } from '../../connection/writes.js';
@@ -100,7 +100,7 @@ export class ReportPage {
       ...sectionsOf(report).flatMap(({ heads, rows, sums = [] }) => [[], heads, ...rows, ...sums]),
       [], ...soldLotsOf(report),
     ];
-    // With lines of one length, a spreadsheet recognises the separator.
+    // Pad all lines to the same number of cells, so that a spreadsheet recognises the separator.
     const width = lines.reduce((most, { length }) => Math.max(most, length), 0);
     const text = lines.map((cells) => csvLine(Array.from({ length: width }, (_, i) => cells[i])));
     saveFile(new Blob([CSV_BEGIN, ...text], { type: 'text/csv' }), texts.checkout.reportFile);
