@@ -1,4 +1,4 @@
-// The new ask after the keys for a larger, a smaller and half a step.
+// Calculates the new ask when the clerk presses the key for a larger, a smaller or half a step.
 
 import { decimalsOf } from '../../format/locale.js';
 import { hasBids } from '../../state/auction.js';

@@ -54,7 +54,8 @@ export class Clerk {
       return this.#send(command, lot, { act: kind, bidder: `#${number}` });
     }
     if (kind === 'undo') {
-      // The first undo takes back the paddle, and the second one the hammer.
+      // If this console entered the winner's paddle, the first undo takes back that paddle, and
+      // only the second takes back the hammer.
       const hasPaddle = isSoldInRoom(lot) && !isUnnamed(lot) && !lot.live.passed_out?.length
         && this.#named === `${lot.id} ${lot.highest_bidder}`;
       return this.#send(command, lot, hasPaddle ? { act: 'name', bidder: ROOM } : { act: kind });
@@ -104,7 +105,7 @@ export class Clerk {
         throw winnerQuestion(command, texts.clerk.sureReplace({ name, paddle }), lot);
       }
     }
-    // The name that the clerk corrects goes first, so that it cannot stay after a second slip.
+    // Remove the wrong winner first, so that it does not remain if the new paddle is mistyped too.
     const unnamed = isUnnamed(lot) ? lot
       : (await this.#send(command, lot, { act: 'name', bidder: ROOM })).lot ?? lot;
     const bidder = `#${(await this.#guestOf(command, unnamed)).number}`;
@@ -127,7 +128,7 @@ export class Clerk {
   }
 
   /**
-   * The number of a card that nobody has used is likely a slip.
+   * Asks for confirmation if the paddle is that of an unused sign-in slip, which is likely a typo.
    * @param {Command} command
    * @param {LiveLot} lot
    */
@@ -154,7 +155,7 @@ export class Clerk {
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       if (error.isTemporary || error.answer === null) {
-        // The same request gets the same idempotency key.
+        // A repeat is safe, since the same request is sent with the same idempotency key.
         throw new Halt(texts.clerk.unanswered, { again: { ...command, meantFor: lot } });
       }
       const { auction } = /** @type {Partial<Api.OneAuction>} */ (error.answer);
@@ -190,7 +191,8 @@ function actOf(kind, command, lot) {
 }
 
 /**
- * Asks before a large jump, which would expose a maximum for good.
+ * Returns the typed amount, or else the ask. A large jump needs confirmation, since it would reveal
+ * a bidder's secret maximum, and undo cannot hide that again.
  * @param {Command} command
  * @param {LiveLot} lot
  */

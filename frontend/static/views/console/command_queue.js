@@ -1,8 +1,8 @@
 // Runs the clerk's commands one at a time, each on a state that the clerk has seen or caused.
 //
-// A state counts as seen LIVE_SEEN_MS after it was drawn, or at once if it is the plain result of
-// the clerk's own command. After anything else the queue halts, and holds the remaining commands
-// until the clerk sends or drops them.
+// A state counts as seen LIVE_SEEN_MS after it was drawn, or at once if it is the expected result
+// of the clerk's own command. If a command fails or has an unexpected result, the queue halts, and
+// holds the remaining commands until the clerk sends or drops them.
 
 import { LIVE_KEYS_AHEAD, LIVE_SEEN_MS } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -25,7 +25,7 @@ export class CommandQueue {
   /** @type {{lot: LiveLot | null, at: number}[]} the seen state, then those drawn since */
   #states = [];
   #deafUntil = -Infinity;
-  /** @type {Command[]} the first one is on its way */
+  /** @type {Command[]} the first is being sent, and the others wait for it */
   running = [];
   /** @type {Command[]} */
   held = [];
@@ -54,7 +54,7 @@ export class CommandQueue {
       && isSame(this.seen, this.#states.at(-1)?.lot);
   }
 
-  /** The clerk cannot have read the halt yet. */
+  /** True just after a halt, when the clerk cannot have read its message yet. */
   get #isDeaf() { return performance.now() < this.#deafUntil; }
 
   /** @param {LiveLot | null} lot */
@@ -76,10 +76,12 @@ export class CommandQueue {
     } else if (this.halt?.needsYes && command.kind !== this.halt.offer) {
       this.held.push(command);
     } else {
-      // The held keys can still be right after the offered one, but not after another.
+      // The held commands may still apply after the key that the halt offered, but not after any
+      // other key.
       const areKept = command.kind === this.halt?.offer && !this.halt.needsYes;
       const dropped = areKept ? [] : this.held.splice(0);
-      // Keys that are typed ahead must not hide the list before it was read.
+      // Keys that are typed ahead must not clear the list of dropped commands before the clerk has
+      // read it.
       this.dropped = this.running.length > 0 ? [...this.dropped, ...dropped] : dropped;
       this.halt = null;
       this.#run([command]);
@@ -95,7 +97,7 @@ export class CommandQueue {
     this.#onChange();
   }
 
-  /** Drops all commands that are not on their way. */
+  /** Drops all commands except the one that is being sent. */
   drop() {
     this.running.splice(1);
     this.held = [];
@@ -105,7 +107,7 @@ export class CommandQueue {
     this.#onChange();
   }
 
-  /** For another sale. */
+  /** Forgets all states and commands. Call it when the sale changes. */
   reset() {
     this.#states = [];
     this.drop();

@@ -85,7 +85,7 @@ export class ConsolePage {
     this.#sale.open(address);
     this.#wakeLock.hold();
     document.addEventListener('keydown', this.#keyboard);
-    // After the heading of a new view has got the focus.
+    // Deferred, since the heading of a new view receives the focus first.
     queueMicrotask(() => this.#keyboard.prompt(null));
   }
 
@@ -136,7 +136,7 @@ export class ConsolePage {
     }));
   }
 
-  /** The next step. */
+  /** Tells the clerk what to do next. */
   #guideWords() {
     const { sale, current: lot, coming: [next], lots } = this.#block;
     if (this.#block.isLoading) return texts.shell.loading;
@@ -182,7 +182,7 @@ export class ConsolePage {
       ...lines.map((textContent) => element('p', { className: 'data', textContent })), ...buttons);
   }
 
-  // A bid from the room and a finish have a second event, which says more.
+  // The acts `floor` and `finish` are left out, since each causes a second, more informative event.
   #drawActs() {
     const { store } = this.#model;
     const acts = store.events.flatMap(({ event }) => {

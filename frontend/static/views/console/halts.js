@@ -48,7 +48,8 @@ export function question(command, doubt, words, lot) {
 }
 
 /**
- * A question about who gets the lot. Neither Enter nor N may pass over it.
+ * A question about who wins the lot. It needs the key YES, so that a habitual Enter or N cannot
+ * skip it.
  * @param {Command} command
  * @param {string} words
  * @param {LiveLot} lot

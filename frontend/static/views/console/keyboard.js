@@ -27,8 +27,9 @@ export class Keyboard {
   #paddles;
   #field = new Field('', textInput('entry', { maxLength: BIDDER_BYTES, spellcheck: false }));
   /**
-   * Null while letters are commands. halt: the one that the clerk could read before typing.
-   * isUnasked: no key has opened it.
+   * The open prompt, or null while letters are commands. `halt` is the halt that was shown before
+   * the clerk began to type. `isUnasked` is set if typing opened the prompt, rather than a command
+   * key.
    * @type {{kind: keyof typeof PROMPTS, lot?: Lot, halt: Error | null, isUnasked?: true} | null}
    */
   #prompt = null;

@@ -30,7 +30,7 @@ export const KEYS = {
   go: ['G', texts.clerk.go],
 };
 export const KINDS = /** @type {(keyof typeof KEYS)[]} */ (Object.keys(KEYS));
-/** No sequence of the evening's usual keys contains it. */
+/** The key that confirms a question. It is in no usual key sequence, so habit cannot press it. */
 export const YES = 'Y';
 
 /** @param {string} key the value of KeyboardEvent.key */

@@ -1,10 +1,11 @@
-// After the hammer, letters are keys, but the field asks for the winner. So letters wait for a
-// moment, in case they turn out to be a name: the N of "Nadia" must not confirm the lot.
+// After the hammer, a letter can be a command key or the beginning of the winner's name. So letters
+// are held for a moment, in case they turn out to be a name: the N of "Nadia" must not confirm the
+// lot.
 
 import { LIVE_WORD_MS } from '../../limits.js';
 import { kindOf } from './keys.js';
 
-// No usual sequence of keys has as many different letters.
+// This many different letters are taken for a name, since no usual key sequence has as many.
 const LETTERS_OF_WORD = 3;
 
 export class Letters {
@@ -15,7 +16,7 @@ export class Letters {
 
   /**
    * @param {(keys: string) => void} onKeys
-   * @param {(word: string) => void} onWord gets its beginning
+   * @param {(word: string) => void} onWord is called with the first letters of a name
    */
   constructor(onKeys, onWord) {
     this.#onKeys = onKeys;

@@ -13,7 +13,7 @@ import { Halt } from './keys.js';
 export class Paddles {
   #finder;
 
-  /** @param {() => void} onFound hintFor() has something new */
+  /** @param {() => void} onFound is called when hintFor() can return a new result */
   constructor(onFound) {
     this.#finder = new GuestFinder(onFound);
   }
@@ -30,7 +30,8 @@ export class Paddles {
   forget() { this.#finder.forget(); }
 
   /**
-   * The guest whose paddle the command has. Throws a Halt unless exactly one fits, and may buy.
+   * Finds the guest for the command's paddle. Throws a Halt unless exactly one guest matches and
+   * that guest may buy.
    * @param {Command} command
    * @param {LiveLot} lot
    */
