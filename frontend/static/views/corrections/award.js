@@ -9,8 +9,9 @@ import { texts } from '../../texts/staff_texts.js';
 const NEED_FORCE = ['below_price', 'reserve_not_met', 'over_limit'];
 
 /**
- * Returns null if the user does not insist. A bid sheet competes with the leader of an open lot,
- * unless the user insists on a price below the public one.
+ * Awards the lot. If the server refuses and the user does not insist, returns null. The bid on a
+ * paper sheet competes with the leader of an open lot, unless the user insists on a price below the
+ * public one.
  * @param {string} id
  * @param {{bidder: string, price: number, reason: Api.CorrectionReason}} fields
  * @param {() => void} onRetry

@@ -1,5 +1,5 @@
-// Sells or offers copies of a sold lot to its other bidders, when the house has the thing several
-// times. The dialog stays open, so that the desk can go down the list.
+// Sells or offers copies of a sold lot to its other bidders, when the house has several of the same
+// item. The dialog stays open, so that the desk can go down the list.
 
 import { findBidder } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
@@ -84,7 +84,7 @@ export class CopiesDialog {
   }
 
   /**
-   * Another desk may have sold or offered this bidder a copy.
+   * The note on a bidder who already has a copy or an offer, perhaps from another desk.
    * @param {string} bidder
    */
   #noteOn(bidder) {

@@ -1,5 +1,6 @@
-// The corrections that operators make on a lot's page. Each dialog begins with the lot as the
-// server has it now. If the lot changes meanwhile, a correction of bids or results is asked again.
+// The corrections that operators make on a lot's page. Each dialog starts from the lot as the
+// server has it now. If the lot changes while a dialog about its bids or result is open, the
+// correction is refused and the dialog opens again.
 
 import { describeBidder, findBidder } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';

@@ -10,7 +10,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { lotLines } from './lot_words.js';
 import { reasonField } from './reason_field.js';
 
-// The lot has ended meanwhile, or the bids were voided before.
+// These refusals mean that the bids were already voided, or that the lot has ended meanwhile.
 const NOTHING_LEFT = ['nothing_to_void', 'not_open'];
 
 /**
@@ -45,7 +45,8 @@ export async function offerToVoidBids(bidders, name) {
 }
 
 /**
- * Also lots that the bidder does not lead, since the leader's bid may be voided later.
+ * The open lots on which the account has bid. That includes lots that it does not lead, since it
+ * could lead again if the leader's bid is voided.
  * @param {string[]} bidders
  * @returns {Promise<Lot[]>}
  */

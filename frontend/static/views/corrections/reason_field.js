@@ -1,4 +1,5 @@
-// The reason of a correction. It is a code, since the log cannot forget free text.
+// The reason for a correction. It is a fixed code, since free text could never be erased from the
+// log.
 
 import { select } from '../../parts/controls.js';
 import { REASON_WORDS } from '../../parts/correction_words.js';
