@@ -87,7 +87,7 @@ export class DeskPage {
     this.#sale.open(address);
     this.tick();
     this.actions.href = saleHash(address.saleId, 'results');
-    // After the heading of a new view has got the focus.
+    // Deferred, since the heading of a new view receives the focus first.
     queueMicrotask(() => this.#lot.control.focus({ preventScroll: true }));
   }
 
@@ -166,7 +166,8 @@ export class DeskPage {
 }
 
 /**
- * The next key replaces the field's text. Returns the empty status.
+ * Focuses the field and selects its text, so that the next key replaces it. Returns '', for use as
+ * an empty status message.
  * @param {Field<HTMLInputElement>} field
  */
 function goTo({ control }) {

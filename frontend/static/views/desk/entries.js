@@ -41,7 +41,8 @@ export async function enter(entry, onRetry) {
   if (entry.kind === 'bid') {
     return await isMeant(entry) ? entered(entry, await bid(entry, onRetry)) : null;
   }
-  // The question names the leader whom the award displaces, so a new bid brings it back.
+  // The confirmation names the leader whom the award displaces, so it is asked again if a new bid
+  // arrives meanwhile.
   for (let hasChanged = false; ; hasChanged = true) {
     const { auction, tag } = await readTaggedAuction(entry.lot.id);
     const present = { ...entry, lot: readAuction(auction, undefined) };
@@ -66,7 +67,8 @@ export async function enter(entry, onRetry) {
 function entered(entry, made) {
   const { lot } = entry;
   const after = readAuction(made.auction, lot);
-  // The server lets a clerk undo only the own entry, but an operator may void anything.
+  // The server lets a clerk undo only the clerk's own entry, but lets an operator void anything. So
+  // an operator's undo sends the ETag, which keeps it from voiding a later change.
   const tag = entry.isByOperator ? made.tag : null;
   const isFinal = (isOpen(after) && isSealed(after)) || (entry.isByOperator && tag === null);
   return {
@@ -150,7 +152,8 @@ function outcomeOf({ bidder, name, amount }, after) {
 }
 
 /**
- * A lot that has ended never opens again. It gets its earlier result back, or none.
+ * Takes an entry back. A lot that has ended never opens again, so its earlier result is restored,
+ * or the result is voided if there was none.
  * @param {Entry} entry
  * @param {Lot} after
  * @param {string | null} tag of `after`, if the lot must not have changed since
