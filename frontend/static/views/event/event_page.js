@@ -52,7 +52,7 @@ export class EventPage {
   }
 
   /**
-   * The progress depends on the bids of all lots.
+   * The progress towards the sale's goal depends on the bids of all lots.
    * @returns {import('../../connection/screen_focus.js').Screen}
    */
   get screen() {
@@ -101,7 +101,8 @@ export class EventPage {
   }
 
   /**
-   * A large sale takes too long for each frame.
+   * Chooses the lots to show and adds up the total. In a large sale that is too slow to do in every
+   * frame.
    * @param {Api.Sale} listed
    */
   #count(listed) {
@@ -109,7 +110,7 @@ export class EventPage {
     const lots = [...this.#model.store.auctions.values()]
       .filter((lot) => lot.sale_id === listed.id && !lot.cancelled);
     this.#shown = lots.sort(byCatalogue).slice(0, EVENT_LOTS_SHOWN);
-    // The store may lack sold lots, which the sale's own sum has.
+    // The store may lack some sold lots, which the sale's own total includes.
     const ofLots = Math.max(raisedBy(lots)[0]?.amount ?? 0, sale.total);
     this.#intro.draw({ ...sale, state: listed.state }, ofLots + (sale.items_total ?? 0));
     this.#countedAt = performance.now();

@@ -1,4 +1,4 @@
-// The parts of a sale's public page that its form shows as a preview, too.
+// The parts of a sale's public page that the form for editing it also shows as a preview.
 
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
@@ -78,7 +78,7 @@ export class EventIntro {
     this.#bar.classList.toggle('is-reached', total >= goal);
   }
 
-  // A phone shows only the first paragraph until then.
+  // Shows the whole story. Until this is called, a phone shows only its first paragraph.
   #unfold() {
     this.#words.classList.add('is-unfolded');
     const next = this.#story.root.querySelector('p + p');
