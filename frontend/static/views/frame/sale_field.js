@@ -52,8 +52,8 @@ export class SaleField extends Field {
   get id() { return this.sale?.id ?? null; }
 
   /**
-   * Chooses the sale of the address, or else the user's last choice, or else the likeliest. The
-   * choice then stays, so that nobody enters something into a sale that has opened meanwhile.
+   * Chooses the sale in the address, or else the user's last choice, or else the likeliest. The
+   * choice is then fixed, so that an entry cannot go into another sale that has opened meanwhile.
    * @param {URLSearchParams} query
    */
   async open(query) {
@@ -123,7 +123,7 @@ export function lotsOf({ store, backlog }, saleId) {
 }
 
 /**
- * A limit has no currency. It is written in that of the sale in which guests bid next.
+ * A limit is stored without a currency. It is shown in that of the sale in which guests bid next.
  * @param {Model} model
  * @param {number} limit
  */

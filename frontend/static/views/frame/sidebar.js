@@ -14,7 +14,8 @@ import { GROUPS, isOffered, nameOfPage, STAFF_PAGES } from './staff_pages.js';
 
 /** @typedef {{key: string, name: string, href: string, group: string, isCurrent: boolean}} Entry */
 
-// A role with at most this many pages of the house finds them beside the pages of the sale.
+// If a role may open at most this many pages of the house, they are listed with the sale's pages
+// instead of on a level of their own.
 const FEW_PAGES = 2;
 
 export class Sidebar {
@@ -39,7 +40,7 @@ export class Sidebar {
     this.#model = model;
     this.#toggle.setAttribute('aria-controls', this.#menu.id);
     this.#choice.addEventListener('change', () => onChoice(this.#choice.value || null));
-    // A link to the open page changes no address.
+    // Close the menu here, since a link to the page that is already open causes no navigation.
     this.#menu.addEventListener('click', ({ target }) => {
       if (target instanceof Element && target.closest('a') !== null) this.closeMenu();
     });
@@ -76,7 +77,7 @@ export class Sidebar {
     const count = sale === null ? 0 : countOfWork(openWork?.entries ?? [], sale);
     this.#badge.hidden = count === 0;
     setText(this.#badge, formatWhole(count));
-    // The number describes the link, and is not part of its name.
+    // The count goes into the link's title, so that it is not part of the link's accessible name.
     const words = count === 0 ? '' : texts.work.count({ count });
     this.#badge.parentElement?.setAttribute('title', words);
     this.#toggle.toggleAttribute('data-has-work', count > 0);

@@ -16,7 +16,7 @@ import { isOffered, nameOfPage, STAFF_PAGES } from './staff_pages.js';
 /** @typedef {{root: HTMLElement, actions?: HTMLElement}} View */
 
 /**
- * These two take the place of a page whose sale is not known.
+ * LOADING and MISSING replace a page while the sales are loading, and if its sale does not exist.
  * @type {StaffPage}
  */
 const LOADING = {
@@ -69,8 +69,8 @@ export class StaffFrame {
   }
 
   /**
-   * Adds the sale to an address, also in the browser. It then stays, so that nobody enters
-   * something into a sale that has opened meanwhile.
+   * Adds the sale to an address that lacks it, also in the browser's address bar. That fixes the
+   * sale, so that an entry cannot go into another sale that has opened meanwhile.
    * @param {Asked} address
    * @param {() => boolean} isCurrent false once the user has opened another address
    * @returns {Promise<Asked | import('./page_sale.js').Address>}
@@ -83,7 +83,7 @@ export class StaffFrame {
     if (!page.may(identity) || !needsSale(page)) return address;
     const { sale: wanted = null, ...parameters } = Object.fromEntries(address.query);
     const reading = sales.refresh();
-    // Only an address that names a known sale need not wait for the present list.
+    // Wait for the current list of sales, unless the address already names a known one.
     const isKnown = asked.saleId === null || sales.find(asked.saleId ?? wanted) !== undefined;
     if (!isKnown) await reading;
     if (!sales.loaded) return address;
@@ -135,7 +135,8 @@ export class StaffFrame {
   /** The chosen sale, or the likeliest if none is chosen or it was discarded. */
   get #sale() {
     const { sales } = this.#model;
-    // Above the sales, the sidebar always offers a way back to one of them.
+    // On the pages of the house a sale is always chosen, so that the sidebar offers a way back to
+    // it.
     if (this.#chosen === null && this.#page !== null && needsSale(this.#page)) return null;
     return sales.find(saleFor('sales', this.#chosen ?? null, sales.all)) ?? null;
   }

@@ -32,7 +32,7 @@ export const GROUPS = {
   settle: texts.operators.toSettle, house: texts.frame.wholeHouse,
 };
 
-/** The `states` of a page that has none. */
+/** The default for a page that does not set `states`. */
 export const USUAL_STATES = [...RUNNING, 'CLOSED', 'PREVIEW'];
 const COMING_FIRST = ['PREVIEW', ...RUNNING, 'CLOSED'];
 /** Also the order for the pages of the house. */
@@ -61,7 +61,7 @@ export function mayHaveGifts(sale, { house }) {
 }
 
 /**
- * Also after the last live lot, and for live lots without a sale.
+ * True also after the last live lot has ended, and for live lots without a sale.
  * @param {Api.Sale | null} sale
  * @param {Model} model
  */
