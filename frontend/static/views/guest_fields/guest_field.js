@@ -1,4 +1,4 @@
-// The field in which the desk names a bidder, by anything that findPeople() knows.
+// The field in which the desk types a bidder, as any text that findPeople() accepts.
 
 import { GuestFinder } from '../../connection/guest_finder.js';
 import { write } from '../../connection/writes.js';
@@ -40,8 +40,8 @@ export class GuestField extends Field {
   }
 
   /**
-   * Resolves with null after showing a problem. A card that nobody has used needs a name first,
-   * since its number is more likely a slip.
+   * Resolves with the guest, or with null after showing a problem. The number of an unused sign-in
+   * slip is likely a typo, so the desk must enter a name for it first.
    * @returns {Promise<Guest | null>}
    */
   async check() {
@@ -67,8 +67,8 @@ export function foundWords({ guests }) {
 }
 
 /**
- * The found guests. An account whose own paddle is not on the guest list counts only after a
- * question, in which Cancel has the focus.
+ * Returns the guests that were found. If the paddle only matches an account that is not on the
+ * guest list, that account is returned after a confirmation, in which Cancel has the focus.
  * @param {Found} found
  * @param {string} paddle
  */

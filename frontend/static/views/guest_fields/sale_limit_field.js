@@ -1,5 +1,5 @@
-// The limit for new guests of a sale. It is asked once: the first one that an operator uses is
-// stored with the sale, and every form of every desk then proposes it.
+// The limit for new guests of a sale. The first limit that an operator uses is stored with the
+// sale, and from then on every form at every desk proposes it.
 
 import { readItems } from '../../connection/items.js';
 import { RequestError } from '../../connection/requests.js';

@@ -16,7 +16,7 @@ import { SaleLimitField } from './sale_limit_field.js';
 /** @typedef {import('../../state/sales.js').Sale} Sale */
 
 /**
- * A card that nobody has used has neither a name nor an address.
+ * Requires a name or an email address, which excludes sign-in slips that nobody has used.
  * @param {Account} account
  */
 function isWaiting({ role, state, limit, name, email, merged_into: holder }) {
@@ -55,7 +55,8 @@ export class WaitingGuests {
   }
 
   /**
-   * Reads the guests, unless that was done within this time. Without an answer they stay.
+   * Reads the guests, unless they were read within `withinMs`. If the request fails, the list stays
+   * as it is.
    * @param {number} withinMs
    */
   async refresh(withinMs) {
@@ -89,7 +90,7 @@ export class WaitingGuests {
     const approve = element('button', {
       className: 'button', name: `approve-${account.number}`, textContent: texts.desk.approve,
     });
-    // The second click of two would hit the guest who has moved up.
+    // Ignore the second click of a double click: it would approve the guest who has moved up a row.
     approve.addEventListener('click', ({ detail }) => { if (detail < 2) this.#approve(account); });
     approve.setAttribute('aria-label', `${texts.desk.approve}: ${labelOf(account)}`);
     return element('li', {}, approve, element('span', { className: 'data', textContent }));
