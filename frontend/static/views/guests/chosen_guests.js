@@ -66,7 +66,8 @@ export function askToChange(model, sale, guests) {
 }
 
 /**
- * Free paddles for those of the guests who have none, so that no printed paddle changes its owner.
+ * Assigns free paddles, counting from `first`. Guests who have a paddle keep it, so that no printed
+ * paddle changes its owner.
  * @param {Sale} sale
  * @param {Guest[]} guests
  * @param {string} first

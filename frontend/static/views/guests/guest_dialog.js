@@ -99,7 +99,8 @@ function ask(title, textContent, action) {
   return confirm({ title, action, danger: true, body });
 }
 
-// A guest takes several requests. After a refusal, the next attempt goes on with the same account.
+// Saving a guest takes several requests. After a refusal, the next attempt continues with the same
+// account instead of creating another.
 class Saver {
   #sale;
   /** @type {Pick<Guest, 'number' | 'name' | 'email' | 'has_bid'> | null} */
@@ -145,7 +146,7 @@ class Saver {
   }
 
   /**
-   * A guest of an earlier sale keeps her account.
+   * Looks for an existing account, so that a guest of an earlier sale keeps hers.
    * @param {Entries} entries
    */
   async #findAccount({ name, email }) {
@@ -173,7 +174,8 @@ class Saver {
   }
 
   /**
-   * The changes of other entries that the paddle needs; null if the user does not want them.
+   * Returns the changes to other guests that are needed to free the paddle, or null if the user
+   * declines them.
    * @param {string} paddle
    * @param {string} before
    * @returns {Promise<Api.GuestChange[] | null>}

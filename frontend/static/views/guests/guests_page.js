@@ -119,7 +119,7 @@ export class GuestsPage {
     return q === '' ? {} : /** @type {Record<string, string>} */ ({ q });
   }
 
-  /** A search that finds no guest goes on among the house's other accounts. */
+  /** If a search finds nobody on the guest list, it is repeated among all accounts of the house. */
   async #read() {
     const { id } = this.#sale;
     if (id === null) return;
@@ -157,7 +157,7 @@ export class GuestsPage {
     this.draw();
   }
 
-  /** Also those whom the page does not show. */
+  /** Chooses all guests who match the search, including those whom the page does not show. */
   #chooseAll() {
     this.#status.follow(() => readGuests(this.#sale.id ?? '', this.#query), (guests) => {
       this.#choose(guests);
@@ -165,7 +165,7 @@ export class GuestsPage {
     });
   }
 
-  /** As they are now, since another desk may have changed them. */
+  /** Reads the chosen guests again, since another desk may have changed them. */
   async #readChosen() {
     const { chosen } = this.#table;
     if (chosen.size === 0) return [];
@@ -215,7 +215,8 @@ export class GuestsPage {
   }
 
   /**
-   * A guest who lacks an entry or a paddle gets them in the same step.
+   * If the guest lacks a name, a limit or a paddle, opens the dialog so that the desk can add them
+   * while checking her in.
    * @param {Guest} guest
    */
   #checkIn(guest) {
