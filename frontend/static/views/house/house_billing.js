@@ -60,7 +60,10 @@ export class HouseBilling {
     )).filter(([, value]) => value !== ''));
   }
 
-  /** A sentence, or ''. A provider's own link may need braces, so they are saved. */
+  /**
+   * A warning about unknown placeholders in the payment link, or ''. They do not prevent saving,
+   * since a provider's link may need braces of its own.
+   */
   get warning() {
     const unknown = this.#fields.payment_link.value.match(UNKNOWN_PLACEHOLDER);
     return unknown === null ? '' : texts.fees.unknownPlaceholders({ names: unknown.join(', ') });

@@ -6,7 +6,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { LANGUAGES } from '../../texts/texts.js';
 
 export class HouseChoices {
-  // The first option of each is what the server does without the field.
+  // The first option of each field is the server's default.
   #fields = [
     choice('time_zone', texts.room.timeZone, texts.room.timeZoneHint, timeZones()),
     choice('language', texts.room.language, texts.room.languageHint, Object.fromEntries(
@@ -35,7 +35,7 @@ export class HouseChoices {
   }
 
   /**
-   * Without the fields that were never set, which nodes of release 0.2 refuse.
+   * Omits the fields that were never set, since nodes of release 0.2 refuse them.
    * @returns {Record<string, string>}
    */
   get values() {

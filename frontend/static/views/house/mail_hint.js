@@ -1,4 +1,4 @@
-// Points from the operators' page to the mails, while they fail.
+// A link from the operators' page to the page of mails, shown while mails fail.
 
 import { MailWatch } from '../../connection/mail_watch.js';
 import { shortened } from '../../format/text.js';

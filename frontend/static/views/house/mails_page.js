@@ -23,7 +23,7 @@ import { panelWithTable } from '../frame/table_panel.js';
  * @typedef {import('../../state/store.js').Store} Store
  */
 
-// Of the lots that a bidder has lost, only a withdrawn one has a mail.
+// A mail of the kind `lost` is sent only for a withdrawn lot, hence its label.
 const KINDS = new Map([
   ['invitation', texts.mails.invitation],
   ['won', texts.mails.won], ['outbid', texts.mails.outbid], ['lost', texts.mails.withdrawn],
@@ -170,7 +170,7 @@ export class MailsPage {
 }
 
 /**
- * Throws a RequestError, also with the mail server's refusal.
+ * Throws a RequestError, also if the mail server refuses the mail.
  * @param {string} email
  * @param {() => void} onRetry
  */
