@@ -22,7 +22,7 @@ function save(lots, name, fields) {
 }
 
 /**
- * "1.250" has two meanings, "1.2500" only one.
+ * Adds a zero to a number with three decimals: "1.250" could be read as 1250, but "1.2500" cannot.
  * @param {unknown} value
  */
 function cellOf(value) {
@@ -42,8 +42,8 @@ export function saveTemplate(end) {
 }
 
 /**
- * With the secret reserves, and without withdrawn lots. Ends and increments that follow from the
- * sale stay empty.
+ * The file includes the secret reserves, and omits withdrawn lots. End times and increments that
+ * follow from the sale's settings are left empty.
  * @param {import('../frame/sale_field.js').Sale} sale
  * @param {Model['identity']} identity
  */

@@ -1,5 +1,5 @@
-// The import of a guest list: it makes an account and a card for each new guest, and updates the
-// others. In a sale, paddles, limits and tables go into its guest list.
+// The import of a guest list: it creates an account and a sign-in slip for each new guest, and
+// updates the others. In a sale, paddles, limits and tables go into its guest list.
 
 import { changeGuests, readPeopleOf } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
@@ -81,7 +81,7 @@ export class GuestImport {
   };
 
   /**
-   * A column of numbers can have paddles, cards that this house has printed, or neither.
+   * A column of numbers can hold paddles, the numbers of this house's sign-in slips, or neither.
    * @param {Column[]} columns
    * @param {Column[]} guessed those with values that the user has not assigned
    * @returns {import('../../format/sheets/columns.js').Doubt[]}
@@ -113,7 +113,8 @@ export class GuestImport {
     delete this.fields.table;
     if (sale !== null) this.fields.table = { label: texts.guests.table, names: [TABLE_NAMES] };
     const people = await readPeopleOf(sale?.id ?? null);
-    // An account's own paddle does not stand in the way of a list. A blank slip keeps its number.
+    // While the sale has no paddles of its own, the accounts' paddles are ignored, so that they
+    // cannot conflict with those in the file. Only a blank sign-in slip keeps its number.
     this.#people = new People(sale === null || sale.has_paddles ? people
       : people.map((one) => (one.name ? { ...one, paddle: null } : one)));
   }
@@ -134,7 +135,8 @@ export class GuestImport {
    */
   #rowOf({ cells, guest: written, account, releases, warnings }, usualLimit) {
     const joins = this.#saleOf() !== null && account?.listed === false;
-    // The limit from an earlier year may be too low for this sale. A higher one stays.
+    // A limit from an earlier year may be too low for this sale, so it is raised to the usual one.
+    // A higher limit stays.
     const needsLimit = account === undefined
       || (this.#saleOf() !== null && account.role === 'bidder'
       && !account.has_sale_limit && (account.limit ?? Infinity) < (usualLimit ?? Infinity));
@@ -236,7 +238,8 @@ export class GuestImport {
   }
 
   /**
-   * An interruption between an account and its name leaves an unused card.
+   * If the import is interrupted between creating an account and naming it, an unused sign-in slip
+   * remains.
    * @param {GuestRow[]} rows
    * @param {import('../sheets/import_form.js').Progress} progress
    */
@@ -257,7 +260,8 @@ export class GuestImport {
     const hasPaddles = sale !== null
       && (sale.has_paddles || rows.some(({ fields }) => fields.paddle));
     const waiting = new Set(rows.map(({ account }) => account));
-    // Chosen paddles come first, so that none displaces the default of a card made here.
+    // Rows with a paddle come first, so that none of them takes a paddle that an account created
+    // here has received by default.
     const ordered = [...rows].sort((a, b) => Number(!a.fields.paddle) - Number(!b.fields.paddle));
     try {
       for (const row of ordered) {
@@ -270,7 +274,8 @@ export class GuestImport {
           const card = row.account ?? (spare ??= (await makeCard()).answer.accounts[0]);
           const { name, paddle, limit, table } = fields;
           const own = sale === null ? fields : { name, limit: row.account ? undefined : limit };
-          // The entry comes first, so that an account is not named if its paddle is refused.
+          // Write the guest list entry first, so that the account stays unnamed if its paddle is
+          // refused.
           if (sale !== null) {
             await patiently(() => changeGuests(sale.id, [
               ...releases ? [{ account: releases.number, paddle: null }] : [],

@@ -19,7 +19,7 @@ export class GuestImportPage {
   /** @param {Model} model */
   constructor(model) {
     const panel = new PrintPanel();
-    // Of all imports, since their codes are not shown again.
+    // The sign-in slips of all imports so far are kept, since their codes cannot be shown again.
     /** @type {import('../printing/cards_page.js').GuestCard[]} */
     const cards = [];
     this.#sale = new PageSale(model);

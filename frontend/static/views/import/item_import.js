@@ -1,4 +1,5 @@
-// The import of appeals and fixed prices. A line changes the item that has its name.
+// The import of appeals and fixed prices. A line updates the item of the same name, if there is
+// one.
 
 import { readItems } from '../../connection/items.js';
 import { saveItem } from '../../connection/staff_requests.js';
@@ -114,7 +115,8 @@ export class ItemImport {
     return {
       line: cells.line, item, changes,
       state: isWrong ? 'wrong' : item === undefined ? 'new' : ofKnown,
-      // A heading, or a ticket whose price was forgotten, looks like a bare appeal.
+      // Ask first: a heading, or a ticket whose price was forgotten, would look like an appeal
+      // without levels or a goal.
       needsConsent: item === undefined && !after.price && !after.levels && !after.goal,
       cells: () => SHOWN.map((name) => written(after, name)),
       words: () => (isWrong ? cells.problems : [...words, ...cells.notes]),

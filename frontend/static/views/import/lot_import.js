@@ -124,7 +124,9 @@ export class LotImport {
     return fields;
   }
 
-  /** The house gives a consignor's lots their numbers, ends and values, and calls them. */
+  /**
+   * In a sale, only an operator may set the number, end and value of a lot, or make it a live lot.
+   */
   get #mayPlace() { return this.#sale === null || this.#model.identity.isOperator; }
 
   /** @type {import('../sheets/import_form.js').Kind<LotRow>['refine']} */
@@ -132,7 +134,8 @@ export class LotImport {
     refineLotColumns(columns, isGuessed, (cell) => this.#people.find(cell).length === 1));
 
   /**
-   * Returns a problem, '' for a picture that it has taken, and null for another file.
+   * Returns '' if the file was added as a picture, a message if it was refused, and null if it is
+   * not a picture.
    * @param {File} file
    */
   takeFile(file) {
@@ -249,7 +252,7 @@ export class LotImport {
    */
   async apply(rows, progress) {
     try {
-      // First, since a change can free the number of a new lot.
+      // Changes come before new lots, since a change can free a number that a new lot needs.
       for (const row of rows.filter(({ state }) => state === 'changed')) {
         await progress.attempt(row, () => this.#change(row, progress.onRetry));
       }
@@ -276,7 +279,7 @@ export class LotImport {
   }
 
   /**
-   * In the order of the file, many in one request.
+   * Creates the lots in the order of the file, many per request.
    * @param {LotRow[]} rows
    * @param {Progress} progress
    */
@@ -294,7 +297,8 @@ export class LotImport {
         if (stopsImport(error)) throw error;
         progress.refuse(row, problemOf(error));
       }
-      // Pictures take long, and the lots that have theirs should not wait for all others.
+      // Uploading pictures is slow, so lots with pictures go in smaller batches instead of waiting
+      // for all other uploads.
       const isFull = batch.length === LOTS_A_REQUEST || bytes >= LOTS_REQUEST_BYTES
         || batch.filter(([{ fields }]) => fields.images).length >= LOTS_A_REQUEST / 20;
       if (batch.length === 0 || (!isFull && i + 1 < rows.length)) continue;

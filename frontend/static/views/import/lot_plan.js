@@ -1,5 +1,5 @@
-// Compares the lines of a catalogue with the lots that the server has, and checks what it would
-// refuse.
+// Compares the lines of a catalogue with the lots on the server, and finds in advance the lines
+// that the server would refuse.
 
 import { formatFullTime, formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
@@ -98,7 +98,8 @@ export function planLots(lines, target) {
 }
 
 /**
- * A house rehearses with its real catalogue, and a rehearsal's proofs are public.
+ * Keeps reserves out of a rehearsal. A house rehearses with its real catalogue, and a rehearsal's
+ * public proofs would reveal them.
  * @param {ReadLot} line
  */
 function leaveReserveOut({ cells, fields }) {
@@ -118,8 +119,8 @@ function isWithdrawn(lot) {
 }
 
 /**
- * By number, or else by title. Of lots with one title, those that are the same as their line go
- * first, then those with the same starting bid.
+ * Matches lines to existing lots by number, or else by title. Among lots with the same title, those
+ * that equal their line in every field are matched first, then those with the same starting bid.
  * @param {ReadLot[]} lines
  * @param {Target} target
  */
@@ -158,7 +159,7 @@ function matchLots(lines, { lots, sale }) {
 }
 
 /**
- * The value of a field as exactly as a file can have it.
+ * The value of a field, reduced to the precision that a file can express.
  * @param {keyof Draft} name
  * @param {Merged} one
  */
@@ -330,7 +331,7 @@ function valueWords(name, lot, { people }) {
  * @param {Target} target
  */
 function checkRules({ cells }, lot, given, { now, sale }) {
-  // No comparison holds for a starting bid that could not be read.
+  // A starting bid that could not be read becomes NaN, so that every comparison with it is false.
   const { starting_bid: start = NaN, reserve, buy_now_price: buyNow, format = 'english' } = lot;
   /** @type {(keyof Draft)[]} */
   const excluded = format === 'english' ? [] : ['increments', 'buy_now_price'];

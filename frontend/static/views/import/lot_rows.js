@@ -69,7 +69,7 @@ export function readLots(grid, answers, reading) {
   const named = rows.map((cells) => currencyOf(sheet, cells));
   const signs = named.filter(Boolean);
   const priced = rows.filter((cells) => cells.cell('starting_bid') !== '').length;
-  // If most lines have one sign, the file is in that currency, also where a cell lacks it.
+  // If most priced lines name a currency, and all the same one, it also applies to the other lines.
   const isUsual = 2 * signs.length > priced;
   const usual = isUsual && new Set(signs).size === 1 ? signs[0] : null;
   const isListOfTitles = rows.every(({ filled }) => filled.length === 1);
@@ -88,7 +88,7 @@ export function readLots(grid, answers, reading) {
     const end = readEnd(cells, reading);
     if (end !== null) fields.closes_at = end;
     const images = finder.find(cells.cells('images').map(String), fields.lot_number ?? '');
-    // With the starting bid of the form, a title alone can be a lot.
+    // If the form supplies a starting bid, a line with only a title can be a lot.
     const isBare = mayBeHeading(cells) && !(isListOfTitles && fields.name !== '');
     const isDoubtful = isBare && fields.name !== '' && reading.start !== null && !hasNumbers;
     const skipped = isBare && !isDoubtful ? texts.importing.heading : '';
@@ -116,7 +116,7 @@ function readCurrency(cells, named, given) {
   if (named === null || named === given) return given;
   const sign = readAmount(`${named} 1`, { currency: given ?? 'USD' });
   if (sign.problem === undefined) return given;
-  // The usual increments have cents.
+  // Accept the file's currency only if it has cents, since the default increments need them.
   if (given === null && named.length === 3 && decimalsOf(named) >= 2) return named;
   const isInCell = currencyAt(cells, 'starting_bid') !== null;
   if (given === null) cells.refuse('starting_bid', texts.importing.chooseCurrency);
@@ -160,7 +160,7 @@ function readTexts(sheet, cells, { people, numbers }) {
   if (sheet.has('hammer_tax_percent')) {
     const percent = cells.text('hammer_tax_percent').replace(/\s*%$/, '').replace(',', '.');
     fields.hammer_tax_percent = isNothing(percent) ? null : Number(percent);
-    // A spreadsheet stores 19 % as 0.19.
+    // A spreadsheet stores 19 % as 0.19, so a value between 0 and 1 is accepted only with a "%".
     const isPercent = /^(?:0(?:\.0+)?|[1-9]\d?(?:\.\d{1,3})?|100)$/.test(percent)
       || /^0[.,]\d{1,3}\s*%$/.test(cells.text('hammer_tax_percent'));
     if (!isNothing(percent) && !isPercent) {
@@ -224,7 +224,7 @@ function readLive(cells) {
   /** @type {Pick<Draft, 'live' | 'units'>} */
   const fields = {};
   const [live, units] = [cells.text('live'), cells.optionalText('units')];
-  // An export has the words of the page's language.
+  // An exported catalogue writes these words in the page's language, so accept those too.
   const isLive = LIVE.test(live) || live === texts.importing.liveYes;
   if (isLive || TIMED.test(live) || live === texts.importing.liveNo) fields.live = isLive;
   else if (live !== '') cells.refuse('live', texts.importing.liveWanted);
@@ -243,7 +243,7 @@ function readEnd(cells, { day, timeOfDay, now }) {
   const [date, time] = ['closes_at', 'end_time'].map((field) => {
     const text = isNothing(cells.cell(field)) ? '' : cells.text(field);
     if (!/^0[.,]\d+$/.test(text)) return text;
-    // A spreadsheet counts a time of day as a part of the day.
+    // A spreadsheet stores a time of day as a fraction of a day.
     const minutes = Math.round(Number(text.replace(',', '.')) * 1_440);
     return new Date(minutes * 60_000).toISOString().slice(11, 16);
   });
@@ -259,8 +259,9 @@ function readEnd(cells, { day, timeOfDay, now }) {
 }
 
 /**
- * A line is a total if it is only called so, or if it has that word and the sum of lines above it.
- * The sum alone suffices in a line without a title, and in a last line that lacks its number.
+ * Marks the lines that are totals. A line is one if its title is only a word such as "Total", or if
+ * the title contains such a word and the amount is the sum of lines above it. The sum alone
+ * suffices in a line without a title, and in a last line without a lot number.
  * @param {ReadLot[]} lots
  */
 function findTotals(lots) {

@@ -109,7 +109,7 @@ export class ResultImport {
     const ticks = guessed.find(({ field, name: header, values }) => (
       field === null && isWinner(header) && areTicks(values)));
     if (ticks && !has('status')) ticks.field = 'status';
-    // "Name" can be that of the lot.
+    // A column "Name" may hold the titles of lots instead of the names of guests.
     const name = guessed.find(({ field }) => field === 'name');
     const areTitles = (/** @type {Column} */ { values }) => (
       2 * values.filter((cell) => this.#titles.has(nameKey(String(cell)))).length > values.length);
@@ -120,7 +120,8 @@ export class ResultImport {
     const unusedFor = (field, fits) => guessed.find(({ field: own, name: header, values }) => (
       own === null && !isOfCatalogue(header) && !has(field)
       && 2 * values.map(String).filter(fits).length > values.length));
-    // The values show a second fact under any name. It can only refuse a line.
+    // A column of guests' names is recognised by its values, whatever its header. That is safe,
+    // since beside the bidder's column it is only a cross-check, which can at worst refuse a line.
     const bidder = columns.find(({ field }) => field === 'bidder');
     const guests = unusedFor('name', (cell) => this.#people.withName(cell).length > 0);
     if (guests && bidder && bidder.values.length >= guests.values.length) guests.field = 'name';
