@@ -10,11 +10,11 @@ import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/texts.js';
 
-// "SALE ORDER", until the page has shown the result.
+// Storage key of the sale's and the order's ids, kept until the page has shown the result.
 const AWAITED = 'gavel.awaited_order';
 
 /**
- * Leaves the dashboard.
+ * Leaves the dashboard for the provider's payment page.
  * @param {string} saleId
  * @param {Api.PlacedOrder} placed
  */

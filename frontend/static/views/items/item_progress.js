@@ -14,7 +14,7 @@ export function isAppeal({ price }) {
 }
 
 /**
- * Without the error of a binary product, since the server compares it with its own.
+ * Rounds away the floating-point error of the product, since the server compares it with its own.
  * @param {Api.Item} item
  * @param {number} quantity
  */

@@ -68,7 +68,10 @@ export class ItemsPage {
     this.#items.follow(null);
   }
 
-  /** No event announces an approval, a payment, or the opening of a sale without open lots. */
+  /**
+   * Polls, since no event announces an approval, a payment, or the opening of a sale without open
+   * lots.
+   */
   tick() {
     const { identity } = this.#model;
     if ((identity.awaitsApproval(this.#saleId) || identity.account?.held_order)
@@ -134,7 +137,7 @@ function isAvailable({ state }, { available_in_preview: isEarly = false }) {
 }
 
 /**
- * A guest without a limit can order only if she can pay at once.
+ * A guest who is not yet approved can order only if she can pay by card at once.
  * @param {Model['identity']} identity
  * @param {Api.Sale} sale
  */
@@ -188,7 +191,8 @@ class ItemCard {
     ].filter(Boolean).join(' · '));
     const canOrder = isAvailable(sale, item) && item.left !== 0 && this.#identity.mayBid
       && !mustWait(this.#identity, sale);
-    // Others give all the time, and a button must not be replaced under a finger.
+    // Redraw the buttons only if they change: other guests' gifts arrive all the time, and a button
+    // must not be replaced during a tap.
     const offer = JSON.stringify([canOrder, isAppeal(item), levels.map(money), item.level_texts]);
     if (offer === this.#offer) return;
     this.#offer = offer;

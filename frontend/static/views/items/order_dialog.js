@@ -117,7 +117,8 @@ function refusalOf({ code, message }, { max_per_buyer: most }, mayPayNow) {
 function giftChoice(currency, level) {
   const field = new AmountField(texts.invoice.amount,
     { name: 'amount', value: level === undefined ? '' : formatForField(level, currency) });
-  // With a level, a phone's keyboard stays closed.
+  // If a level fills in the amount, focus the checkbox instead, so that a phone's keyboard stays
+  // closed.
   const consent = element('input',
     { type: 'checkbox', name: 'show_name', autofocus: level !== undefined });
   return {
