@@ -61,7 +61,7 @@ export class AskButton {
     }
     this.#signIn.hidden = identity.mayBid || identity.account !== null;
     this.#button.hidden = !identity.mayBid;
-    // With `disabled` the button would lose the focus at each bid.
+    // Use aria-disabled, since with `disabled` the button would lose the focus at each bid.
     const isNew = performance.now() - this.#changedAt < LIVE_TAP_MS;
     this.#button.setAttribute('aria-disabled', String(offer === '' || isNew));
     setText(this.#button, obstacle ?? texts.bid.bidAmount({ amount: askWords(lot) }));

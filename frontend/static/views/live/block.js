@@ -1,5 +1,5 @@
-// The live lots of one sale: the current one and those to come. A sale's `on_block` is not in the
-// stream, so it only says where to begin.
+// The live lots of one sale: the current one and those to come. The stream does not update a sale's
+// `on_block`, so that only gives the first current lot; later ones follow from the lots' events.
 
 import { byCatalogue } from '../../state/list_order.js';
 import { isAfterHammer, isLive, isUnnamed } from '../../state/live.js';
@@ -44,7 +44,9 @@ export class Block {
 
   get sale() { return this.#model.sales.find(this.#saleId); }
 
-  /** The snapshot has only a part of a large sale. */
+  /**
+   * True until the sale's lots have been read, since the snapshot holds only part of a large sale.
+   */
   get isLoading() {
     const { store, backlog } = this.#model;
     return !store.loaded || !(backlog?.has(this.#saleId) || backlog?.lacks(this.#saleId));

@@ -38,7 +38,8 @@ export class LiveAlerts {
     update();
   }
 
-  // A hidden page gets no frames, and needs the notice most.
+  // Uses a timer, since a hidden page gets no animation frames and is where the notice matters
+  // most.
   #updateSoon() {
     if (this.#isDue) return;
     this.#isDue = true;
@@ -53,7 +54,7 @@ export class LiveAlerts {
     this.#block.follow(sales.current?.id ?? null);
     const { current: lot, coming } = this.#block;
     const [section, , page] = addressIn(location.hash).path;
-    // It stays between two lots, so that the page does not jump.
+    // The banner stays between two lots, so that the page does not jump.
     const isRunning = lot !== null && (isOpen(lot) || coming.length > 0);
     this.#banner.hidden = !isRunning || !WITH_BANNER.includes(section) || page === 'live';
     if (lot === null) return;

@@ -1,5 +1,5 @@
-// The state of the connection on a live screen. The stream pings each second while one is open,
-// so silence means that the prices may be outdated.
+// The state of the connection on a live screen. While such a screen is open, the stream pings every
+// second, so silence means that the prices may be outdated.
 
 import { LIVE_RECONNECT_MS, LIVE_SILENCE_MS } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
@@ -26,7 +26,8 @@ export class Pulse {
   tick() {
     const { stream, store } = this.#model;
     if (!store.loaded) return;
-    // The first frame is drawn while the stream delivers its snapshot, and has no position yet.
+    // Deferred, since the first frame is drawn while the stream is still delivering its snapshot,
+    // when the stream has no position to resume from.
     if (this.#since === null) queueMicrotask(() => stream.follow(stream.saleId, true));
     this.#since ??= Date.now();
     const silence = Date.now() - Math.max(stream.lastReceivedAt, this.#since);
