@@ -90,7 +90,7 @@ export class MinePage {
     setText(this.#empty, isEmpty ? words : '');
   }
 
-  // Gifts, tickets and other orders of the sales that are not settled and over.
+  // Lists gifts, tickets and other orders, except those of a closed sale whose bill is paid.
   #drawOrders() {
     const rows = this.#bills.invoices
       .filter(({ balance, sale_id: id }) => (
@@ -164,7 +164,7 @@ class Group {
     const most = highestOffer(lot.id, identity.name, voidedAt(lot, identity)) ?? 0;
     const maximum = most > lot.current_bid
       ? texts.mine.maximum({ amount: formatMoneyBriefly(most, lot.currency) }) : '';
-    // The whole card is the link.
+    // Plain text suffices, since the whole card is already a link.
     setText(note, this.#kind === 'outbid' ? texts.mine.bidAgain : maximum);
   }
 }

@@ -1,5 +1,5 @@
 // What the user owes. "My lots" shows each open bill with a button that pays it, and the other
-// pages remind of the bill of a sale that is over.
+// pages show a reminder of the bill of a sale that has closed.
 
 import { Poll } from '../../connection/poll.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
@@ -110,7 +110,7 @@ export class BillReminder {
     this.#update();
   }
 
-  // It asks once for each user and each sale that closes.
+  // Requests the invoices once per user, and again whenever another sale closes.
   #update() {
     const { identity: { account }, sales } = this.#model;
     const isWanted = WITH_REMINDER.includes(addressIn(location.hash).path[0]);
