@@ -9,7 +9,7 @@ import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { loadForTab, saveForTab } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
 
-// The sale for which the box is ticked. A reload keeps it, and another tab does not get it.
+// Storage key of the sale for which the box is ticked. It survives a reload, but is per tab.
 const KEY = 'gavel.called_level';
 
 export class CalledLevel {
@@ -45,7 +45,7 @@ export class CalledLevel {
   }
 
   /**
-   * One after the other, so that the last level stays.
+   * Sends the requests one after the other, so that the screen ends up with the last level.
    * @param {string} saleId
    * @param {Api.Screen} screen
    */

@@ -39,7 +39,8 @@ export function askForItem({ id, currency }, isAppeal, item) {
       const presented = await presentation.read();
       if (presented === null) return null;
       const changes = changesOf({ ...fields, ...presented }, item);
-      // Without them the server would keep each text with its former amount.
+      // When the levels change, send their texts too, even if unchanged. Otherwise the server would
+      // keep each text with its former amount.
       if (changes.levels && presented.level_texts) changes.level_texts = presented.level_texts;
       return Object.keys(changes).length === 0 ? {} : saveItem(id, item?.id, changes, onRetry);
     },

@@ -28,7 +28,7 @@ export function splitLevels(text) {
 }
 
 /**
- * Null for no text, and NaN for text that is no whole number.
+ * Returns null for empty text, and NaN for text that is not a whole number.
  * @param {string} text
  */
 export function countIn(text) {

@@ -149,7 +149,7 @@ function askToRelease(saleId, { id, item_id: itemId }, words) {
 /** @type {typeof askToVoid} */
 function askToAssign(saleId, { id, item_id: itemId, amount, paddle }, words) {
   const field = new GuestField(() => saleId);
-  // The guest may have got this paddle since. Typing replaces it.
+  // Propose the order's paddle, since a guest may have received it since. Typing replaces it.
   field.control.value = paddle ?? '';
   field.control.addEventListener('focus', () => field.control.select(), { once: true });
   field.draw();

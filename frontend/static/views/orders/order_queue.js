@@ -1,6 +1,6 @@
-// Sends the desk's entries one after the other, so that the clerk never waits for an answer.
-// An entry that has not arrived stays, with its idempotency key, until it has an answer. It is
-// stored before each request, so after a reload the same request is repeated.
+// Sends the desk's entries one after the other, so that the clerk never waits for an answer. An
+// entry is kept, with its idempotency key, until the server has answered it. It is stored before
+// each request, so after a reload the same request is repeated.
 
 import { findGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
@@ -41,7 +41,7 @@ const isUnfinished = (entry) => isUnsaved(entry) || entry.undoing !== undefined;
 const mayPass = (error) => error.isTemporary || [401, 429].includes(error.status);
 
 /**
- * Each variant of an entry's request has its own key, which is the same in every tab.
+ * The idempotency key. Each variant of an entry's request has its own, the same in every tab.
  * @param {Entry} entry
  */
 function keyOf({ id, fields }) {
@@ -151,7 +151,7 @@ export class OrderQueue {
 
   /** @param {Entry} entry */
   async #takeBack(entry) {
-    // Only an answer shows whether it has arrived.
+    // Send it again first, since only an answer shows whether the server has recorded the entry.
     await this.#send(entry);
     try {
       if (isUnsaved(entry)) throw new RequestError(entry.note);
@@ -181,7 +181,8 @@ export class OrderQueue {
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       if (error.status === 403 && entry.item.isAppeal && entry.guest && fields.bidder) {
-        // Clerks cannot order for the staff or for themselves, so the pledge keeps its paddle.
+        // Clerks cannot order for the staff or for themselves, so record the pledge under its
+        // paddle, for somebody else to assign.
         delete fields.bidder;
         fields.paddle = entry.guest.paddle;
         await this.#send(entry);
@@ -221,8 +222,8 @@ export class OrderQueue {
   }
 
   /**
-   * A card that nobody has used counts as unknown, since its number is more likely a slip. So does
-   * an account's own paddle that is not on the guest list.
+   * Finds the guest of an entry. The number of an unused sign-in slip counts as an unknown paddle,
+   * since it is likely a typo. So does an account's own paddle that is not on the guest list.
    * @param {Entry} entry
    */
   async #name(entry) {
