@@ -33,7 +33,7 @@ export class NewestBids {
         && bid.amount <= lot.current_bid;
       return counts ? [{ lot, timestamp, ...bid }] : [];
     }).reverse();
-    // A bid from the room has a second event when its bidder is named.
+    // Drop duplicates, since a bid from the room causes a second event when its bidder is named.
     const bids = all.filter(({ lot, amount }, i) => (
       lot !== all[i - 1]?.lot || amount !== all[i - 1].amount)).slice(0, OVERVIEW_BIDS_SHOWN);
     this.root.hidden = state === 'PREVIEW' || (state === 'CLOSED' && bids.length === 0);

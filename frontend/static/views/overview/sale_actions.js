@@ -97,7 +97,7 @@ export class SaleActions {
     }
     this.#menu.draw();
     this.#pause.hidden = !isOperator || sale.state !== 'OPEN';
-    // "Pause" and "Resume" take each other's place.
+    // "Pause" and "Resume" replace each other, so move the focus from the hidden one to the other.
     if (activeElement instanceof HTMLElement && activeElement.hidden
       && this.root.contains(activeElement)) {
       (activeElement === this.#resume && !this.#pause.hidden ? this.#pause : primary)?.focus();
@@ -154,7 +154,7 @@ export class SaleActions {
     const closes = action === 'close';
     const words = closes ? texts.staff.close : texts.staff.open;
     const work = closes ? await this.#openWork() : [];
-    // A copy of last year's sale begins unlisted.
+    // Offer to list the sale as it opens, since a copy of last year's sale starts out unlisted.
     const listed = check('listed', texts.staff.listed);
     const isUnlisted = !closes && this.#sale?.listed === false && !this.#sale.rehearsal;
     await askAndSend({
