@@ -15,7 +15,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { fitText } from '../live/lot_board.js';
 import { houseLine } from './print_panel.js';
 
-// So much of a description fits on the page of its lot.
+// How many characters of a lot's description fit on each kind of sheet.
 const ON_BID_SHEET = 500;
 const ON_DISPLAY_SHEET = 1_200;
 
@@ -104,7 +104,7 @@ function codeOf(lot, qr) {
 }
 
 /**
- * Paper has one step: that at the starting bid.
+ * A bid sheet shows only one increment: the one that applies at the starting bid.
  * @param {Lot} lot
  */
 function stepWords({ starting_bid: start, rules, currency }) {

@@ -7,7 +7,7 @@ import { formatWhole } from '../../format/locale.js';
 import { CARD_DAYS, REQUEST_RETRY_MAX_MS, UNAVAILABLE_ATTEMPTS } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
-// The server allows 30 days, and its clock may differ a little.
+// The server accepts an expiry at most 30 days ahead, and its clock may differ a little from ours.
 const MARGIN_SECONDS = 60;
 
 export class SlipLinks {
@@ -43,7 +43,7 @@ export class SlipLinks {
   }
 
   /**
-   * Waits if the requests exceed their rate limit.
+   * Pauses and retries if the server's rate limit refuses the request.
    * @param {number} account
    * @returns {Promise<Api.Link>}
    */
