@@ -1,5 +1,5 @@
-// Reads the lines of bid sheets. All facts of a line must mean one lot and one person, and of
-// several lines for a lot only the highest counts.
+// Reads the lines of bid sheets. All cells of a line must agree on one lot and one person. If a lot
+// has several lines, only the highest bid counts.
 
 import { readAmount } from '../../format/amounts.js';
 import { labelOf } from '../../state/people.js';
@@ -53,7 +53,7 @@ export function readBids(sheet, room) {
   /** @type {Lot | undefined} */
   let lot;
   for (const line of lines) {
-    // A bid without a number may continue the lot above, and be its highest.
+    // A line without a lot number may belong to the lot above it, and be that lot's highest bid.
     if (line.number !== '') ({ lot } = line);
     if (lot !== undefined && !line.skipped) addTo(byLot, lot.id, line);
   }
@@ -210,7 +210,7 @@ function keepHighest(bids) {
     else line.skipped = texts.importing.sameAs({ line: top.cells.line });
   }
   if (tied && !isUnclear) top.cells.refuse('price', texts.importing.tie({ line: tied.cells.line }));
-  // In a list of winners, a second line for a lot is rather a mistyped number.
+  // In a list of winners, a second line for a lot is more likely a mistyped lot number than a bid.
   const lower = valid.find(({ price }) => price !== top.price);
   if (lower && ['price', 'bidder'].some((field) => top.cells.isCalled(field, OF_WINNER))) {
     top.warnings.push(texts.importing.secondWinner({ line: lower.cells.line }));

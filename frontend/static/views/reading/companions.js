@@ -55,9 +55,9 @@ function choiceOf([first, ...others], unused) {
 }
 
 /**
- * "Guest name" is the guest's name in one list, and that of a companion in another. If other
- * columns name other people, the preview shows those, and the page asks the user which person
- * each line means.
+ * "Guest name" is the guest's name in one list, and that of a companion in another. If further
+ * columns hold the names of different people, the preview uses those columns, and the page asks the
+ * user which of the two people each line means.
  * @param {Column[]} guessed the columns that the user has not assigned
  * @returns {import('../../format/sheets/columns.js').Doubt[]}
  */
@@ -75,7 +75,7 @@ export function companionDoubts(guessed) {
     && guest.every(({ field }) => field !== 'last_name');
   if (isOneName || areSamePeople(hostNames, guestNames)) return [];
 
-  // An address under a plain header can be that of either person.
+  // An email address under a neutral header can be that of either person.
   const isShared = (/** @type {Column} */ column) => (
     meaningOf(column) === 'email' && !guest.some(({ field }) => field === 'email'));
   const choices = [

@@ -93,19 +93,20 @@ function readLine(sheet, cells) {
   const isTotal = ONLY_TOTAL.test(guest.name) || ONLY_TOTAL.test(paddle)
     || (!isKnown && WITH_TOTAL.test(`${first} `) && NO_NAME.test(guest.name));
   if (isTotal && !guest.email) skipped = texts.importing.total;
-  // Ada Sum may be a guest.
+  // Only warn about a name with a word for a total in it: Ada Sum may be a real guest.
   const warnings = !isKnown && WITH_TOTAL.test(guest.name) ? [texts.importing.mayBeTotal] : [];
   return { cells, guest, skipped, warnings };
 }
 
-/** @param {string} name all words but the last count, since the first may be a title */
+/** @param {string} name all words but the last are given names, as the first may be a title */
 function givenNamesOf(name) {
   const words = wordsOf(name);
   return words.slice(0, Math.max(words.length - 1, 1)).join(' ');
 }
 
 /**
- * The surest signs come first, and each finds only the accounts that are left.
+ * Matches lines to accounts in several passes, the most reliable first. Each pass considers only
+ * the accounts that no earlier one has matched.
  * @param {GuestLine[]} lines
  * @param {People} people
  */
@@ -128,7 +129,7 @@ function findAccounts(lines, people) {
   match(({ name, paddle = '' }) => called(people.withPaddle(paddle), name));
   match(({ name, email }) => (
     people.withName(name).filter((one) => one.role === 'bidder' && !(one.email && email))));
-  // A family shares an address, so the first name or the paddle must be the same, too.
+  // A family shares an email address, so the first name or the paddle must match, too.
   match(({ name, email = '', paddle = '' }) => people.withAddress(email).filter((one) => (
     !one.name || wordsOf(one.name)[0] === wordsOf(name)[0] || people.withPaddle(paddle)[0] === one
   )));
@@ -146,7 +147,8 @@ function findAccounts(lines, people) {
 }
 
 /**
- * An address stays with its owner, or else goes to its first line.
+ * Refuses repeated lines. An email address that several guests share stays with the account that
+ * already has it, or else goes to the first line with it.
  * @param {GuestLine[]} lines
  * @param {People} people
  */

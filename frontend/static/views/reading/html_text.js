@@ -1,4 +1,4 @@
-// Shops export descriptions as HTML. This keeps their words and paragraphs. It is no sanitizer:
+// Shops export descriptions as HTML. This keeps their words and paragraphs. It is not a sanitizer:
 // the result is only ever shown as text.
 
 const BLOCKS = 'p|div|ul|ol|h[1-6]|table|tr|blockquote';

@@ -14,7 +14,7 @@ export const STRUCK = 'withdrawn|cancell?ed|void(?:ed)?|retracted|deleted|remove
 const IS_STRUCK = new RegExp(`^(?:${STRUCK})[.!?]?$`, 'i');
 
 /**
- * Whether a column has only ticks. Digits alone may be paddles.
+ * Whether a column holds only ticks. A column of only 0 and 1 does not count: it may hold paddles.
  * @param {(string | number)[]} values
  */
 export function areTicks(values) {

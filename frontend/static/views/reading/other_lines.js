@@ -1,4 +1,4 @@
-// Recognises the lines of a list that are no entries: headings and totals.
+// Recognises the lines of a list that are not entries: headings and totals.
 
 const TOTAL = '(?:(?:sub|grand|sous)[- ]?)?tota(?:ls?|le|al)|sum|(?:zwischen|gesamt|end)?summe'
   + '|(?:ins)?gesamt(?:betrag)?|übertrag|anzahl';

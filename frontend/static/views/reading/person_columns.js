@@ -67,7 +67,7 @@ export function readName(cells) {
 }
 
 /**
- * The first address of the cell, or ''.
+ * The first email address in the cell, or ''.
  * @param {import('../sheets/cell_reader.js').CellReader} cells
  */
 export function readAddress(cells) {

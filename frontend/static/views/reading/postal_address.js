@@ -7,7 +7,8 @@ import { areEmails } from './person_columns.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
 
-// A list can have several addresses of a guest. The first of these is the best for an invoice.
+// A list can hold several addresses per guest. Their header prefixes, the best for an invoice
+// first.
 const PREFIXES = ['billing', 'rechnungs', '', 'mailing', 'home'];
 const CODE_BEFORE_CITY = /plz|postleitzahl|code postal/i;
 
@@ -56,7 +57,8 @@ function prefixRankOf({ name }) {
 }
 
 /**
- * Keeps the columns of one address. Without a street, a city or a state is not an address.
+ * Keeps the columns of only one address. If there is no column of streets, it drops them all, since
+ * a city or a state alone is not an address.
  * @param {Column[]} columns
  * @param {(column: Column) => boolean} isGuessed
  */
