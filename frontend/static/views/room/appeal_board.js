@@ -39,7 +39,7 @@ export class AppealBoard {
     }, POLL_MS);
   }
 
-  /** Of all items. */
+  /** The sum of all items. */
   get total() { return this.#items.all.reduce((sum, { total }) => sum + total, 0); }
 
   /** @param {string | null} saleId */
@@ -49,7 +49,8 @@ export class AppealBoard {
   }
 
   /**
-   * Returns how much of the screen it takes. Only a chosen item displaces the lots or the thanks.
+   * Returns how much of the screen the appeal takes. While the lots or the thanks need the screen,
+   * only an item that the desk has chosen displaces them.
    * @param {Api.Sale | null} sale
    * @param {Api.Screen} screen
    * @param {boolean} isTaken whether those need the screen

@@ -1,4 +1,5 @@
-// What a phone shows after scanning the test code of the page Setup. It reports its arrival there.
+// The page that a phone opens by scanning the test code on the Setup page. It tells the server that
+// the phone has connected, which Setup then shows.
 
 import { write } from '../../connection/writes.js';
 import { element } from '../../parts/element.js';

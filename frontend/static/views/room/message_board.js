@@ -67,7 +67,8 @@ export class MessageBoard {
    * @param {number} now
    */
   #drawSponsors(all, now) {
-    // Each turn among the pages of lots begins one page later, so that all sponsors get one.
+    // The sponsors appear now and then between the pages of lots. Each appearance starts one page
+    // of sponsors later, so that all of them are shown in time.
     const pages = Math.max(1, Math.ceil(all.length / SCREEN_SPONSORS));
     const slot = Math.floor(now / SCREEN_PAGE_SECONDS);
     const turn = Math.floor(slot / SCREEN_SPONSORS_EVERY);
