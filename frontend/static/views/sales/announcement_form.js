@@ -123,7 +123,7 @@ export class AnnouncementForm {
   }
 
   /**
-   * What cannot be read counts as empty.
+   * The form's current values. A value that cannot be parsed counts as empty.
    * @param {Api.Sale} sale
    * @returns {Entries}
    */
@@ -158,7 +158,7 @@ export class AnnouncementForm {
     return isRight;
   }
 
-  // It sends only what has changed, so that it keeps what another desk has saved meanwhile.
+  // Sends only the changed fields, so as not to overwrite what another desk has saved meanwhile.
   #save() {
     const sale = this.#sale;
     if (sale === null) return;

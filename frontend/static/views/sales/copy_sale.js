@@ -1,5 +1,6 @@
-// Copies a sale: creates another one, then its items and lots. All idempotency keys follow from one
-// that the browser stores, so that an interrupted copy continues and creates nothing twice.
+// Copies a sale: creates another one, then its items and lots. All idempotency keys are derived
+// from one that the browser stores, so that an interrupted copy continues and creates nothing
+// twice.
 
 import { changeGuests, readGuests } from '../../connection/guests.js';
 import { readItems } from '../../connection/items.js';
@@ -127,7 +128,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
 }
 
 /**
- * If an operator has removed one of its pictures, the copy has none.
+ * If an operator has removed one of the sale's pictures, the copy is made without cover and logos.
  * @param {Api.NewSale} fields
  * @param {OnRetry} onRetry
  * @param {string} key
@@ -141,7 +142,8 @@ function createCopy(fields, onRetry, key) {
 }
 
 /**
- * Next year's tickets are not on sale until the organiser says so.
+ * Unless the copy is a rehearsal, its items are not available in preview, so that next year's
+ * tickets do not go on sale before the organiser decides.
  * @param {Sale} source
  * @param {Sale} copy
  * @param {OnRetry} onRetry
@@ -161,7 +163,8 @@ async function copyItems(source, copy, onRetry, key) {
 }
 
 /**
- * A rehearsal gets the list as it is. Next year the same people have other paddles and tables.
+ * A rehearsal copies the guest list as it is. A real sale copies only the people, since they will
+ * have other paddles and tables.
  * @param {Sale} source
  * @param {Sale} copy
  * @param {OnRetry} onRetry
@@ -179,7 +182,8 @@ async function copyGuests(source, copy, onRetry) {
 }
 
 /**
- * For a copy that is a real sale. A lot's proof opens its reserve when the lot ends.
+ * The warning about reserves for a copy that is a real sale. The copy has the same reserves as the
+ * original, whose proofs reveal them when its lots end.
  * @param {Sale} source
  * @param {string} which
  */
@@ -214,13 +218,14 @@ async function lotsToCopy(saleId, which) {
 }
 
 /**
- * A copy of all lots keeps their numbers, since they may be printed. Unsold lots begin with 1.
+ * A copy of all lots keeps their numbers, which may already be printed. A copy of only the unsold
+ * lots numbers them from 1.
  * @param {Api.Auction} lot
  * @param {Sale} sale
  * @param {string} which
  */
 async function fieldsOf(lot, sale, which) {
-  // A rehearsal's bids and proofs would reveal it.
+  // A rehearsal's bids and proofs would reveal the reserve, so it is not copied.
   const reserve = sale.rehearsal ? null : await readReserve(lot.id);
   /** @type {Api.NewAuction} */
   const original = { ...lot, live: lot.live && true, reserve: reserve ?? undefined };
@@ -235,7 +240,7 @@ async function fieldsOf(lot, sale, which) {
 }
 
 /**
- * Those that have a value.
+ * Picks the named members, leaving out those that are null, undefined or ''.
  * @template Source
  * @template {keyof Source} Name
  * @param {Source} object

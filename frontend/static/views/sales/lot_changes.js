@@ -35,7 +35,7 @@ export function askToChange({ clock, identity }, lots) {
   const end = new TimeField(texts.selling.end, 'closes_at');
   const seller = new Field(texts.selling.seller, textInput('seller'));
   /**
-   * The function returns undefined for a wrong entry.
+   * Each field with the function that reads it, which returns undefined for an invalid entry.
    * @type {Record<string, [Field<HTMLInputElement>, () => string | number | null | undefined]>}
    */
   const members = {

@@ -118,7 +118,7 @@ export class LotTable {
     this.#selectAll.control.checked = length > 0 && length === this.#found.length;
   }
 
-  /** Lots that the search hides are not changed. */
+  /** The selected lots, without those that the search hides, which must not be changed. */
   get #chosen() { return this.#found.filter(({ id }) => this.#selected.has(id)); }
 
   /** @param {Lot} lot */

@@ -19,7 +19,7 @@ import { RUNNING } from '../frame/sale_field.js';
  * @property {string} [without] what does not work without it; only such a step can be skipped
  */
 
-// The server forgets a discarded rehearsal, so the browser stores the sale that has had one.
+// Storage key of the sale that was rehearsed. The server forgets a rehearsal once it is discarded.
 const REHEARSED = 'gavel.rehearsed';
 // The addresses of the skipped steps, separated by blanks.
 const SKIPPED = 'gavel.skipped';

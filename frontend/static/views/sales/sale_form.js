@@ -153,7 +153,7 @@ export class SaleForm {
     this.#before = sale === null ? {} : this.#entries;
   }
 
-  /** By the members of a request. */
+  /** The form's values, keyed by their names in a request. */
   get #entries() {
     return {
       name: this.#name.value.trim(), currency: this.#currency.value.trim().toUpperCase(),

@@ -125,7 +125,7 @@ class SponsorRow {
 }
 
 /**
- * People leave the scheme out, as in www.example.org or office@example.org.
+ * Adds the scheme that people leave out, as in www.example.org or office@example.org.
  * @param {string} text
  */
 function completed(text) {
