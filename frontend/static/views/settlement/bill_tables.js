@@ -56,7 +56,7 @@ export function lineWords({ kind = 'hammer', lot_number: number = '', name, text
 }
 
 /**
- * Follows the words of an order of several units.
+ * The unit price, to be appended to the description of an order of several units.
  * @param {Api.InvoiceLine} line
  * @param {string} currency
  */

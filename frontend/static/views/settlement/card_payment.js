@@ -23,7 +23,8 @@ export async function goToCardPage(invoice, onRetry) {
 }
 
 /**
- * Never fails, since the server also asks by itself.
+ * Asks the server to check the payment. A failed request is ignored, since the server also asks the
+ * provider by itself.
  * @param {Invoice} invoice
  */
 export async function checkCardPage(invoice) {
@@ -35,7 +36,8 @@ export async function checkCardPage(invoice) {
 }
 
 /**
- * A refund is among the payments only when it has succeeded.
+ * Describes the pending refunds, since a refund is listed among the payments only once it has
+ * succeeded.
  * @param {Invoice} invoice
  */
 export function pendingRefundWords({ card_cases: cases = [], currency }) {

@@ -8,7 +8,7 @@ import { billTable, lineWords, moneyOf } from './bill_tables.js';
 import { dayWords, letter, printPapers, textBlock } from './papers.js';
 
 /**
- * Those that are in force. If all were withdrawn, the correction that says so.
+ * The receipts that are in force. If all were withdrawn, returns the correction that says so.
  * @param {Invoice} invoice
  */
 export function giftReceiptsOf({ gift_receipts: all = [] }) {

@@ -1,5 +1,6 @@
-// Printed documents: invoices, credit notes and the statements of consignors. An issued one shows
-// the server's description of it, as its mail does, and below that the payments so far.
+// Printed documents: invoices, credit notes and the statements of consignors. An issued document
+// shows the content that the server recorded for it, as its mail does, followed by the payments so
+// far.
 
 import { formatDay } from '../../format/locale.js';
 import { element } from '../../parts/element.js';
@@ -35,7 +36,7 @@ export function clearPapers() {
 }
 
 /**
- * All issued documents, and the present position if it differs from them.
+ * All issued documents, and a preliminary invoice if the bill has changed since.
  * @param {Invoice} invoice
  * @param {Model} model
  */
@@ -63,7 +64,7 @@ export function invoicePage(invoice, issued, model) {
 }
 
 /**
- * All issued documents, and the present position if it differs from them.
+ * All issued documents, and the current statement if it differs from them.
  * @param {Statement} statement
  * @param {Model} model
  */
@@ -97,7 +98,7 @@ function pendingTable(statement, model) {
 }
 
 /**
- * A page with the head of the house.
+ * A page with the house's letterhead.
  * @param {Model} model
  * @param {{title: string, paper: Subject, to?: Party, issued?: Issued | null, facts?: string[][],
  *   receipt?: Api.GiftReceipt}} head
