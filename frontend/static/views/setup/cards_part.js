@@ -45,7 +45,7 @@ export class CardsPart {
     setText(this.#state, cards === null ? texts.setup.noCards : mode);
     this.#fromHome.hidden = address.kind !== 'wifi';
     this.#form.draw(setup);
-    // Stripe's messages need an address on the Internet.
+    // Stripe's webhooks need an address on the Internet.
     this.#signing.root.hidden = address.kind !== 'internet'
       || isLocked(setup, 'STRIPE_WEBHOOK_SECRET');
     this.#signing.setHint(texts.setup.signingHint({ url: `${address.url}/api/stripe/webhook` }));

@@ -1,4 +1,4 @@
-// The mail server: its state, a test mail, and a form that makes MAIL_URL of ordinary words.
+// The mail server: its state, a test mail, and a form that builds MAIL_URL from separate fields.
 
 import { button } from '../../parts/button.js';
 import { check, textInput } from '../../parts/controls.js';

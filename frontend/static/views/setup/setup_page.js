@@ -37,7 +37,8 @@ export class SetupPage {
   constructor(model, requestDraw) {
     this.#identity = model.identity;
     const watch = new SetupWatch(() => {
-      // After a restart the stream would wait some seconds before its next attempt.
+      // The server has answered, so reconnect now: after a restart the stream would wait for
+      // seconds.
       if (model.stream.state === 'reconnecting') model.stream.reconnect();
       requestDraw();
     }, SETUP_POLL_MS);
