@@ -286,7 +286,7 @@ export class CellReader {
     const isWide = cells.length > width && (isRegular || cells.slice(width).some(Boolean));
     const [price] = this.#sheet.columns(amounts[0]);
     const next = columns.find(({ index }) => index === price?.index + 1);
-    // "1,500" without quotes, before a column of words.
+    // Detects an unquoted "1,500" whose second half has landed in the following text column.
     const isSplit =
       separator === ',' &&
       next !== undefined &&

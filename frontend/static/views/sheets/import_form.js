@@ -193,7 +193,8 @@ export class ImportForm {
       event.preventDefault();
       this.take([...event.dataTransfer?.files ?? []]);
     });
-    // A field would take seconds to lay out thousands of lines.
+    // Read pasted cells directly, since the textarea would take seconds to lay out thousands of
+    // lines.
     paste.addEventListener('paste', (event) => {
       event.preventDefault();
       this.#use(sheetsOfText(event.clipboardData?.getData('text/plain') ?? '', this.#kind.fields));
@@ -280,7 +281,7 @@ export class ImportForm {
     this.#summary.root.hidden = true;
     this.#status.show(texts.shell.loading, 'waiting');
     try {
-      // One after the other, so that the newest one stays.
+      // Run the loads one after the other, so that an older one cannot overwrite the newest.
       this.#loading = this.#loading.catch(() => {}).then(() => this.#kind.load());
       await this.#loading;
     } catch (error) {
@@ -366,7 +367,8 @@ export class ImportForm {
   }
 
   /**
-   * One answer is for all lines.
+   * Shows a doubt about columns, or else a question about notation. The answer applies to all
+   * lines.
    * @param {Doubt | undefined} doubt
    * @param {import('./cell_reader.js').Question | null} question
    */
@@ -440,7 +442,8 @@ export class ImportForm {
         await this.#kind.apply(rows, this.#progress(rows.length, onRetry));
         await this.#kind.load();
       } catch (error) {
-        // Nobody knows which requests have arrived, so the next attempt must look first.
+        // It is unknown which requests took effect, so read the server's state before another
+        // attempt.
         this.#isLoaded = await this.#kind.load().then(() => true, () => false);
         if (error instanceof RequestError) {
           const next = this.#isLoaded ? texts.importing.goOn : texts.importing.chooseAgain;

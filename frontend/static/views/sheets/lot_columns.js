@@ -199,7 +199,7 @@ export const LOT_COLUMNS = {
     label: texts.lot.live,
     names: ['live, live lot, is live, live auction, live los, live auktion, saalauktion'],
   },
-  // "Quantity" usually counts the pieces of a lot that has one price.
+  // "Quantity" is not a name for this field: it usually counts the pieces of a lot with one price.
   units: {
     label: texts.headings.units,
     names: ['times the money, x the money, preis mal stückzahl'],

@@ -1,5 +1,5 @@
-// Finds how a sheet writes its amounts and days. The cells vote, so one mistyped cell is the odd
-// one, and does not change the meaning of the others.
+// Finds how a sheet writes its amounts and dates. The cells vote, so a mistyped cell is reported as
+// odd and does not change the meaning of the others.
 
 import { decimalSignIn } from '../../format/amounts.js';
 import { dateOrderIn } from '../../format/dates.js';
@@ -23,7 +23,8 @@ const SIGNS = {
 };
 
 /**
- * The code that a cell or the name of a column has; '$' for that sign, which many currencies have.
+ * The currency code in a cell or a header, or null. A sign that many currencies share, such as '$',
+ * is returned as it is.
  * @param {string | number} text
  */
 export function currencyIn(text) {
@@ -37,7 +38,7 @@ export function currencyIn(text) {
 }
 
 /**
- * The sign of an amount like 2,500, which has two meanings.
+ * The separator in an amount like 2,500, which can mark either decimals or thousands.
  * @param {string} text
  */
 export function doubtfulSignOf(text) {
@@ -55,7 +56,8 @@ function witnessesIn(cells, wayOf) {
 }
 
 /**
- * Few prices have three decimals, so 2,500 votes for the decimal point, but cannot prove it.
+ * Finds the decimal sign. Few prices have three decimals, so "2,500" is a vote for the point, but
+ * only an unambiguous cell can prove it.
  * @param {string[]} cells
  * @param {string | null | undefined} answer of the user
  * @returns {Notation & {isContested: boolean}}
@@ -76,7 +78,8 @@ export function amountNotation(cells, answer) {
 }
 
 /**
- * An order needs two cells that show it.
+ * Finds whether the day or the month comes first. Deciding that takes at least two unambiguous
+ * cells.
  * @param {string[]} cells
  * @param {string | null | undefined} answer of the user
  * @returns {Notation}

@@ -74,7 +74,7 @@ export class People {
   }
 
   /**
-   * As lots name it: "#42". Undefined after a problem.
+   * Returns the cell's account as lots refer to it ("#42"), or undefined after reporting a problem.
    * @param {import('./cell_reader.js').CellReader} cells
    * @param {string} field
    */

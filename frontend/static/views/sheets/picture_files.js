@@ -18,7 +18,8 @@ export function addressOf({ large, small }) {
 }
 
 /**
- * The folders and the name, the name first. macOS writes "é" as two characters.
+ * Splits a path, with the file name first. It is normalised, since macOS writes "é" as two
+ * characters.
  * @param {string} path
  */
 function partsOf(path) {

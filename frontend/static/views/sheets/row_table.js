@@ -67,7 +67,7 @@ export class RowTable {
       { state, rows: this.#rows.filter((row) => this.#stateOf(row) === state) }
     )).filter(({ rows }) => rows.length > 0);
     const chosen = groups.find(({ state }) => state === this.#filter);
-    // In a long file, what needs a look comes first.
+    // In a long file, group the rows by state, so that those that need attention come first.
     const all =
       this.#rows.length > IMPORT_ROWS_SHOWN ? groups.flatMap(({ rows }) => rows) : this.#rows;
     const rows = chosen?.rows ?? all;

@@ -11,7 +11,7 @@ import { texts } from '../../texts/staff_texts.js';
 /** @typedef {import('../../format/sheets/columns.js').Fields} Fields */
 /** @typedef {import('../../format/sheets/csv_lines.js').Sheet} Sheet */
 
-// For a title, notes and the names of the columns.
+// Lines allowed beyond IMPORT_LINES, for a title, notes and the header.
 const MORE_LINES = 20;
 const tooLarge = () => texts.selling.fileTooLarge(
   { megabytes: formatWhole(IMPORT_FILE_BYTES / 1024 / 1024) });
