@@ -1,7 +1,7 @@
 # Measuring tools, built by name (ninja load_generator) or for the tests. They use HTTP alone.
 gavel_library(gavel_evaluation NORMAL
   SOURCES load.cpp measurement.cpp real_bids/bid_requests.cpp real_bids/slices.cpp
-  LINKS gavel_http_client nlohmann_json::nlohmann_json)
+  LINKS gavel_http_client nlohmann_json::nlohmann_json OpenSSL::SSL)
 
 gavel_program(load_generator NORMAL SOURCES load_generator.cpp LINKS gavel_evaluation)
 gavel_program(subscriber_swarm NORMAL SOURCES subscriber_swarm.cpp LINKS gavel_evaluation)

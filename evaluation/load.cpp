@@ -4,6 +4,8 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
 #include <sys/epoll.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -12,6 +14,7 @@
 #include <array>
 #include <cerrno>
 #include <cmath>
+#include <csignal>
 #include <cstring>
 #include <regex>
 #include <stdexcept>
@@ -48,7 +51,15 @@ Server::Server(const std::string& url, const Server* first)
     ::setrlimit(RLIMIT_NOFILE, &files);
     if (!epoll_.valid()) throw_errno("epoll");
     ::prctl(PR_SET_TIMERSLACK, 1UL);  // else every wait may take 50 us longer
-    const auto parsed = ServiceURL::parse(url);
+    constexpr std::string_view https = "https://";
+    if (url.starts_with(https)) {
+        tls_.reset(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+        if (tls_ == nullptr) throw std::runtime_error("OpenSSL cannot make a client");
+        SSL_CTX_set_read_ahead(tls_.get(), 1);  // one system call for a record, instead of two
+        std::signal(SIGPIPE, SIG_IGN);          // OpenSSL writes to sockets without MSG_NOSIGNAL
+    }
+    const auto parsed = ServiceURL::parse(tls_ ? "http://" + url.substr(https.size()) : url);
+    host_ = parsed.host;
     authority_ = parsed.authority();
     addrinfo hints{};
     hints.ai_socktype = SOCK_STREAM;
@@ -86,14 +97,6 @@ void Connection::open(int receive_buffer_bytes) {
     if (receive_buffer_bytes > 0) {
         ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVBUF, &receive_buffer_bytes, sizeof(int));
     }
-    if (source_ != 0) {
-        sockaddr_in source{};
-        source.sin_family = AF_INET;
-        source.sin_addr.s_addr = htonl(source_);
-        if (::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&source), sizeof source) != 0) {
-            throw_errno("bind");
-        }
-    }
     if (::connect(socket_.get(), address, server_.address_bytes_) != 0 && errno != EINPROGRESS) {
         throw_errno("connect to " + server_.authority());
     }
@@ -103,10 +106,27 @@ void Connection::open(int receive_buffer_bytes) {
     if (::epoll_ctl(server_.epoll_.get(), EPOLL_CTL_ADD, socket_.get(), &event) != 0) {
         throw_errno("epoll_ctl");
     }
+    if (server_.tls_ == nullptr) return;
+    tls_.reset(SSL_new(server_.tls_.get()), SSL_free);
+    if (tls_ == nullptr || SSL_set_fd(tls_.get(), socket_.get()) != 1 ||
+        SSL_ctrl(tls_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+                 server_.host_.data()) != 1) {
+        throw std::runtime_error("OpenSSL cannot begin a connection");
+    }
+}
+
+bool Connection::shake_hands() {
+    ERR_clear_error();
+    const int result = SSL_connect(tls_.get());
+    if (result == 1) return true;
+    const int error = SSL_get_error(tls_.get(), result);
+    if (error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE) fail("handshake failed");
+    return false;
 }
 
 void Connection::close() {
     connected_ = false;
+    tls_.reset();
     socket_.reset();
 }
 
@@ -114,6 +134,10 @@ void Connection::send(std::string_view request) {
     answer_ = ResponseParser();
     // The socket's buffer is empty, so it takes the whole request. If the server has gone, that is
     // an event of its own.
+    if (tls_ != nullptr) {
+        SSL_write(tls_.get(), request.data(), static_cast<int>(request.size()));
+        return;
+    }
     [[maybe_unused]] const auto sent =
         ::send(socket_.get(), request.data(), request.size(), MSG_NOSIGNAL);
 }
@@ -124,7 +148,19 @@ void Connection::stamp_arrivals() {
     stamps_arrivals_ = true;
 }
 
+// Returns what recv() would, and sets errno likewise.
+ssize_t Connection::receive_decrypted(char* buffer, std::size_t size) {
+    ERR_clear_error();
+    const int got = SSL_read(tls_.get(), buffer, static_cast<int>(size));
+    if (stamps_arrivals_) arrived_ns_ = now_ns();
+    if (got > 0) return got;
+    const int error = SSL_get_error(tls_.get(), got);
+    errno = error == SSL_ERROR_WANT_READ ? EAGAIN : ECONNRESET;
+    return error == SSL_ERROR_ZERO_RETURN ? 0 : -1;
+}
+
 ssize_t Connection::receive(char* buffer, std::size_t size, int flags) {
+    if (tls_ != nullptr) return receive_decrypted(buffer, size);
     if (!stamps_arrivals_) return ::recv(socket_.get(), buffer, size, flags);
     iovec bytes{buffer, size};
     alignas(cmsghdr) std::array<char, 64> control;
@@ -151,6 +187,7 @@ void Connection::on_ready(std::uint32_t events) {
     if (!socket_.valid()) return;  // closed by an event before this one
     if (!connected_) {
         if ((events & ended) != 0) return fail("connection refused");
+        if (tls_ != nullptr && !shake_hands()) return;
         connected_ = true;
         on_connected();
     }
@@ -174,7 +211,9 @@ void Connection::on_ready(std::uint32_t events) {
             on_bytes({buffer.data(), bytes});
         }
         // A short read was all, and further bytes are an event of their own; the end is not.
-        if (bytes < buffer.size() && (events & ended) == 0) return;
+        // OpenSSL returns one record at a time, so its short reads say nothing.
+        if (!connected_ || (tls_ == nullptr && bytes < buffer.size() && (events & ended) == 0))
+            return;
     }
 }
 

@@ -17,13 +17,17 @@
 #include "common/runtime/file_descriptor.h"
 #include "evaluation/measurement.h"
 
+struct ssl_ctx_st;
+struct ssl_st;
+
 namespace gavel::evaluation {
 
 // The server that is measured, and one thread's connections to it.
 class Server {
   public:
-    // Resolves "http://host:port" once. With `first`, the connections to both servers are handled
-    // by the wait() of either. Throws std::exception.
+    // Resolves "http://host:port" once. With "https://" it accepts any certificate, because the
+    // measurement starts its own servers. With `first`, the connections to both servers are
+    // handled by the wait() of either. Throws std::exception.
     explicit Server(const std::string& url, const Server* first = nullptr);
 
     const std::string& authority() const { return authority_; }  // "host:port"
@@ -34,6 +38,8 @@ class Server {
     friend class Connection;
 
     FileDescriptor epoll_;
+    std::shared_ptr<ssl_ctx_st> tls_;  // null for plain HTTP
+    std::string host_;
     std::string authority_;
     sockaddr_storage address_{};
     socklen_t address_bytes_ = 0;
@@ -63,12 +69,10 @@ class Connection {
     // Where arriving bytes go: to on_answer(), unparsed to on_bytes(), or nowhere, without a copy.
     enum class Reading : std::uint8_t { parsed, raw, dropped };
 
-    // The next open() connects from this IPv4 address, given in host byte order.
-    void set_source(std::uint32_t address) { source_ = address; }
     const Server& server() const { return server_; }
     // From now on arrived_ns() is when the newest bytes came to the socket, by the clock of
     // now_ns(). This process may read them later, and clients on other machines would not wait for
-    // it. REQUIRES: open() was called
+    // it. With HTTPS it is when this process has read them. REQUIRES: open() was called
     void stamp_arrivals();
     std::int64_t arrived_ns() const { return arrived_ns_; }
 
@@ -83,13 +87,16 @@ class Connection {
   private:
     friend class Server;
     void on_ready(std::uint32_t events);
+    // False until the handshake is complete, and if it has failed.
+    bool shake_hands();
     ssize_t receive(char* buffer, std::size_t size, int flags);
+    ssize_t receive_decrypted(char* buffer, std::size_t size);
     void fail(const std::string& why);
 
     Server& server_;
     FileDescriptor socket_;
+    std::shared_ptr<ssl_st> tls_;  // null for plain HTTP
     ResponseParser answer_;
-    std::uint32_t source_ = 0;  // 0: the system chooses
     bool stamps_arrivals_ = false;
     std::int64_t arrived_ns_ = 0;
     bool connected_ = false;

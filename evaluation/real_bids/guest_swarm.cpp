@@ -29,8 +29,7 @@ const std::string help = R"(guest_swarm URL --house FILE [OPTION]...
 
 Opens an event stream for each account of the file, then sends real bids in an open loop. Prints as
 JSON the latency of the bids, the time from when a bid was due until the outbid guest had the
-notice, and the accepted bids. The server must be on loopback: the streams come from 127.0.0.2 and
-further addresses.
+notice, and the accepted bids. All of them come from one address, as in a hall.
 
   --house FILE    as for load_generator --real-bids, and with "bidders": the name of each account,
                   like "#2"; "stream": its target; "starts_at": the time of the first bid;
@@ -42,9 +41,6 @@ further addresses.
 )";
 
 constexpr std::size_t opened_at_once = 100;  // a server's queue of new connections is short
-// The server limits the streams of an address.
-constexpr std::size_t guests_of_address = 250;
-constexpr std::uint32_t first_address = 0x7f000002;  // 127.0.0.2
 constexpr std::size_t bid_connections = 256;
 constexpr std::int64_t subscribe_limit_ns = 120 * ns_per_second;
 constexpr std::int64_t look_ns = 20'000'000;
@@ -166,7 +162,6 @@ class Guest : public Connection {
           name_(house.at("bidders").at(place).get<std::string>()),
           inbox_(inbox),
           names_lots_(shown > 0) {
-        set_source(first_address + static_cast<std::uint32_t>(place / guests_of_address));
         open();
         stamp_arrivals();
     }
@@ -182,6 +177,8 @@ class Guest : public Connection {
 
     void on_answer(ResponseParser& answer) override {
         if (answer.state() == ResponseParser::State::head) return;
+        if (subscribed_) return on_bytes(answer.take_body());
+        is_chunked_ = answer.headers().find("Transfer-Encoding").has_value();
         unread_ += answer.take_body();
         if (names_lots_ ? unread_.size() > gzip_head.size() : unread_.ends_with(gzip_event_end)) {
             parts_ = std::make_unique<PartReader>();
@@ -198,7 +195,7 @@ class Guest : public Connection {
     }
 
     Reading reading() const override {
-        if (!subscribed_) return Reading::parsed;
+        if (!subscribed_ || is_chunked_) return Reading::parsed;
         return names_lots_ || standing_bids_ > 0 ? Reading::raw : Reading::dropped;
     }
 
@@ -237,6 +234,7 @@ class Guest : public Connection {
     std::unique_ptr<PartReader> parts_;            // of a stream with `lots`
     std::atomic<std::int64_t> standing_bids_ = 0;  // bids without a notice that they are outbid
     bool subscribed_ = false;
+    bool is_chunked_ = false;  // by a proxy
     std::string failure_;
     std::string unread_;  // the beginning of a piece
 };

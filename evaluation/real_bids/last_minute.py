@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from bench import Bench, Result, median, number, table
-from real_bids import house, mail_sink
+from real_bids import house, mail_sink, proxies
 from real_bids.house import House
 from servers import Server, ServerError
 
@@ -32,6 +32,7 @@ FULL, QUICK = Size(5_000, 1_000, 500, 60, 5, 1), Size(20, 10, 50, 1, 1, 0.3)
 # The planned ends, as parts of the time with bids. The last bids still have a sixth of the lots.
 FIRST_END, LAST_END = 0.5, 1.1
 SHOWN_LOTS = 20
+HANDSHAKE_S = 0.003  # allowed for opening a stream through a proxy
 PATIENCE_S = 60.0  # for the next end of a lot, and for the next mail
 
 
@@ -51,9 +52,9 @@ def give_addresses(to: House) -> None:
         list(pool.map(give, to.guests))
 
 
-def run_sale(bench: Bench, of: House, size: Size, starts_at: float,
+def run_sale(bench: Bench, of: House, entrance: Server, size: Size, starts_at: float,
              shown: int) -> tuple[list[str], Result]:
-    """The ids of the lots, and the result of guest_swarm."""
+    """The ids of the lots, and the result of guest_swarm, which connects to the entrance."""
     sale = of.exchange("/api/sales", {"name": "Gala", "currency": "EUR"})["sale"]["id"]
     bids_until = [
         starts_at + size.seconds * (FIRST_END + (LAST_END - FIRST_END) * place / (size.lots - 1))
@@ -66,7 +67,7 @@ def run_sale(bench: Bench, of: House, size: Size, starts_at: float,
     file = of.write(lots, bidders=[guest.bidder for guest in of.guests], starts_at=starts_at,
                     bids_until=bids_until,
                     stream=f"/api/updates/stream?lean=1&notices=1&sale_id={sale}")
-    return lots, bench.run("guest_swarm", of.server, "--house", file, "--rate", size.rate,
+    return lots, bench.run("guest_swarm", entrance, "--house", file, "--rate", size.rate,
                            "--seconds", size.seconds, "--shown", shown)
 
 
@@ -82,6 +83,11 @@ def cpu_seconds_during(server: Server, starts_at: float, seconds: float) -> floa
 
     before = used_at(starts_at)
     return used_at(starts_at + seconds) - before
+
+
+def memory_at(unix_time: float, server: Server) -> float:
+    time.sleep(max(unix_time - time.time(), 0))
+    return proxies.memory_mb(server)
 
 
 def ended_lot(of: House, lot: str) -> dict:
@@ -111,19 +117,25 @@ def missing_mails(sink: mail_sink.MailSink, wins: set[tuple[str, str]]) -> int:
     return missing
 
 
-def run(bench: Bench, size: Size, shown: int) -> Result:
+def run(bench: Bench, size: Size, shown: int, proxy: str | None = None) -> Result:
     """One sale on a fresh Gavel. Each guest names `shown` lots, or with 0 follows the sale."""
+    settings = house.SETTINGS | (proxies.SETTINGS if proxy else {})
     with mail_sink.running() as sink, \
-            bench.gavel(settings=house.SETTINGS | {"MAIL_URL": sink.url}) as server:
+            bench.gavel(settings=settings | {"MAIL_URL": sink.url}) as server, \
+            proxies.in_front_of(server, proxy) as entrance:
+        idle_mb = proxies.memory_mb(entrance)
         began = time.monotonic()
         prepared = house.signed_in(server, size.guests)
         give_addresses(prepared)
         # The ends are fixed before the lots and the streams exist. A machine that needs long for
         # the guests also needs long for these.
         starts_at = time.time() + 1 + 2 * (time.monotonic() - began)
-        with ThreadPoolExecutor(1) as pool:
+        starts_at += size.guests * HANDSHAKE_S if proxy else 0
+        with ThreadPoolExecutor(3) as pool:
+            own_mb, entrance_mb = (pool.submit(memory_at, starts_at + size.seconds / 2, one)
+                                   for one in (server, entrance))
             cpu = pool.submit(cpu_seconds_during, server, starts_at, size.seconds)
-            ids, result = run_sale(bench, prepared, size, starts_at, shown)
+            ids, result = run_sale(bench, prepared, entrance, size, starts_at, shown)
         lots = [ended_lot(prepared, one) for one in ids]
         wins = {(address_of(lot["winner"]), lot["name"]) for lot in lots
                 if lot["outcome"] == "SOLD"}
@@ -136,6 +148,8 @@ def run(bench: Bench, size: Size, shown: int) -> Result:
     lost_bids = sum(not is_stored(one, lots[one["lot"]]) for one in result.pop("accepted_bids"))
     return result | {
         "cpu_seconds": cpu.result(), "wins": len(wins), "mails": sink.mails,
+        "memory_mb": own_mb.result(), "entrance_mb": entrance_mb.result(),
+        "entrance_kb_a_guest": (entrance_mb.result() - idle_mb) * 1e3 / size.guests,
         "lost_bids": lost_bids, "lost_mails": lost_mails,
         "lost": lost_bids + result["missing_notices"] + lost_mails,
         "unserved": bids["failed"] + bids["unanswered"],
@@ -194,5 +208,24 @@ def measure(bench: Bench) -> None:
     own = results[named] + results[whole]
     bench.compare("last minute: lost bids, notices and winners' mails",
                   sum(one["lost"] for one in own), "")
-    if any(one["lost"] or one["unserved"] or one["broken_streams"] for one in own):
+    require_no_loss(own)
+
+
+def require_no_loss(results: list[Result]) -> None:
+    if any(one["lost"] or one["unserved"] or one["broken_streams"] for one in results):
         raise ServerError("something was lost, or some bids or streams failed")
+
+
+def measure_through_proxies(bench: Bench) -> None:
+    size = QUICK if bench.quick else FULL
+    results = bench.in_turns({proxy: functools.partial(run, bench, size, SHOWN_LOTS, proxy)
+                              for proxy in proxies.installed()})
+    for proxy, rounds in results.items():
+        print_case(f"{number(size.guests)} guests through {proxy}", rounds)
+        bench.compare(f"last minute through {proxy} with HTTPS: p99 of a bid",
+                      median(rounds, "bids.latency.p99_us") / 1e3, "ms")
+    table("memory during the sale|Gavel MB|proxy MB|proxy KB for each guest",
+          [(proxy, *(median(rounds, one)
+                     for one in ("memory_mb", "entrance_mb", "entrance_kb_a_guest")))
+           for proxy, rounds in results.items()])
+    require_no_loss([one for rounds in results.values() for one in rounds])

@@ -1,0 +1,37 @@
+"""Real bids on the path that guests on the Internet take: through a proxy with HTTPS."""
+
+from __future__ import annotations
+
+import functools
+
+from bench import Bench, Result, median, table
+from real_bids import house, proxies
+from servers import ServerError
+
+CONNECTIONS = 64
+DIRECT = "direct, without TLS"
+
+
+def bids(bench: Bench, proxy: str | None) -> Result:
+    with bench.gavel(settings=house.SETTINGS | proxies.SETTINGS) as server:
+        prepared, lots = house.prepare(bench, server)
+        with proxies.in_front_of(server, proxy) as entrance:
+            return bench.load(entrance, "--real-bids", prepared.write(lots), "--connections",
+                              CONNECTIONS)
+
+
+def measure(bench: Bench) -> None:
+    names = proxies.installed()
+    results = bench.in_turns({proxy or DIRECT: functools.partial(bids, bench, proxy)
+                              for proxy in (None, *names)})
+    rate = {name: median(rounds, "accepted_per_second") for name, rounds in results.items()}
+    table("real bids|accepted/s|p50 ms|p99 ms|max ms|refused|failed",
+          [(name, rate[name],
+            *(median(rounds, f"latency.{one}_us") / 1e3 for one in ("p50", "p99", "max")),
+            *(sum(one[outcome] for one in rounds) for outcome in ("refused", "failed")))
+           for name, rounds in results.items()])
+    for name in names:
+        bench.compare(f"real bids through {name} with HTTPS", rate[name], "/s", DIRECT,
+                      rate[DIRECT])
+    if any(one["failed"] for rounds in results.values() for one in rounds):
+        raise ServerError("some bids failed")
