@@ -43,7 +43,7 @@ std::map<AuctionId, LotShare> shares_of(const Sale& sale, const Party& buyer);
 // The lot of this sale is paid or collected.
 bool is_taken(const Sale& sale, AuctionId id);
 
-// The treasurer's sums. buyers.total() = consignors.total() + income + all tax + free lines
+// The treasurer's sums. total = consignors.total() + income + all tax + free lines
 struct SaleReport {
     struct Method {
         Units received = 0;
