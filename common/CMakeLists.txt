@@ -9,8 +9,9 @@ gavel_library(gavel_storage NORMAL FOLDER storage
 gavel_library(gavel_http FULL FOLDER http http/routing
   LINKS gavel_base gavel_logging gavel_metrics gavel_runtime ZLIB::ZLIB)
 gavel_library(gavel_texts LIGHT FOLDER texts LINKS gavel_http PkgConfig::icu)
-gavel_library(gavel_http_client NORMAL FOLDER http/client LINKS gavel_http)
-gavel_library(gavel_http_server FULL FOLDER http/server LINKS gavel_http)
+gavel_library(gavel_http_tls NORMAL FOLDER http/tls LINKS gavel_base gavel_logging OpenSSL::SSL)
+gavel_library(gavel_http_client NORMAL FOLDER http/client LINKS gavel_http gavel_http_tls)
+gavel_library(gavel_http_server FULL FOLDER http/server LINKS gavel_http gavel_http_tls)
 gavel_library(gavel_host LIGHT FOLDER host LINKS gavel_http_client gavel_http_server gavel_storage)
 gavel_library(gavel_postgres LIGHT FOLDER postgres LINKS gavel_http PkgConfig::libpq)
 gavel_library(gavel_web LIGHT FOLDER web LINKS gavel_http PkgConfig::cpp_httplib OpenSSL::SSL CURL::libcurl)

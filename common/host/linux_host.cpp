@@ -26,12 +26,13 @@ std::unique_ptr<Executor> LinuxHost::make_thread(const std::string& name,
 
 std::unique_ptr<ServiceClient> LinuxHost::connect(const ServiceURL& url) {
     if (resolver_ == nullptr) resolver_ = std::make_unique<Worker>("resolver");
-    return std::make_unique<HTTPServiceClient>(loop_, *resolver_, url);
+    return std::make_unique<HTTPServiceClient>(loop_, *resolver_, url, tls_);
 }
 
 std::unique_ptr<Listener> LinuxHost::listen(const ListenOptions& options,
                                             const JSONRequestHandler& handler) {
-    return std::make_unique<HTTPServer>(loop_, handler, options);
+    const bool takes_tls = options.middleware != nullptr && options.middleware->serves_processes();
+    return std::make_unique<HTTPServer>(loop_, handler, options, takes_tls ? tls_ : nullptr);
 }
 
 }  // namespace gavel

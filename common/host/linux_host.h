@@ -11,9 +11,16 @@
 
 namespace gavel {
 
+class ClusterTLS;
+
 // The Linux machine that the process runs on.
 class LinuxHost : public Host {
   public:
+    // All connections are plain.
+    LinuxHost() = default;
+    // Borrows `tls`, which applies to connect(), and to the ports that other processes call.
+    explicit LinuxHost(ClusterTLS& tls) : tls_(&tls) {}
+
     EventLoop& event_loop() { return loop_; }
     Scheduler& loop() override { return loop_; }
     std::int64_t wall_clock_us() override;
@@ -33,6 +40,7 @@ class LinuxHost : public Host {
                                      const JSONRequestHandler& handler) override;
 
   private:
+    ClusterTLS* const tls_ = nullptr;
     EventLoop loop_;
     // Resolves host names. Created with the first client: a thread that is older than the object
     // Signals does not block SIGTERM, and would end the process.

@@ -37,13 +37,14 @@ class RawSocket {
     explicit RawSocket(FileDescriptor socket) : socket_(std::move(socket)) {}
 
     // `receive_buffer_bytes`: 0 for the system's default.
-    static RawSocket connect(std::uint16_t port, int receive_buffer_bytes = 0) {
+    static RawSocket connect(std::uint16_t port, int receive_buffer_bytes = 0,
+                             const char* host = "127.0.0.1") {
         FileDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
         if (receive_buffer_bytes > 0) {
             ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &receive_buffer_bytes,
                          sizeof receive_buffer_bytes);
         }
-        const sockaddr_in address = loopback(port);
+        const sockaddr_in address = loopback(port, host);
         if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
             0) {
             throw std::runtime_error("cannot connect");
@@ -51,11 +52,11 @@ class RawSocket {
         return RawSocket(std::move(socket));
     }
 
-    static sockaddr_in loopback(std::uint16_t port) {
+    static sockaddr_in loopback(std::uint16_t port, const char* host = "127.0.0.1") {
         sockaddr_in address{};
         address.sin_family = AF_INET;
         address.sin_port = htons(port);
-        address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+        ::inet_pton(AF_INET, host, &address.sin_addr);
         return address;
     }
 
@@ -146,8 +147,9 @@ class RawSocket {
 // A listening socket. The test plays the server.
 class RawServer {
   public:
-    RawServer() : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
-        sockaddr_in address = RawSocket::loopback(0);
+    explicit RawServer(const char* host = "127.0.0.1")
+        : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+        sockaddr_in address = RawSocket::loopback(0, host);
         socklen_t size = sizeof address;
         if (::bind(socket_.get(), reinterpret_cast<sockaddr*>(&address), size) != 0 ||
             ::listen(socket_.get(), 128) != 0) {

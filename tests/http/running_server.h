@@ -13,10 +13,10 @@ namespace gavel::testing {
 // An HTTPServer with a TestHandler and its own event loop.
 class RunningServer {
   public:
-    explicit RunningServer(HTTPServer::Options options = {}) {
+    explicit RunningServer(HTTPServer::Options options = {}, ClusterTLS* tls = nullptr) {
         handler.post = [this](Task task) { thread.loop().post(std::move(task)); };
         thread.on_loop(
-            [&] { server_ = std::make_unique<HTTPServer>(thread.loop(), handler, options); });
+            [&] { server_ = std::make_unique<HTTPServer>(thread.loop(), handler, options, tls); });
     }
     ~RunningServer() {
         thread.on_loop([&] {

@@ -11,6 +11,9 @@
 #include <cstring>
 
 #include "common/http/client/batching.h"
+#include "common/http/client/failed_handshake.h"
+#include "common/http/network_address.h"
+#include "common/http/tls/limits.h"
 #include "common/limits.h"
 
 namespace gavel {
@@ -61,14 +64,22 @@ ClientConnection::~ClientConnection() {
     close_socket();
 }
 
-void ClientConnection::connect(const ResolvedAddress& address) {
+void ClientConnection::connect(const ResolvedAddress& address, ClusterTLS* tls, std::string peer) {
+    address_ = address;
+    peer_ = std::move(peer);
+    if (tls != nullptr && !is_localhost(address_text(address.storage))) tls_ = tls;
+    if (tls_ != nullptr && tls_->mode() != TLSMode::off) session_ = tls_->client_session();
+    open_socket();
+}
+
+void ClientConnection::open_socket() {
     socket_ = FileDescriptor(
-        ::socket(address.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+        ::socket(address_.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!socket_.valid()) return;  // exchange() will fail
     const int on = 1;
     ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    const int result =
-        ::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&address.storage), address.size);
+    const int result = ::connect(
+        socket_.get(), reinterpret_cast<const sockaddr*>(&address_.storage), address_.size);
     if (result != 0 && errno != EINPROGRESS) {
         socket_.reset();
         return;
@@ -86,13 +97,56 @@ void ClientConnection::exchange(std::string bytes, bool head_request, bool takes
     takes_stream_ = takes_stream;
     parser_ = ResponseParser(head_request);
     sent_any_ = false;
-    output_.push(std::make_shared<const std::string>(std::move(bytes)));
+    request_ = std::move(bytes);
     if (!socket_.valid()) {
         loop_.post([self] { self->fail(ServiceFailure::unreachable); });  // not within this call
         return;
     }
-    if (state_ == State::connecting) return;
+    if (state_ != State::connecting) send_request();
+}
+
+void ClientConnection::connected() {
+    loop_.cancel(connect_timer_);
+    if (session_ == nullptr) {
+        if (tls_ != nullptr) plain_note_ = tls_->note_plain(peer_);
+        send_request();
+        return;
+    }
+    state_ = State::handshaking;
+    connect_timer_ = loop_.call_after_ms(limits::handshake_timeout_ms,
+                                         [this] { fail(ServiceFailure::unreachable); });
+    continue_handshake({});
+}
+
+void ClientConnection::continue_handshake(std::string_view bytes) {
+    // A server sends no data before a request.
+    const bool has_data = !session_->decrypt(bytes).empty();
+    if (session_->state() == TLSSession::State::no_tls && tls_->mode() == TLSMode::prefer) {
+        close_socket();
+        session_ = nullptr;
+        open_socket();
+        if (!socket_.valid()) fail(ServiceFailure::unreachable);
+        return;
+    }
+    if (has_data || session_->has_failed()) {
+        fail(ServiceFailure::unreachable);
+        return;
+    }
+    output_.push(std::make_shared<const std::string>(session_->take_output()));
+    if (session_->state() == TLSSession::State::established) {
+        loop_.cancel(connect_timer_);
+        send_request();
+        return;
+    }
+    flush();
+    watch();
+}
+
+void ClientConnection::send_request() {
     state_ = State::exchanging;
+    std::string bytes = std::exchange(request_, {});
+    if (session_ != nullptr) bytes = session_->encrypt(bytes);
+    output_.push(std::make_shared<const std::string>(std::move(bytes)));
     flush();
     watch();
 }
@@ -119,14 +173,13 @@ void ClientConnection::on_io(std::uint32_t events) {
             fail(ServiceFailure::unreachable);
             return;
         }
-        loop_.cancel(connect_timer_);
-        state_ = State::exchanging;
-        flush();
-        watch();
+        connected();
         return;
     }
     if ((events & EPOLLOUT) != 0) flush();
-    if (socket_.valid() && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) receive();
+    // After a fallback to plain, the events belong to the previous socket.
+    const bool is_open = socket_.valid() && state_ != State::connecting;
+    if (is_open && (events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) receive();
     watch();
 }
 
@@ -134,7 +187,7 @@ void ClientConnection::flush() {
     if (output_.empty() || !socket_.valid()) return;
     const std::size_t before = output_.size_bytes();
     const auto progress = output_.send_to(socket_.get());
-    sent_any_ = sent_any_ || output_.size_bytes() < before;
+    if (state_ != State::handshaking && output_.size_bytes() < before) sent_any_ = true;
     // The service may have answered before it closed the connection.
     if (progress == OutputQueue::Progress::broken) receive();
 }
@@ -144,7 +197,14 @@ void ClientConnection::receive() {
     const auto count = ::recv(socket_.get(), buffer.data(), buffer.size(), 0);
     if (count < 0 && (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR)) return;
     if (count > 0 && state_ != State::idle) {
-        take({buffer.data(), static_cast<std::size_t>(count)});
+        const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
+        if (session_ == nullptr) {
+            take(bytes);
+        } else if (state_ == State::handshaking) {
+            continue_handshake(bytes);
+        } else {
+            take_records(bytes);
+        }
         return;
     }
     // The end of the connection, or unexpected bytes on an idle one.
@@ -159,6 +219,15 @@ void ClientConnection::receive() {
         finish_exchange(false);
     } else {
         fail(sent_any_ ? ServiceFailure::lost : ServiceFailure::unreachable);
+    }
+}
+
+void ClientConnection::take_records(std::string_view bytes) {
+    const std::string data = session_->decrypt(bytes);
+    if (session_->has_failed()) {
+        fail(ServiceFailure::lost);
+    } else if (!data.empty()) {
+        take(data);
     }
 }
 
@@ -261,6 +330,9 @@ void ClientConnection::fail(ServiceFailure failure) {
     Exchange failed;
     failed.failure = failure;
     failed.was_sent = sent_any_;
+    if (state_ == State::handshaking && session_->has_failed()) {
+        failed.handshake_failure = session_->state();
+    }
     const auto answered = std::exchange(answered_, nullptr);
     release(false);
     if (answered) answered(std::move(failed));
@@ -294,10 +366,12 @@ void ClientConnection::close_socket() {
     watch_.stop();
     socket_.reset();
     output_.clear();
+    plain_note_ = nullptr;
 }
 
-HTTPServiceClient::HTTPServiceClient(EventLoop& loop, Executor& resolver, ServiceURL url)
-    : loop_(loop), resolver_(resolver), url_(std::move(url)) {
+HTTPServiceClient::HTTPServiceClient(EventLoop& loop, Executor& resolver, ServiceURL url,
+                                     ClusterTLS* tls)
+    : loop_(loop), resolver_(resolver), url_(std::move(url)), tls_(tls) {
     idle_timer_ = loop_.call_after_ms(idle_check_ms, [this] { close_idle(); });
 }
 
@@ -306,6 +380,7 @@ HTTPServiceClient::~HTTPServiceClient() {
     idle_.clear();
     for (const auto& connection : std::exchange(pool_, {})) connection->abort();
     for (const auto& connection : std::exchange(streams_, {})) connection->abort();
+    if (notice_ != nullptr) notice_->abort();
 }
 
 void HTTPServiceClient::send(ServiceRequest request, Callback callback) {
@@ -345,7 +420,7 @@ void HTTPServiceClient::start_waiting() {
                     released(freed, reusable);
                 }));
             pool_.insert(connection);
-            connection->connect(*address_);
+            connection->connect(*address_, tls_, url_.authority());
         }
         const CallPointer call = std::move(waiting_.front());
         waiting_.pop_front();
@@ -410,6 +485,10 @@ void HTTPServiceClient::answered(const CallPointer& call, ClientConnection::Exch
         finish(call, std::move(exchange));
         return;
     }
+    if (exchange.handshake_failure) {
+        report_failed_handshake(call, *exchange.handshake_failure);
+        return;
+    }
     if (exchange.failure == ServiceFailure::unreachable) address_ = nullptr;
     const bool safe = !exchange.was_sent || call->request.idempotent;
     if (is_reused && safe && !call->retried) {
@@ -422,6 +501,28 @@ void HTTPServiceClient::answered(const CallPointer& call, ClientConnection::Exch
         return;
     }
     finish(call, {exchange.failure, {}});
+}
+
+void HTTPServiceClient::report_failed_handshake(const CallPointer& call,
+                                                TLSSession::State failure) {
+    tls_->warn_of_failure(url_.authority(), reason_of_failure(failure), loop_.now_us());
+    if (const auto notice = plain_notice_for(call->request)) send_notice(*notice);
+    // The response would claim that the first try had no effect.
+    finish(call, call->was_sent ? ServiceResult{ServiceFailure::lost, {}}
+                                : ServiceResult{ServiceFailure::none, response_for(failure)});
+}
+
+void HTTPServiceClient::send_notice(const ServiceRequest& notice) {
+    const std::int64_t now_us = loop_.now_us();
+    const bool is_early = notice_ && now_us - noticed_us_ < limits::notice_interval_ms * 1000;
+    if (address_ == nullptr || is_early) return;
+    if (notice_ != nullptr) notice_->abort();
+    noticed_us_ = now_us;
+    std::string text;
+    append_request(text, notice, url_.authority(), false);
+    notice_ = std::make_shared<ClientConnection>(loop_, nullptr);
+    notice_->connect(*address_);
+    notice_->exchange(std::move(text), false, false, nullptr);
 }
 
 // A stream may last for any time, so it must not occupy a place in the pool.

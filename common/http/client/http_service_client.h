@@ -6,6 +6,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_set>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "common/http/client/service_client.h"
 #include "common/http/output_queue.h"
 #include "common/http/parser.h"
+#include "common/http/tls/cluster_tls.h"
 #include "common/http/url.h"
 #include "common/runtime/deadlines.h"
 #include "common/runtime/event_loop.h"
@@ -33,6 +35,8 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
   public:
     struct Exchange : ServiceResult {
         bool was_sent = false;  // after a failure: the service may have received the request
+        // If the TLS handshake has failed: how. Nothing of the request was sent.
+        std::optional<TLSSession::State> handshake_failure;
     };
     using Answered = std::function<void(Exchange)>;
     // Called when the connection is idle, or closed if it is not reusable.
@@ -41,8 +45,9 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     ClientConnection(EventLoop& loop, Released released);
     ~ClientConnection() override;
 
-    // Starts to connect. exchange() may be called immediately.
-    void connect(const ResolvedAddress& address);
+    // Starts to connect. exchange() may be called immediately. `tls` is borrowed; null: the
+    // connection is plain. `peer` is the name for ClusterTLS::note_plain().
+    void connect(const ResolvedAddress& address, ClusterTLS* tls = nullptr, std::string peer = {});
     // Sends a request. Releases the connection and calls `answered`, once. `takes_stream`: see
     // ServiceRequest.
     void exchange(std::string bytes, bool head_request, bool takes_stream, Answered answered);
@@ -54,10 +59,22 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     void on_io(std::uint32_t events) override;
 
   private:
-    enum class State : std::uint8_t { connecting, idle, exchanging, streaming, closed };
+    enum class State : std::uint8_t {
+        connecting,
+        handshaking,
+        idle,
+        exchanging,
+        streaming,
+        closed
+    };
 
+    void open_socket();
+    void connected();
+    void continue_handshake(std::string_view bytes);
+    void send_request();
     void flush();
     void receive();
+    void take_records(std::string_view bytes);
     void take(std::string_view bytes);
     void finish_exchange(bool reusable);
     void begin_stream();
@@ -74,8 +91,15 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     FileDescriptor socket_;
     IOWatch watch_;
     State state_ = State::closed;
-    TimerId connect_timer_;
+    TimerId connect_timer_;  // also limits the handshake
 
+    ResolvedAddress address_;
+    ClusterTLS* tls_ = nullptr;
+    std::string peer_;
+    std::unique_ptr<TLSSession> session_;  // null: the connection is plain
+    std::shared_ptr<void> plain_note_;
+
+    std::string request_;  // until the connection is ready for it
     OutputQueue output_;
     ResponseParser parser_;
     Answered answered_;
@@ -94,9 +118,14 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
 // If a persistent connection fails, because the service may have closed it while it was idle, the
 // request is sent a second time over a new connection. This requires that nothing of it was sent,
 // or that it is `idempotent`; the second one has repeat_header. Loop thread only.
+//
+// With `tls`, which is borrowed, each new connection to another machine begins with a handshake,
+// unless the mode is `off`. The mode `prefer` connects again without TLS if the server has none.
+// After any other failed handshake the caller gets a response from failed_handshake.h.
 class HTTPServiceClient : public ServiceClient {
   public:
-    HTTPServiceClient(EventLoop& loop, Executor& resolver, ServiceURL url);
+    HTTPServiceClient(EventLoop& loop, Executor& resolver, ServiceURL url,
+                      ClusterTLS* tls = nullptr);
     ~HTTPServiceClient() override;
     HTTPServiceClient(const HTTPServiceClient&) = delete;
     HTTPServiceClient& operator=(const HTTPServiceClient&) = delete;
@@ -127,6 +156,8 @@ class HTTPServiceClient : public ServiceClient {
     void resolved(std::shared_ptr<const ResolvedAddress> address);
     void released(const std::shared_ptr<ClientConnection>& connection, bool reusable);
     void answered(const CallPointer& call, ClientConnection::Exchange exchange, bool is_reused);
+    void report_failed_handshake(const CallPointer& call, TLSSession::State failure);
+    void send_notice(const ServiceRequest& notice);
     void leave_pool(const std::shared_ptr<ClientConnection>& connection);
     static void finish(const CallPointer& call, ServiceResult result);
     void close_idle();
@@ -135,13 +166,16 @@ class HTTPServiceClient : public ServiceClient {
     std::shared_ptr<Deadlines> deadlines_ = std::make_shared<Deadlines>(loop_);
     Executor& resolver_;
     const ServiceURL url_;
+    ClusterTLS* const tls_;
 
     std::vector<std::shared_ptr<ClientConnection>> idle_;  // the most recently used one is last
     std::unordered_set<std::shared_ptr<ClientConnection>> pool_;  // idle or in use
     // Connections with a stream are not in the pool. Their number is limited by the streams'
     // readers.
     std::unordered_set<std::shared_ptr<ClientConnection>> streams_;
-    std::deque<CallPointer> waiting_;  // for a connection
+    std::deque<CallPointer> waiting_;           // for a connection
+    std::shared_ptr<ClientConnection> notice_;  // of the last plain notice
+    std::int64_t noticed_us_ = 0;
 
     std::shared_ptr<const ResolvedAddress> address_;
     std::int64_t address_expires_us_ = 0;

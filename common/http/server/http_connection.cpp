@@ -13,6 +13,7 @@
 #include "common/base/clock.h"
 #include "common/http/compression.h"
 #include "common/http/json_request.h"
+#include "common/http/tls/limits.h"
 #include "common/limits.h"
 
 namespace gavel {
@@ -55,7 +56,7 @@ ConnectionUnread::Kind kind_of(const JSONRequest& request, ClientLimit limit) {
 HTTPConnection::HTTPConnection(EventLoop& loop, const JSONRequestHandler& handler,
                                StreamSends& stream_sends, FileDescriptor socket, Closed closed,
                                std::string peer, Middleware* middleware,
-                               ResponseSends* response_sends)
+                               ResponseSends* response_sends, ClusterTLS* tls)
     : loop_(loop),
       handler_(handler),
       stream_sends_(stream_sends),
@@ -65,6 +66,8 @@ HTTPConnection::HTTPConnection(EventLoop& loop, const JSONRequestHandler& handle
       peer_(std::move(peer)),
       middleware_(middleware),
       response_sends_(response_sends),
+      tls_(tls),
+      may_begin_tls_(tls != nullptr && tls->mode() != TLSMode::off),
       unread_(middleware != nullptr ? middleware->unread() : nullptr) {}
 
 void HTTPConnection::start() {
@@ -132,6 +135,41 @@ void HTTPConnection::read_input() {
         return;
     }
     const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
+    if (std::exchange(may_begin_tls_, false) && state_ == State::reading &&
+        begins_tls_handshake(bytes)) {
+        session_ = tls_->server_session();
+        set_deadline(limits::handshake_timeout_ms);
+    }
+    if (session_ != nullptr && state_ != State::lingering) {
+        take_records(bytes);
+    } else {
+        take_input(bytes);
+    }
+}
+
+void HTTPConnection::take_records(std::string_view bytes) {
+    const bool was_handshaking = session_->state() == TLSSession::State::handshaking;
+    const std::string data = session_->decrypt(bytes);
+    if (was_handshaking) {
+        output_.push(std::make_shared<const std::string>(session_->take_output()));
+        if (session_->state() == TLSSession::State::established) {
+            set_deadline(is_surplus_ ? limits::request_read_timeout_ms
+                                     : limits::keep_alive_idle_ms);
+        }
+        flush();
+    }
+    if (!session_->has_failed()) {
+        if (!data.empty()) take_input(data);
+    } else if (was_handshaking) {
+        tls_->warn_of_failure(peer_, "the caller does not have the secret of this cluster",
+                              loop_.now_us());
+        linger();  // so that the client receives the alert
+    } else {
+        close_now();
+    }
+}
+
+void HTTPConnection::take_input(std::string_view bytes) {
     if (state_ == State::reading && output_.empty()) {
         if (parser_.idle()) set_deadline(limits::request_read_timeout_ms);
         process(bytes);
@@ -173,7 +211,7 @@ bool HTTPConnection::take_requests(std::string_view& bytes) {
         }
         if (parser_.state() == RequestParser::State::body && parser_.take_expectation()) {
             take_back();
-            output_.push(std::make_shared<const std::string>("HTTP/1.1 100 Continue\r\n\r\n"));
+            enqueue(std::make_shared<const std::string>("HTTP/1.1 100 Continue\r\n\r\n"));
             flush();
         }
         if (parser_.state() != RequestParser::State::complete) break;
@@ -210,6 +248,8 @@ void HTTPConnection::dispatch() {
     set_deadline(limits::response_timeout_ms);
     ++request_serial_;
     if (middleware_ != nullptr) {
+        exchange_.lacks_tls = session_ == nullptr && tls_ != nullptr &&
+                              tls_->mode() == TLSMode::require && !is_localhost(peer_);
         if (auto response = middleware_->begin(request, exchange_, now_us)) {
             deliver(std::move(*response));
             return;
@@ -302,6 +342,7 @@ void HTTPConnection::send(Response&& response) {
     append_response_head(text, response, options);
     const bool joined = head_only_ || response.body.size() <= joined_body_bytes;
     if (joined && !head_only_) text += response.body;
+    if (session_ != nullptr) text = session_->encrypt(text);
     if (joined && !is_processing_) {
         after_send(
             hand_over(text) ? OutputQueue::Progress::drained : output_.send_to(socket_.get(), text),
@@ -309,8 +350,13 @@ void HTTPConnection::send(Response&& response) {
         return;
     }
     output_.push(std::make_shared<const std::string>(text));
-    if (!joined) output_.push(std::make_shared<const std::string>(std::move(response.body)));
+    if (!joined) enqueue(std::make_shared<const std::string>(std::move(response.body)));
     if (!is_processing_) flush();
+}
+
+void HTTPConnection::enqueue(std::shared_ptr<const std::string> bytes) {
+    if (session_ != nullptr) bytes = std::make_shared<const std::string>(session_->encrypt(*bytes));
+    output_.push(std::move(bytes));
 }
 
 // Only if nothing follows until the client's next request.
@@ -398,9 +444,9 @@ void HTTPConnection::write(std::shared_ptr<const std::string> bytes) {
         is_gzip_ = bytes->ends_with(gzip_event_end);
         is_between_events_ = is_gzip_ || bytes->ends_with("\n\n");
     }
-    if (chunked_) output_.push(std::make_shared<const std::string>(chunk_head(bytes->size())));
-    output_.push(std::move(bytes));
-    if (chunked_) output_.push(chunk_end());
+    if (chunked_) enqueue(std::make_shared<const std::string>(chunk_head(bytes->size())));
+    enqueue(std::move(bytes));
+    if (chunked_) enqueue(chunk_end());
     if (!was_empty) {  // on_io() continues when the socket is writable
         count_unread();
         return;
@@ -442,7 +488,7 @@ void HTTPConnection::close(bool discard) {
 // Ends a chunked response. The connection can be used for another request.
 void HTTPConnection::end_chunks() {
     chunked_ = false;
-    output_.push(std::make_shared<const std::string>("0\r\n\r\n"));
+    enqueue(std::make_shared<const std::string>("0\r\n\r\n"));
     state_ = keep_alive_ ? State::reading : State::flushing;
     set_deadline(limits::keep_alive_idle_ms);
     const auto closed = std::exchange(on_close_, nullptr);

@@ -15,6 +15,7 @@
 #include "common/http/server/middleware.h"
 #include "common/http/server/response_sends.h"
 #include "common/http/server/stream_sends.h"
+#include "common/http/tls/cluster_tls.h"
 #include "common/runtime/event_loop.h"
 #include "common/runtime/file_descriptor.h"
 
@@ -31,10 +32,12 @@ class HTTPConnection : public IOHandler,
     using Closed = std::function<void(HTTPConnection&)>;
 
     // Borrows everything except the socket. `closed` is called once, after the socket was closed.
-    // `peer`: the address at the other end. `middleware`, `response_sends`: null for none.
+    // `peer`: the address at the other end. `middleware`, `response_sends`, `tls`: null for
+    // none. With `tls`, the first byte of the client decides whether the connection is encrypted.
     HTTPConnection(EventLoop& loop, const JSONRequestHandler& handler, StreamSends& stream_sends,
                    FileDescriptor socket, Closed closed, std::string peer = {},
-                   Middleware* middleware = nullptr, ResponseSends* response_sends = nullptr);
+                   Middleware* middleware = nullptr, ResponseSends* response_sends = nullptr,
+                   ClusterTLS* tls = nullptr);
 
     // Starts to read. Not part of the constructor, because it needs shared_from_this().
     void start();
@@ -69,6 +72,8 @@ class HTTPConnection : public IOHandler,
     };
 
     void read_input();
+    void take_records(std::string_view bytes);
+    void take_input(std::string_view bytes);
     bool accepts_requests() const;
     void process(std::string_view bytes);
     bool take_requests(std::string_view& bytes);
@@ -82,6 +87,7 @@ class HTTPConnection : public IOHandler,
     void deliver_stream(Response response);
     void end_chunks();
     void send(Response&& response);
+    void enqueue(std::shared_ptr<const std::string> bytes);
     bool hand_over(std::string_view bytes);
     void take_back();
     void flush();
@@ -100,6 +106,10 @@ class HTTPConnection : public IOHandler,
     const std::string peer_;
     Middleware* const middleware_;
     ResponseSends* const response_sends_;
+    ClusterTLS* const tls_;
+    bool may_begin_tls_;  // until the first byte
+    // Null: the connection is plain. Else output_ and handed_over_ hold its records.
+    std::unique_ptr<TLSSession> session_;
 
     State state_ = State::reading;
     RequestParser parser_;

@@ -64,11 +64,13 @@ class HTTPServer::ListeningSocket : public IOHandler {
     FileDescriptor socket_;
 };
 
-HTTPServer::HTTPServer(EventLoop& loop, const JSONRequestHandler& handler, const Options& options)
+HTTPServer::HTTPServer(EventLoop& loop, const JSONRequestHandler& handler, const Options& options,
+                       ClusterTLS* tls)
     : loop_(loop),
       handler_(handler),
       max_connections_(options.max_connections),
-      middleware_(options.middleware) {
+      middleware_(options.middleware),
+      tls_(tls) {
     listen(options);
     watch_listeners();
     deadline_timer_ = loop_.call_after_ms(deadline_check_ms, [this] { check_deadlines(); });
@@ -157,7 +159,7 @@ bool HTTPServer::accept_one(int listener) {
     const auto connection = std::make_shared<HTTPConnection>(
         loop_, handler_, stream_sends_, std::move(socket),
         [this](HTTPConnection& closed) { connections_.erase(closed.shared_from_this()); },
-        address_text(peer), middleware_, &response_sends_);
+        address_text(peer), middleware_, &response_sends_, tls_);
     connections_.insert(connection);
     if (connections_.size() <= max_connections_) {
         connection->start();

@@ -22,8 +22,10 @@ class HTTPServer : public Listener {
   public:
     using Options = ListenOptions;
 
-    // Throws std::runtime_error with advice when it cannot listen.
-    HTTPServer(EventLoop& loop, const JSONRequestHandler& handler, const Options& options);
+    // Throws std::runtime_error with advice when it cannot listen. `tls` is borrowed; null: all
+    // connections are plain.
+    HTTPServer(EventLoop& loop, const JSONRequestHandler& handler, const Options& options,
+               ClusterTLS* tls = nullptr);
     ~HTTPServer() override;
     HTTPServer(const HTTPServer&) = delete;
     HTTPServer& operator=(const HTTPServer&) = delete;
@@ -50,6 +52,7 @@ class HTTPServer : public Listener {
     const JSONRequestHandler& handler_;
     const std::size_t max_connections_;
     Middleware* const middleware_;
+    ClusterTLS* const tls_;
     StreamSends stream_sends_{loop_};
     ResponseSends response_sends_{loop_};
     std::vector<std::unique_ptr<ListeningSocket>> listeners_;

@@ -104,8 +104,9 @@ void Middleware::identify_caller(JSONRequest& request, Exchange& exchange) const
     const Secrets& secrets = parts_.secrets;
     const RequestGuard& guard = parts_.guard;
     const bool has_secret =
-        has_cluster_token(headers, secrets.cluster) ||
-        (!secrets.other_cluster.empty() && has_cluster_token(headers, secrets.other_cluster));
+        (!exchange.lacks_tls || request.path() == "/metrics") &&
+        (has_cluster_token(headers, secrets.cluster) ||
+         (!secrets.other_cluster.empty() && has_cluster_token(headers, secrets.other_cluster)));
     // A leaked secret must not open the house from the Internet. From outside it counts only where
     // the sender may be a frontend, and never for the house's rights.
     const bool is_outside = has_secret && guard.is_from_outside(request);
@@ -130,6 +131,7 @@ std::optional<Response> Middleware::check(JSONRequest& request, Exchange& exchan
     if (!prefix.empty() && request.path().starts_with(prefix + "/")) {
         request.set_target(request.target().substr(prefix.size()));
     }
+    if (exchange.lacks_tls) parts_.guard.check_plain(request);
     parts_.guard.check(request);
     note_proxy(request);
     // Browsers ask before they send a write, or a header like Authorization, to another site.

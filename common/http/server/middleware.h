@@ -69,6 +69,8 @@ class Middleware {
     struct Exchange {
         JSONRequest::RouteNote route = std::make_shared<std::shared_ptr<RouteMetrics>>();
         std::int64_t began_us = 0;
+        // Set before begin(): a plain request from another machine, with CLUSTER_TLS=require.
+        bool lacks_tls = false;
         // For the log.
         std::string method;
         std::string path;
@@ -94,6 +96,10 @@ class Middleware {
     void finish(const Exchange& exchange, const std::string& request_id, Response& response,
                 std::int64_t now_us);
 
+    // Other processes of the installation call this port.
+    bool serves_processes() const {
+        return parts_.serves_frontends || parts_.guard.is_for_services();
+    }
     UnreadResponses* unread() const { return parts_.unread; }
     const RequestMetrics& metrics() const { return metrics_; }
     const std::string& service() const { return parts_.service; }

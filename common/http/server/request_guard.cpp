@@ -4,6 +4,7 @@
 
 #include "common/http/headers.h"
 #include "common/http/routing/router.h"
+#include "common/http/tls/tls_mode.h"
 #include "common/http/url.h"
 
 namespace gavel {
@@ -104,6 +105,14 @@ void RequestGuard::check(JSONRequest& request) const {
             400, "X-Forwarded-For comes from an unknown proxy; add its address to TRUSTED_PROXIES");
     }
     if (!request.is_from_service()) check_client(request);
+}
+
+void RequestGuard::check_plain(const JSONRequest& request) const {
+    if (is_health_check(request.path()) || request.path() == "/metrics") return;
+    if (!options_.is_for_services && !request.header(cluster_token_header)) return;
+    throw HTTPError({403, tls_required_code},
+                    "this process has CLUSTER_TLS=require, so calls from other machines need TLS; "
+                    "use a gavel command, upgrade the caller, or remove its CLUSTER_TLS=off");
 }
 
 void RequestGuard::check_site(const JSONRequest& request) const {

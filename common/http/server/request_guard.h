@@ -53,6 +53,11 @@ class RequestGuard {
     // Throws HTTPError for a forbidden request. REQUIRES: the request's is_from_service() is known.
     // Sets the request's client (client_id_of()).
     void check(JSONRequest& request) const;
+    // For a plain request from another machine, with CLUSTER_TLS=require. Throws HTTPError if it is
+    // for a port for services or has the header of the cluster's secret, unless it is a health
+    // check or reads the metrics.
+    void check_plain(const JSONRequest& request) const;
+    bool is_for_services() const { return options_.is_for_services; }
 
     // The request has reached a port for clients through a proxy or from the Internet. A client
     // cannot remove the headers that its proxy adds. A frontend counts as a proxy.
