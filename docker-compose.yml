@@ -38,6 +38,7 @@ x-stateless: &stateless
 x-common: &common
   CLUSTER_TOKEN: ${CLUSTER_TOKEN:-}
   OTHER_CLUSTER_TOKEN: ${OTHER_CLUSTER_TOKEN:-}
+  CLUSTER_TLS: ${CLUSTER_TLS:-}  # require: the services refuse calls without TLS
   ADMIN_TOKEN: ${ADMIN_TOKEN:-}
   ACCESS: ${ACCESS:-}  # the same for all services, like PUBLIC_URL
   PUBLIC_URL: ${PUBLIC_URL:-}

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "common/http/tls/tls_mode.h"
 #include "common/http/url.h"
 #include "consensus/raft/driver/raft_node.h"
 #include "services/backup/origin/data_files.h"
@@ -27,6 +28,7 @@ struct BackupSource {
     ServiceURL accounts_url;
     ServiceURL history_url;
     std::string cluster_token;
+    TLSMode tls_mode = TLSMode::prefer;
 };
 
 struct BackupOptions {

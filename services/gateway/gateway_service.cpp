@@ -29,7 +29,7 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       follower_(service(), loop_, clients.auctions, view_),
       writes_(clients.auctions, clients.bidding, view_,
               {host.random(), std::move(has_replicas), clients.coordinator}),
-      cluster_(loop_, std::move(nodes), clients.public_peers),
+      cluster_(loop_, std::move(nodes), clients.public_peers, clients.encryption),
       status_({host, view_, hub_, services_behind(clients)}),
       audit_(loop_, clients.accounts),
       go_(loop_, view_, writes_, clients.history, audit_),

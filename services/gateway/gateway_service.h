@@ -57,6 +57,7 @@ class GatewayService : public JSONRequestHandler {
         std::vector<std::string> start_lines = {};   // see OperatorLink
         std::vector<std::string> public_peers = {};  // see ClusterStatus
         SetupLinks setup = {};
+        PeerEncryption encryption = {};
     };
 
     // `nodes` lists those of the auction service, `has_replicas` returns whether it is a cluster

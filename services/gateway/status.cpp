@@ -105,8 +105,9 @@ void warn_of_public_peers(const std::vector<std::string>& hosts,
                           const std::vector<ClusterStatus::Node>& nodes) {
     for (const auto& host : with_public_nodes(hosts, nodes)) {
         service_logger("gavel")->warn(
-            "the peer {} has a public address or name, and secrets, names and sealed bids travel "
-            "to it in clear text; use a private network, as docs/security.md explains",
+            "the peer {} has a public address or name, and secrets, names and sealed bids can "
+            "travel to it in clear text; set CLUSTER_TLS=require (for PostgreSQL: "
+            "sslmode=verify-full) or use a private network, as docs/security.md explains",
             host);
     }
 }
@@ -149,9 +150,10 @@ void SharedProbe::finish_one() {
 }
 
 ClusterStatus::ClusterStatus(Scheduler& scheduler, Nodes nodes,
-                             std::vector<std::string> public_peers)
+                             std::vector<std::string> public_peers, PeerEncryption encryption)
     : list_nodes_(std::move(nodes)),
       public_peers_(std::move(public_peers)),
+      encryption_(std::move(encryption)),
       probe_(scheduler, limits::cluster_status_timeout_ms, [this] {
           nodes_ = list_nodes_();
           if (nodes_.size() == 1) nodes_.clear();
@@ -167,8 +169,12 @@ void ClusterStatus::read(bool for_operator, const Responder& respond) {
     probe_.read([this, for_operator, respond](const auto& answers) {
         json answer = render(answers, for_operator);
         if (for_operator) {
-            const auto hosts = with_public_nodes(public_peers_, nodes_);
+            const auto hosts = with_public_nodes(
+                public_peers_, encryption_.is_required ? std::vector<Node>() : nodes_);
             if (!hosts.empty()) answer["public_peers"] = hosts;
+            const auto plain =
+                encryption_.plain_peers ? encryption_.plain_peers() : std::vector<std::string>();
+            if (!plain.empty()) answer["plain_peers"] = plain;
         }
         respond(JSONResponse(200, answer));
     });

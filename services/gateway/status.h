@@ -56,6 +56,13 @@ class SharedProbe {
     Lifetime lifetime_;
 };
 
+// How this process encrypts its calls to other machines.
+struct PeerEncryption {
+    bool is_required = false;
+    // The peers to which a connection without TLS is open. Empty: there are none.
+    std::function<std::vector<std::string>()> plain_peers = {};
+};
+
 // Answers GET /api/cluster: the state of each node of a replicated auction service.
 // Loop thread only; borrows the scheduler and the clients.
 class ClusterStatus {
@@ -68,7 +75,8 @@ class ClusterStatus {
     using Nodes = std::function<std::vector<Node>()>;
 
     // `public_peers`: the hosts in the settings that may be on the Internet.
-    ClusterStatus(Scheduler& scheduler, Nodes nodes, std::vector<std::string> public_peers = {});
+    ClusterStatus(Scheduler& scheduler, Nodes nodes, std::vector<std::string> public_peers = {},
+                  PeerEncryption encryption = {});
 
     // Answers {"nodes": […], "leader_id": …, "term": …}; {"nodes": []} without a cluster.
     //
@@ -81,8 +89,9 @@ class ClusterStatus {
     //
     // Only operators see positions in the log: these count every command, so they would reveal
     // hidden bids. For others "url" is "". Operators also get "public_peers" if there are any: the
-    // hosts of nodes and services that may be on the Internet. If only some nodes have the key for
-    // card payments, they get the others as "without_stripe_key".
+    // hosts of nodes and services that may be on the Internet, and may be called without TLS.
+    // "plain_peers" are those that are called without TLS now. If only some nodes have the key for
+    // card payments, operators get the others as "without_stripe_key".
     void read(bool for_operator, const Responder& respond);
 
   private:
@@ -90,6 +99,7 @@ class ClusterStatus {
 
     const Nodes list_nodes_;
     const std::vector<std::string> public_peers_;
+    const PeerEncryption encryption_;
     std::vector<Node> nodes_;  // of the last round
     SharedProbe probe_;
 };

@@ -3,8 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "common/http/url.h"
-#include "common/web/web_client.h"
+#include "services/runner/command_client.h"
 #include "services/runner/settings.h"
 
 namespace gavel {
@@ -26,10 +25,7 @@ class GatewayClient {
                         const std::string& body = "", const std::string& key = "") const;
 
   private:
-    WebRequest request(const std::string& method, const std::string& target) const;
-
-    ServiceURL url_;
-    std::string secret_;
+    CommandClient client_;
 };
 
 }  // namespace gavel

@@ -29,6 +29,7 @@
 #include "common/base/money.h"
 #include "common/base/text.h"
 #include "common/host/linux_host.h"
+#include "common/http/tls/cluster_tls.h"
 #include "common/logging/logging.h"
 #include "common/postgres/connection_string.h"
 #include "common/storage/files.h"
@@ -47,6 +48,7 @@
 #include "services/runner/demo.h"
 #include "services/runner/gateway_client.h"
 #include "services/runner/machine.h"
+#include "services/runner/members_command.h"
 #include "services/runner/package/allow_backups.h"
 #include "services/runner/package/publish.h"
 #include "services/runner/process.h"
@@ -88,7 +90,8 @@ std::string fill_stopped_installation(Settings settings, const demo::Options& op
     }
     configure_logging({.level = "error"});
     settings.open_secrets();
-    LinuxHost host;
+    ClusterTLS tls({settings.tls_mode, settings.secrets.cluster, settings.secrets.other_cluster});
+    LinuxHost host(tls);
     std::optional<Process> process;
     const auto stop = [&process] { process->shut_down(); };
     const Signals signals(host.event_loop(), stop);
@@ -373,6 +376,17 @@ int run(std::vector<std::string> arguments) {
         ->transform(CLI::AsNumberWithUnit(
             std::map<std::string, std::int64_t>{{"s", 1}, {"m", 60}, {"h", 3'600}, {"d", 86'400}},
             CLI::AsNumberWithUnit::UNIT_REQUIRED));
+
+    MembersOptions members;
+    command = add("members", "list or change the members of a running cluster",
+                  [&] { std::cout << run_members_command(members); });
+    command->add_option("URL", members.url, "of any node, as in JOIN (the node of these settings)");
+    auto* const remove = command->add_option("--remove", members.remove, "remove this member");
+    auto* const lead = command->add_option("--lead", members.lead, "make this member the leader");
+    command->add_option("--add", members.add, "admit a node that waits with RAFT_JOIN")
+        ->excludes(remove->type_name("ID"), lead->type_name("ID")->excludes(remove))
+        ->type_name("ID=URL");
+    command->footer("It needs the cluster's secret: CLUSTER_TOKEN, or the DATA_DIR of a member.");
 
     command = add("backup", "write a backup of a running server, or add to it what is new", [&] {
         const std::string done = verifies ? verify_folder_or_archive(folder)

@@ -143,9 +143,10 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
         Responder::expect_drops();  // the services that have started are destroyed now
         throw;
     }
+    const bool may_call_plain = auction_node_ && settings_.tls_mode != TLSMode::require;
     gateway::warn_of_public_peers(
         settings_.public_peers(),
-        auction_node_ ? auction_node_->members() : std::vector<gateway::ClusterStatus::Node>());
+        may_call_plain ? auction_node_->members() : std::vector<gateway::ClusterStatus::Node>());
 }
 
 Process::~Process() {
@@ -328,6 +329,8 @@ gateway::SetupLinks Process::make_setup_service() {
 
 void Process::make_gateway() {
     ServiceClient* const coordinator = coordinator_client();
+    const gateway::PeerEncryption encryption{settings_.tls_mode == TLSMode::require,
+                                             [this] { return plain_peers(); }};
     gateway_ = std::make_unique<gateway::GatewayService>(
         host_,
         gateway::GatewayService::Clients{
@@ -335,7 +338,7 @@ void Process::make_gateway() {
             client_for(history_.get(), settings_.history_url), &notifier_client(), coordinator,
             &client_for(accounts_.get(), settings_.accounts_url), settings_.access,
             settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
-            settings_.public_peers(), make_setup_service()},
+            settings_.public_peers(), make_setup_service(), encryption},
         auction_nodes(),
         [this] { return auction_node_ ? !auction_node_->is_alone() : auctions_are_a_cluster(); },
         settings_.max_subscribers);
@@ -442,6 +445,11 @@ gateway::ClusterStatus::Nodes Process::auction_nodes() {
     return [nodes] { return nodes; };
 }
 
+std::vector<std::string> Process::plain_peers() const {
+    if (!setup_parts_ || !setup_parts_->plain_peers) return {};
+    return setup_parts_->plain_peers();
+}
+
 // Other services send their requests in batches.
 void Process::listen_to_services(const JSONRequestHandler& handler, std::uint16_t port,
                                  Report report) {
@@ -527,6 +535,8 @@ void Process::log_access() const {
 void Process::append_to(MetricsPage& page) const {
     page.gauge("gavel_info", "The version of this process.", {{"version", GAVEL_VERSION}}, 1);
     append_process_metrics(page, started_us_);
+    page.gauge("gavel_plain_peers", "Other machines' ports that this process calls without TLS.",
+               {}, static_cast<double>(plain_peers().size()));
     if (limiter_) limiter_->append_to(page);
     if (setup_) setup_->append_to(page);
 }

@@ -31,11 +31,12 @@ namespace gavel {
 
 class SetupService;
 
-// What the page Setup needs of a real process.
+// What the pages Setup and Status need of a real process.
 struct ProcessSetup {
     Environment environment;        // from which the settings were read
     std::function<void()> restart;  // calls Process::shut_down_for_restart(), and starts again
     std::function<void(const std::string& secret)> announce = {};  // see OperatorLink
+    std::function<std::vector<std::string>()> plain_peers = {};    // see ClusterTLS
 };
 
 // Runs the services that the settings name, on one event loop. Only this class knows all services.
@@ -96,6 +97,7 @@ class Process {
     // The auction service has several nodes, none of them in this process.
     bool auctions_are_a_cluster() const;
     gateway::ClusterStatus::Nodes auction_nodes();
+    std::vector<std::string> plain_peers() const;
     // `report` adds the metrics of the service to those of its port.
     using Report = std::function<void(MetricsPage&)>;
     void listen_to_services(const JSONRequestHandler& handler, std::uint16_t port, Report report);

@@ -13,6 +13,8 @@
 #include <utility>
 
 #include "common/host/linux_host.h"
+#include "common/http/tls/cluster_tls.h"
+#include "common/http/tls/limits.h"
 #include "common/logging/logging.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
@@ -39,6 +41,19 @@ void make_room_for_connections(const Settings& settings) {
         "this process may open {} files only, too few for SSE_MAX_SUBSCRIBERS={}; raise the limit "
         "to {} (ulimit -n, LimitNOFILE=) or lower SSE_MAX_SUBSCRIBERS",
         granted, settings.max_subscribers, wanted);
+}
+
+// A process that only this machine can call is in no cluster, or its peers log the warning.
+void warn_of_weak_secret(const Settings& settings) {
+    const bool is_local =
+        is_localhost(settings.bind_address) || settings.bind_address == "localhost";
+    if (is_local || settings.tls_mode == TLSMode::off) return;
+    if (!is_weak_secret(settings.secrets.cluster)) return;
+    service_logger("gavel")->warn(
+        "the cluster's secret is too weak for a TLS key, because somebody who records a handshake "
+        "can try to guess it; replace it with at least {} random characters (docs/cluster.md, "
+        "\"Replacing the secret\")",
+        limits::strong_secret_bytes);
 }
 
 // For a person at a terminal, below the lines of the log.
@@ -86,10 +101,13 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
     Settings settings = Settings::read(environment);
     settings.open_secrets();
     make_room_for_connections(settings);
+    warn_of_weak_secret(settings);
     int exit_status = 0;
     bool restarts = false;
     {
-        LinuxHost host;
+        ClusterTLS tls({settings.tls_mode, settings.secrets.cluster, settings.secrets.other_cluster,
+                        service_logger("tls")});
+        LinuxHost host(tls);
         std::optional<Process> process;
         const Signals signals(host.event_loop(), [&] {
             restarts = false;
@@ -101,6 +119,7 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
                                restarts = !process->is_stopping();
                                process->shut_down_for_restart();
                            }};
+        setup.plain_peers = [&tls] { return tls.plain_peers(); };
         if (is_at_terminal && settings.service == Service::all) {
             setup.announce = std::bind_front(print_next_steps, environment, settings);
         }

@@ -108,6 +108,8 @@ URLs of the other services, for a process that runs one service:
 
 cluster:
   JOIN                   URL of a running node, http://HOST:8001; this node joins its cluster (none)
+  CLUSTER_TLS            TLS between machines, with a key from CLUSTER_TOKEN: off, prefer (plain
+                         only with a peer that has no TLS) or require (prefer)
   NEW_HOUSE              1: an empty house serves although another cluster calls its address (0)
   ADVERTISE_URL          URL of this node for the others (the address that its requests come from)
   RAFT_HEARTBEAT_MS      time between two heartbeats of the leader (1000)
@@ -260,6 +262,14 @@ Service read_service(const Environment& environment) {
     }
     throw ConfigError("SERVICE must be " + known + "or unset to run all of them, not \"" + *name +
                       "\"");
+}
+
+TLSMode read_tls_mode(const Environment& environment) {
+    const std::string mode = environment.text("CLUSTER_TLS", "prefer");
+    if (mode == "off") return TLSMode::off;
+    if (mode == "prefer") return TLSMode::prefer;
+    if (mode == "require") return TLSMode::require;
+    throw ConfigError("CLUSTER_TLS must be off, prefer or require, not \"" + mode + "\"");
 }
 
 std::optional<RateLimiter::Options> read_rate_limits(const Environment& environment,
@@ -712,6 +722,7 @@ std::vector<std::string> Settings::public_peers() const {
     for (const auto& peer : raft.peers) add_text(peer.second);
     add_text(raft.join_url);
     add_text(raft.advertised_url);
+    if (tls_mode == TLSMode::require) hosts.clear();
     if (!auction_database.empty() &&
         auction_database.find("sslmode=verify-") == std::string::npos) {
         for (auto& host : database_hosts(auction_database)) hosts.push_back(std::move(host));
@@ -782,6 +793,7 @@ Settings Settings::read(const Environment& environment) {
 
     settings.secrets.cluster = environment.secret("CLUSTER_TOKEN");
     settings.secrets.other_cluster = environment.secret("OTHER_CLUSTER_TOKEN");
+    settings.tls_mode = read_tls_mode(environment);
     settings.secrets.admin = environment.secret("ADMIN_TOKEN");
     settings.bidder_token_key = environment.secret("BIDDER_TOKEN_KEY");
     if (const auto issuer = environment.find("OIDC_ISSUER")) {
@@ -840,7 +852,8 @@ BackupSource Settings::backup_source() const {
     return {.auction_urls = has_log ? std::vector{local_url(raft.port)} : auction_urls,
             .accounts_url = url_of(Service::accounts, accounts_port, accounts_url),
             .history_url = url_of(Service::history, history_port, history_url),
-            .cluster_token = secrets.cluster};
+            .cluster_token = secrets.cluster,
+            .tls_mode = tls_mode};
 }
 
 RestoreTarget Settings::restore_target() const {

@@ -12,6 +12,7 @@
 #include "common/http/server/client_limits.h"
 #include "common/http/server/middleware.h"
 #include "common/http/server/request_guard.h"
+#include "common/http/tls/tls_mode.h"
 #include "common/http/url.h"
 #include "common/logging/logging.h"
 #include "common/mail/mailer.h"
@@ -146,6 +147,7 @@ struct Settings {
     std::vector<ServiceURL> coordinator_urls;  // empty: no two-phase commit
 
     Middleware::Secrets secrets;
+    TLSMode tls_mode = TLSMode::prefer;
     std::string bidder_token_key;  // "": free names need no token
     std::string public_url;        // of the dashboard for browsers, without a slash at its end
     std::string path_prefix;       // the path of public_url: "/gavel", or ""
@@ -193,7 +195,8 @@ struct Settings {
     // The URLs of the dashboard and the API, as lines for the log of a start.
     std::vector<std::string> start_lines() const;
     // The hosts of services, nodes and the database that this process calls, if they may be on the
-    // Internet. A database is left out if its certificate is checked.
+    // Internet. Services and nodes are left out with CLUSTER_TLS=require, and a database if its
+    // certificate is checked.
     std::vector<std::string> public_peers() const;
     // open_secrets() for a command that calls a running server: it throws without the file.
     void read_secrets();

@@ -58,6 +58,11 @@ scenario('operators are warned of peers on the Internet', async (dashboard) => {
     /^Public address or name: db\.example\.org\. .* unencrypted/);
 }, answered({ body: { nodes: [], public_peers: ['db.example.org'] } }));
 
+scenario('operators see which peers are called without TLS', async (dashboard) => {
+  await expectText(dashboard.cluster.locator('#cluster-warning'),
+    /^Connected without TLS: second:8001\. /);
+}, answered({ body: { nodes: [], plain_peers: ['second:8001'] } }));
+
 scenario('after a failover the panel shows the new leader, and the old one as unreachable',
   async (dashboard, gavel) => {
     await expectText(dashboard.clusterStatus, /^Node [123] leads$/);

@@ -24,15 +24,20 @@ using nlohmann::json;
 
 // A gateway with an auction service of three nodes, which the test simulates.
 struct Cluster {
-    explicit Cluster(std::size_t size = 3, const std::string& domain = "") : nodes(size) {
+    explicit Cluster(std::size_t size = 3, const std::string& domain = "",
+                     const PeerEncryption& encryption = {})
+        : nodes(size) {
         std::vector<ClusterStatus::Node> list;
         for (std::size_t i = 0; i < size; ++i) {
             list.push_back({"n" + std::to_string(i + 1) + domain + ":9001", &nodes[i]});
         }
-        gateway = std::make_unique<GatewayService>(
-            host,
-            GatewayService::Clients{.auctions = auctions, .bidding = bidding, .history = history},
-            [list] { return list; });
+        gateway =
+            std::make_unique<GatewayService>(host,
+                                             GatewayService::Clients{.auctions = auctions,
+                                                                     .bidding = bidding,
+                                                                     .history = history,
+                                                                     .encryption = encryption},
+                                             [list] { return list; });
     }
     auto ask(const Headers& headers = testing::as_operator()) const {
         return testing::ask(*gateway, "GET", "/api/cluster", "", headers);
@@ -132,6 +137,19 @@ TEST_CASE("only operators see the addresses of nodes, and a warning of public on
     const auto seen = parse_json(c.ask()->body());
     CHECK(seen["nodes"][0]["url"] == "n1.example.org:9001");
     CHECK(seen["public_peers"] == json{"n1.example.org", "n2.example.org", "n3.example.org"});
+}
+
+TEST_CASE("only operators see the peers that are called without TLS") {
+    Cluster c(0, "", {.plain_peers = [] { return std::vector<std::string>{"n2:9001"}; }});
+    CHECK(parse_json(c.ask()->body())["plain_peers"] == json{"n2:9001"});
+    CHECK_FALSE(parse_json(c.ask({})->body()).contains("plain_peers"));
+}
+
+TEST_CASE("public nodes cause no warning when TLS is required") {
+    Cluster c(3, ".example.org", {.is_required = true});
+    const auto answer = c.ask();
+    for (int id = 1; id <= 3; ++id) c.answer(static_cast<std::size_t>(id), Cluster::leader(id, 4));
+    CHECK_FALSE(parse_json(answer->body()).contains("public_peers"));
 }
 
 TEST_CASE("all nodes are asked at once, and have a second to answer") {

@@ -411,6 +411,21 @@ TEST_CASE("peers with a public address or name are listed, if the process calls 
     CHECK(read({{"AUCTION_LOG", database + "?sslmode=verify-full"}}).public_peers().empty());
 }
 
+TEST_CASE("with CLUSTER_TLS=require only a database counts as a public peer") {
+    const auto settings = read({{"CLUSTER_TLS", "require"},
+                                {"ADVERTISE_URL", "http://a.example.org:8001"},
+                                {"AUCTION_LOG", "postgresql://db.example.org/gavel"}});
+    CHECK(settings.public_peers() == std::vector<std::string>{"db.example.org"});
+}
+
+TEST_CASE("CLUSTER_TLS has three modes, and prefers TLS by default") {
+    CHECK(read({}).tls_mode == TLSMode::prefer);
+    CHECK(read({{"CLUSTER_TLS", "off"}}).tls_mode == TLSMode::off);
+    CHECK(read({{"CLUSTER_TLS", "require"}}).backup_source().tls_mode == TLSMode::require);
+    CHECK(refusal_of(read, {{"CLUSTER_TLS", "on"}}) ==
+          "CLUSTER_TLS must be off, prefer or require, not \"on\"");
+}
+
 TEST_CASE("the contact for push services is never an http URL") {
     Variables variables;
     CHECK(read(variables).push_contact == "");

@@ -39,7 +39,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         postgres_settings receipts recovery restore people mails sales replacement_drill
         import invoices invoice_documents invoice_records invoice_sums payments old_keys paddles merging viewers
         guests open_work copies gift_receipts line_refunds units setup scheduled_backups publish
-        public_page signed_receipts
+        public_page members_command tls tls_machines signed_receipts
         raft_disks raft_elections raft_members raft_partitions returning_machines)
   set(labels system)
   if(name IN_LIST concurrent_tests)

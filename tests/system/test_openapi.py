@@ -35,7 +35,7 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "RefusedBid.left", "Cluster.leader_id", "Cluster.term", "Delivery.next_attempt",
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "Passkey", "Status.bidder_tokens", "HistoryEvent.id", "SettlementPage.winners.email",
-              "Cluster.public_peers", "Cluster.without_stripe_key"}
+              "Cluster.public_peers", "Cluster.plain_peers", "Cluster.without_stripe_key"}
 # The notifier is never down here.
 UNANSWERED |= {"OpenWork.incomplete"}
 # test_setup.py has an outage, and test_publish.py an address in a Wi-Fi.
@@ -716,7 +716,8 @@ class Cluster(RaftTest):
             api.check("GET", path, gavel.call("GET", path))
         self.assertEqual({name for name in api.properties() - api.answered
                           if name.startswith(("Cluster.", "Node.", "Transaction."))},
-                         {"Cluster.public_peers", "Cluster.without_stripe_key"})
+                         {"Cluster.public_peers", "Cluster.plain_peers",
+                          "Cluster.without_stripe_key"})
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@
 #include "common/base/text.h"
 #include "common/host/linux_host.h"
 #include "common/http/json_request.h"
+#include "common/http/tls/cluster_tls.h"
 #include "common/storage/files.h"
 #include "consensus/raft/driver/peer_links.h"
 #include "services/backup/origin/backup_origin.h"
@@ -68,11 +69,17 @@ class FileSink : public StreamSink {
     TimerId stall_;
 };
 
+// What a caller needs to be accepted as a process of the installation.
+struct ClusterAccess {
+    std::string secret;
+    ClusterTLS tls;
+};
+
 // Sends a request and waits for the response. With a `file`, the body goes there.
-ServiceResult ask(const ServiceURL& url, const std::string& secret, const std::string& target,
+ServiceResult ask(const ServiceURL& url, ClusterAccess& access, const std::string& target,
                   FileWriter* file, const char* method = "GET") {
-    LinuxHost host;
-    AuthenticatedServiceClient client(host.connect(url), secret);
+    LinuxHost host(access.tls);
+    AuthenticatedServiceClient client(host.connect(url), access.secret);
     ServiceResult result;
     std::exception_ptr error;
     const auto take = [&](ServiceResult answered) {
@@ -115,8 +122,8 @@ bool reports_full_disk(const ServiceResult& result) {
 // A service of the installation that is backed up, on one or several nodes.
 class BackedUpService {
   public:
-    BackedUpService(const char* service, std::vector<ServiceURL> urls, std::string secret)
-        : service_(service), urls_(std::move(urls)), secret_(std::move(secret)) {}
+    BackedUpService(const char* service, std::vector<ServiceURL> urls, ClusterAccess& access)
+        : service_(service), urls_(std::move(urls)), access_(access) {}
 
     void add(const ServiceURL& url) {
         for (const auto& known : urls_) {
@@ -140,14 +147,14 @@ class BackedUpService {
                 const ServiceURL& url = urls_[first_];
                 std::optional<FileWriter> file;
                 if (!path.empty()) file.emplace(path);
-                auto result = ask(url, secret_, target, file ? &*file : nullptr);
+                auto result = ask(url, access_, target, file ? &*file : nullptr);
                 const int status = result.ok() ? result.response.status : 0;
                 if (status == 200) {
                     if (file) file->commit();
                     return std::move(result.response);
                 }
                 if (status == 404 && is_new_route) return std::nullopt;
-                refuse_final(url, status);
+                if (result.ok()) refuse_final(url, result.response);
                 is_full = is_full || reports_full_disk(result);
                 gone += status == 410 ? 1 : 0;
                 why = url.authority() + (result.ok()
@@ -197,7 +204,7 @@ class BackedUpService {
         for (const bool is_here_only : {true, false}) {
             for (std::size_t tries = 0; tries < urls_.size(); ++tries) {
                 auto result =
-                    ask(urls_[first_], secret_, target + (is_here_only ? "?here=1" : ""), nullptr);
+                    ask(urls_[first_], access_, target + (is_here_only ? "?here=1" : ""), nullptr);
                 const int status = result.ok() ? result.response.status : 503;
                 if (status == 200 && sha256_of({result.response.body}) == sha256) {
                     return std::move(result.response.body);
@@ -213,7 +220,7 @@ class BackedUpService {
 
     // For the metric of the last backup. A node that misses this has an older time than the others.
     void report_backup() const {
-        for (const auto& url : urls_) ask(url, secret_, "/backup/done", nullptr, "PUT");
+        for (const auto& url : urls_) ask(url, access_, "/backup/done", nullptr, "PUT");
     }
 
     // Deletes the log entries up to `through` from each node, if a snapshot replaces them. Returns
@@ -224,7 +231,7 @@ class BackedUpService {
         for (const auto& url : urls_) {
             std::uint64_t first = 0;
             for (bool is_complete = false; !is_complete;) {
-                const auto result = ask(url, secret_, target, nullptr, "DELETE");
+                const auto result = ask(url, access_, target, nullptr, "DELETE");
                 if (!result.ok() || result.response.status != 200) {
                     throw std::runtime_error(
                         "the backup is complete, but " + url.authority() + " deleted no entries: " +
@@ -239,8 +246,12 @@ class BackedUpService {
     }
 
   private:
-    void refuse_final(const ServiceURL& url, int status) const {
+    void refuse_final(const ServiceURL& url, const Response& response) const {
         const std::string name = "the " + service_ + " at " + url.authority();
+        const int status = response.status;
+        if (response.headers.find(error_header) == tls_required_code) {
+            throw std::runtime_error(name + " needs TLS; run this command without CLUSTER_TLS=off");
+        }
         if (status == 401 || status == 403) {
             throw std::runtime_error(name +
                                      " has another secret; set DATA_DIR to its data folder, or "
@@ -253,7 +264,7 @@ class BackedUpService {
 
     const std::string service_;
     std::vector<ServiceURL> urls_;
-    const std::string secret_;
+    ClusterAccess& access_;
     std::size_t first_ = 0;  // the node that get() asks first
 };
 
@@ -266,9 +277,10 @@ class RunningServices : public BackupOrigin {
   public:
     RunningServices(const BackupSource& source, DataFiles files)
         : files_(std::move(files)),
-          auctions_("auction service", source.auction_urls, source.cluster_token),
-          accounts_("accounts service", {source.accounts_url}, source.cluster_token),
-          history_("history service", {source.history_url}, source.cluster_token) {}
+          access_{source.cluster_token, ClusterTLS({source.tls_mode, source.cluster_token})},
+          auctions_("auction service", source.auction_urls, access_),
+          accounts_("accounts service", {source.accounts_url}, access_),
+          history_("history service", {source.history_url}, access_) {}
 
     // Also finds all nodes that have the log.
     std::string open_log() override {
@@ -340,6 +352,7 @@ class RunningServices : public BackupOrigin {
   private:
     const DataFiles files_;
     std::string log_id_;
+    ClusterAccess access_;
     BackedUpService auctions_;
     BackedUpService accounts_;
     BackedUpService history_;

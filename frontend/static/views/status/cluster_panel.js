@@ -54,13 +54,15 @@ export class ClusterPanel {
     }
     const nodes = cluster.nodes.slice(0, CLUSTER_NODES_SHOWN);
     const peers = Array.isArray(cluster.public_peers) ? cluster.public_peers : [];
+    const plain = Array.isArray(cluster.plain_peers) ? cluster.plain_peers : [];
     const keyless = Array.isArray(cluster.without_stripe_key) ? cluster.without_stripe_key : [];
     const hostsOf = (list) => list.slice(0, CLUSTER_NODES_SHOWN).join(', ');
     setText(this.#warning, [
       peers.length === 0 ? '' : texts.operators.publicPeers({ hosts: hostsOf(peers) }),
+      plain.length === 0 ? '' : texts.operators.plainPeers({ hosts: hostsOf(plain) }),
       keyless.length === 0 ? '' : texts.operators.withoutStripeKey({ hosts: hostsOf(keyless) }),
-    ].join(' ').trim());
-    this.root.hidden = nodes.length === 0 && peers.length === 0;
+    ].filter(Boolean).join(' '));
+    this.root.hidden = nodes.length === 0 && peers.length === 0 && plain.length === 0;
     this.#table.root.hidden = nodes.length === 0;
     const { state, words } = summary(nodes, cluster.leader_id);
     setData(this.root, 'state', state);

@@ -1,0 +1,59 @@
+#!/usr/bin/env python3
+"""`gavel members` lists and changes the members of a cluster."""
+
+from __future__ import annotations
+
+from harness.command import Ended, run_gavel
+from harness.gavel_process import CLUSTER_TOKEN, free_port
+from harness.http_client import HOST
+from harness.program import main
+from harness.raft_test import RaftTest
+from harness.waiting import wait_for
+
+
+def members(*arguments: str, **settings: str) -> Ended:
+    return run_gavel("members", *arguments, environment={"CLUSTER_TOKEN": CLUSTER_TOKEN, **settings})
+
+
+class MembersCommand(RaftTest):
+    def test_it_chooses_the_leader_admits_a_node_and_removes_it(self):
+        cluster = self.cluster(3)
+        first, second, third = cluster.nodes.values()
+        chosen = cluster.others(cluster.wait_leader())[0]
+        listed = "".join(f"{node.id} {'leader' if node is chosen else 'voter'} {node.url}\n"
+                         for node in (first, second, third))
+        self.assertEqual(members(first.url, "--lead", str(chosen.id)).stdout, listed)
+        # Without a URL it calls the first node of the settings that runs.
+        urls = f"http://{HOST}:{free_port()},{chosen.url}"
+        self.assertEqual(members(SERVICE="gateway", AUCTION_SERVICE_URL=urls).stdout, listed)
+
+        fourth = cluster.new_node(4, first)
+        fourth.process.environment |= {"JOIN": "", "RAFT_JOIN": "1", "RAFT_NODE_ID": "4",
+                                       "RAFT_PEERS": f"{cluster.peers},4={fourth.url}"}
+        fourth.start()
+        wait_for(lambda: "waits to be added" in fourth.log(), 20, "the fourth node waits")
+        self.assertIn(f"\n4 learner {fourth.url}\n",
+                      members(second.url, "--add", f"4={fourth.url}").stdout)
+        wait_for(lambda: fourth.ask("/readyz"), 20, "the fourth node is ready")
+        self.assertEqual(members(fourth.url, "--remove", "4").stdout,
+                         listed.replace("leader", "voter"))
+        self.assertEqual(fourth.process.wait(20), 0)
+
+    def test_mistakes_are_explained(self):
+        url = self.cluster(1).urls[0]
+        for arguments, status, advice in (
+                ([url, "--remove", "7"], 1, "404: no such member"),
+                ([url, "--remove", "0"], 1, "a number from 1 on"),
+                ([url, "--lead", "two"], 1, "a number from 1 on"),
+                ([url, "--add", "4"], 1, "as in 4=http://"),
+                ([url, "--remove", "1", "--lead", "1"], 2, "excludes"),
+                (["first"], 1, "http://"),
+                ([f"http://{HOST}:{free_port()}"], 1, "no node at")):
+            with self.subTest(arguments):
+                ended = members(*arguments)
+                self.assertEqual((ended.status, ended.stdout), (status, ""))
+                self.assertIn(advice, ended.stderr)
+
+
+if __name__ == "__main__":
+    main()
