@@ -12,8 +12,11 @@ set_tests_properties(releases_build_previous PROPERTIES
   FIXTURES_SETUP previous_release COST 1000 TIMEOUT 3600
   ENVIRONMENT_MODIFICATION CXX=set:${CMAKE_CXX_COMPILER})
 gavel_release_test(releases_upgrade test_upgrade.py)
-set_tests_properties(releases_upgrade PROPERTIES FIXTURES_REQUIRED previous_release)
-set_property(TEST releases_build_previous releases_upgrade APPEND PROPERTY LABELS campaign)
+gavel_release_test(releases_tls_upgrade test_tls_upgrade.py)
+set_tests_properties(releases_upgrade releases_tls_upgrade PROPERTIES
+  FIXTURES_REQUIRED previous_release)
+set_property(TEST releases_build_previous releases_upgrade releases_tls_upgrade
+  APPEND PROPERTY LABELS campaign)
 
 if(GAVEL_SANITIZE)
   gavel_skipped_test(releases_recorded system "libfaketime does not work with sanitizers")

@@ -15,7 +15,8 @@ import unittest
 from pathlib import Path
 
 COMMITS = {"0.2": "8ec7af0c9b97bdb323e14c24ed7b0acce3bfdb94",
-           "0.3": "cda562352a334ea39c4244f1d9c45e5c4ed90637"}
+           "0.3": "cda562352a334ea39c4244f1d9c45e5c4ed90637",
+           "0.4": "b17866d875bff4492e953ee94e6942e8efa9da24"}
 ROOT = Path(__file__).resolve().parents[2]
 # These releases have spdlog in their headers. The function instantiates the formatting.
 LOGGING = """
@@ -77,7 +78,9 @@ def previous_executable(release: str) -> str:
                 _extract(release, source)
             reason = f"release {release} does not compile on this system"
             # Its own CMakeLists.txt uses ccache. -w: a newer compiler has more warnings.
-            flags = "-O0 -w " + _precompile(reason, source / "build")
+            flags = "-O0 -w "
+            if not (source / "scripts/cmake/precompiled.cmake").exists():  # since 0.4
+                flags += _precompile(reason, source / "build")
             # A release build of 0.3 has hardening flags, which the precompiled header lacks.
             kind = "Release" if release == "0.2" else "Debug"
             _run(reason, "cmake", "-S", source, "-B", source / "build", "-G", "Ninja",
