@@ -31,8 +31,7 @@ std::unique_ptr<ServiceClient> LinuxHost::connect(const ServiceURL& url) {
 
 std::unique_ptr<Listener> LinuxHost::listen(const ListenOptions& options,
                                             const JSONRequestHandler& handler) {
-    const bool takes_tls = options.middleware != nullptr && options.middleware->serves_processes();
-    return std::make_unique<HTTPServer>(loop_, handler, options, takes_tls ? tls_ : nullptr);
+    return std::make_unique<HTTPServer>(loop_, handler, options, tls_);
 }
 
 }  // namespace gavel

@@ -18,7 +18,7 @@ class LinuxHost : public Host {
   public:
     // All connections are plain.
     LinuxHost() = default;
-    // Borrows `tls`, which applies to connect(), and to the ports that other processes call.
+    // Borrows `tls`, which applies to connect() and listen().
     explicit LinuxHost(ClusterTLS& tls) : tls_(&tls) {}
 
     EventLoop& event_loop() { return loop_; }

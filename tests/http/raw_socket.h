@@ -40,6 +40,7 @@ class RawSocket {
     static RawSocket connect(std::uint16_t port, int receive_buffer_bytes = 0,
                              const char* host = "127.0.0.1") {
         FileDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+        if (!socket.valid()) throw std::runtime_error("cannot open a socket");
         if (receive_buffer_bytes > 0) {
             ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &receive_buffer_bytes,
                          sizeof receive_buffer_bytes);
@@ -151,7 +152,8 @@ class RawServer {
         : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
         sockaddr_in address = RawSocket::loopback(0, host);
         socklen_t size = sizeof address;
-        if (::bind(socket_.get(), reinterpret_cast<sockaddr*>(&address), size) != 0 ||
+        if (!socket_.valid() ||
+            ::bind(socket_.get(), reinterpret_cast<sockaddr*>(&address), size) != 0 ||
             ::listen(socket_.get(), 128) != 0) {
             throw std::runtime_error("cannot listen");
         }

@@ -12,7 +12,8 @@ from harness.waiting import wait_for
 
 
 def members(*arguments: str, **settings: str) -> Ended:
-    return run_gavel("members", *arguments, environment={"CLUSTER_TOKEN": CLUSTER_TOKEN, **settings})
+    return run_gavel("members", *arguments,
+                     environment={"CLUSTER_TOKEN": CLUSTER_TOKEN, **settings})
 
 
 class MembersCommand(RaftTest):

@@ -141,7 +141,8 @@ class Standbys(TLSTest):
         def ask(method: str, path: str, body: dict | None = None, headers: dict | None = None):
             return call(standby.ports["gateway"], method, path, body, headers, host=OTHER_MACHINE)
 
-        lot = ask("POST", "/api/auctions", {"name": "Lamp", "starting_bid": 1}).json["auction"]["id"]
+        created = ask("POST", "/api/auctions", {"name": "Lamp", "starting_bid": 1})
+        lot = created.json["auction"]["id"]
         bid = f"/api/auctions/{lot}/bid"
         self.assert_answer(ask("POST", bid, {"bidder": "ann", "amount": 2}), 200)
         cluster = ask("GET", "/api/cluster", None, OPERATOR).json
@@ -151,7 +152,8 @@ class Standbys(TLSTest):
         self.assertEqual(ended.status, 0, ended)
         owner.stop()
         wait_for(lambda: ask("POST", bid, {"bidder": "bob", "amount": 3},
-                             {"Idempotency-Key": "bob"}).status == 200, 30, "the standby takes over")
+                             {"Idempotency-Key": "bob"}).status == 200,
+                 30, "the standby takes over")
         bids = ask("GET", f"/api/auctions/{lot}").json["auction"]["bids"]
         self.assertEqual([one["bidder"] for one in bids], ["ann", "bob"])
 

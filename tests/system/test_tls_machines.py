@@ -53,7 +53,8 @@ class Traffic(RemoteMachinesTest):
 
     def command_at_laptop(self, machine: RemoteMachine, mode: str, *arguments: str) -> str:
         settings = {"SERVICE": "frontend", "CLUSTER_TOKEN": CLUSTER_TOKEN, "CLUSTER_TLS": mode,
-                    "GATEWAY_URL": f"http://{machine.host}:8000", "AUCTION_SERVICE_URL": machine.url,
+                    "GATEWAY_URL": f"http://{machine.host}:8000",
+                    "AUCTION_SERVICE_URL": machine.url,
                     "HISTORY_SERVICE_URL": f"http://{machine.host}:8003",
                     "ACCOUNTS_SERVICE_URL": f"http://{machine.host}:8005"}
         ended = run_at(self.network, LAPTOP,
@@ -82,8 +83,8 @@ class Modes(RemoteMachinesTest):
             for headers in ({}, OPERATOR):
                 refused = get(port, "/backup", headers)
                 self.assertEqual((refused.status, refused.code), (403, "tls_required"))
-        self.assertEqual(get(GATEWAY_PORT, "/api/auctions", CLUSTER).code, "tls_required")
         for port in (GATEWAY_PORT, 8080):
+            self.assertEqual(get(port, "/api/auctions", CLUSTER).code, "tls_required")
             self.assert_answer(get(port, "/api/auctions"), 200)
         self.assert_answer(machine.call("GET", "/raft/members"), 200)  # from localhost
 

@@ -67,7 +67,8 @@ HTTPConnection::HTTPConnection(EventLoop& loop, const JSONRequestHandler& handle
       middleware_(middleware),
       response_sends_(response_sends),
       tls_(tls),
-      may_begin_tls_(tls != nullptr && tls->mode() != TLSMode::off),
+      may_begin_tls_(tls != nullptr && tls->mode() != TLSMode::off &&
+                     (middleware == nullptr || middleware->serves_processes())),
       unread_(middleware != nullptr ? middleware->unread() : nullptr) {}
 
 void HTTPConnection::start() {

@@ -33,7 +33,8 @@ class HTTPConnection : public IOHandler,
 
     // Borrows everything except the socket. `closed` is called once, after the socket was closed.
     // `peer`: the address at the other end. `middleware`, `response_sends`, `tls`: null for
-    // none. With `tls`, the first byte of the client decides whether the connection is encrypted.
+    // none. With `tls`, the first byte of the client decides whether the connection is encrypted,
+    // except on a port that only public clients call.
     HTTPConnection(EventLoop& loop, const JSONRequestHandler& handler, StreamSends& stream_sends,
                    FileDescriptor socket, Closed closed, std::string peer = {},
                    Middleware* middleware = nullptr, ResponseSends* response_sends = nullptr,

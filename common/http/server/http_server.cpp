@@ -78,7 +78,7 @@ HTTPServer::HTTPServer(EventLoop& loop, const JSONRequestHandler& handler, const
 
 HTTPServer::~HTTPServer() {
     loop_.cancel(deadline_timer_);
-    shut_down();
+    HTTPServer::shut_down();
     for (const auto& connection : connections()) connection->close(true);
 }
 
