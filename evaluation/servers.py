@@ -22,6 +22,7 @@ SERVICES = ("auction_service", "bidding_service", "history_service", "notifier_s
 FOLLOWERS = SERVICES[1:5]  # of the feed
 PARTICIPANTS = SERVICES[:4]  # of two-phase commit
 NODES = 3  # of a cluster
+LOCALHOST = "127.0.0.1"  # Gavel calls any other address on loopback with TLS
 START_LIMIT_S, END_LIMIT_S = 120.0, 30.0
 NCHAN_MODULE = Path("/usr/lib/nginx/modules/ngx_nchan_module.so")
 NCHAN_CONFIGURATION = """\
@@ -68,15 +69,15 @@ _reserved: collections.deque[socket.socket] = collections.deque()
 RESERVED_PORTS = 100
 
 
-def free_urls(count: int) -> list[str]:
+def free_urls(count: int, host: str = LOCALHOST) -> list[str]:
     """Addresses on loopback. A bound socket keeps the kernel from giving each port to a later call
     or to a connection. A server with SO_REUSEADDR can bind it too, since it does not listen."""
     urls = []
     for _ in range(count):
         held = socket.socket()
         held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        held.bind(("127.0.0.1", 0))
-        urls.append(f"http://127.0.0.1:{held.getsockname()[1]}")
+        held.bind((host, 0))
+        urls.append(f"http://{host}:{held.getsockname()[1]}")
         _reserved.append(held)
         if len(_reserved) > RESERVED_PORTS:
             _reserved.popleft().close()
@@ -178,13 +179,15 @@ def wait_for_followers(server: Server, limit_s: float) -> None:
 
 def gavel(executable: str, folder: Path, apart: bool = False, coordinated: bool = False,
           more_gateways: int = 0, start_limit_s: float = START_LIMIT_S,
-          settings: dict[str, str] | None = None) -> Server:
+          settings: dict[str, str] | None = None, host: str = LOCALHOST) -> Server:
     """One process, or one for each service and for each further gateway. Coordinated: creates and
     closes go through two-phase commit, with a process for each service and one for the coordinator.
     """
     others = ("coordinator", "accounts_service")
-    urls = dict(zip((*SERVICES, *others), free_urls(len(SERVICES) + len(others))))
-    environment = {"DATA_DIR": str(folder), "LOG_LEVEL": "warning", "BIND_ADDRESS": "127.0.0.1"}
+    urls = dict(zip((*SERVICES, *others), free_urls(len(SERVICES) + len(others), host)))
+    environment = {"DATA_DIR": str(folder), "LOG_LEVEL": "warning", "BIND_ADDRESS": host}
+    if host != LOCALHOST:
+        environment["ADVERTISE_URL"] = urls["auction_service"]
     environment |= settings or {}
     for service, url in urls.items():
         environment[f"{service.upper()}_PORT"] = port_of(url)
@@ -196,7 +199,7 @@ def gavel(executable: str, folder: Path, apart: bool = False, coordinated: bool 
         environment["PARTICIPANTS"] = ",".join(f"{one}={urls[one]}" for one in PARTICIPANTS)
     commands = {name: ([executable], environment | ({"SERVICE": name} if name != "gavel" else {}))
                 for name in names}
-    gateways = [urls["gateway"], *free_urls(more_gateways)]
+    gateways = [urls["gateway"], *free_urls(more_gateways, host)]
     for number, url in enumerate(gateways[1:], 2):
         commands[f"gateway_{number}"] = (
             [executable], environment | {"SERVICE": "gateway", "GATEWAY_PORT": port_of(url)})
@@ -210,16 +213,16 @@ def node_url(machine: Server) -> str:
 
 
 def joined_machines(stack: contextlib.ExitStack, executable: str, settings: dict[str, str],
-                    data: Path | None = None) -> list[Server]:
+                    data: Path | None = None, host: str = LOCALHOST) -> list[Server]:
     """Three machines with all services, which all vote. The first one leads. `settings` needs a
     CLUSTER_TOKEN. The stack ends the machines and deletes their data."""
     machines: list[Server] = []
     for _ in range(NODES):
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gavel-", dir=data)))
-        machines.append(stack.enter_context(gavel(executable, folder, settings=settings)))
+        machines.append(stack.enter_context(gavel(executable, folder, settings=settings, host=host)))
         port = machines[0].commands["gavel"][1]["ACCOUNTS_SERVICE_PORT"]
         settings = settings | {"JOIN": node_url(machines[0]),
-                               "ACCOUNTS_SERVICE_URL": f"http://127.0.0.1:{port}"}
+                               "ACCOUNTS_SERVICE_URL": f"http://{host}:{port}"}
     deadline = time.monotonic() + START_LIMIT_S
     while time.monotonic() < deadline:
         answer = exchange(f"{node_url(machines[0])}/raft/members",
