@@ -112,7 +112,14 @@ std::string caddy_site(const std::string& name, const PublishOptions& options,
         if (!options.acme_root.empty()) site.append("\t\tca_root ").append(acme_root_path) += '\n';
         site += "\t}\n";
     }
-    return site + "\treverse_proxy 127.0.0.1:" + std::to_string(settings.frontend_port) + R"(
+    return site + "\treverse_proxy 127.0.0.1:" + std::to_string(settings.frontend_port) + R"( {
+		# By default Caddy keeps only 32 idle connections, and opens new ones all the time in a rush.
+		transport http {
+			keepalive 30s
+			keepalive_idle_conns_per_host 512
+			compression off
+		}
+	}
 	handle_errors {
 		@stream path /api/updates/stream
 		header @stream Content-Type text/event-stream
