@@ -67,7 +67,8 @@ LIBRARY_HOMES = (
     (re.compile(r"spdlog/.*"), ("common/logging/",)),
     (re.compile(r"libpq-fe\.h"), ("common/postgres/",)),
     (re.compile(r"openssl/.*"), ("common/base/crypto.cpp", "common/base/seal.cpp", "common/web/",
-                                 "common/http/tls/", "services/accounts/passkeys.cpp", "tests/")),
+                                 "common/base/signature.cpp", "common/http/tls/", "tests/",
+                                 "services/accounts/passkeys.cpp", "evaluation/load.cpp")),
     (re.compile(r"prometheus/.*"), ("common/metrics/",)),
     (re.compile(r"sqlite3(ext)?\.h"), ("common/storage/", "tests/")),  # tests make its disk fail
     (re.compile(r"unicode/.*"), ("common/texts/",)),

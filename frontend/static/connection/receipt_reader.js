@@ -33,7 +33,7 @@ export class ReceiptReader {
   #onDenied;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
-  /** @type {Map<string, number>} by the hash of a bid; the browser may be unable to store receipts */
+  /** @type {Map<string, number>} requests for the receipt of a bid, by the bid's hash */
   #attempts = new Map();
 
   /**

@@ -102,8 +102,8 @@ export function onBidPlaced(listener) {
   bidPlaced = listener;
 }
 
-// fields: null for a request without a body. Returns { answer, receipt, tag, salt }. The receipt and
-// the tag may be null, and the salt undefined.
+// fields: null for a request without a body. Returns { answer, receipt, tag, salt }. The receipt
+// and the tag may be null, and the salt undefined.
 export async function write(method, path, fields, onRetry = () => {}, ownKey = null, headers = {}) {
   const body = fields === null ? null : JSON.stringify(fields);
   const name = `${method} ${path}\n${body}`;

@@ -54,5 +54,6 @@ declare module '*/text.js' {
   function bytesOf(text: string): Uint8Array;
   function shortened(text: string, most: number): string;
   function toBase64url(bytes: Uint8Array): string;
+  function fromHex(digits: string): Uint8Array;
   function toHex(bytes: Uint8Array): string;
 }

@@ -76,7 +76,7 @@ export class BidsPage {
     const denied = new Set(stored().flatMap(({ denies }) => denies));
     const rows = entries.slice(0, this.#shown).map((entry) => ({
       ...entry, ...this.#now(entry), isDenied: denied.has(entry.hash),
-      isSignable: identity.account !== null && entry.act !== 'bids' && identity.name.startsWith('#'),
+      isSignable: entry.act !== 'bids' && identity.name.startsWith('#'),
     }));
     this.#more.hidden = entries.length <= rows.length;
     this.#all.hidden = this.#auctionId === null;
