@@ -34,9 +34,12 @@ const KEY = 'gavel.signed_receipts';
  */
 export function statementOf(file) {
   try {
-    const [header, ...lines] = (file?.signed ?? '').trimEnd().split('\n')
-      .map((line) => JSON.parse(line));
-    const statement = { hashes: [], sealed_bids: [], ...header, lines };
+    const [first, ...others] = (file?.signed ?? '').trimEnd().split('\n');
+    /** @type {Partial<Statement> & {gavel?: string}} */
+    const header = JSON.parse(first);
+    const lines = others.map((line) => /** @type {Line} */ (JSON.parse(line)));
+    /** @type {Statement} */
+    const statement = { auction_id: '', hashes: [], sealed_bids: [], ...header, lines };
     const isComplete = statement.hashes.length === lines.length && Array.isArray(statement.hashes)
       && Array.isArray(statement.sealed_bids) && statement.sealed_bids.length + lines.length > 0
       && [...lines, ...statement.sealed_bids].every((one) => Number.isFinite(one.time_us));
@@ -78,7 +81,8 @@ export async function keepSigned(auctionId, file, bids) {
 export function stored() {
   const all = loadJson(KEY);
   if (!Array.isArray(all)) return [];
-  return all.filter((one) => Array.isArray(one?.confirms) && Array.isArray(one.denies));
+  return /** @type {Stored[]} */ (all)
+    .filter((one) => Array.isArray(one?.confirms) && Array.isArray(one.denies));
 }
 
 /**
