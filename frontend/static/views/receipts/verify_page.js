@@ -65,13 +65,15 @@ export class VerifyPage {
     let lines;
     try {
       const { keys } = await read('api/log/keys');
-      lines = keys.map(({ fingerprint, since }) => (
-        texts.receipts.keySince({ fingerprint, time: formatFullTime(since) })));
+      lines = keys.map(({ fingerprint, since }) => texts.receipts.keySince({
+        fingerprint: element('span', { className: 'data', textContent: fingerprint }),
+        time: formatFullTime(since),
+      }));
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      lines = [error.message];
+      lines = [[error.message]];
     }
-    this.#keys.replaceChildren(...lines.map((textContent) => element('li', { textContent })));
+    this.#keys.replaceChildren(...lines.map((parts) => element('li', {}, ...parts)));
   }
 
   close() {}
