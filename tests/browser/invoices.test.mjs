@@ -220,7 +220,8 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   await expectText(main(dashboard), /Tax of 20% on €244\.17\s+€48\.83\s+Total\s+€1,601\.33/);
   await expectUsable(dashboard, 'purchases');
   await press(page, 'Print');
-  await expectPrinted(dashboard, /Preliminary bill .* Balance €1,601\.33 Pay within a week\.$/);
+  await expectPrinted(dashboard,
+    /Preliminary bill .* Balance €1,601\.33 Pay within a week\. Key for bid receipts: [\da-f ]{39}$/);
 }, { viewport: PHONE });
 
 scenario('five keyboard actions take a payment, hand over the lots and print', async (
@@ -244,7 +245,8 @@ scenario('five keyboard actions take a payment, hand over the lots and print', a
   await expectFocus(dashboard, 'party');
   await expectPrinted(dashboard, new RegExp('^Hill & Vale 1 Mill Lane Hilltown Tax number DE 123 '
     + 'Ann Lee 2 High Street <b>Valeton</b> Date .* Invoice 1 .* 2\\. Clock 0% €1,250\\.00 '
-    + 'Buyer’s premium, lot 2 20% €237\\.50 .* \\(Payment card\\) -€1,601\\.33 Balance €0\\.00$'));
+    + 'Buyer’s premium, lot 2 20% €237\\.50 .* \\(Payment card\\) -€1,601\\.33 Balance €0\\.00 '
+    + 'Key for bid receipts: [\\da-f ]{39}$'));
   assert.deepEqual(await paymentsOf(ann), ['1601.33 card']);
   assert.equal((await invoiceOf(ann)).lines.filter((line) => line.collected_at).length, 2);
 
@@ -337,7 +339,8 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await expectText(main(dashboard), /Documents issued: 2\./);
   await press(page, `Ann Lee #${ann.number}`);
   await press(page, 'Pay out €41.33');
-  await expectPrinted(dashboard, /Credit note 2 .* Total -€41\.33 .* Refunded .* Balance €0\.00$/);
+  await expectPrinted(dashboard,
+    /Credit note 2 .* Total -€41\.33 .* Refunded .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);
   await press(page, `=Bob Lee #${bob.number}`);
   // The answer is lost twice, and the clerk presses again.
   await page.route('**/payments', (route) => route.fetch().then(() => route.abort()), { times: 2 });
@@ -346,7 +349,8 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await lost;
   await expectCount(page.locator('.party-panel[aria-busy="true"]'), 0);
   await press(page, 'Take €91.00');
-  await expectPrinted(dashboard, /Invoice 3 .* Tax of 7% on €100\.00 €7\.00 .* Balance €0\.00$/);
+  await expectPrinted(dashboard,
+    /Invoice 3 .* Tax of 7% on €100\.00 €7\.00 .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);
   assert.deepEqual(await paymentsOf(bob), ['50 cash', '-10 cash', '91 cash']);
   await press(page, 'Print all');
   await expectPrinted(dashboard, /Invoice 1 Item/, /Credit note 2 Amends: Invoice 1/,
