@@ -172,11 +172,24 @@ class OpenAPI(SystemTest):
         self.walk_saved_cards()
         self.walk_mails()
         self.walk_accounts()
+        self.walk_signed_receipts()
         self.walk_setup()
         self.assertEqual(set(self.api.operations) - self.api.checked, set())
         # The type of a property is proven only by a value.
         self.assertEqual({name for name in self.api.properties() - self.api.answered
                           if not {name, name.split(".")[0]} & UNANSWERED}, set())
+
+    def walk_signed_receipts(self) -> None:
+        [self.operator] = people(self.gavel, 1, "operator")
+        [ann] = people(self.gavel, 1)
+        lot = {"auction_id": self.gavel.create(format="vickrey")["id"]}
+        path = "/api/auctions/{auction_id}"
+        self.walk("GET", path + "/receipt", 404, headers=ann.headers, **lot)
+        bid = self.walk("POST", path + "/bid", 200, {"amount": 70}, headers=ann.headers, **lot)
+        self.assertRegex(bid.headers["gavel-salt"], "^[0-9a-f]{32}$")
+        self.walk("GET", path + "/receipt", 200, headers=ann.headers, **lot)
+        self.walk("POST", "/api/log/keys", 201)
+        self.walk("GET", "/api/log/keys", 200)
 
     def walk_auctions(self) -> dict[str, str]:
         """Creates auctions with all rules. Returns the path parameter of one without rules."""
