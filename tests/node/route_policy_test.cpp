@@ -232,6 +232,7 @@ TEST_CASE("no public route accepts a revoked credential at a node that has not h
         made("/api/sales", {{"name", "Gala"}, {"currency", "EUR"}}, "/sale/id");
     const std::string lot =
         made("/api/auctions", {{"name", "Lamp"}, {"starting_bid", 5}}, "/auction/id");
+    gateway.done("/api/auctions/" + lot + "/bid", {{"amount", 6}}, session);  // for its receipt
     const std::string of_sale = "/api/sales/" + sale;
     gateway.done(of_sale + "/items", {{"name", "Seat"}, {"price", 5}});
     gateway.done(of_sale + "/invoices/1/lines", {{"kind", "donation"}, {"amount", 5}});

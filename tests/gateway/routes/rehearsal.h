@@ -263,6 +263,10 @@ class Rehearsal {
         if (key == "GET /api/auctions/<auction_id>/proof") {
             done("POST", "/api/auctions/" + lot_id + "/close", nothing);
         }
+        // The caller has not bid on this lot, and the house is no bidder.
+        if (key == "GET /api/auctions/<auction_id>/receipt") {
+            return with(nothing, has_account ? 404 : 403);
+        }
         if (key == "POST /api/auctions/extend") return with({{"seconds", 1}});
         if (key == "POST /api/settlement") {
             return with({{"auctions", json::array({sold_lot()})}, {"paid", true}});
