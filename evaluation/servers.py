@@ -77,6 +77,7 @@ def free_urls(count: int, host: str = LOCALHOST) -> list[str]:
         held = socket.socket()
         held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         held.bind((host, 0))
+        held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)  # cpp-httplib sets only this one
         urls.append(f"http://{host}:{held.getsockname()[1]}")
         _reserved.append(held)
         if len(_reserved) > RESERVED_PORTS:
