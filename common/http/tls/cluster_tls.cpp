@@ -13,12 +13,6 @@
 #include "common/logging/logging.h"
 
 namespace gavel {
-namespace {
-
-// Unlike AES-GCM, this cipher needs no new key after some millions of records (RFC 8446, section
-// 5.5), which a connection between Raft nodes reaches. It is also fast without AES instructions.
-constexpr const char* cipher_suite = "TLS_CHACHA20_POLY1305_SHA256";
-constexpr std::array<unsigned char, 2> cipher_suite_number = {0x13, 0x03};
 
 // Later releases must derive the same values, or they cannot call this one.
 struct PreSharedKey {
@@ -30,6 +24,13 @@ struct PreSharedKey {
     std::string identity;
     Digest key;
 };
+
+namespace {
+
+// Unlike AES-GCM, this cipher needs no new key after some millions of records (RFC 8446, section
+// 5.5), which a connection between Raft nodes reaches. It is also fast without AES instructions.
+constexpr const char* cipher_suite = "TLS_CHACHA20_POLY1305_SHA256";
+constexpr std::array<unsigned char, 2> cipher_suite_number = {0x13, 0x03};
 
 // The form in which OpenSSL takes a key. Null without memory.
 SSL_SESSION* session_with(const PreSharedKey& key, SSL* ssl) {
