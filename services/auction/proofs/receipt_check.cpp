@@ -1,17 +1,16 @@
 #include "services/auction/proofs/receipt_check.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <set>
 #include <utility>
 
+#include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/json_text.h"
 #include "common/http/json_request.h"
-#include "services/auction/book/heads.h"
 #include "services/auction/book/journal.h"
 #include "services/auction/proofs/proof_check.h"
+#include "services/contract/input.h"
 
 namespace gavel::auction {
 namespace {
@@ -24,12 +23,7 @@ std::string counted(std::size_t count, const std::string& noun) {
 
 // "2026-01-31 20:15:07 UTC"
 std::string time_in_words(std::int64_t time_us) {
-    const std::int64_t day = utc_day_of(time_us);
-    const auto seconds = static_cast<int>((time_us - (day * us_per_day)) / 1'000'000);
-    std::array<char, 32> clock{};
-    std::snprintf(clock.data(), clock.size(), " %02d:%02d:%02d UTC", seconds / 3'600,
-                  seconds / 60 % 60, seconds % 60);
-    return utc_day_text(day) + clock.data();
+    return utc_text(time_us / 1'000'000, "%F %T UTC");
 }
 
 constexpr const char* fetch_again = "; if the proof is older than the receipt, download it again";
