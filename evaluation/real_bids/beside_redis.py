@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import servers
-from bench import TOOL_LIMIT_S, Bench, Result, median, table
+from bench import TOOL_LIMIT_S, Bench, Result, median
 from real_bids import house
 from servers import Server, ServerError
 
@@ -72,11 +72,7 @@ def measure(bench: Bench) -> None:
     results = bench.in_turns(cases)
     rate = {name: median(results.get(name, []), "accepted_per_second")
             for name in ("Gavel", "Redis")}
-    table("real bids|accepted/s|p50 ms|p99 ms|max ms|refused|failed",
-          [(name, rate[name],
-            *(median(rounds, f"latency.{one}_us") / 1e3 for one in ("p50", "p99", "max")),
-            *(sum(one[outcome] for one in rounds) for outcome in ("refused", "failed")))
-           for name, rounds in results.items()])
+    house.print_rounds(results)
     bench.compare(f"real bids, {CONNECTIONS} connections", rate["Gavel"], "/s",
                   "Redis with a script", rate["Redis"])
     if any(one["failed"] for one in results["Gavel"]):

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import servers
-from bench import Bench, Result
+from bench import Bench, Result, median, table
 from servers import Server
 
 SETTINGS = {"ACCESS": "accounts", "RATE_LIMIT_PER_SECOND": "1000000"}
@@ -96,3 +96,12 @@ def bids(bench: Bench, *options: object) -> Result:
     with bench.gavel(settings=SETTINGS) as server:
         house, lots = prepare(bench, server)
         return bench.load(server, "--real-bids", house.write(lots), *options)
+
+
+def print_rounds(results: dict[str, list[Result]]) -> None:
+    """Prints a row for each case: the medians of its rounds, and the sums of its refusals."""
+    table("real bids|accepted/s|p50 ms|p99 ms|max ms|refused|failed",
+          [(name, median(rounds, "accepted_per_second"),
+            *(median(rounds, f"latency.{one}_us") / 1e3 for one in ("p50", "p99", "max")),
+            *(sum(one[outcome] for one in rounds) for outcome in ("refused", "failed")))
+           for name, rounds in results.items()])

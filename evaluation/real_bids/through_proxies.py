@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 
-from bench import Bench, Result, median, table
+from bench import Bench, Result, median
 from real_bids import house, proxies
 from servers import ServerError
 
@@ -25,11 +25,7 @@ def measure(bench: Bench) -> None:
     results = bench.in_turns({proxy or DIRECT: functools.partial(bids, bench, proxy)
                               for proxy in (None, *names)})
     rate = {name: median(rounds, "accepted_per_second") for name, rounds in results.items()}
-    table("real bids|accepted/s|p50 ms|p99 ms|max ms|refused|failed",
-          [(name, rate[name],
-            *(median(rounds, f"latency.{one}_us") / 1e3 for one in ("p50", "p99", "max")),
-            *(sum(one[outcome] for one in rounds) for outcome in ("refused", "failed")))
-           for name, rounds in results.items()])
+    house.print_rounds(results)
     for name in names:
         bench.compare(f"real bids through {name} with HTTPS", rate[name], "/s", DIRECT,
                       rate[DIRECT])
