@@ -25,7 +25,8 @@ bool has_cost_in(const Auction& auction, AccountNumber number) {
     return has_cost;
 }
 
-// After a retraction an earlier bid leads.
+// True if the bidder has an offer on an unfinished lot that allows retractions. An outbid offer
+// leads again when the higher ones are retracted.
 bool may_lead_again(const Auction& auction, const std::string& bidder) {
     if (is_over(auction.status) || !auction.rule_state || !auction.rule_state->rules.retractions) {
         return false;
@@ -53,7 +54,8 @@ bool has_business_in_book(const AuctionBook& book, AccountNumber number) {
     });
 }
 
-// One page of a winner's settlement. The lots on further pages count as unpaid.
+// True if this page of a winner's settlement shows a debt. If there are further pages, they are not
+// read, and their lots are assumed to be unpaid.
 bool shows_debt(const nlohmann::json& page) {
     for (const auto& row : page.at("winners")) {
         for (const auto& sum : row.at("sums")) {

@@ -11,7 +11,8 @@
 namespace gavel::auction {
 namespace {
 
-// A new field of lots is the house's until somebody adds it here.
+// The fields of a lot that a consignor may set. Only the house may set any other field, so a new
+// field is closed to consignors until it is added here.
 constexpr std::array<std::string_view, 20> consignors_fields = {
     "sale_id",       "name",           "description",   "starting_bid", "category",
     "images",        "estimate_low",   "estimate_high", "donor",        "format",
@@ -23,7 +24,8 @@ bool is_live_by_default(const Sale& sale) {
     return defaults.contains("live") && defaults["live"] == true;
 }
 
-// A create may name a field with the value that the lot gets without it.
+// True if the lot would get this value even without the field. A consignor may include such a field
+// in a create.
 bool is_as_without(const std::string& name, const nlohmann::json& value, const Sale& sale) {
     if (name == "live") return (value == true) == is_live_by_default(sale);
     return value.is_null() || (name == "duration_seconds" && value == 0) ||

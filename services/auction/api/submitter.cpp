@@ -17,7 +17,7 @@
 namespace gavel::auction {
 namespace {
 
-// An appended "text"sv needs no call of strlen().
+// Appending a "text"sv literal avoids a call of strlen().
 using namespace std::string_view_literals;
 
 constexpr std::size_t usual_receipt_bytes = 128;
@@ -101,7 +101,8 @@ std::optional<RivalBids::Ask> ask_of(const Command& command, const AuctionBook& 
     return RivalBids::Ask(lot->id, bid->amount.units);
 }
 
-// The rights to the action depend on what the book knows of the caller or the auction's owner.
+// True if the right to perform the action depends on what the book knows about the caller or about
+// the auction's owner.
 bool needs_current_book(const Caller& caller, const Action& action) {
     return caller.credential || std::holds_alternative<CloseAuction>(action) ||
            std::holds_alternative<EditAuction>(action) ||
@@ -169,8 +170,8 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
                                is_house ? respond : naming_account(caller, respond), salts});
 }
 
-// The key must be searched before anything refuses the command, because the first command with this
-// key may have been accepted.
+// Searches the batches on disk for the command's idempotency key. This must happen before any check
+// refuses the command, because the first command with this key may have been accepted.
 void Submitter::search_key(Command command, const Sender& sender) {
     house_.search_key(
         std::move(command),

@@ -47,12 +47,14 @@ void add_sale_and_buyer(SaleObject& out, const Sale& sale, const Party& buyer,
     out.text_or_null("name", text_member(around.person_behind(buyer), "name"));
 }
 
-// A lost dispute in another currency, which the desk has not recorded yet.
+// True for a dispute that was lost in a currency other than the sale's, and that the desk has not
+// recorded yet.
 bool awaits_desk(const CardCase& one, const CardTable& cards) {
     return one.currency && one.status == CardCase::Status::done && !cards.payments.contains(one.id);
 }
 
-// By its id, so that it also holds for a payment that the desk has copied from Stripe.
+// True if Stripe processed the payment. The prefix of its id decides, so this also recognizes a
+// payment that the desk has copied from Stripe by hand.
 bool is_at_stripe(const Payment& payment) {
     constexpr std::array prefixes = {"pi_", "ch_", "cs_", "re_", "pyr_", "dp_", "du_"};
     return std::any_of(prefixes.begin(), prefixes.end(), [&payment](const char* prefix) {
@@ -64,7 +66,8 @@ const char* channel_of(const Payment& payment) {
     return is_at_stripe(payment) ? "stripe" : "terminal";
 }
 
-// A merge moves the payment to the holder, and leaves its charge with the merged account.
+// Searches the charges of all of the buyer's accounts, because a merge moves the payment to the
+// holder but leaves its charge with the merged account.
 bool is_from_saved_card(const Sale& sale, const Party& buyer, const std::string& payment,
                         const AccountTable& accounts) {
     for (const AccountNumber number : accounts.numbers_of(account_named(buyer.bidder))) {
@@ -153,7 +156,7 @@ std::string card_payments_json(const Sale& sale, const Surroundings& around) {
     std::stable_sort(all.begin(), all.end(), [](const PaymentOf& a, const PaymentOf& b) {
         return a.second->time_us < b.second->time_us;
     });
-    std::map<std::string, std::string> sources;  // the payment of each refund and dispute
+    std::map<std::string, std::string> sources;  // maps a refund or dispute to its payment
     for (const CardCase& one : cards.cases_of(sale.id)) {
         if (!one.id.empty()) sources[one.id] = one.payment;
     }

@@ -16,7 +16,8 @@
 namespace gavel::auction {
 namespace {
 
-// A round fails if the balance changes, or if the page that the buyer had has expired.
+// How often one request tries to get a card page. A round fails if the balance changes meanwhile,
+// or if the buyer's earlier page has expired.
 constexpr int checkout_rounds = 3;
 
 HTTPError unfit_for_cards() {
@@ -261,7 +262,8 @@ GiveUpRefund CardRequests::read_give_up(const JSONRequest& request, SaleId sale,
     return wish;
 }
 
-// Only the ids of a message are used, so its order and its repetition do not matter.
+// Handles a webhook message. Only the ids in it are used, to read those objects from Stripe sooner,
+// so messages may arrive out of order or more than once.
 Response CardRequests::take_message(const JSONRequest& request) {
     if (!is_signed_by_stripe(request.query("signature").value_or(""), request.body(),
                              courier_.settings().webhook_secret,

@@ -49,8 +49,9 @@ std::vector<ChargeCards::Wanted> read_charges(const json& object) {
     return charges;
 }
 
-// The obstacle of a bill in a charge of all cards. The checkout can still charge a card that has
-// failed, or a debt that a refund may have opened.
+// Returns why a bill is left out when all cards are charged at once, or "" if it is included. This
+// adds to `obstacle` the cases that the desk can still charge one by one at the checkout: a card
+// that has failed before, and a debt that a refund may have reopened.
 std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::string obstacle) {
     const CardCharge* const last = last_charge(buyer);
     if (last != nullptr && last->status == CardCharge::Status::failed) {
@@ -66,8 +67,8 @@ std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::st
     return obstacle;
 }
 
-// Writes a list with a row for some of the sale's parties, in pieces between which the book goes
-// on.
+// Writes the charges of a sale, or a preview of those that are due. The list is written in pieces,
+// and the book may change between two pieces.
 class ChargeList {
   public:
     struct Query {
@@ -99,7 +100,7 @@ class ChargeList {
     }
 
   private:
-    // Calls `fill` with a row that names the buyer.
+    // Appends a row that identifies the buyer, and calls `fill` to add its other members.
     void add_row(std::string& out, const Sale& sale, const Party& buyer, const auto& fill) {
         const AccountNumber number = account_named(buyer.bidder);
         const json person = people_->joined(book_->accounts().holder_of(number));
@@ -222,7 +223,7 @@ class ChargesHandler : public JSONRequestHandler {
         answer(sale_named(request), {IsPreview, batch, cards_.mode()}, respond);
     }
 
-    // The response to a single charge waits a moment for its result.
+    // If the request contains only one charge, the response waits briefly for its result.
     void charge(const JSONRequest& request, const Responder& respond) {
         const ChargeCards wanted{sale_named(request), read_charges(request.object()),
                                  cards_.mode() == CardMode::live};
@@ -253,7 +254,8 @@ class ChargesHandler : public JSONRequestHandler {
             logged);
     }
 
-    // It has at most limits::max_charges_of_request rows.
+    // Builds the whole response at once, since a batch has at most limits::max_charges_of_request
+    // rows.
     Response batch_answer(SaleId id, std::uint64_t batch) const {
         ChargeList list(book(), people_, house_.ledgers().in_memory(), id, {.batch = batch});
         std::string body;

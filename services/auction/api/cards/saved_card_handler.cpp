@@ -57,7 +57,8 @@ class SavedCardHandler : public JSONRequestHandler {
         Fields(request.object()).allow_only({"return_to"});
         const SaveCard wish{caller.number, cards_.return_url(request),
                             cards_.mode() == CardMode::live, caller.credential};
-        // Strangers can send this, so their refusals must not fill the log.
+        // Anybody can create an account and send this request, so it is refused before it reaches
+        // the log. Otherwise refused requests could fill the log.
         const std::int64_t now_us = book().public_clock().at(house_.clock().now_us());
         if (const auto refusal =
                 book().billing().refusal_to_save(wish, book().accounts(), now_us)) {
@@ -69,7 +70,8 @@ class SavedCardHandler : public JSONRequestHandler {
         cards_.open_page(request, wish, {0, caller.name(), 200, find}, respond);
     }
 
-    // The guest has returned from a page, for saving a card or for her held order.
+    // Called when the guest returns from a Stripe page, where she has saved a card or paid for her
+    // held order. Responds after both have been checked with Stripe.
     void check(const JSONRequest& request, const Responder& respond) {
         const CallingAccount caller = account_in(request);
         Fields(request.object()).allow_only({});

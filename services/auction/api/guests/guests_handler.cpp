@@ -19,7 +19,8 @@
 namespace gavel::auction {
 namespace {
 
-// One turn of the loop does this much of a search, so that bids wait for about a millisecond.
+// The most accounts that a search compares, and the most records that it reads, in one turn of the
+// event loop. This delays bids by about a millisecond.
 constexpr std::size_t compared_in_turn = 5'000;
 constexpr std::size_t read_in_turn = 200;
 
@@ -41,19 +42,20 @@ class GuestsHandler : public JSONRequestHandler {
     }
 
   private:
-    // A page of the list, while it is searched.
+    // The state of the search for one page of the guest list.
     struct Page {
         SaleId sale_id = 0;
         std::set<AccountNumber> bidders;
         std::size_t size = 0;
-        AccountNumber last = 0;  // that was looked at
+        AccountNumber last = 0;  // the last account that was examined
         std::optional<std::string> paddle = {};
         std::optional<GuestQuery> query = {};
         bool has_all_accounts = false;
         bool has_only_waiting = false;
         std::vector<AccountNumber> found = {};
         bool is_by_paddle = false;
-        AccountNumber off_list = 0;  // whose own paddle was asked for, and does not count here
+        // The account whose own paddle was searched for, if that paddle is not valid in this sale.
+        AccountNumber off_list = 0;
     };
     using WithLedger = std::function<void(const Sale&)>;
 
@@ -62,7 +64,8 @@ class GuestsHandler : public JSONRequestHandler {
     CallingAccount caller_of(const JSONRequest& request) const {
         return find_account(request.caller(), accounts(), house_.clock().now_us());
     }
-    // A page whose session has ended still gets what is public.
+    // Treats invalid credentials as an anonymous caller, so that a browser whose session has ended
+    // still receives the public data.
     CallingAccount caller_or_nobody(const JSONRequest& request) const {
         try {
             return caller_of(request);
@@ -137,7 +140,8 @@ class GuestsHandler : public JSONRequestHandler {
         if (paddle_in(sale, accounts(), owner).empty()) page.off_list = owner;
     }
 
-    // The account after this one that the page may have; 0: there is none.
+    // Returns the first account after `page.last` that may belong on the page, or 0 if there is
+    // none.
     AccountNumber next_candidate(const Sale& sale, const Page& page) const {
         if (page.has_all_accounts) return page.last < accounts().last() ? page.last + 1 : 0;
         AccountNumber next = 0;
@@ -226,7 +230,8 @@ class GuestsHandler : public JSONRequestHandler {
         return JSONResponse::rendered(200, body + '}');
     }
 
-    // Guests get their own paddle, and those of the bidders whom everybody can see.
+    // The staff can read all paddles. A guest can read only her own, and those of bidders who
+    // appear in public.
     void list_paddles(const JSONRequest& request, const Responder& respond) {
         const CallingAccount caller = caller_or_nobody(request);
         const std::vector<AccountNumber> wanted = read_account_numbers(
@@ -247,7 +252,7 @@ class GuestsHandler : public JSONRequestHandler {
 
     // ---- Writing --------------------------------------------------------------------------------
 
-    // Names the paddle that is taken, so that the desk finds it in a long list.
+    // If a paddle is taken, the error says which one, so that the desk can find it in a long list.
     Response refusal(const Outcome& outcome, const ChangeGuests& wanted) const {
         const Sale* const sale = book().sales().find(wanted.sale_id);
         const auto* const clash = sale != nullptr && outcome.code == OutcomeCode::paddle_taken

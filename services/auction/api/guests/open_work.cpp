@@ -90,7 +90,8 @@ void OpenWork::add_knocked_down(std::string& out, const AuctionBook& book, const
     });
 }
 
-// A pledge concerns the guest who has got its paddle since.
+// Adds the pledges that were entered under an unknown paddle. If the work of only one guest is
+// wanted, a pledge is included if its paddle has since been assigned to that guest.
 void OpenWork::add_unknown_paddles(std::string& out, const AuctionBook& book,
                                    const Sale& sale) const {
     const Sale& with_list = *book.sales().find(sale.id);

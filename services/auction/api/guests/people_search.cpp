@@ -9,7 +9,8 @@
 namespace gavel::auction {
 namespace {
 
-// Without apostrophes, so that "ohart" and "O'Hart" find "O’Hart".
+// Normalizes a name for searching and removes its apostrophes, so that "ohart" and "O'Hart" both
+// find "O’Hart".
 std::string searchable_name(const std::string& name) {
     std::string text = searchable_text(name);
     for (const std::string_view mark : {"'", "`", "’", "‘", "´", "ʼ"}) {

@@ -36,7 +36,8 @@ const SaleBidders::Known& SaleBidders::read_new_bids(const AuctionBook& book, Sa
     return known;
 }
 
-// Every phone in the room asks about each new bidder, so a known one needs no look at the lots.
+// Every phone in the room asks about each new bidder. To keep that cheap, the cached bidders are
+// checked first, and the lots are read only as a last resort.
 bool SaleBidders::is_public(const AuctionBook& book, const Sale& sale, AccountNumber holder) {
     const std::vector<AccountNumber> numbers = book.accounts().numbers_of(holder);
     const auto has_bid = [&numbers](const Known& known) {

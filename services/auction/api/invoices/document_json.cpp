@@ -12,7 +12,7 @@
 namespace gavel::auction {
 namespace {
 
-// One document, with the house and the sale as they were when it was issued.
+// Writes one document, showing the house and the sale as they were when it was issued.
 class DocumentWriter {
   public:
     DocumentWriter(const Sale& sale, const Party& party, Side side, const Document& document)
@@ -76,7 +76,8 @@ class DocumentWriter {
     void write_exemption(SaleObject& out) const {
         const auto& lines = document_.charges.lines;
         const auto is_untaxed = [](const InvoiceLine& line) { return line.tax == 0; };
-        // A document from before format 21 has not kept its buyer's exemption.
+        // Documents from before format 21 do not store whether the buyer was exempt from tax, so it
+        // is inferred from the buyer and the lines.
         const bool is_exempt =
             document_.first_supply_us != 0
                 ? document_.is_exempt

@@ -16,8 +16,9 @@
 namespace gavel::auction {
 namespace {
 
-// The receipts of one buyer. A ledger in the archive, or in a cluster that is being upgraded, may
-// store none yet. Its settled invoices have a receipt with the present names.
+// Writes the gift receipts of one buyer. A ledger may not store receipts yet if it is in the
+// archive, or if the cluster is being upgraded. In that case, the receipt of a settled invoice is
+// computed on demand, with the current names.
 class ReceiptWriter {
   public:
     ReceiptWriter(const Sale& sale, const Party& buyer, const Surroundings& around)
@@ -39,7 +40,8 @@ class ReceiptWriter {
         write_gifts(out, receipt, issuer);
     }
 
-    // It has the names of the newest receipt, and a number only if that is the only one in force.
+    // Writes one summary of all of the buyer's gifts. It uses the names on the newest receipt in
+    // force, and shows a number only if exactly one receipt is in force.
     void write_summary(SaleObject& out) const {
         GiftReceipt sum{.gifts = {},
                         .bidder = buyer_.bidder,
@@ -96,7 +98,8 @@ class ReceiptWriter {
         return profile.is_object() ? profile : nlohmann::json::object();
     }
 
-    // A merge before format 22 has kept no name for a receipt, so its holder's name is used.
+    // Before format 22, a merge did not keep the merged account's name for its receipts. If that
+    // name is missing, the holder's name is used.
     nlohmann::json addressee_of(const GiftReceipt& receipt) const {
         const Party named{receipt.bidder};
         nlohmann::json addressee =

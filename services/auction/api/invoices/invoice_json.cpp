@@ -27,7 +27,8 @@ void add_head(SaleObject& out, const Sale& sale, const Party& party, Side side,
     const std::vector<Document>& documents = party.issued(side);
     const AccountNumber holder = around.merged_into(party);
     if (holder != 0) out.number("merged_into", static_cast<std::int64_t>(holder));
-    // A merged account keeps only the name on its documents, so that of the newest one is shown.
+    // A merged account keeps only the names that appear on its documents, so the name on the newest
+    // document is shown.
     out.addressee(holder == 0 || documents.empty()
                       ? person
                       : addressee_at(person, documents.back().people_version));
@@ -41,7 +42,8 @@ void add_open_lot(SaleObject& out, const Auction* lot) {
     out.lot(lot->id, {lot->place->lot_number, lot->name});
 }
 
-// A guest without an account cannot store an address, so a missing one causes no warning.
+// A guest without an account cannot store an address, so there is no warning about a missing
+// address for such a guest.
 std::vector<std::string> document_warnings(const Party& party, const nlohmann::json& person,
                                            const Surroundings& around) {
     std::vector<std::string> codes = around.house_warnings();
@@ -93,7 +95,7 @@ void add_consignor_notes(SaleObject& out, const Sale& sale, const Party& consign
     out.begin("warnings") += json_text(nlohmann::json(codes));
 }
 
-// The rates of the sale are private to those who have consigned to it.
+// The sale's commission and fees are shown only to a party that has consigned a lot to it.
 void add_consignor_terms(SaleObject& out, const Sale& sale, const Party& consignor,
                          const Surroundings& around) {
     const bool has_lots =

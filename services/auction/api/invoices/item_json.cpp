@@ -45,7 +45,8 @@ std::vector<std::string> read_level_texts(const Field& field) {
     return texts;
 }
 
-// Anybody with an account can give at once, under a name of her choice.
+// Anybody with an account can make a prepaid gift, under a name of her choice. The name of such a
+// giver is therefore shown only if it is public anyway, or if the house has approved the account.
 bool may_name_giver(const Sale& sale, OrderId id, const std::string& giver,
                     const AccountTable* accounts) {
     if (!sale.has_archived_ledger() && !sale.ledger.order(id).is_prepaid) return true;

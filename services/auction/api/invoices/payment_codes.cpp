@@ -17,13 +17,14 @@ namespace {
 
 constexpr std::array link_placeholders = {"{amount}", "{cents}", "{currency}", "{reference}"};
 
-// The limits of the standard.
+// The limits of the EPC standard for QR codes of SEPA transfers.
 constexpr std::size_t epc_name_characters = 70;
 constexpr std::size_t epc_reference_characters = 140;
 constexpr std::size_t epc_bytes = 331;
 constexpr Units epc_end_units = Units{1'000'000'000} * Money::units_per_whole;
 
-// Appends as many whole characters of UTF-8 as both limits allow.
+// Appends whole UTF-8 characters of `text`: at most `characters` of them, and only while the code
+// stays within `epc_bytes`.
 void append_to_epc(std::string& code, const std::string& text, std::size_t characters) {
     for (std::size_t begin = 0; begin < text.size() && characters > 0; --characters) {
         std::size_t end = begin + 1;

@@ -19,7 +19,8 @@ nlohmann::json Surroundings::person_behind(const Party& party) const {
 
 std::string Surroundings::paddle_of(const Sale& sale, const Party& party) const {
     if (!is_known()) return "";
-    // The copy of a sale whose ledger is in the archive has no guest list.
+    // `sale` may be a copy made for an archived ledger. Such a copy lacks the guest list, so the
+    // sale is looked up in the book.
     return paddle_in(book_->sales().find(sale.id), book_->accounts(), account_named(party.bidder));
 }
 

@@ -53,7 +53,8 @@ class AttachmentsHandler : public JSONRequestHandler {
 
     void copy_all(const JSONRequest& request, const Responder& respond) {
         require_from_service(request);
-        // The first answer counts. A node that answers too late is taken for dead.
+        // Only the first call of `answer` has an effect. The timer responds before the caller's
+        // timeout, because a node that responds too late is assumed to be down.
         constexpr std::int64_t patience_ms = limits::cluster_try_timeout_ms / 2;
         const auto answer = answering(respond, "pictures and people are still being copied");
         attachments_.house().scheduler().call_after_ms(patience_ms, [answer] { answer(false); });

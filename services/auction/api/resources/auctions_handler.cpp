@@ -50,7 +50,7 @@ class AuctionsHandler : public JSONRequestHandler {
                           submitter_.render_auction(request, 201), respond);
     }
 
-    // For operators and the consignor.
+    // Only operators and the lot's consignor may read the reserve.
     Response get_reserve(const JSONRequest& request) {
         const CallingAccount caller = find_account(
             request.caller(), house_.live().book().accounts(), house_.clock().now_us());
@@ -68,7 +68,8 @@ class AuctionsHandler : public JSONRequestHandler {
         return JSONResponse::rendered(200, body + (rules.reserve ? "}" : "null}"));
     }
 
-    // Those that the caller may read, of the lots of a sale or of the open lots without one.
+    // Lists the reserves that the caller may read: those of the lots of the requested sale or,
+    // without a sale, those of the unfinished lots that belong to no sale.
     Response list_reserves(const JSONRequest& request) {
         const AuctionBook& book = house_.live().book();
         const CallingAccount caller =

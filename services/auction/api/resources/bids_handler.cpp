@@ -15,7 +15,7 @@ PlaceBid read_place_bid(const JSONRequest& request) {
         auto [bidder, amount, is_maximum] = read_bid(request);
         return {id, std::move(bidder), amount, is_maximum};
     } catch (const AbsentValue& absent) {
-        // The recorded contract has one text for both.
+        // The API contract (tests/contract/examples.json) requires this error text for both fields.
         if (absent.field() == "bidder" || absent.field() == "amount")
             throw bad_request("invalid bid");
         throw;
@@ -64,7 +64,7 @@ class BidsHandler : public JSONRequestHandler {
     }
 
     void place_bids(const JSONRequest& request, const Responder& respond) {
-        // For an id that is no number each bid of the list gets "auction not found".
+        // If the id is not a number, each bid in the list is refused with "auction not found".
         PlaceBids bids;
         bids.auction_id = parse_id(request.path_parameter("auction_id")).value_or(0);
         const auto& list = read_bulk_bids(request.object());
@@ -80,7 +80,7 @@ class BidsHandler : public JSONRequestHandler {
             respond);
     }
 
-    // Submits an action that has only the auction and the bidder.
+    // Submits an action whose only fields are the auction and the bidder.
     template <class T>
     void send(const JSONRequest& request, const Responder& respond) {
         T action{auction_id_of(request), read_bidder(request.object(), request.caller())};

@@ -42,7 +42,7 @@ constexpr Paper giver_paper{
         append_giver(out, sale, buyer, around);
     }};
 
-// One line; "" if the field is absent.
+// Returns the field's text as a single line, or "" if the field is absent.
 std::string read_invoice_text(const Fields& fields, const char* name) {
     const auto field = fields.find(name);
     if (!field) return "";
@@ -50,7 +50,8 @@ std::string read_invoice_text(const Fields& fields, const char* name) {
     return Field{line, name}.text(limits::max_invoice_text_bytes);
 }
 
-// The fields of money that has arrived by itself.
+// Reads the fields that describe money which has already arrived, such as a bank transfer:
+// `credit`, `provider_id` and `currency`.
 void read_origin(const Fields& fields, const Currency& currency, RecordPayment& payment) {
     if (const auto credit = fields.find("credit")) payment.is_credit = credit->flag();
     if (payment.is_credit && payment.units < 0) throw bad_request("credit needs an amount above 0");
@@ -66,7 +67,8 @@ void read_origin(const Fields& fields, const Currency& currency, RecordPayment& 
     }
 }
 
-// What those of the lots "17,18" cost together that the buyer has won, with premium and tax.
+// Returns the total cost of the lots in `ids`, a list like "17,18", with premium and tax. Lots that
+// the buyer has not won are ignored.
 Units cost_of_lots(const Sale& sale, const Party& buyer, const std::string& ids) {
     Party part{.bidder = buyer.bidder, .is_exempt = buyer.is_exempt};
     std::istringstream list(ids);
@@ -148,7 +150,8 @@ class InvoicesHandler : public JSONRequestHandler {
               &InvoicesHandler::remove_line<Which>);
     }
 
-    // A document must not be shown without a name that is only on its way to this node.
+    // Runs before every route. A read waits until this node has the records of all people, so that
+    // no document is shown without a name that is still being copied here.
     void admit(const JSONRequest& request, const Responder& respond,
                const Router::Route& next) const {
         if (!is_read(request.method())) {
@@ -205,7 +208,8 @@ class InvoicesHandler : public JSONRequestHandler {
                         account_headers(caller));
     }
 
-    // The party as lots name it. A number is an account, unless only a free name has it.
+    // Returns the party in the request's path, spelled as in the lots. A number means an account,
+    // unless the caller is staff and the ledger knows that number only as a free name.
     std::string party_in(const JSONRequest& request) const {
         require_staff_or_own(request);
         const Sale& sale = sale_in(request);
@@ -219,7 +223,9 @@ class InvoicesHandler : public JSONRequestHandler {
         const bool means_name =
             is_known && !ledger.parties.contains({number}) && is_active_staff(caller_of(request));
         if (is_account && !means_name) {
-            // A transfer may come with the reference of a merged account. Its lines have new ids.
+            // A bank transfer may carry the reference of a merged account, so a write is redirected
+            // to the holder once the positions have moved there. A DELETE is not redirected,
+            // because the moved lines have new ids.
             const Party& party = ledger.party({number});
             const bool stays = is_read(request.method()) || request.method() == "DELETE" ||
                                party.has_position(Side::buyer) ||
@@ -251,7 +257,7 @@ class InvoicesHandler : public JSONRequestHandler {
     Response read(const JSONRequest& request) {
         const std::string bidder = party_in(request);
         const Sale& sale = sale_in(request);
-        if (const auto lots = request.query("cost_of")) {  // for the mail about wins
+        if (const auto lots = request.query("cost_of")) {  // for the mail about won lots
             std::string body = R"({"cost":)";
             append_units(body, cost_of_lots(sale, sale.ledger.party(PartyId::of(bidder)), *lots),
                          sale.details.currency);
@@ -263,7 +269,7 @@ class InvoicesHandler : public JSONRequestHandler {
         return response;
     }
 
-    // In pieces, between which the book goes on.
+    // Sends the list in pieces. The book may change between two pieces.
     template <const Paper& Which>
     Response list(const JSONRequest& request) {
         require_staff_or_own(request);
@@ -307,7 +313,7 @@ class InvoicesHandler : public JSONRequestHandler {
         });
     }
 
-    // The newest sale first.
+    // Lists the account's invoices and statements, starting with the newest sale.
     Response papers_of(const PartyId& own, const std::set<SaleId>& ids,
                        const SalesWithLedgers& sales) const {
         const Surroundings around = surroundings(name_of_account(own.account));
@@ -343,7 +349,8 @@ class InvoicesHandler : public JSONRequestHandler {
         const Sale& sale = sale_in(request);
         const Party& buyer = sale.ledger.party(id);
         std::string body = R"({"gift_receipt":)";
-        // The mail of a receipt names it. One from before format 22 names an invoice instead.
+        // When a receipt is mailed, `mailed` is its number. In a notice from before format 22, it
+        // is the number of an invoice instead.
         const std::uint64_t mailed = request.query_number("mailed", UINT64_MAX).value_or(0);
         if (!append_gift_receipt(body, sale, id.account, mailed, surroundings())) {
             if (!buyer.has_invoice() || balance_of(sale, buyer) > 0) {
@@ -354,7 +361,7 @@ class InvoicesHandler : public JSONRequestHandler {
         return JSONResponse::rendered(200, body + '}');
     }
 
-    // It has mail addresses, which auditors do not see.
+    // The list contains e-mail addresses, so auditors may not read it.
     Response list_givers(const JSONRequest& request) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
         return list<giver_paper>(request);
@@ -383,7 +390,7 @@ class InvoicesHandler : public JSONRequestHandler {
 
     // ---- Writing --------------------------------------------------------------------------------
 
-    // A repeated request gets the paper as it is now.
+    // The response to a repeated request shows the current state of the invoice or statement.
     void submit(const JSONRequest& request, const Paper& paper, const OnLedger auto& action,
                 const Responder& respond) {
         const auto render = [this, &paper, id = action.sale_id,
@@ -543,7 +550,7 @@ class InvoicesHandler : public JSONRequestHandler {
         submit(request, invoice_paper, terms, respond);
     }
 
-    // Null gives the consignor the commission of the sale.
+    // A `commission` of null resets the consignor to the commission of the sale.
     void set_commission(const JSONRequest& request, const Responder& respond) {
         const std::string party = party_in(request);
         const Fields fields(request.object());

@@ -49,7 +49,7 @@ class ItemsHandler : public JSONRequestHandler {
         if (const auto id = parse_id(request.path_parameter("sale_id"))) return *id;
         throw HTTPError(404, no_sale_message);
     }
-    // An id that nothing has, if the text is none.
+    // If the parameter is not a valid id, returns an id that no item or order has.
     static std::uint32_t id_named(const JSONRequest& request, const char* parameter) {
         const auto id = parse_number<std::uint32_t>(request.path_parameter(parameter)).value_or(0);
         return id == 0 ? UINT32_MAX : id;
@@ -163,7 +163,7 @@ class ItemsHandler : public JSONRequestHandler {
         }
         if (fields.find("return_to")) throw bad_request("return_to needs pay_now: true");
         const auto show = [this](JSONMembers& members, const Sale& sale, const Outcome& outcome) {
-            if (sale.has_archived_ledger()) return;  // the request is repeated after days
+            if (sale.has_archived_ledger()) return;  // a retry, days after the first request
             const Order& order = sale.ledger.order(outcome.affected);
             append_order(members.begin("order"), sale, outcome.affected);
             append_item(members.begin("item"), sale, order.item, &book().accounts());
@@ -174,7 +174,8 @@ class ItemsHandler : public JSONRequestHandler {
         submit(request, std::move(wanted), 201, show, respond);
     }
 
-    // The response waits for Stripe's page. A repeated request gets the same order and page.
+    // The response waits until Stripe has created the card page. A repeated request returns the
+    // same order and page.
     void hold_order(const JSONRequest& request, PlaceOrder wanted, const Responder& respond) {
         if (wanted.quantity > limits::max_held_units) {
             throw bad_request("with pay_now, quantity must be at most " +
@@ -202,7 +203,9 @@ class ItemsHandler : public JSONRequestHandler {
                          respond);
     }
 
-    // At public prices, so that the desk learns no maximum. They are never above the secret ones.
+    // The limit is compared at public prices, so that the desk learns nothing about secret
+    // maximums. Public prices are never above the secret ones, so the cheaper secret sum is checked
+    // first.
     bool is_over_limit(AccountNumber number, SaleId sale) const {
         if (number == 0) return false;
         const std::int64_t limit = limit_in(book().sales().find(sale), book().accounts(), number);

@@ -28,7 +28,8 @@ class LiveHandler : public JSONRequestHandler {
         submitter_.submit(request, std::move(act), render, respond);
     }
 
-    // The clerk's next act needs the present state, also after a refusal or a repeated request.
+    // Responds with the lot's current state, even after a refusal or a repeated request, because
+    // the clerk needs that state for the next act.
     Response with_present_lot(Outcome outcome, bool lean) const {
         const auto lot = house_.live().document(outcome.auction_id);
         if (lot == nullptr) return answer_for(outcome, nullptr, 200, lean);

@@ -51,7 +51,8 @@ class PeopleHandler : public JSONRequestHandler {
     void admit(const JSONRequest& request, const Responder& respond,
                const Router::Route& next) const {
         require_from_service(request);
-        // A single machine with a full disk does not lead, but its people must reach a backup.
+        // A single node stops leading when its disk is full. It must still serve reads, so that its
+        // people can be backed up.
         const bool reads_only_copy =
             is_read(request.method()) && house_.is_current() && !house_.has_replicas();
         const auto missing = reads_only_copy ? SubmitError::none : house_.not_caught_up();
@@ -186,7 +187,8 @@ class PeopleHandler : public JSONRequestHandler {
         people_.change(std::move(change),
                        [this, respond](const auto& refusal, AccountNumber number) {
                            if (refusal) return respond(JSONResponse::error(*refusal));
-                           // Other nodes may have stored the record before this one.
+                           // The change can succeed before this node has stored the record, if
+                           // enough other nodes have stored it.
                            if (!attachments_.lacks_record_of(number))
                                return respond(describe(number));
                            once_complete(respond, [this, number] { return describe(number); });
@@ -200,7 +202,8 @@ class PeopleHandler : public JSONRequestHandler {
         if (std::find(identities.begin(), identities.end(), change.identity) == identities.end()) {
             throw bad_request("identity must be one of the new person");
         }
-        // Otherwise a used link would bring an erased address back.
+        // Refuse a link that was already used. Otherwise it could bring back an address that has
+        // been erased since.
         if (const json use = request.object().value("use", json()); use.is_object()) {
             const auto known = book().accounts().known_outcome(UseMailedLink{
                 .link = digest_from_hex(text_member(use, "link")).value_or(Digest()),
@@ -277,7 +280,8 @@ class PeopleHandler : public JSONRequestHandler {
                        ? no_content()
                        : answer_for(outcome, nullptr, 204, true);
         };
-        // The holder of a used link must not be able to fill the log.
+        // If the outcome is already known, nothing is logged. Otherwise anybody with a used link
+        // could fill the log.
         if (const auto known = book().accounts().known_outcome(use)) return respond(render(*known));
         submitter_.submit({.is_house = true}, nullptr, use, render, respond);
     }

@@ -133,7 +133,7 @@ class ReceiptsHandler : public JSONRequestHandler {
                       }));
     }
 
-    // A long journal is read in pieces, between which the loop serves bids.
+    // A long journal is read in pieces, so that the event loop can serve bids in between.
     void continue_draft(const std::shared_ptr<Draft>& draft) {
         const Auction* auction = book().find(draft->id);
         if (auction == nullptr && draft->archived != nullptr) auction = &draft->archived->auction;

@@ -16,7 +16,7 @@
 namespace gavel::auction {
 namespace {
 
-// Lists leave out the long texts.
+// How much of a sale a response shows. Lists leave out the long texts.
 enum class Extent : std::uint8_t { in_list, whole, with_lot_ids };
 
 void append_item_sums(JSONMembers& members, const Sale& sale) {
@@ -130,7 +130,8 @@ class SalesHandler : public JSONRequestHandler {
         submitter_.submit(request, std::move(create), render_sale(request, 201), respond);
     }
 
-    // Sales are public, so a credential that has expired is no error.
+    // Sales are public, so an expired credential is not an error. The caller just does not count as
+    // staff.
     bool is_by_staff(const JSONRequest& request) const {
         AuctionHouse& house = submitter_.house();
         try {
@@ -151,7 +152,8 @@ class SalesHandler : public JSONRequestHandler {
         return JSONResponse::rendered(200, body + (has_lots_without_sale() ? "true}" : "false}"));
     }
 
-    // Of those in the book. It searches them again only after a lot has come or left.
+    // True if a lot in the book belongs to no sale. The result is cached until the number of
+    // created lots, or of lots in the book, changes.
     bool has_lots_without_sale() {
         const AuctionBook& book = submitter_.house().live().book();
         const auto& lots = book.auctions();
@@ -192,7 +194,7 @@ class SalesHandler : public JSONRequestHandler {
                           render_sale(request, Step == SaleStep::discard ? 204 : 200), respond);
     }
 
-    // Without `terms` the bidder accepts the text that the sale has now.
+    // If the request omits `terms`, the bidder accepts the sale's current terms.
     void accept_terms(const JSONRequest& request, const Responder& respond) {
         const SaleId id = sale_id_of(request);
         const Fields fields(request.object());
@@ -208,7 +210,7 @@ class SalesHandler : public JSONRequestHandler {
             render_sale(request, 200), respond);
     }
 
-    // A repeated request gets the sale as it is now.
+    // The response to a repeated request shows the current state of the sale.
     Render render_sale(const JSONRequest& request, int status) const {
         return [this, status, is_for_staff = is_by_staff(request)](const Outcome& outcome) {
             if (outcome.code != OutcomeCode::accepted)

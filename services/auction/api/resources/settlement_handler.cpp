@@ -83,8 +83,8 @@ class SettlementHandler : public JSONRequestHandler {
         submitter_.submit(request, marks, render_count("changed"), respond);
     }
 
-    // Brings the auctions that have left the book back to it, so that the house can change them,
-    // and handles the request again. Returns false if all are in the book. Throws
+    // Recalls archived auctions into the book, so that the house can change them, and then handles
+    // the request again. Returns false, and does nothing, if all of them are in the book. Throws
     // HTTPError if the caller may not send the action.
     bool recall(const std::vector<AuctionId>& ids, const JSONRequest& request, Action action,
                 const Responder& respond) {
@@ -128,7 +128,7 @@ class SettlementHandler : public JSONRequestHandler {
             });
     }
 
-    // The gateway checks the caller.
+    // The gateway has already checked the caller's rights.
     void list_settlement(const JSONRequest& request, const Responder& respond) {
         require_from_service(request);
         SettlementQuery query;

@@ -44,7 +44,7 @@ class TransactionsHandler : public JSONRequestHandler {
   public:
     explicit TransactionsHandler(Submitter& submitter)
         : JSONRequestHandler("auction_service"), house_(submitter.house()), submitter_(submitter) {
-        // A message has the id of its transaction.
+        // Each message carries the id of its transaction, so it can safely be repeated.
         constexpr RoutePolicy message = idempotent(internal(AnsweredBy::leader));
         route("POST", "/two_phase/vote_request", message,
               &TransactionsHandler::prepare_transaction);
@@ -59,8 +59,9 @@ class TransactionsHandler : public JSONRequestHandler {
     }
 
   private:
-    // The coordinator forwards the client's headers and caller, so key, condition and rights are as
-    // without a coordinator. It passes every answer except a vote to commit on to the client.
+    // The coordinator forwards the client's headers and caller, so the idempotency key, the
+    // condition and the rights work as they do without a coordinator. The coordinator passes every
+    // response on to the client, except a vote to commit.
     void prepare_transaction(const JSONRequest& request, const Responder& respond) {
         const auto& transaction = member(request.object(), "transaction");
         PrepareTransaction prepare;
