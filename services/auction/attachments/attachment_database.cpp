@@ -4,7 +4,8 @@
 #include "services/auction/attachments/attachments.h"
 #include "services/contract/limits.h"
 
-// The part of Attachments that keeps exactly the named ones in the log's database.
+// The part of Attachments that keeps the table in the log's database in step with the book: it
+// holds exactly the attachments that the book refers to.
 namespace gavel::auction {
 namespace {
 
@@ -21,8 +22,9 @@ void Attachments::remove_rows(std::vector<Digest> hashes) {
         });
 }
 
-// Finds the rows that a process left when it ended, and adds the pictures that release 0.2 kept on
-// the disks. REQUIRES: a comparison of pictures has just ended
+// Compares the table with the book and the disk. Removes the unused rows that a process left behind
+// when it ended, and adds the pictures that release 0.2 stored only on the nodes' disks.
+// REQUIRES: a comparison of pictures has just ended
 void Attachments::compare_table() {
     const bool owns_log = house_.is_caught_up_owner();
     const bool takes_over = !std::exchange(owned_log_, owns_log) && owns_log;
@@ -56,7 +58,7 @@ void Attachments::compare_table() {
     others_.use_table([rows](AttachmentTable& table) { *rows = table.list(); }, compare);
 }
 
-// Adds these pictures of the disk, one after the other.
+// Copies these pictures from the disk into the table, one at a time.
 void Attachments::complete_table(std::vector<Digest> absent) {
     if (absent.empty()) return;
     const Digest next = absent.back();

@@ -37,11 +37,11 @@ AttachmentDisk::AttachmentDisk(Host& host, const std::string& images_path,
         images_.emplace(sha256, Image{bytes, loop_.now_us()});
         image_bytes_ += bytes;
     }
-    // A damaged record has another hash, so it counts as missing.
+    // Records are indexed by the hash of their bytes, so a damaged record counts as missing.
     record_store_.each([this](RecordStore::Slot slot, std::string_view bytes) {
         if (!records_.add(sha256_of({bytes}), bytes, slot)) to_erase_.push_back(slot);
     });
-    // The process may have ended within an erasure.
+    // The previous process may have ended in the middle of an erasure, so finish it.
     if (!people_path.empty()) erase_soon();
 }
 
@@ -71,8 +71,8 @@ void AttachmentDisk::store(std::vector<Attachment> attachments, Done done) {
 // ---- Pictures ----------------------------------------------------------------------------------
 
 void AttachmentDisk::store_images() {
-    // Not const, so that the disk's thread passes it on and keeps no copy: its callbacks must be
-    // destroyed on the loop.
+    // `writes` is not const, so that the disk's thread moves it on and keeps no copy. Its callbacks
+    // must be destroyed on the loop's thread.
     auto writes = std::make_shared<std::vector<Write>>(std::exchange(waiting_images_, {}));
     std::vector<std::pair<Digest, ImageBytes>> files;
     for (const Write& write : *writes) files.emplace_back(write.image.sha256, write.image.bytes);
@@ -128,7 +128,7 @@ void AttachmentDisk::read_image(const Digest& sha256,
     if (!is_queued) found(nullptr);
 }
 
-// Another upload of the same picture is stored after the deletion.
+// If the same picture is uploaded again meanwhile, it is written after this deletion.
 void AttachmentDisk::erase_images(const std::vector<Digest>& hashes) {
     std::map<Digest, Image> erased;
     for (const Digest& sha256 : hashes) erased.insert(images_.extract(sha256));
@@ -160,7 +160,7 @@ void AttachmentDisk::store_records(std::vector<Attachment> attachments, Done don
         for (std::size_t i = 0; i < slots.size(); ++i) {
             const Attachment& one = attachments[i];
             if (records_.add(one.sha256, *one.bytes, slots[i])) continue;
-            to_erase_.push_back(slots[i]);  // it came twice at the same time
+            to_erase_.push_back(slots[i]);  // a concurrent write has stored the same record
             erase_soon();
         }
         done(!error);

@@ -4,11 +4,12 @@
 #include "services/auction/attachments/attachments.h"
 #include "services/contract/limits.h"
 
-// The part of Attachments that keeps exactly the records that the book names.
+// The part of Attachments that keeps exactly those records that the book refers to.
 namespace gavel::auction {
 namespace {
 
-// The leader's copy usually arrives just before the entry, and is still being written.
+// How long to wait before fetching a missing record. The leader's copy usually arrives just before
+// the log entry, and is still being written to disk when the entry is applied.
 constexpr std::int64_t copy_patience_ms = 50;
 constexpr std::int64_t fetch_again_ms = 500;
 
@@ -38,7 +39,7 @@ bool Attachments::is_named(const Digest& record) const {
     return here != nullptr ? here->is_named() : missing_records_.contains(record);
 }
 
-// Looks at every account, which takes about a millisecond for 100,000.
+// Examines every account, which takes about a millisecond for 100,000 accounts.
 void Attachments::compare_records() {
     const AccountTable& accounts = book().accounts();
     if (!std::exchange(has_compared_, true)) {
@@ -68,7 +69,8 @@ void Attachments::compare_records() {
     on_settled_();
 }
 
-// If several hashes begin alike, the book tells which of them it still names.
+// Marks a replaced record for erasure. If several records share its short hash, those that the book
+// still refers to are kept.
 void Attachments::give_up_record(ShortHash replaced) {
     std::vector<Digest> alike = disk_.records().hashes_with(replaced);
     for (auto missing = missing_records_.lower_bound(first_hash_with(replaced));
@@ -89,7 +91,7 @@ void Attachments::give_up_record(ShortHash replaced) {
     }
 }
 
-// The disk has them now.
+// Called after these records have been stored on this node's disk.
 void Attachments::take_records(const std::vector<Attachment>& records) {
     if (!has_compared_) return;
     for (const Attachment& record : records) {
@@ -124,7 +126,7 @@ void Attachments::fetch_records_after_ms(std::int64_t delay_ms) {
     loop().call_after_ms(delay_ms, lifetime_.guard([this] { fetch_records({}); }));
 }
 
-// Goes through the missing ones in the order of their hashes.
+// Fetches the missing records in batches, in the order of their hashes, starting after `after`.
 void Attachments::fetch_records(const Digest& after) {
     std::vector<Digest> hashes;
     for (auto next = missing_records_.upper_bound(after);
@@ -144,7 +146,8 @@ void Attachments::fetch_records(const Digest& after) {
                 lost_.insert(sha256);
             }
         }
-        // A follower may ask for a record that a later entry has replaced.
+        // Only the log's owner reports a loss, because a follower may be asking for a record that a
+        // later entry has already replaced.
         if (lost_.size() > before && house_.is_caught_up_owner()) {
             service_logger("auction_service")
                 ->error(

@@ -20,7 +20,8 @@ Attachments::~Attachments() {
     loop().cancel(next_comparison_);
 }
 
-// An older book names what later entries have replaced.
+// Does nothing until the book is current, because an outdated book refers to attachments that later
+// entries have replaced.
 void Attachments::book_changed() {
     if (!house_.is_current()) return;
     if (has_compared_ && people_version_ == book().accounts().people_version()) return;
@@ -32,7 +33,8 @@ void Attachments::book_changed() {
 void Attachments::add(const std::vector<Attachment>& attachments, Done done) {
     if (attachments.empty()) return done(true);
     auto finish = [this, attachments, done = std::move(done)](bool is_stored) {
-        // The table may have records that this disk has refused. They must be erased, too.
+        // The table may have stored records that this disk failed to store. They must be erased
+        // too.
         if (!is_stored && others_.has_table() && attachments.front().is_record()) {
             for (const Attachment& record : attachments) {
                 unnamed_.emplace(record.sha256, version_of_record(*record.bytes));
@@ -104,7 +106,8 @@ void Attachments::find_image(const Digest& sha256, Found found) {
     });
 }
 
-// Hashes of records are in the log, but no record is ever served as a picture.
+// The hashes of records appear in the log, so somebody could request one as a picture. A record
+// that is fetched here is therefore treated as absent.
 void Attachments::fetch_image(const Digest& sha256, Found found) {
     const bool is_new = !fetches_.contains(sha256);
     if (is_new && fetches_.size() >= limits::max_image_fetches) return found(nullptr, 0, false);
@@ -135,7 +138,7 @@ void Attachments::compare_images_after_ms(std::int64_t delay_ms) {
     next_comparison_ = loop().call_after_ms(delay_ms, [this] { compare_images(); });
 }
 
-// Looks at some of the auctions in each turn of the loop.
+// Examines only a limited number of auctions in each turn of the event loop.
 void Attachments::compare_images() {
     if (!std::exchange(is_comparing_, true)) {
         waiting_for_this_ = std::exchange(waiting_for_next_, {});
@@ -154,8 +157,8 @@ void Attachments::compare_images() {
     fetch_missing_images();
 }
 
-// Other nodes delete a picture an hour later than the leader refuses it (ImageLibrary::has()), so
-// that all of them apply the entry of a new auction before.
+// Nodes delete an unused picture an hour after the leader stops accepting it for new auctions
+// (ImageLibrary::has()). That gives every node time to apply the entry of an auction that uses it.
 void Attachments::delete_expired_images() {
     constexpr std::int64_t lifetime_us = limits::unused_image_us + limits::unused_image_grace_us;
     std::vector<Digest> expired;
@@ -170,7 +173,7 @@ void Attachments::delete_expired_images() {
     remove_rows(std::move(removed));
 }
 
-// One after the other, so that requests of clients come first.
+// Fetches one picture at a time, so that the requests of clients take priority.
 void Attachments::fetch_missing_images() {
     if (to_fetch_.empty()) return finish_comparison();
     const Digest next = to_fetch_.back();

@@ -71,7 +71,8 @@ std::vector<Digest> images_in(const Action& action) {
 }
 
 NamedImages named_images(const AuctionBook& book, std::uint64_t from, std::size_t count) {
-    // Below this come the numbers of auctions, above it positions in archived_images().
+    // A cursor below this value is the number of an auction. From this value on, the cursor minus
+    // this value is a position in archived_images().
     constexpr std::uint64_t archive = 1ULL << 62;
     NamedImages page;
     if (from == 0) append_hashes_outside_lots(book, page.hashes);

@@ -13,10 +13,11 @@
 namespace gavel::auction {
 namespace {
 
-// The answer to a write once enough places have the attachments, or can no longer get them.
+// Counts the results of a write. Calls `done` as soon as enough places have stored the attachments,
+// or so many have failed that this is no longer possible.
 struct Votes {
     std::size_t needed = 0;
-    std::size_t open = 0;  // that have not answered
+    std::size_t open = 0;  // places that have not answered yet
     OtherCopies::Done done;
 
     void count(bool is_stored) {
@@ -27,7 +28,7 @@ struct Votes {
     }
 };
 
-// With this node.
+// The number of voters, including this node.
 std::size_t count_voters(const std::vector<OtherCopies::Node>& others) {
     return 1 + static_cast<std::size_t>(std::count_if(others.begin(), others.end(),
                                                       [](auto& node) { return node.is_voter; }));
@@ -40,7 +41,7 @@ ServiceRequest request_to_node(const char* method, std::string target, std::stri
     return request;
 }
 
-// Nodes of release 0.2 know this route for pictures, too.
+// Pictures use this route, because nodes of release 0.2 also understand it.
 std::string image_path(const Digest& sha256) {
     return "/images/" + to_hex(bytes_of(sha256));
 }
@@ -115,7 +116,7 @@ OtherCopies::Done OtherCopies::send(const std::vector<Attachment>& attachments, 
     const std::vector<Node> nodes = nodes_();
     votes->open = count_voters(nodes);
     votes->needed = votes->open / 2 + 1;
-    // A learner gets them, too, since it may be a voter at any moment.
+    // Learners also receive a copy, since a learner may become a voter at any moment.
     for (const Node& node : nodes) {
         node.client->send(copy_request(attachments),
                           [count, is_voter = node.is_voter](const ServiceResult& result) {
@@ -134,7 +135,8 @@ struct OtherCopies::Search {
     std::size_t lacking_voters = 1;  // this node, and those that have answered 404
     Fetched result = {};
 
-    // Ignores bytes with another hash.
+    // Keeps the attachments that are wanted, and ignores those with any other hash. Returns true if
+    // it has kept any.
     bool take(std::vector<Attachment> attachments) {
         const std::size_t before = wanted.size();
         for (Attachment& one : attachments) {

@@ -87,7 +87,8 @@ void People::index_some() {
         }
     }
     if (unindexed_.empty() && incomplete_.empty()) return;
-    // The callbacks append commands, which they must not do while the log is being applied.
+    // The callbacks append commands, which is not allowed while the log is being applied. So they
+    // run in a later turn of the event loop.
     is_indexing_ = true;
     house_.scheduler().post(lifetime_.guard([this] {
         is_indexing_ = false;
@@ -185,7 +186,8 @@ bool People::add_to(Batch& batch, Waiting& waiting) {
     return true;
 }
 
-// Both records change in one entry, so each address and passkey always has exactly one account.
+// The records of the holder and of the merged accounts change in one log entry, so that each
+// address and passkey always belongs to exactly one account.
 bool People::add_merge(Batch& batch, Waiting& waiting) {
     if (!batch.command.changes.empty()) return false;
     const AccountTable& accounts = house_.live().book().accounts();
@@ -222,7 +224,8 @@ json People::changed_person(const Change& change) {
     const AccountTable& accounts = house_.live().book().accounts();
     const Account* const account = accounts.find(change.account);
     const bool exists = account != nullptr && account->state != AccountState::deleted;
-    // The first entry of the new format counts the older accounts, and it may be this one.
+    // The first log entry in the format with people records how many accounts already exist. If
+    // there is no such entry yet, this change may become it, so all accounts count as older.
     const bool has_counted = house_.live().book().rules_version() >= Command::rules_with_people;
     const AccountNumber last_older = has_counted ? accounts.older_accounts() : accounts.last();
     if (change.is_older && (!exists || account->has_record() || change.account > last_older)) {
@@ -240,7 +243,8 @@ json People::changed_person(const Change& change) {
     json person = patched_person(of(change.account), change.patch);
     for (const std::string& identity : identities_of(person)) {
         if (owner_of(identity).value_or(change.account) == change.account) continue;
-        // Accounts are never joined because of an address.
+        // The identity belongs to another account. Accounts are never merged automatically because
+        // they share an address.
         if (!change.is_older && change.account != house_account) {
             throw HTTPError({409, "identity_taken"}, identity_taken_message);
         }

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::size_t slot_step_bytes = 64;
 
-// A free slot is in `free`, with its size.
+// The table `free` lists the unused slots with their sizes.
 const ViewFile::Format people_format{
     .schema = {.application_id = 0x47564c50,  // "GVLP"
                .migrations = {.oldest_version = 1, .steps = {}}},
@@ -86,7 +86,8 @@ void RecordStore::erase(const std::vector<Slot>& slots) {
         }
     });
     file_.drop_old_pages("record");
-    // Only now, or a repeated call could erase the next record of a slot.
+    // The slots are freed last. Otherwise a retry after a failure could erase a new record that has
+    // already reused one of them.
     file_.write(ViewFile::Durability::not_synced, [&] {
         for (const Slot slot : slots) {
             file_.run(
