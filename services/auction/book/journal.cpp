@@ -23,7 +23,8 @@ std::optional<Action> action_of(const Command& command, const Outcome& outcome, 
         return accepted_bids;
     }
     if (!has_events) return std::nullopt;
-    // The commit of a close. A prepare or an abort can have ended an auction whose time was over.
+    // A commit that reaches this point has closed the auction. A prepare or an abort can have ended
+    // an auction whose time was over.
     if (std::holds_alternative<CommitTransaction>(command.action)) {
         return CloseAuction{outcome.auction_id};
     }
@@ -102,7 +103,8 @@ void keep_lines(Auction& auction, std::uint32_t count) {
     }
 }
 
-// Most lots never have a voided bid, so they keep their offers only in the journal.
+// Most lots never have a bid voided, so they store no list of offers. For those lots, the list is
+// rebuilt from the journal.
 std::vector<Offer> standing_offers(const Auction& auction) {
     if (auction.live() != nullptr) return named_offers(*auction.live());
     if (auction.rule_state && auction.rule_state->rules.retractions) {

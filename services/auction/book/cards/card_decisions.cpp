@@ -6,7 +6,7 @@
 #include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/ledger/reductions.h"
 
-// The part of Billing that takes the payments of providers.
+// The part of Billing that records the payments made through providers.
 namespace gavel::auction {
 namespace {
 
@@ -14,7 +14,8 @@ bool has_dated_cards(const Billing::Context& context) {
     return context.rules_version >= Command::rules_with_dated_cards;
 }
 
-// The provider's time of an event, which cannot precede its cause or lie in the future.
+// Returns the time that the provider reports for a fact, limited so that it is neither before
+// `cause_us` nor in the future.
 std::int64_t time_of(const CardFact& fact, std::int64_t cause_us, const Billing::Context& context) {
     if (fact.time_us == 0) return context.unix_us;
     return std::min(std::max(fact.time_us, cause_us), context.unix_us);
@@ -68,7 +69,8 @@ void Billing::keep_provider_id(const RecordPayment& payment) {
 
 void Billing::note_restore(const Context& context) {
     if (!has_dated_cards(context)) return;
-    // The lost entries may have given these up, and returned the money in another way.
+    // Give up the pending refunds that the provider has not confirmed. In the log entries that the
+    // restore lost, the desk may have given them up and returned the money in another way.
     for (auto& [sale, cases] : cards_.cases) {
         for (CardCase& known : cases) {
             if (!known.is_pending_refund() || !known.id.empty()) continue;
@@ -76,7 +78,8 @@ void Billing::note_restore(const Context& context) {
             known.reason = "restored";
         }
     }
-    // The lost entries may have taken cash in place of a charge that the backup has.
+    // Stop the charges that the backup contains. In the lost entries, the desk may have taken cash
+    // in their place.
     for (auto& [key, checkout] : cards_.checkouts) {
         if (checkout.purpose == Checkout::Purpose::charge) checkout.is_stopped = true;
     }
@@ -166,7 +169,8 @@ Outcome Billing::decide(Sale& sale, const GiveUpRefund& wish, const Context& con
         if (!known.is_pending_refund()) break;
         give_up(known, context);
         cards_.last_change_us = context.unix_us;
-        // A refund in cash gives the discount. If this one arrives too, the buyer owes it.
+        // Drop the discount, because the cash refund that replaces this one will grant it. If the
+        // card refund arrives after all, the buyer owes that amount.
         known.reduces_price = false;
         known.reduces = {};
         sale.ledger.change(wish.party, context.index);
@@ -247,7 +251,8 @@ void Billing::take_payment(Sale* sale, const Checkout& checkout, const CardFact&
                      .time_us = charged_us,
                      .changed_us = context.unix_us};
         if (is_dated && !fits_sale) one.currency = checkout.currency;
-        // A sale without entries can be discarded while a page is open.
+        // The sale may be gone, because a sale with an empty ledger can be discarded while a card
+        // page is open. Such cases are stored under sale 0.
         cards_.cases[is_dated && sale == nullptr ? 0 : fact.sale_id].push_back(std::move(one));
         return;
     }
@@ -258,7 +263,8 @@ void Billing::take_payment(Sale* sale, const Checkout& checkout, const CardFact&
     }
     const RecordPayment payment = by_card(*sale, payer, fact.units, fact.payment);
     if (is_dated && repeated(payment, context) == OutcomeCode::provider_id_taken) {
-        // The desk has used the id for another amount or buyer, so the right entry needs a new one.
+        // The desk has already recorded this id with another amount or buyer. Open a case with a
+        // new id, under which the desk can record the real payment.
         cards_.cases[sale->id].push_back({.kind = CardCase::Kind::mismatch,
                                           .party = payer,
                                           .payment = fact.payment + ":actual",
@@ -291,7 +297,8 @@ void Billing::follow_case(Sale* sale, const CardFact& fact, const Context& conte
                          .time_us = time_of(fact, 0, context)});
     }
     CardCase& known = cases[position];
-    // The provider tells when a refund began, but not when a pending one has succeeded.
+    // The provider reports when a refund was created, but not when a pending refund succeeded. So
+    // the provider's time is used only for the first report.
     const bool is_first_report = known.id.empty() && known.kind == CardCase::Kind::refund;
     const bool was_done = std::exchange(known.status, fact.status) == CardCase::Status::done;
     if (!was_done) {
@@ -308,7 +315,8 @@ void Billing::follow_case(Sale* sale, const CardFact& fact, const Context& conte
 
     const std::string payer = payer_of(*sale, known.party, context.accounts);
     const Party& buyer = sale->ledger.change(payer, context.index);
-    // The desk enters a loss in another currency, at its own rate.
+    // A loss in another currency is not recorded here. The desk enters it, at its own exchange
+    // rate.
     const auto entered = cards_.payments.find(fact.id);
     if (known.currency && (!was_done || entered == cards_.payments.end())) return;
     if (!was_done && fact.status != CardCase::Status::done) return;
@@ -330,7 +338,7 @@ void Billing::follow_case(Sale* sale, const CardFact& fact, const Context& conte
     cards_.payments[id].is_test = cards_.is_test(known.payment);
 }
 
-// The desk may have entered it by hand.
+// Records the payment unless its id is already known, since the desk may have entered it by hand.
 void Billing::enter_once(Sale& sale, const RecordPayment& payment, const Context& context,
                          std::int64_t moved_us) {
     if (!cards_.payments.contains(payment.provider_id)) enter(sale, payment, context, moved_us);

@@ -21,7 +21,8 @@ std::size_t most_attempts_a_day(CardAttempt::Kind kind) {
     return limits::max_lapsed_orders_a_day;
 }
 
-// A bill's page needs a debt, so strangers cannot use up the pages of those who owe money.
+// True for the pages that any new account can open; only these count against the house's hourly
+// limit. A page for a bill requires a debt, so strangers cannot lock out those who owe money.
 bool is_open_to_strangers(CardAttempt::Kind kind) {
     return kind == CardAttempt::Kind::order || kind == CardAttempt::Kind::saving;
 }

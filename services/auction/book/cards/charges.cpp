@@ -23,7 +23,8 @@ bool has_undecided_charge(const Sale& sale, const AccountTable& accounts, Accoun
     return false;
 }
 
-// A lost chargeback opens the debt again, and the cardholder has just refused to pay it.
+// After a lost chargeback the debt is open again, but it must not be charged, because the
+// cardholder has just refused to pay it.
 bool has_chargeback(const Sale& sale, const CardTable& cards, const Party& buyer) {
     const std::vector<CardCase>& cases = cards.cases_of(sale.id);
     return std::any_of(cases.begin(), cases.end(), [&buyer](const CardCase& one) {
@@ -33,7 +34,7 @@ bool has_chargeback(const Sale& sale, const CardTable& cards, const Party& buyer
     });
 }
 
-// Only the last skipped charge stays, so that repeated requests do not fill the ledger.
+// Removes earlier skipped charges, so that repeated requests do not fill the ledger.
 CardCharge& add_charge(Party& buyer, CardCharge charge) {
     std::erase_if(buyer.charges,
                   [](const CardCharge& one) { return one.status == ChargeStatus::skipped; });
@@ -166,7 +167,8 @@ Outcome Billing::apply(Sale* sale, const GiveUpCharges& wish, const Context& con
     return outcome;
 }
 
-// The search may find payments without a buyer, which the operator must have seen.
+// The restore cannot be confirmed until the search at the provider has ended. The search may find
+// payments without a buyer, and the operator must see those first.
 Outcome Billing::apply(const ConfirmRestore&) {
     if (cards_.awaits_provider_payments()) return {.code = OutcomeCode::restore_unconfirmed};
     cards_.awaits_desk_payments = false;
@@ -181,7 +183,8 @@ std::string Billing::end_charge(Sale& sale, const Checkout& checkout, const Card
     if (checkout.is_found && !is_paid) return "";
     Party& buyer = sale.ledger.change(checkout.start.party, context.index);
     const auto known = std::find_if(buyer.charges.begin(), buyer.charges.end(), is_its);
-    // A restore has lost the intention of a charge that was found.
+    // If the charge was found by the search after a restore, the ledger has lost it, so it is added
+    // again.
     CardCharge& charge = known != buyer.charges.end()
                              ? *known
                              : add_charge(buyer, {.units = checkout.start.balance_units,

@@ -6,7 +6,7 @@
 
 #include "services/auction/book/auction_book.h"
 
-// SavedCards, and the parts of Billing and AuctionBook that save cards and take consents.
+// SavedCards, and the parts of Billing and AuctionBook that save cards and record consents.
 namespace gavel::auction {
 namespace {
 
@@ -111,7 +111,8 @@ Outcome AuctionBook::decide(const RemoveCard& removal, const Command&) {
     return {.code = OutcomeCode::accepted};
 }
 
-// Every session may lower or end a consent, but not while a charge relies on it.
+// Any session of the account may lower or end a consent, except while a pending charge relies on
+// it.
 Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command&) {
     const auto outcome = [&consent](OutcomeCode code) {
         return Outcome{.code = code, .sale_id = consent.sale_id};

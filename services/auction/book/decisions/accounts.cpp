@@ -41,7 +41,9 @@ void AuctionBook::note_seller(const Auction& auction) {
 }
 
 Outcome AuctionBook::decide(const SetAccount& change, const Command& command) {
-    // An entry has one line in a proof, so it cannot void the bids of two numbers on one lot.
+    // Deleting an account voids its bids. One log entry adds only one line to a lot's proof, so it
+    // cannot void the bids of two merged accounts on the same lot. Refuse the deletion in that
+    // case.
     if (change.state == AccountState::deleted && !accounts_.merged_of(change.account).empty()) {
         const std::vector<AccountNumber> numbers = accounts_.numbers_of(change.account);
         for (const auto& lot : auctions()) {
@@ -67,8 +69,9 @@ Outcome AuctionBook::decide(const SetAccount& change, const Command& command) {
     return outcome;
 }
 
-// Nobody can bill a deleted account, so its bids must not win, now or when a higher one is gone. A
-// winner in the room, who was named at the hammer, may have made no offer.
+// A deleted account cannot be billed, so its bids must not win, either now or after a higher bid is
+// removed. The hammer is checked separately, because a winner in the room who was identified only
+// at the hammer may have made no offer.
 void AuctionBook::void_bids_of_deleted(AccountNumber account, const Command& command) {
     for (const AccountNumber number : accounts_.numbers_of(account)) {
         const std::string bidder = name_of_account(number);
@@ -82,8 +85,9 @@ void AuctionBook::void_bids_of_deleted(AccountNumber account, const Command& com
     }
 }
 
-// A suspension can end, so the maximums on upcoming lots stay until these are opened. An entry has
-// one line in a proof: the bids under a second number wait for the clerk's next act.
+// Voids a suspended account's bids on the lots that are on the block. A suspension can be lifted,
+// so maximums on upcoming lots stay until those lots are opened. One log entry adds only one line
+// to a proof, so bids under a second account number are voided by the clerk's next act.
 void AuctionBook::void_bids_on_block(AccountNumber account, const Command& command) {
     for (const auto& [id, sale] : sales_.all()) {
         const Auction* const lot = find(sale.on_block);

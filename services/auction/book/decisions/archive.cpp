@@ -6,13 +6,13 @@
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/rules_engine.h"
 
-// The part of AuctionBook that lets old auctions leave for the archive, and recalls them.
+// The part of AuctionBook that moves old auctions to the archive, and recalls them.
 namespace gavel::auction {
 namespace {
 
 constexpr std::int64_t never = INT64_MAX / 2;
 
-// `state` is that of the LeftAuction, which begins with the version at which it left.
+// `state` is LeftAuction::state. Its first byte is the format version at the time of archiving.
 Cost archived_cost(Cost cost, const std::string& state) {
     const auto version = static_cast<std::uint8_t>(state.front());
     if (version < Command::rules_with_sales) cost.scope = unknown_currency;
@@ -27,7 +27,8 @@ void count_archived(Sale* sale, const Auction& auction, int sign) {
 
 }  // namespace
 
-// Call it after each change of an auction that is over; does nothing for others.
+// Restarts the period after which the auction is archived. Call it after each change of an auction
+// that is over. It does nothing for other auctions.
 void AuctionBook::begin_rest(Auction& auction) {
     if (!is_over(auction.status)) return;
     std::int64_t since_us = time_us_;
@@ -36,7 +37,8 @@ void AuctionBook::begin_rest(Auction& auction) {
     if (offer != nullptr) {
         since_us = offer->made_us + offer->seconds * 1'000'000;
     }
-    // A rehearsal stays until it is discarded, which changes all of its lots.
+    // The lots of a rehearsal stay in the book until it is discarded, because that changes all of
+    // them.
     const Sale* const sale = sales_.find(auction.sale_id());
     if (sale != nullptr && sale->details.is_rehearsal && !auction.is_discarded()) since_us = never;
     auctions_.rest(auction, since_us);
@@ -48,7 +50,8 @@ std::int64_t AuctionBook::rest_us() const {
     return is_crowded ? us_per_day : settings_.archive_after_us();
 }
 
-// Limits how many leave at once, so that the first entry after an upgrade does not take long.
+// Archives only a limited number of auctions at once, so that the first log entry after an upgrade
+// does not take long.
 void AuctionBook::archive_old_auctions(std::vector<LeftAuction>& left) {
     const std::int64_t until_us = time_us_ - rest_us();
     if (auctions_.resting_since(until_us - limits::archive_delay_us) == nullptr) return;
@@ -74,7 +77,8 @@ void AuctionBook::archive_old_auctions(std::vector<LeftAuction>& left) {
     auctions_.drop_archived();
 }
 
-// One day for each entry: after an upgrade there are years of them.
+// Archives the heads of at most one day for each log entry, because years of them can be due after
+// an upgrade.
 void AuctionBook::archive_old_heads(std::vector<LeftAuction>& left) {
     const auto day = daily_heads_.archive_day(time_us_ - settings_.archive_after_us());
     if (!day) return;

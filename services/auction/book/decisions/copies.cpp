@@ -7,8 +7,8 @@
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
 
-// The part of AuctionBook that makes copies of sold lots, for a donor who gives a thing several
-// times. A copy is a lot of its own, which one entry of the log creates and ends.
+// The part of AuctionBook that makes copies of sold lots, for a donor who gives the same thing
+// several times. A copy is a separate lot, which a single log entry both creates and ends.
 namespace gavel::auction {
 namespace {
 
@@ -105,10 +105,12 @@ void AuctionBook::pass_out(Sale& sale, Auction& original, const LiveMove& move,
                   copy.starting_bid, move.force},
                  clerk);
     original.rule_state->live->passed_out.push_back(copy.id);
-    if (is_over(original.status)) settlement_of(original);  // it keeps the time of the end
+    // Create the settlement now, so that it stores the time of the end before a later act is added.
+    if (is_over(original.status)) settlement_of(original);
 }
 
-// The copy leaves the catalogue. Its page and its proof stay, and show the voided result.
+// The copy is removed from the catalogue. Its page and its proof remain, and show the voided
+// result.
 void AuctionBook::void_last_copy(Sale& sale, Auction& original, const Command& command) {
     auto& copies = original.rule_state->live->passed_out;
     Auction* const copy = auctions_.find_mutable(copies.back());

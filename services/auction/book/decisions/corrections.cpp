@@ -10,8 +10,8 @@
 #include "services/auction/book/rules_engine.h"
 #include "services/contract/names.h"
 
-// The part of AuctionBook that corrects slips (rules/correction.h). No refusal depends on a secret
-// that its caller cannot read.
+// The part of AuctionBook that corrects mistakes (rules/correction.h). No refusal depends on a
+// secret that the caller cannot read.
 namespace gavel::auction {
 namespace {
 
@@ -24,7 +24,8 @@ Money shown_price(const Auction& auction, std::int64_t now_us) {
         rules_time_us(auction, now_us) + auction.ahead_us);
 }
 
-// The leader has a public bid above the present price, which Gavel made out of a maximum.
+// True if the leader's maximum has already been exposed: Gavel placed an automatic bid for the
+// leader that is above the current price.
 bool has_shown_maximum(const Auction& auction) {
     return std::any_of(auction.bids.begin(), auction.bids.end(), [&auction](const Bid& bid) {
         return bid.automatic && bid.amount > auction.current_bid() &&
@@ -42,7 +43,8 @@ void note_earlier_values(Correction& made, const Auction& auction, const EditAuc
     made.changes_reserve = amendment.reserve.has_value();
 }
 
-// The correction voids a bid on a live lot that the hammer could not accept.
+// True if the correction voids a bid on a live lot whose bidder may not buy it, so that the lot
+// could not be sold while the bid leads.
 bool unblocks_live_lot(const AuctionBook& book, const Auction& auction,
                        const CorrectAuction& correct) {
     return book.rules_version() >= Command::rules_with_strict_live_acts &&
@@ -50,7 +52,8 @@ bool unblocks_live_lot(const AuctionBook& book, const Auction& auction,
            refusal_of_buyer(book, auction, correct.bidder);
 }
 
-// The clerk's last entry for this lot is the bidder's latest bid, or has given the lot its result.
+// True if the correction undoes the clerk's own last entry for this lot, and that entry is recent.
+// The entry must be the bidder's latest bid, or the act that gave the lot its result.
 bool is_own_last_entry(const AuctionBook& book, const Auction& auction,
                        const CorrectAuction& correct, const std::string& clerk) {
     bool is_own = false;
@@ -59,7 +62,7 @@ bool is_own_last_entry(const AuctionBook& book, const Auction& auction,
         if (!act.action) continue;
         const auto* const bid = std::get_if<PlaceBid>(&*act.action);
         const auto* const other = std::get_if<CorrectAuction>(&*act.action);
-        bool is_undone = false;  // by `correct`, if it is the last one
+        bool is_undone = false;  // `correct` would undo this act if it is the last one
         bool is_later = act.entered_by == clerk;
         if (correct.kind == CorrectionKind::void_bid) {
             is_undone = bid != nullptr && bid->bidder == correct.bidder && !correct.all;
@@ -80,8 +83,8 @@ bool is_own_last_entry(const AuctionBook& book, const Auction& auction,
 
 }  // namespace
 
-// A lot whose time is over first ends by its own entry of the log, which follows at once: each
-// entry has one line in a journal.
+// A correction is refused if the lot's time is over but its end is not logged yet. The end needs
+// its own log entry, which follows at once, because each entry adds only one line to a journal.
 Outcome AuctionBook::decide(Auction& auction, const CorrectAuction& correct,
                             const Command& command) {
     if (!auction.journal.is_kept()) return outcome_for(auction, OutcomeCode::no_journal);
@@ -220,7 +223,7 @@ Outcome AuctionBook::void_result(Auction& auction, Correction& made) {
     return outcome_for(auction, OutcomeCode::accepted);
 }
 
-// A payment was that of one winner and one price.
+// The mark "paid" applies to one winner and one price, so it is cleared if either changes.
 void AuctionBook::replace_result(Auction& auction, Correction& made) {
     const bool was_over = is_over(auction.status);
     const AuctionResult before = current_result(auction);
@@ -269,7 +272,8 @@ Outcome AuctionBook::amend(Auction& auction, Correction& made, const EditAuction
 
     note_earlier_values(made, auction, amendment);
     if (is_ended) settlement_of(auction);
-    // Rules change the lines of an auction that had none.
+    // Adding rules to an auction that had none changes how all of its journal lines are written, so
+    // in that case all lines are stored first.
     keep_lines(auction,
                !auction.rule_state && amendment.reserve && *amendment.reserve ? UINT32_MAX : 1);
     change_lot(auction, amendment);

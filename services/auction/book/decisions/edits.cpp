@@ -73,13 +73,14 @@ void AuctionBook::set_end(Auction& auction, std::int64_t end_us) {
     auction.has_exact_end = end_us != 0;
 }
 
-// The own clock of a running auction moves with its end, so its lines, its extensions and its hard
-// end need no change. That is impossible without an end, and would move an opening or a falling
-// price.
+// Moves the end to `log_us`. For a running auction this shifts the auction's own clock, so that its
+// journal lines, extensions and hard end need no change. The end itself is changed instead if the
+// auction has no end yet, or if shifting the clock would move its opening or its falling price.
 void AuctionBook::move_end(Auction& auction, std::int64_t log_us, bool holds_price) {
     const AuctionRules* const rules = auction.rule_state ? &auction.rule_state->rules : nullptr;
     if (auction.is_paused()) {
-        // The pause counts from now, so that the new end moves only by the rest of it.
+        // Restart the pause now, so that resuming postpones the new end only by the rest of the
+        // pause.
         if (holds_price) auction.ahead_us -= time_us_ - auction.place->paused_us;
         auction.place->paused_us = time_us_;
     }
@@ -94,7 +95,7 @@ void AuctionBook::move_end(Auction& auction, std::int64_t log_us, bool holds_pri
     keep_lines(auction, rules != nullptr && rules->soft_close ? UINT32_MAX : 1);
     const std::int64_t seconds = auction.duration_seconds;
     set_end(auction, log_us == 0 ? 0 : log_us + auction.ahead_us);
-    // The event of a moved end has no duration.
+    // The event for a moved end does not carry a duration, so the old duration is kept.
     if (auction.status != AuctionStatus::scheduled) auction.duration_seconds = seconds;
 }
 

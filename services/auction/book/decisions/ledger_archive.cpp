@@ -4,13 +4,14 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/ledger/positions.h"
 
-// The part of AuctionBook that lets the ledgers of settled sales leave for the archive, and recalls
-// them. A ledger leaves after its last lot and returns before any, so the decisions about lots
-// always find it.
+// The part of AuctionBook that moves the ledgers of settled sales to the archive, and recalls them.
+// A ledger is archived after the last of its lots and recalled before any of them, so a decision
+// about a lot always finds the ledger in the book.
 namespace gavel::auction {
 namespace {
 
-// The sale whose ledger the action may read or change without a lot in the book; 0: none.
+// Returns the sale whose ledger the action may read or change even if none of the sale's lots is in
+// the book, or 0 if there is no such sale.
 SaleId ledger_used_by(const Action& action) {
     const auto sale_of = []<class T>(const T& known) -> SaleId {
         if constexpr (OnLedger<T> || std::is_same_v<T, SetItem> || std::is_same_v<T, EditSale> ||
@@ -41,7 +42,8 @@ std::optional<Outcome> AuctionBook::use_ledger(const Command& command) {
     return std::nullopt;
 }
 
-// One for each entry. A ledger that must stay is examined again after the same time.
+// Archives at most one ledger for each log entry. A ledger that cannot be archived yet is examined
+// again after another full waiting period.
 void AuctionBook::archive_old_ledger(std::vector<LeftAuction>& left) {
     if (rules_version_ < Command::rules_with_stored_ledgers) return;
     Sale* const sale = sales_.resting_since(time_us_ - settings_.archive_after_us());

@@ -10,8 +10,8 @@
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
 
-// The part of AuctionBook that takes the acts of a live sale's clerk. The rules of one lot are in
-// rules/live; this file adds its sale, the accounts and the other lots.
+// The part of AuctionBook that decides the acts of a live sale's clerk. The rules for a single lot
+// are in rules/live. This file adds those that involve the sale, the accounts and the other lots.
 namespace gavel::auction {
 namespace {
 
@@ -67,7 +67,7 @@ std::optional<OutcomeCode> refusal_by_block(const AuctionBook& book, const Aucti
     return must_wait ? std::optional(OutcomeCode::in_transaction) : std::nullopt;
 }
 
-// The room has no limit until the hammer.
+// The limit of a bidder in the room is not enforced until the hammer falls.
 std::optional<Outcome> refusal_by_bidder(const AuctionBook& book, const Auction& auction,
                                          const LiveMove& move) {
     const bool sells_to_leader = move.act == LiveAct::sell && move.bidder.empty();
@@ -85,8 +85,8 @@ std::optional<Outcome> refusal_by_bidder(const AuctionBook& book, const Auction&
                             move.force || is_floor || move.act == LiveAct::overrule);
 }
 
-// The last copy is sold, but not as it was passed out, or its buyer has paid or collected it. One
-// that has left for the archive cannot be changed either.
+// True if the last copy has since been sold to another buyer or at another price, or has been paid
+// or collected. Also true if it is archived, since it cannot be changed then either.
 bool has_changed_copy(const AuctionBook& book, const Sale& sale, const LiveLot& lot) {
     const Auction* const copy = book.find(lot.passed_out.back());
     if (copy == nullptr) return true;
@@ -96,8 +96,8 @@ bool has_changed_copy(const AuctionBook& book, const Sale& sale, const LiveLot& 
     return result.winner != award.bidder || award.price != result.price || is_taken(sale, copy->id);
 }
 
-// Adds the bidders who have offers on the lot, but are suspended, deleted or merged with its
-// consignor.
+// Adds to `move.voids` the bidders who have offers on the lot but may not buy it, because they are
+// suspended, deleted or merged with its consignor.
 LiveMove with_voids(const AuctionBook& book, const Auction& auction, LiveMove move) {
     if (!can_void_offers(*auction.live(), move.act)) return move;
     for (const Offer& offer : named_offers(*auction.live())) {
@@ -157,7 +157,8 @@ void AuctionBook::apply_live(Auction& auction, const LiveMove& move) {
     if (move.act == LiveAct::finish) end_auction(auction, AuctionStatus::closed);
 }
 
-// A lot whose winner has no name stays knocked down.
+// Finishes the lots of the sale that were sold or passed. A lot whose winner in the room has not
+// been identified yet stays knocked down.
 void AuctionBook::finish_called_lots(const Sale& sale, const std::string& clerk) {
     const LiveMove finish{.act = LiveAct::finish};
     for (const Sale::Lot& lot : sale.lots) {

@@ -11,15 +11,17 @@
 namespace gavel::auction {
 namespace {
 
-// The price may be lower than without the clerk's own acts.
+// True if the clerk's own acts may have lowered the price: the act is forced, the price is below
+// the starting bid, or a bid was taken back.
 bool is_favoured_price(const Auction& lot, const LiveMove& move) {
     return move.force || lot.current_bid() < lot.starting_bid ||
            std::any_of(lot.bids.begin(), lot.bids.end(),
                        [](const Bid& bid) { return !bid.retracted_by.empty(); });
 }
 
-// A clerk must be able to call every lot, also one that the clerk has consigned or bids on. But a
-// colleague decides on copies that concern the clerk, and on a hammer at a favoured price.
+// A clerk must be able to run every lot, even one that the clerk has consigned or bids on. But a
+// colleague must decide on copies that concern the clerk, and on knocking a lot down to the clerk
+// at a price that the clerk may have lowered.
 bool favours_clerk(const AuctionBook& book, const ActLive& act, const Command& command) {
     const auto is_clerks = [&](const std::string& name) {
         return book.accounts().is_one_person(name, command.caller.value_or(""));

@@ -30,7 +30,8 @@ std::optional<OutcomeCode> refusal_in_sale(const Sale* sale, const Auction& auct
         const bool moves_ask = edit.starting_bid || edit.increments;
         if (moves_ask && live->now.stage != LiveStage::upcoming) return OutcomeCode::wrong_stage;
     }
-    // Only in the preview can a lot return to the end that its place gives.
+    // An end of 0 resets the lot to the end that follows from its place in the catalogue. That is
+    // allowed only before the lot opens.
     if (edit.closes_at_us == 0 && auction.status != AuctionStatus::scheduled) {
         return OutcomeCode::breaks_sale;
     }
@@ -97,7 +98,8 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const Auction& au
     return is_too_late ? std::optional(OutcomeCode::hard_end_before_end) : std::nullopt;
 }
 
-// A bid that the desk enters is on paper, and so are its terms.
+// A bid that the desk enters for a guest needs no accepted terms, because both the bid and the
+// terms are on paper.
 std::optional<BidOutcome> refusal_by_sale(const AuctionBook& book, const Auction& auction,
                                           const std::string& bidder, const Command& command) {
     if (!auction.place || book.effective_status(auction) != AuctionStatus::open)

@@ -9,8 +9,8 @@
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/rules/catalogue.h"
 
-// The part of AuctionBook that runs sales. A lot has all that its bids depend on, except for the
-// terms, so its proof can be checked without its sale.
+// The part of AuctionBook that runs sales. A lot stores everything that its bids depend on, except
+// for the terms, so its proof can be checked without its sale.
 namespace gavel::auction {
 namespace {
 
@@ -97,7 +97,7 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const Sale& sale,
                                                : std::optional(OutcomeCode::in_transaction);
 }
 
-// Log time; 0: none.
+// Returns the staggered end of a lot in log time, or 0 if the sale has no end.
 std::int64_t end_in_sale(const AuctionBook& book, const Sale& sale, std::size_t ends_before) {
     return staggered_end_us(book.public_clock().to_log_us(sale.details.closes_at_us),
                             sale.details.interval_seconds, ends_before);
@@ -149,7 +149,8 @@ Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
     return sale_outcome(sale->id, OutcomeCode::accepted);
 }
 
-// A step to the state that the sale has already changes nothing.
+// If the sale is already in the state that the step leads to, the step is accepted and changes
+// nothing.
 Outcome AuctionBook::decide(const SteerSale& change, const Command& command) {
     Sale* const sale = sales_.find_mutable(change.sale_id);
     if (sale == nullptr) return sale_outcome(change.sale_id, OutcomeCode::no_such_sale);
@@ -193,7 +194,7 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
             add_act(*auction, CloseAuction{lot.id}, by);
             continue;
         }
-        // A lot that was added during a pause opens after it.
+        // A lot that was added during a pause opens when the sale resumes.
         if (sale.state == SaleState::open && auction->status == AuctionStatus::scheduled) {
             const bool has_duration = !auction->has_exact_end && auction->duration_seconds > 0;
             act.step = SaleStep::open;
@@ -226,7 +227,7 @@ Outcome AuctionBook::decide(const AcceptTerms& accept, const Command&) {
 
 // ---- Lots --------------------------------------------------------------------------------------
 
-// REQUIRES: the times of the create are log time.
+// REQUIRES: the times in `create` are in log time.
 Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
     Sale* const sale = sales_.find_mutable(create.sale_id);
     if (sale == nullptr) return {.code = OutcomeCode::no_such_sale};
@@ -235,7 +236,8 @@ Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
     if (create.rules->currency != sale->details.currency) return {.code = OutcomeCode::breaks_sale};
     if (create.lot_number.empty()) {
         create.lot_number = sale->next_lot_number();
-        // Numbers come before letters, and a consignor's lot must move no other.
+        // Numbers sort before letters, so the next number may fall in the middle of the catalogue.
+        // A consignor's lot must not move other lots, so it is numbered to come last.
         const bool is_by_consignor =
             command.rules_version >= Command::rules_with_strict_corrections &&
             bidding_caller(command) != nullptr;
@@ -261,8 +263,9 @@ Outcome AuctionBook::add_to_sale(CreateAuction create, const Command& command) {
     return outcome;
 }
 
-// The end of a lot that has not opened moves without a line in its journal, since each new lot can
-// move all others. The line of its opening has the end.
+// Gives the lots at the positions from `first` up to `end` their staggered ends. For a lot that has
+// not opened, this adds no line to its journal, since each new lot can move all the others. The
+// line for its opening records the end.
 void AuctionBook::schedule(const Sale& sale, std::size_t first, std::size_t end,
                            const Command& command) {
     if (first == end) return;
@@ -284,8 +287,9 @@ void AuctionBook::schedule(const Sale& sale, std::size_t first, std::size_t end,
     }
 }
 
-// An import in random order would move half of the catalogue for each lot. So a long burst of
-// changes moves the other lots once, at its end. A single change moves them at once.
+// Reschedules the lots from position `first` on. An import in random order would reschedule half of
+// the catalogue for each lot, so during a long burst of changes this is postponed until the burst
+// ends. A single change reschedules the lots at once.
 void AuctionBook::displace(Sale& sale, std::size_t first) {
     if (first == sale.lots.size()) return;
     if (rules_version_ >= Command::rules_with_large_sales) {

@@ -2,7 +2,8 @@
 
 #include "services/auction/book/auction_book.h"
 
-// The part of AuctionBook that changes the whole house: its settings, its clock and all ends.
+// The part of AuctionBook that changes the whole house: its settings, its clock, and the ends of
+// all auctions.
 namespace gavel::auction {
 
 Outcome AuctionBook::decide(const SetSetting& change, const Command&) {
@@ -68,8 +69,8 @@ Outcome AuctionBook::decide(const SetClockOffset& change, const Command&) {
     return {};
 }
 
-// All times of the rules move with the end: a soft close keeps its windows, and a falling price
-// continues with the price that it had this long ago.
+// All times in the rules move with the end: a soft close keeps its windows, and a falling price
+// goes back to what it was `extension.seconds` ago.
 Outcome AuctionBook::decide(const ExtendAuctions& extension, const Command&) {
     Outcome outcome{.code = OutcomeCode::accepted};
     for (const auto& listed : auctions()) {

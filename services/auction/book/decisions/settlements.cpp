@@ -15,14 +15,14 @@
 namespace gavel::auction {
 namespace {
 
-// The lot of a sale is paid or collected.
+// True if the lot belongs to a sale, and is paid or collected.
 bool is_taken_in_sale(const SaleTable& sales, const Auction& auction) {
     const Sale* const sale = sales.find(auction.sale_id());
     return sale != nullptr && is_taken(*sale, auction.id);
 }
 
-// A lot of a sale that has ended without any bid or buyer, such as a new copy. The house can offer
-// it to anybody.
+// True for a lot of a sale that has ended without any bid or buyer, such as a new copy. The house
+// can offer such a lot to anybody.
 bool has_no_bidders(const Auction& auction) {
     return auction.place && auction.bids.empty() &&
            current_result(auction).kind == AuctionResult::Kind::unsold;
@@ -132,11 +132,12 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
     return outcome_for(auction, OutcomeCode::accepted);
 }
 
-// The new winner owes the price, and the earlier one owes nothing.
+// If the offer is accepted, the new winner owes the price, and the earlier winner owes nothing.
 Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
                             const Command& command) {
     LotOffer* const offer = auction.settlement ? auction.settlement->open_offer(time_us_) : nullptr;
-    // A private payment cannot withdraw the offer in public.
+    // Payments in a sale are private, so a payment cannot publicly withdraw an open offer. Instead,
+    // the answer to the offer is refused here.
     if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(sales_, auction)) {
         return outcome_for(auction, OutcomeCode::no_lot_offer);
     }

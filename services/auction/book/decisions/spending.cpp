@@ -20,11 +20,11 @@ std::int64_t counted_units(const Commitments& sums, const Auction& auction,
     return has_scopes ? sums.in(scope_of(auction)) : sums.without_sales();
 }
 
-// The most that the account can pay if maximums and sealed bids are left out. `shown` is the
-// auction's public cost. A result above `wanted_units` may be cut to that amount.
+// Returns the most that the account can pay if its maximums and sealed bids are ignored. `shown` is
+// the auction's public cost. A result above `wanted_units` may be reduced to that amount.
 //
-// Public prices are never above the secret ones. So the account's own sum, which is at hand, mostly
-// shows that the amount fits, and the lots need not be read.
+// Public prices are never above the secret ones. So the account's stored sum, which includes its
+// secrets, usually proves that the amount fits, and the lots need not be read.
 std::int64_t publicly_affordable_units(const AuctionBook& book, const Auction& auction,
                                        AccountNumber number, const Cost& shown,
                                        std::int64_t wanted_units, std::uint8_t rules_version) {
@@ -123,7 +123,8 @@ std::optional<std::int64_t> AuctionBook::exceeded_limit(const Auction& auction, 
     return std::max<std::int64_t>(*affordable, 0);
 }
 
-// Only auctions that are not over have secrets.
+// Starts from each account's stored sums, and replaces secret costs with public ones. Only auctions
+// that are not over have secrets, so the others are skipped.
 std::vector<Commitments> AuctionBook::public_commitments(
     const std::vector<AccountNumber>& accounts) const {
     std::vector<Commitments> sums;

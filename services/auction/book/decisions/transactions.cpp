@@ -10,8 +10,8 @@
 // The part of AuctionBook that takes part in two-phase commit.
 namespace gavel::auction {
 
-// The vote of the auction service. A prepared create reserves its id; the auction exists from the
-// commit on, and its duration counts from there. A prepared close locks its auction.
+// Decides the vote of the auction service. A prepared create reserves the auction's id. The auction
+// exists only after the commit, and its duration starts then. A prepared close locks its auction.
 Outcome AuctionBook::decide(const PrepareTransaction& prepare, const Command& command) {
     if (transactions_.full()) return {.code = OutcomeCode::transactions_full};
     const bool is_older = command.rules_version < Command::rules_with_records;
@@ -21,7 +21,8 @@ Outcome AuctionBook::decide(const PrepareTransaction& prepare, const Command& co
     Outcome outcome;
     std::string name;
     if (const auto* create = std::get_if<CreateAuction>(&prepare.action)) {
-        // The sale could change before the commit, which cannot refuse.
+        // A lot of a sale is refused, because the sale could change before the commit, and a commit
+        // must not fail.
         const auto refusal = create->sale_id != 0
                                  ? std::optional(OutcomeCode::breaks_sale)
                                  : refusal_of(*this, in_log_time(*create), command);
@@ -33,7 +34,8 @@ Outcome AuctionBook::decide(const PrepareTransaction& prepare, const Command& co
         if (const Auction* auction = find(outcome.auction_id)) name = auction->name;
     }
     outcome.index = last_index_;
-    // Not remembered: the coordinator repeats it after the decision of the other transaction.
+    // This refusal is not stored, because the coordinator repeats the prepare after the other
+    // transaction has been decided.
     if (!is_older && outcome.code == OutcomeCode::in_transaction) return outcome;
     transactions_.take(command, outcome, time_us_, std::move(name));
     return outcome;
@@ -66,7 +68,8 @@ Outcome AuctionBook::decide(const CommitTransaction& commit, const Command&) {
     }
     outcome.index = last_index_;
     transactions_.commit(commit.transaction, outcome, time_us_);
-    // The prepare reserved a client's key, so that is remembered even if the table is full.
+    // The prepare has reserved the client's idempotency key, so the outcome for a key is stored
+    // even if the table is full.
     const bool is_new = !outcomes_.find(command, time_us_);
     if (is_new && (command.idempotency || outcomes_.make_room(command, time_us_))) {
         outcomes_.remember(command, outcome, time_us_);
@@ -80,7 +83,7 @@ Outcome AuctionBook::decide(const AbortTransaction& abort, const Command&) {
     outcome.index = last_index_;
     const auto* entry = transactions_.find(abort.transaction);
     if (entry == nullptr) {
-        // Its prepare may still come, and must find it aborted.
+        // The prepare may still arrive, and must then find the transaction aborted.
         transactions_.refuse(abort.transaction, outcome, time_us_);
         return outcome;
     }
@@ -113,7 +116,7 @@ const std::string* AuctionBook::lock_on(const Command& command) const {
         const bool ends = change->step == SaleStep::close || change->step == SaleStep::discard;
         return sale != nullptr && ends ? lock_on_sale(*this, *sale) : nullptr;
     }
-    // Opening a live lot finishes others.
+    // Opening a live lot finishes other lots of its sale, so it must wait for their locks too.
     const auto* const act = std::get_if<ActLive>(&command.action);
     const Auction* const opened =
         act != nullptr && act->move.act == LiveAct::open ? find(act->auction_id) : nullptr;
@@ -121,7 +124,7 @@ const std::string* AuctionBook::lock_on(const Command& command) const {
         if (const std::string* const lock = lock_on_sale(*this, *sale)) return lock;
     }
     if (!std::visit(can_wait, command.action)) return nullptr;
-    // A repeated prepare has its vote.
+    // A repeated prepare need not wait, because its vote is already stored.
     if (transactions_.first_outcome(command)) return nullptr;
     const std::string* const transaction = transactions_.locks(auction_of(command.action));
     return transaction != nullptr ? transaction : transactions_.holds_key_of(command);

@@ -6,12 +6,13 @@
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/journal.h"
 
-// The acts of a journal as bytes: Journal::records, which snapshots contain.
+// Encodes the acts of a journal as the bytes of Journal::records, which is stored in snapshots.
 namespace gavel::auction {
 namespace {
 
-// The values of an edit are in its line, except for the secret one. The version of each action is
-// fixed, so that equal books have equal bytes, whichever release wrote them.
+// Of an edit, only the secret reserve is encoded, because its other values are in its stored line.
+// Each action is encoded with a fixed version, so that equal books produce equal bytes, whichever
+// release wrote them.
 std::string record_of_action(const JournalAct& act) {
     Command command{.action = *act.action};
     if (auto* const edit = std::get_if<EditAuction>(&command.action)) {
@@ -23,7 +24,8 @@ std::string record_of_action(const JournalAct& act) {
     return encode(command);
 }
 
-// The whole act. Snapshots before Layout::with_short_journals have all acts in this form.
+// Writes all fields of the act. Snapshots before Layout::with_short_journals store every act in
+// this form.
 void write_whole(ByteWriter& out, const JournalAct& act) {
     out.u64(act.index);
     out.i64(act.time_us);
@@ -58,7 +60,7 @@ JournalAct read_whole(ByteReader& in, const Auction& auction) {
     return act;
 }
 
-// The act that added the bid with this number, and nothing else.
+// Reconstructs an act whose only effect was to add the bid with this number.
 JournalAct act_of_bid(const Auction& auction, std::uint32_t bid_number, std::uint64_t index) {
     if (bid_number >= auction.bids.size()) throw MalformedBytes("an act has no bid");
     Bid bid = auction.bids[bid_number];
@@ -67,7 +69,7 @@ JournalAct act_of_bid(const Auction& auction, std::uint32_t bid_number, std::uin
             PlaceBid{auction.id, std::move(bid.bidder), bid.amount}};
 }
 
-// The next act of the auction is that of act_of_bid().
+// True if act_of_bid() can reconstruct `act`, which is the auction's next act.
 bool follows_from_bid(const Auction& auction, const JournalAct& act) {
     const auto* const placed = act.action ? std::get_if<PlaceBid>(&*act.action) : nullptr;
     const bool is_plain = placed != nullptr && !placed->is_maximum && act.entered_by.empty() &&
@@ -79,9 +81,10 @@ bool follows_from_bid(const Auction& auction, const JournalAct& act) {
            bid.time_us == act.time_us && bid.amount.notation == placed->amount.notation;
 }
 
-// The act of any other PlaceBid that leaves the auction open, from format 19 on: a byte with the
-// bits below, then as varints the index, the units and the length of the name, and the name. The
-// time is that of the last bid that the act has added; without one it follows as a varint.
+// The encoding, from format 19 on, of a PlaceBid that leaves the auction open and for which
+// follows_from_bid() is false. It consists of a byte with the bits below; the index, the amount in
+// units and the length of the bidder's name, as varints; and the name. The act's time is that of
+// the last bid that it added. If it added none, the time follows as a varint.
 struct ShortOffer {
     static constexpr unsigned mark = 0x10;
     static constexpr unsigned added_bids = 0x03;
@@ -147,8 +150,10 @@ void note_last(Journal& journal, const JournalAct& act) {
 
 }  // namespace
 
-// Most acts are bids, and need no more than their index. A record begins with the number of its
-// bytes, or is a ShortOffer, or begins with 0 and has the whole act.
+// Appends the act in one of three forms, which the first byte distinguishes:
+// - 1 to 8: a plain bid, as most acts are. Only its index follows, in that many bytes.
+// - ShortOffer::mark with flags: a ShortOffer.
+// - 0: the whole act follows.
 void add_record(Auction& auction, const JournalAct& act, std::uint8_t rules_version) {
     Journal& journal = auction.journal;
     std::string& records = journal.records.next_record();
@@ -205,10 +210,11 @@ void take_whole_records(Auction& auction, std::string_view records) {
     in.expect_end();
 }
 
-// A start checks millions of acts, so this makes none of a bid. Their times are those of the bids.
+// Millions of acts are checked at startup, so this does not construct a JournalAct for each bid.
+// The times of these acts need no check here, since they are the times of the bids.
 void check_journal(Auction& auction) {
     Journal& journal = auction.journal;
-    ByteReader in(journal.records.rest({}));  // a snapshot has one piece
+    ByteReader in(journal.records.rest({}));  // a journal read from a snapshot is one piece
     JournalPlace place;
     for (; place.n + 1 < journal.acts; ++place.n) {
         if (const std::uint8_t head = in.u8(); head == 0) {

@@ -3,7 +3,7 @@
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/transaction_table.h"
 
-// The tables of the book in snapshots (snapshot.cpp).
+// How the tables of the book are written to snapshots and read from them (see snapshot.cpp).
 namespace gavel::auction {
 
 // ---- Accounts ----------------------------------------------------------------------------------
@@ -80,7 +80,7 @@ void fields(Is<TransactionTable::Details> auto& details, auto& codec) {
           details.reason, details.acknowledged, details.finished_us);
 }
 
-// Of a decided transaction.
+// The fields of a transaction that was committed or aborted.
 void fields(Is<TransactionTable::Entry> auto& entry, auto& codec) {
     codec(entry.decided_us, entry.began_us, entry.fingerprint, entry.vote, entry.decided);
     if (codec.version >= Layout::with_transaction_details) codec(entry.details);

@@ -9,7 +9,7 @@
 // The part of AuctionBook that keeps the guest lists of sales.
 namespace gavel::auction {
 
-// The list of a closed sale can still change, since bills show its paddles.
+// The guest list can still be changed after the sale has closed, since invoices show its paddles.
 Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
     const auto outcome = [&wanted](OutcomeCode code) {
         return Outcome{.code = code, .sale_id = wanted.sale_id};
@@ -44,7 +44,7 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
     return outcome(OutcomeCode::accepted);
 }
 
-// As for the accounts' own limits, the higher one stays.
+// In each sale, the higher of the two limits is kept, as it is for the accounts' own limits.
 void AuctionBook::join_guests(const MergeAccounts& both) {
     for (const auto& [id, sale] : sales_.all()) {
         const std::int64_t limit_units = std::max(limit_in(&sale, accounts_, both.account),

@@ -18,7 +18,8 @@ AccountNumber GuestList::with_paddle(std::string_view paddle) const {
     return found == by_paddle_.end() ? 0 : found->second;
 }
 
-// A file that is imported again repeats the paddles, and must not end those from a merge.
+// Returns the guest's entry after the change. If the change repeats the guest's first paddle, as a
+// second import of the same file does, the further paddles from a merge are kept.
 Guest GuestList::after(const ChangeGuests::Change& change) const {
     if (change.removes) return {};
     const Guest* const known = find(change.account);
@@ -49,7 +50,7 @@ const ChangeGuests::Change* GuestList::first_clash(
     return nullptr;
 }
 
-// All old entries leave before a new one comes, so that two guests can swap their paddles.
+// All old entries are removed before any new one is added, so that two guests can swap paddles.
 void GuestList::apply(const std::vector<ChangeGuests::Change>& changes) {
     std::vector<Guest> guests;
     guests.reserve(changes.size());

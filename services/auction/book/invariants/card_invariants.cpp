@@ -9,7 +9,7 @@
 namespace gavel::auction {
 namespace {
 
-// The table and the ledger have the same payments with a provider's id, each of them once.
+// The card table and the ledger contain the same payments with a provider's id, each exactly once.
 void check_provider_ids(const CardTable& cards, const Sale& sale) {
     std::set<std::string> in_ledger;
     for (const auto& [id, party] : sale.ledger.parties) {
@@ -38,7 +38,7 @@ void check_checkouts(const CardTable& cards, const Sale& sale) {
             assert(sale.ledger.order(checkout.order).is_held != checkout.is_stopped);
             continue;
         }
-        // One page serves one balance.
+        // A buyer is offered at most one page for the same balance.
         assert(!checkout.is_offered() || cards.checkout_for(checkout.start) == &checkout);
     }
 }

@@ -9,7 +9,8 @@
 namespace gavel::auction {
 namespace {
 
-// A sale with this many lots, parties, orders and so on is checked after every second command.
+// Large sales are checked less often. A sale with this many lots, parties, orders and so on is
+// checked after every second command, one with twice as many after every third, and so on.
 constexpr std::size_t entries_of_small_sale = 200;
 
 std::size_t entries_of(const Sale& sale) {

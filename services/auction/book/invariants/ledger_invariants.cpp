@@ -13,7 +13,7 @@
 namespace gavel::auction {
 namespace {
 
-// Lots and parties name each other.
+// Each lot refers to its buyer and consignor, and these parties refer back to the lot.
 void check_lot_links(const Ledger& ledger) {
     for (const auto& [id, lot] : ledger.lots) {
         assert(lot.buyer.is_nobody() == (lot.price_units == 0));
@@ -67,7 +67,8 @@ void check_document_numbers(const Party& party) {
     }
 }
 
-// Each standing order with a buyer is one line of one invoice, and the items count exactly those.
+// Each standing order that has a buyer is exactly one line of one invoice, and the totals of the
+// items count exactly those orders.
 void check_orders(const Sale& sale, const AccountTable& accounts) {
     std::map<ItemId, Item> counted;
     std::set<OrderId> charged;
@@ -102,8 +103,8 @@ void check_orders(const Sale& sale, const AccountTable& accounts) {
     }
 }
 
-// The receipts in force certify each line once, never more than was paid and given, and all gifts
-// of a settled invoice.
+// The receipts in force certify each line at most once, and never more than was paid or given. For
+// a settled invoice, they certify all of its gifts.
 void check_gift_receipts(const Sale& sale, const Party& buyer, std::uint64_t index) {
     Units certified = 0;
     std::set<std::pair<LineKind, std::uint64_t>> lines;
@@ -124,8 +125,8 @@ void check_gift_receipts(const Sale& sale, const Party& buyer, std::uint64_t ind
     assert(is_open || !is_followed || certified == given);
 }
 
-// A merged account keeps a position only in the paid documents of a past sale, or if its holder's
-// invoice has no room.
+// A merged account keeps lots or lines only if they are on the paid documents of a past sale, or if
+// its holder's invoice has no room for them.
 void check_merged(const Sale& sale, const Party& party, const AccountTable& accounts) {
     const AccountNumber number = account_named(party.bidder);
     if (!accounts.is_merged(number)) return;

@@ -21,7 +21,8 @@ void check_live_state(const LiveState& state) {
     assert(state.stage != LiveStage::knocked_down || !state.leader.empty());
 }
 
-// The entries lead from an upcoming lot without bids to its present stage and leader.
+// The lot's entries start from an upcoming lot without bids, and are consistent with its current
+// stage and leader.
 void check_live_entries(const LiveLot& lot) {
     assert((lot.entries.empty() ? lot.now : lot.entries.front().before) == LiveState());
     bool names_leader = lot.now.leader.empty();
@@ -43,7 +44,8 @@ void check_live_entries(const LiveLot& lot) {
     assert(copies == lot.passed_out.size());
 }
 
-// Clients and limits read the list of bids and the rule state, so both must agree with the lot.
+// Clients and spending limits rely on the list of bids and on the rule state, so both must agree
+// with the live state.
 void check_public_lead(const Auction& auction) {
     const LiveState& state = auction.live()->now;
     assert(auction.closing_time_us == 0);
@@ -81,7 +83,7 @@ void check_live_lots(const AuctionBook& book, const Sale& sale) {
         if (is_over(auction->status)) continue;
         ++unfinished;
         has_current_lot |= lot.id == sale.on_block && state.stage != LiveStage::upcoming;
-        // The simulator must find this planted bug by its own check.
+        // The planted bug is exempt here, because the simulator must find it with its own check.
         assert(state.stage != LiveStage::on_block || lot.id == sale.on_block ||
                mutated("blocks_hold_two_lots"));
     }

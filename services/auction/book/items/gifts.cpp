@@ -11,7 +11,8 @@
 namespace gavel::auction {
 namespace {
 
-// The part of a sold lot's price that its consignor gets. The tax on the commission is passed on.
+// Returns the part of a sold lot's price that goes to its consignor. Only the commission is
+// deducted, not the tax on it, because the house does not keep that tax either.
 std::int64_t passed_on(const Sale& sale, const LedgerLot& lot) {
     if (lot.consignor.is_nobody()) return 0;
     const Tiers& tiers = commission_of(sale, sale.ledger.party(lot.consignor));
@@ -88,7 +89,8 @@ void add_to(Gifts& sum, const Gifts& more) {
 
 Gifts gifts_of(const Sale& sale, const Party& buyer) {
     Gifts gifts = gifts_in(sale, buyer, true);
-    // Before format 22, a discount at a rate that no other line had made the tax negative.
+    // Before format 22, a discount at a tax rate that no other line used made the tax negative.
+    // That amount counts as a further discount.
     gifts.discount -= std::min<Units>(position_of(sale, buyer).tax(), 0);
     return gifts;
 }
@@ -116,7 +118,7 @@ std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std:
     DueReceipt due;
     Gifts kept;
     Gifts replaced;
-    // The oldest receipts stay, since their givers may have filed them.
+    // The oldest receipts are kept where possible, since their givers may already have filed them.
     for (std::size_t i = 0; i < buyer.receipts.size(); ++i) {
         if (!buyer.receipts[i].is_in_force()) continue;
         const Gifts& certified = buyer.receipts[i].gifts;
@@ -139,7 +141,8 @@ std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std:
     }
     due.gifts.discount = now.discount - kept.discount;
     const bool is_paid = is_settled || cost_of(kept) + cost_of(due.gifts) <= paid;
-    // At the limit, receipts can still be withdrawn.
+    // When the buyer has the maximum number of receipts, no new gifts are certified, but earlier
+    // receipts can still be withdrawn.
     if (!is_paid || due.gifts.gift() == 0 || buyer.receipts.size() >= limits::max_documents) {
         due.gifts = {};
     }

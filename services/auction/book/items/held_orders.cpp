@@ -9,7 +9,8 @@
 namespace gavel::auction {
 namespace {
 
-// With tax, which is rounded once for all lines of the invoice.
+// Returns how much the order would add to the invoice, including tax. The two totals are compared
+// because tax is rounded once for the whole invoice.
 Units added_to_bill(const Sale& sale, const Order& order) {
     const Party& buyer = sale.ledger.party(PartyId::of(order.bidder));
     Party with_order = buyer;
@@ -17,7 +18,8 @@ Units added_to_bill(const Sale& sale, const Order& order) {
     return position_of(sale, with_order).total() - position_of(sale, buyer).total();
 }
 
-// The order was released before its payment arrived, and other guests may have its units now.
+// True if an order that was released before its payment arrived can still be fulfilled. Meanwhile
+// the price may have changed, or other guests may have taken its units.
 bool can_revive(const Sale& sale, const Order& order) {
     const auto item = sale.items.find(order.item);
     if (item == sale.items.end()) return false;
@@ -86,7 +88,7 @@ void Billing::release_order(Sale& sale, OrderId id, bool counts_as_lapse, const 
     }
 }
 
-// The caller records the payment. Without its order, that is a credit.
+// The caller records the payment. If the order cannot be fulfilled, the payment becomes a credit.
 void Billing::end_hold(Sale& sale, const Checkout& checkout, bool is_paid, const Context& context) {
     Order& order = sale.ledger.orders.at(checkout.order - 1);
     const bool was_held = order.is_held;
@@ -102,7 +104,8 @@ void Billing::end_hold(Sale& sale, const Checkout& checkout, bool is_paid, const
     if (!was_held && !can_revive(sale, order)) return;
     order.is_void = false;
     charge_order(sale, checkout.order, order.shows_name, context);
-    // The invoice is open until the payment is recorded, which then settles it as any other does.
+    // Treat the invoice as open until the caller records the payment, so that this payment settles
+    // it like any other.
     sale.ledger.change(order.bidder, context.index).was_open = true;
     queue_messages(Notice::Kind::order_paid, sale,
                    {{order.bidder, checkout.order, checkout.start.balance_units}}, context);

@@ -8,7 +8,7 @@
 namespace gavel::auction {
 namespace {
 
-// The texts that the item has for these amounts.
+// Returns the item's current text for each amount in `levels`, or "" for an amount without one.
 std::vector<std::string> texts_of_levels(const ItemDetails& details,
                                          const std::vector<std::int64_t>& levels) {
     std::vector<std::string> texts(levels.size());
@@ -43,13 +43,14 @@ ItemDetails item_after(const SetItem& change, ItemDetails details) {
     return details;
 }
 
-// Also one whose units were all returned, since its line stays on the invoice.
+// An order counts even if all of its units were returned, since its line stays on the invoice.
 bool has_order_of(const Ledger& ledger, ItemId id) {
     return std::any_of(ledger.orders.begin(), ledger.orders.end(),
                        [id](const Order& order) { return order.item == id && !order.is_void; });
 }
 
-// The value decides how much of their payments is a gift.
+// Marks the buyers who have ordered the item and made a payment as changed, because the item's
+// value determines how much of their payments is a gift.
 void change_payers_of(Ledger& ledger, ItemId id, std::uint64_t index) {
     const auto is_of_item = [&](const InvoiceLine& line) {
         return line.order != 0 && ledger.order(line.order).item == id;

@@ -48,7 +48,8 @@ std::vector<const Order*> orders_like(const Ledger& ledger, const Order& order) 
     return found;
 }
 
-// The desk needs no open sale, and has no limit.
+// An order that the desk enters is accepted even if the sale is not open, and is not subject to the
+// buyer's limit.
 std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const Order& order,
                                               const AccountTable& accounts) {
     const bool is_own = order.by.empty();
@@ -75,7 +76,7 @@ Units amount_of_order(const ItemDetails& details, const PlaceOrder& wanted) {
     return details.is_appeal() ? wanted.amount : Units{details.price} * wanted.quantity;
 }
 
-// REQUIRES: there is no refusal_of_amount()
+// REQUIRES: refusal_of_amount() has accepted the order.
 Order new_order(const Sale& sale, const PlaceOrder& wanted, const std::string& caller,
                 const AccountTable& accounts) {
     const std::string buyer = accounts.holder_named(wanted.party);
@@ -91,7 +92,9 @@ Order new_order(const Sale& sale, const PlaceOrder& wanted, const std::string& c
             .is_prepaid = wanted.is_prepaid()};
 }
 
-// Each person once. An order from before format 22 is known to show its name only while it does.
+// Rebuilds the item's list of givers from its newest orders, with each person at most once. An
+// order from before format 22 does not store `shows_name`, so it qualifies only if it is already
+// listed.
 void choose_givers(Sale& sale, ItemId id, const AccountTable& accounts) {
     auto& givers = sale.items.at(id).givers;
     const auto before = std::exchange(givers, {});
@@ -109,7 +112,7 @@ void choose_givers(Sale& sale, ItemId id, const AccountTable& accounts) {
     }
 }
 
-// 0 unless the discount names the line of an order.
+// Returns the order whose line the discount reduces, or 0 if it reduces no order's line.
 OrderId order_reduced_by(const Party& buyer, const InvoiceLine& discount) {
     const InvoiceLine* const line = find_reduced(buyer.free_lines, discount.reduces);
     return line == nullptr ? 0 : line->order;
@@ -215,7 +218,8 @@ void Billing::charge_order(Sale& sale, OrderId id, bool shows_name, const Contex
     if (item.details.admits) admit_buyer(sale, context.accounts, order.bidder);
     Party& buyer = sale.ledger.change(order.bidder, context.index);
     buyer.free_lines.emplace_back(line_of_order(item, order, id)).id = ++buyer.last_free_line;
-    // Like the cost of an archived lot, it follows from no auction in the book.
+    // Like the cost of an archived lot, an order's cost cannot be derived from the auctions in the
+    // book, so it is stored in the same way.
     context.accounts.add_archived_cost(cost_of_order(sale, order), 0);
     queue_messages(Notice::Kind::order_placed, sale, {{order.bidder, id, order.amount}}, context);
 }
@@ -225,12 +229,13 @@ Outcome Billing::decide(Sale& sale, const VoidOrder& voided, const Context& cont
         return {.code = OutcomeCode::no_such_order};
     Order& order = sale.ledger.orders[voided.order - 1];
     if (order.is_held) {
-        // A guest who corrects her order at once has kept nobody from buying.
+        // A guest who cancels her order within five minutes has kept nobody from buying, so that
+        // does not count as a lapse.
         constexpr std::int64_t correction_us = 5LL * 60 * 1'000'000;
         release_order(sale, voided.order, context.unix_us - order.time_us > correction_us, context);
         return {.code = OutcomeCode::accepted};
     }
-    // It may have been paid since the caller saw it as held.
+    // The order may have been paid since the caller saw it as held.
     if (voided.only_if_held) return {.code = OutcomeCode::order_paid};
     if (context.accounts.is_one_person(order.bidder, context.caller) &&
         is_clerk(context.accounts, context.caller)) {
@@ -254,7 +259,8 @@ Outcome Billing::decide(Sale& sale, const VoidOrder& voided, const Context& cont
         const Debt debt = debt_of(sale, id, context);
         std::erase_if(party.free_lines, is_its_line);
         shrink_discounts(sale, sale.ledger.change(party.bidder, context.index));
-        if (voided.party.empty()) note_if_cleared(sale, debt, context);  // else apply() does
+        // If the command specifies a party, apply() makes this call instead.
+        if (voided.party.empty()) note_if_cleared(sale, debt, context);
         break;
     }
     context.accounts.remove_archived_cost(cost_of_order(sale, order));
@@ -291,7 +297,7 @@ std::optional<OutcomeCode> Billing::refusal_to_restore(const Sale& sale, const P
                       .paddle = "",
                       .quantity = discount.reduces.quantity};
     const auto refusal = refusal_of_units(sale.ledger, sale.items.at(again.item), again, false);
-    return refusal == OutcomeCode::invoice_full ? std::nullopt : refusal;  // it needs no line
+    return refusal == OutcomeCode::invoice_full ? std::nullopt : refusal;  // no new line is needed
 }
 
 void Billing::release_orders(const Sale& sale, AccountTable& accounts) {

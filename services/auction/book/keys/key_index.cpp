@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-// The lowest 16 bits of a mark choose its bucket. There it has a slot of 32 bits: its next 19 bits,
-// and the last 13 of the number of its batch. Slots are in the order of their batches. With 100
-// million keys a bucket has 6 KB, and a search reads it from start to end.
+// The lowest 16 bits of a mark select its bucket. In the bucket, the mark occupies a 32-bit slot,
+// which holds the next 19 bits of the mark and the lowest 13 bits of its batch's number. Slots are
+// ordered by batch. With 100 million keys a bucket takes 6 KB, and a search scans all of it.
 namespace gavel::auction {
 namespace {
 
@@ -36,7 +36,8 @@ void KeyIndex::each_mark(const Batch& batch, Visit visit) {
     }
 }
 
-// The place in `batches_`. A slot of a forgotten batch has any place, also behind the end.
+// Returns the position of the slot's batch in `batches_`. If the batch was evicted, the result is
+// arbitrary, and may be past the end.
 std::size_t KeyIndex::place_of(std::uint32_t slot) const {
     return (slot - first_) & batch_mask;
 }
@@ -57,7 +58,8 @@ void KeyIndex::add(const std::vector<KeyHash>& hashes, std::int64_t last_us) {
     });
 }
 
-// Removes the slots of forgotten batches, which are at the start, where the order ends.
+// Removes the slots of evicted batches, and reserves space for new ones. These slots are at the
+// front of the bucket, so it is scanned backwards until the positions are no longer in order.
 void KeyIndex::make_room(Bucket& bucket) const {
     auto kept = bucket.end();
     for (std::size_t later = batches_.size() - 1;
@@ -86,7 +88,8 @@ std::vector<std::uint64_t> KeyIndex::batches_with(const KeyHash& hash, std::uint
     const std::uint64_t wanted = mark_of(hash);
     const std::uint32_t tag = slot_of(wanted, 0);
     const Bucket& bucket = buckets_[wanted % bucket_count];
-    // Nearly every key is new. In this loop the compiler compares several slots at once.
+    // Nearly every key is new, so first only count the matches. The compiler can vectorize this
+    // loop.
     std::uint32_t candidates = 0;
     for (const std::uint32_t slot : bucket) candidates += (slot & ~batch_mask) == tag ? 1 : 0;
     if (candidates == 0) return found;
@@ -111,8 +114,8 @@ void KeyIndex::fill_buckets() {
     }
     buckets_.resize(bucket_count);
     for (std::size_t i = 0; i < bucket_count; ++i) buckets_[i].reserve(sizes[i] + sizes[i] / 8);
-    // In the order of the marks, each slot would miss the CPU's cache. So they wait in groups of
-    // neighbouring buckets.
+    // Inserting the slots in the order of the marks would cause a CPU cache miss for each one. So
+    // they are first collected in groups of neighbouring buckets, and inserted group by group.
     constexpr std::size_t group_buckets = 256;
     constexpr std::size_t group_slots = 8'192;
     std::vector<std::vector<std::pair<std::uint32_t, std::uint32_t>>> groups(bucket_count /

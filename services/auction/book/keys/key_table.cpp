@@ -7,7 +7,8 @@
 #include "services/auction/book/format/encoding.h"
 #include "services/contract/limits.h"
 
-// A batch has its version, the number of the first batch that is still needed, and its entries.
+// On disk, a batch consists of its version, the number of the oldest batch that is still needed,
+// and its entries.
 namespace gavel::auction {
 namespace {
 

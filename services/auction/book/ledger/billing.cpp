@@ -14,7 +14,8 @@
 namespace gavel::auction {
 namespace {
 
-// Donations that the desk has entered count too, but the desk has no limit.
+// True if a donation that the guest adds herself would take her donations above her limit. The sum
+// includes those that the desk has entered, but the desk's own entries are never refused.
 bool is_over_own_limit(const Sale& sale, const Party& donor, const AddInvoiceLine& add,
                        const Billing::Context& context) {
     if (!context.has_complete_documents() || context.caller != add.party) return false;
@@ -27,7 +28,8 @@ bool is_over_own_limit(const Sale& sale, const Party& donor, const AddInvoiceLin
     return sum > limit_in(&sale, context.accounts, account_named(add.party));
 }
 
-// The payment takes back money that went the other way, so it may exceed the balance.
+// True if the payment takes back money that went in the other direction. Such a payment may exceed
+// the balance.
 bool is_reversal(const RecordPayment& payment, const std::vector<Payment>& earlier) {
     return !earlier.empty() &&
            (earlier.back().units == -payment.units || payment.units <= -sum_of(earlier));
@@ -102,7 +104,8 @@ Outcome Billing::decide(Sale& sale, const RemoveInvoiceLine& removal, const Cont
     if (const auto refusal = refusal_to_restore(sale, known, *found)) return {.code = *refusal};
     Party& party = sale.ledger.change(removal.party, context.index);
     count_reduction(sale, party, *found, -1, context);
-    // The line may have been hers, and the desk could add its own in its place.
+    // The buyer may have added this donation herself, so reduce her own sum. Otherwise the desk
+    // could add a donation in its place that would pass as hers.
     if (found->kind == LineKind::donation) {
         party.own_donations -= std::min(party.own_donations, found->units);
     }
@@ -186,7 +189,7 @@ void Billing::enter(Sale& sale, const RecordPayment& payment, const Context& con
     const bool was_open = balance_of(sale, party) > 0;
     Discounts discounts = discounts_for_payment(sale, party, payment);
     if (mutated("payments_replace_earlier")) party.payments.clear();
-    // Money that is reported late goes before the payments that have followed it.
+    // Payments are ordered by time, so one that is reported late is inserted before the later ones.
     const auto later =
         std::find_if(party.payments.begin(), party.payments.end(),
                      [moved_us](const Payment& one) { return one.time_us > moved_us; });
@@ -199,14 +202,15 @@ void Billing::enter(Sale& sale, const RecordPayment& payment, const Context& con
         return;
     }
     add_lines(sale, party, std::move(discounts.lines), context);
-    // After a refund the balance alone says which lots are paid.
+    // After a refund, only the balance determines which lots are paid, so the marks are cleared.
     for (const AuctionId id : party.bought) {
         LedgerLot& lot = sale.ledger.lots.at(id);
         lot.marked_units = lot.marked_us = 0;
     }
 }
 
-// Each buyer gets one payment for all of these lots.
+// Marking lots as paid records one payment for each buyer, which covers all of that buyer's lots in
+// `ids`.
 std::uint32_t Billing::mark_lots(Sale& sale, const std::set<AuctionId>& ids,
                                  const MarkSettlement& mark, const Context& context) {
     const std::int64_t now_us = context.unix_us;
@@ -227,7 +231,8 @@ std::uint32_t Billing::mark_lots(Sale& sale, const std::set<AuctionId>& ids,
             const LedgerLot before = lot;
             const LotShare& share = shares.at(id);
             if (mark.paid == true && share.owed != 0) {
-                // The free lines wait for the last lot.
+                // Lines without a lot, such as donations and shipping, count as paid only when the
+                // buyer's last unpaid lot is paid.
                 const Units due = pays_all ? share.owed : std::min(share.owed, share.cost);
                 sum += due;
                 lot.marked_units += static_cast<std::int64_t>(due);
@@ -244,7 +249,7 @@ std::uint32_t Billing::mark_lots(Sale& sale, const std::set<AuctionId>& ids,
         if (changed.size() == changed_before) continue;
         Party& buyer = sale.ledger.change(known.bidder, context.index);
         const bool is_payment = sum > 0;
-        while (sum != 0) {  // more than once only beyond 64 bits
+        while (sum != 0) {  // repeats only if the sum exceeds 64 bits
             const auto part =
                 static_cast<std::int64_t>(std::clamp<Units>(sum, -INT64_MAX, INT64_MAX));
             buyer.payments.push_back({part, PaymentMethod::other, now_us, context.caller});

@@ -10,7 +10,8 @@
 namespace gavel::auction {
 namespace {
 
-// The close of a sale asks this for thousands of buyers, most of whom have nothing but lots.
+// Closing a sale calls this for thousands of buyers. Most of them have only lots, so their balance
+// need not be computed.
 bool has_open_balance(const Sale& sale, const Party& buyer) {
     if (buyer.payments.empty() && buyer.free_lines.empty()) return !buyer.bought.empty();
     return balance_of(sale, buyer) > 0;
@@ -22,7 +23,8 @@ void Billing::begin_receipts(Sale& sale, const Context& context) {
     if (sale.has_archived_ledger() || std::exchange(sale.ledger.issues_receipts, true)) return;
     for (auto& [id, buyer] : sale.ledger.parties) {
         buyer.was_open = has_open_balance(sale, buyer);
-        // The receipt of a gift that a deposit has paid was sent with the invoice.
+        // If an earlier payment covered the gift, older formats sent its receipt only with the
+        // invoice. So no receipt was sent while lines remain to be invoiced.
         if (has_prepaid_gift(sale, buyer) &&
             !not_issued(position_of(sale, buyer), buyer).lines.empty()) {
             continue;
@@ -67,7 +69,8 @@ InvoiceMessage Billing::issue_receipt(Sale& sale, Party& buyer, DueReceipt due,
     for (const std::size_t replaced : due.replaces) {
         buyer.receipts[replaced].replaced_by = next.number;
     }
-    // Otherwise a small refund would bring the same gift in a second name.
+    // The replacement keeps the addressee of the replaced receipt. Otherwise a small refund would
+    // be enough to get a receipt for the same gift in a second name.
     if (keeps_addressee && !due.replaces.empty()) {
         next.bidder = buyer.receipts[due.replaces.back()].bidder;
         next.people_version = buyer.receipts[due.replaces.back()].people_version;
@@ -85,7 +88,7 @@ Outcome Billing::replace_receipts(Sale& sale, const std::string& buyer, const Co
     std::optional<DueReceipt> due = due_receipt(sale, known, 0, true);
     if (!due) return {.code = OutcomeCode::nothing_to_replace};
     Party& changed = sale.ledger.change(buyer, context.index);
-    // A deleted account has no present name.
+    // A deleted account has no current name, so the new receipt keeps the old addressee.
     const Account* const account =
         context.accounts.find(context.accounts.holder_of(account_named(buyer)));
     const bool is_deleted = account != nullptr && account->state == AccountState::deleted;

@@ -10,7 +10,7 @@
 namespace gavel::auction {
 namespace {
 
-// Every `stride`-th code point from `first` to `last` moves as far as `first` does to `folded`.
+// Every `stride`-th code point from `first` to `last` is folded by adding `folded - first` to it.
 struct FoldedRun {
     std::int32_t first;
     std::int32_t last;
@@ -18,8 +18,8 @@ struct FoldedRun {
     std::int32_t folded;
 };
 
-// The simple case folding of Unicode 14.0, and the full-width forms of ASCII. Entries of the log
-// depend on it: never change it.
+// The simple case folding of Unicode 14.0, and the full-width forms of ASCII. Never change this
+// table, because the outcome of replaying the log depends on it.
 constexpr FoldedRun folded_runs[] = {
     {0x41, 0x5a, 1, 0x61},          {0xb5, 0xb5, 1, 0x3bc},         {0xc0, 0xd6, 1, 0xe0},
     {0xd8, 0xde, 1, 0xf8},          {0x100, 0x12e, 2, 0x101},       {0x132, 0x136, 2, 0x133},
@@ -101,7 +101,8 @@ std::int32_t folded_point(std::int32_t point) {
 
 }  // namespace
 
-// utf8proc only decodes and encodes here, which needs none of its tables.
+// utf8proc is used only to decode and encode UTF-8, so the result does not depend on its Unicode
+// tables.
 std::string folded_name(std::string_view name) {
     std::string folded;
     while (!name.empty()) {

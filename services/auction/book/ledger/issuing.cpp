@@ -15,7 +15,8 @@
 namespace gavel::auction {
 namespace {
 
-// The label that the lot has now. A lot stays in the ledger when it loses its buyer.
+// Returns the current label of each charged lot. The lookup cannot fail, because a lot stays in the
+// ledger even when it loses its buyer.
 std::map<AuctionId, LotLabel> labels_of(const Charges& charges, const Ledger& ledger) {
     std::map<AuctionId, LotLabel> labels;
     for (const InvoiceLine& line : charges.lines) {
@@ -25,7 +26,8 @@ std::map<AuctionId, LotLabel> labels_of(const Charges& charges, const Ledger& le
     return labels;
 }
 
-// The documents in force whose lines the next one changes. A discount changes all invoices.
+// Returns the positions of the documents in force whose lines `next` changes. A discount amends all
+// documents with a positive total.
 std::vector<std::uint32_t> amended_by(const Document& next, const std::vector<Document>& earlier) {
     if (next.purpose == Document::Purpose::replacement) return earlier.back().amends;
     std::set<std::pair<bool, std::uint64_t>> changed;
@@ -47,8 +49,8 @@ std::vector<std::uint32_t> amended_by(const Document& next, const std::vector<Do
     return amended;
 }
 
-// Lots are supplied at their ends. A document without lots has the dates of those that it amends,
-// or else its own.
+// Sets the period of supply. A lot counts as supplied when it ends. A document without lots takes
+// the period of the documents that it amends, or otherwise its own date.
 void set_supply(Document& next, const Ledger& ledger, const std::vector<Document>& earlier) {
     std::set<std::int64_t> times;
     for (const auto& [id, label] : next.labels) times.insert(ledger.lots.at(id).ended_us);
@@ -109,7 +111,8 @@ InvoiceMessage message_about_payments(const Party& buyer) {
                          sum_of(buyer.payments));
 }
 
-// A rehearsal shows the present name, so that it keeps none from being erased.
+// The documents of a rehearsal always show the current name, so that a rehearsal never prevents a
+// name from being erased.
 std::uint64_t keep_name(const Sale& sale, const Party& party, const Billing::Context& context) {
     if (sale.details.is_rehearsal && context.has_complete_documents()) return INT64_MAX;
     return context.accounts.note_invoice(account_named(party.bidder));
@@ -144,7 +147,7 @@ std::uint64_t Billing::take_number(Sale& sale, Side side) {
                : take_number(sale, last_statement_number_, sale.ledger.last_rehearsal_statement);
 }
 
-// A number is taken in the step that stores its document, so there are no gaps.
+// A number is assigned in the same step that stores its document, so the numbers have no gaps.
 OutcomeCode Billing::issue_to(Sale& sale, Party& party, const IssueInvoices& issue,
                               const Context& context) {
     const Side side = issue.side;

@@ -16,7 +16,7 @@ std::string invoiced_title(const std::string& name) {
     if (name.size() <= limits::max_invoiced_title_bytes) return name;
     const std::string dots = "…";
     std::size_t end = limits::max_invoiced_title_bytes - dots.size();
-    while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // within a character of UTF-8
+    while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // do not cut a UTF-8 character
     return name.substr(0, end) + dots;
 }
 
@@ -74,7 +74,8 @@ void Ledger::change_buyers_of(const Party& consignor, std::uint64_t index) {
     }
 }
 
-// Payments stay with their payer, whatever happens to the lot.
+// Updates the ledger from the lot's current result. Payments stay with their payer, whatever
+// happens to the lot.
 void Ledger::note(const Auction& auction, const AccountTable& accounts, std::uint64_t index,
                   std::int64_t now_us, std::uint8_t rules_version) {
     AuctionResult result = current_result(auction);

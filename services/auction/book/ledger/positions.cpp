@@ -162,13 +162,14 @@ std::map<AuctionId, LotShare> shares_of(const Sale& sale, const Party& buyer) {
         share.owed = std::min(share.cost, left);
         left -= share.owed;
         first_open = &share;
-        // Without a payment, a discount has covered the lot.
+        // If nothing is owed although there is no payment, a discount has covered the lot.
         if (share.owed == 0)
             share.paid_us = buyer.payments.empty() ? sale.ledger.lots.at(*id).ended_us
                                                    : buyer.payments.back().time_us;
     }
     if (left == 0 || ids.empty()) return shares;
-    // A free line that was added after all marks opens the first lot again.
+    // The rest is owed for free lines. If all lots were already marked as paid when such a line was
+    // added, the first lot counts as unpaid again.
     if (first_open == nullptr) first_open = &shares[ids.front()];
     first_open->owed += left;
     first_open->paid_us = 0;

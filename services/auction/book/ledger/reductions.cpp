@@ -23,13 +23,15 @@ bool is_named_by(const InvoiceLine& line, const ReducedLine& reduced) {
     return false;
 }
 
-// With the rates that the lines have without an exemption, since that can be taken back.
+// Returns the buyer's position as if the buyer were not exempt from tax. Discounts use these rates,
+// since an exemption can be revoked.
 Charges taxed_position(const Sale& sale, const Party& buyer) {
     return position_of(
         sale, {.bidder = buyer.bidder, .bought = buyer.bought, .free_lines = buyer.free_lines});
 }
 
-// The free line of an invoice that charges nothing else; otherwise the whole bill.
+// If the invoice charges exactly one free line and no lot, returns that line. Otherwise returns the
+// value that means the whole bill.
 ReducedLine only_line_of(const Party& buyer) {
     const auto is_charged = [](const InvoiceLine& line) { return line.kind != LineKind::discount; };
     const auto& lines = buyer.free_lines;
@@ -47,7 +49,7 @@ std::string text_of_discount(const Ledger& ledger, const InvoiceLine& line, std:
     return label.lot_number + ". " + label.title;
 }
 
-// One discount of all that the line, or these units of it, still cost.
+// Returns one discount for the whole remaining cost of the line, or of the given quantity of it.
 Discounts discount_in_full(const Sale& sale, const Party& buyer, ReducedLine reduced) {
     const Charges position = taxed_position(sale, buyer);
     const InvoiceLine* const line = find_reduced(position.lines, reduced);
@@ -79,7 +81,8 @@ bool has_no_effect(const InvoiceLine& line) {
     return line.units == 0 && line.reduces.quantity == 0;
 }
 
-// It joins a discount for the whole bill that has its rate.
+// Adds `share` to an existing discount on the whole bill with the same tax rate, or as a new line
+// if there is none.
 void add_share(Party& buyer, InvoiceLine share) {
     for (InvoiceLine& line : buyer.free_lines) {
         if (!is_for_bill(line) || line.tax != share.tax) continue;
@@ -141,7 +144,8 @@ Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvo
         if (!add.text.empty() || !add.reduces.names_line()) line.text = add.text;
         after.free_lines.push_back(line);
     }
-    // A line can always be taken back. Discounts for the whole bill then shrink.
+    // A discount on one line is allowed even if the total becomes negative, because the discounts
+    // on the whole bill are reduced afterwards.
     if (!add.reduces.names_line() && position_of(sale, after).total() < 0) {
         return {OutcomeCode::above_total};
     }
@@ -159,7 +163,8 @@ Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_
     // A discount for the whole bill may have lowered the line's tax already.
     const Units most = rate == 0 ? -line.units : std::clamp<Units>(net, 0, -line.units);
     line.units = -static_cast<std::int64_t>(largest_discount(net, rate, most, gross, step));
-    // Tax is rounded for the whole bill, so a minor unit may be left. It has no tax.
+    // Tax is rounded once for the whole bill, so one minor unit of the refund may be left over. It
+    // becomes a separate discount without tax.
     const Units rest = gross - saved_by(-line.units, net, rate, step);
     const bool is_from_rounding = rest == step && rate != 0 && line.units != 0;
     std::erase_if(discounts.lines, has_no_effect);

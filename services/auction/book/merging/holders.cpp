@@ -27,7 +27,8 @@ std::vector<AccountNumber> AccountTable::numbers_of(AccountNumber number) const 
     return numbers;
 }
 
-// A guest's card must not gain the rights of the staff, nor escape a suspension.
+// Only active guests can be merged. Otherwise a guest's credentials could gain the rights of the
+// staff, or escape a suspension.
 std::optional<OutcomeCode> AccountTable::refusal_to_merge(const MergeAccounts& both) const {
     for (const AccountNumber number : {both.account, both.into}) {
         const Account* const account = find(number);
@@ -60,7 +61,7 @@ void AccountTable::merge(const MergeAccounts& both) {
         credentials_.at(id).account = both.into;
         holder.credentials.push_back(id);
     }
-    ++merged.revocations;  // the holder could not end these mailed links
+    ++merged.revocations;  // revoke its mailed links, which the holder could not revoke
     holder.is_consignor = holder.is_consignor || merged.is_consignor;
     holder.rights.limit_units = std::max(holder.rights.limit_units, merged.rights.limit_units);
     update_merged(both.into);

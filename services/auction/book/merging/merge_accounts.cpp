@@ -7,8 +7,9 @@
 namespace gavel::auction {
 namespace {
 
-// An outbid offer leads again when a higher one is undone, voided or retracted. Sealed bids do not
-// count, since a refusal would reveal them.
+// True if one of the accounts sells an unfinished lot that the other could win. Outbid offers
+// count, because they lead again when a higher one is undone, voided or retracted. Sealed bids do
+// not count, since a refusal would reveal them.
 bool could_win_own_lot(const AuctionBook& book, const MergeAccounts& both, const Command& command) {
     const auto is_either = [&](const std::string& name) {
         const AccountNumber holder = book.accounts().holder_of(account_named(name));

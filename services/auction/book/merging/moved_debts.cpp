@@ -15,7 +15,8 @@ bool is_paid_up(const Sale& sale, const Party& party, Side side) {
                                : proceeds_of(sale, party).total() == sum_of(party.payouts);
 }
 
-// The paid documents of a past sale are in the books of both sides, and stay in force.
+// Nothing is moved if the sale is closed and its documents are issued and paid. Both the house and
+// the guest have entered those documents in their accounts, so they stay in force.
 bool must_move(const Sale& sale, const Party& merged, const Party& holder, Side side) {
     if (!not_issued(position_of(sale, merged, side), merged, side).lines.empty()) return true;
     const bool is_past = sale.state == SaleState::closed && !merged.issued(side).empty() &&
@@ -23,10 +24,10 @@ bool must_move(const Sale& sale, const Party& merged, const Party& holder, Side 
     return merged.has_position(side) && !is_past;
 }
 
-// The ids that free lines get in the holder's invoice, by their former ones.
+// Maps the former id of each moved free line to its id in the holder's invoice.
 using NewIds = std::map<std::uint64_t, std::uint64_t>;
 
-// 0, which no line has, for one that was removed.
+// Returns 0, which is never the id of a line, if the former line had been removed.
 std::uint64_t new_id(const NewIds& ids, std::uint64_t former) {
     return ids.contains(former) ? ids.at(former) : 0;
 }
@@ -45,7 +46,7 @@ NewIds move_lines(std::vector<InvoiceLine>& from, std::vector<InvoiceLine>& to, 
     return ids;
 }
 
-// They stay in force, in the name to which they were issued.
+// The moved receipts stay in force, in the name in which they were issued.
 void move_receipts(Party& merged, Party& holder, const NewIds& ids) {
     for (GiftReceipt& receipt : std::exchange(merged.receipts, {})) {
         for (GiftLine& line : receipt.gifts.lines) {
@@ -57,7 +58,8 @@ void move_receipts(Party& merged, Party& holder, const NewIds& ids) {
                      [](const auto& a, const auto& b) { return a.number < b.number; });
 }
 
-// A refund that is on its way to a card finds its line when it arrives.
+// Updates the line ids in the merged account's card refunds, so that a pending refund still finds
+// its line when it succeeds.
 void renumber_refunds(CardTable& cards, SaleId sale, const Party& merged, const NewIds& ids) {
     if (!cards.cases.contains(sale)) return;
     for (CardCase& refund : cards.cases.at(sale)) {
@@ -129,7 +131,7 @@ void Billing::move_debts(Sale& sale, AccountNumber account, const Context& conte
             move_consignments(sale, merged, holder);
             ledger.change_buyers_of(holder, context.index);
         }
-        // The replacement of an empty position is only the cancellation.
+        // The merged account's position is now empty, so replacing its documents only cancels them.
         const Outcome cancelled =
             decide(sale, IssueInvoices{sale.id, merged.bidder, side, true}, context);
         if (cancelled.affected != 0) issue_due(sale, {into}, context, side);

@@ -28,7 +28,9 @@ std::vector<std::string> names_on(const Auction& lot, const std::vector<AccountN
     return names;
 }
 
-// `means_bids`: the action is about earlier bids, so a number that has some must stay.
+// Replaces `bidder` with the account number under which the lot already knows this person, or else
+// with the holder's. If `means_bids` is true, the action refers to earlier bids, so a number that
+// has bids on the lot is left unchanged.
 void use_name_on(const Auction* lot, std::string& bidder, const AccountTable& accounts,
                  bool means_bids = false) {
     const AccountNumber holder = accounts.holder_of(account_named(bidder));
