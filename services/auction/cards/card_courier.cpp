@@ -12,18 +12,20 @@ namespace {
 
 constexpr std::int64_t one_second_us = 1'000'000;
 constexpr std::int64_t courier_tick_ms = 250;
-// Stripe is asked again after this part of the time for which nothing has happened.
+// The polling interval is the time since a job's last activity, divided by this number.
 constexpr std::int64_t quiet_time_parts = 20;
 constexpr std::int64_t least_poll_us = 2 * one_second_us;
 constexpr std::int64_t most_poll_us = 3'600 * one_second_us;
-// While pages are open, the pause is at most the first time divided by their number, or the second.
+// While card pages are open, the list of changes is polled at least every `one_page_poll_us`
+// divided by the number of pages, but that bound never falls below `many_pages_poll_us`.
 constexpr std::int64_t one_page_poll_us = 120 * one_second_us;
 constexpr std::int64_t many_pages_poll_us = 4 * one_second_us;
-// For objects whose changes Stripe lists, in case that one is missed.
+// Objects whose changes Stripe lists are still read at this interval, in case a change is missed.
 constexpr std::int64_t check_again_us = 86'400 * one_second_us;
-// After so many failures to list the changes, each object is polled by itself.
+// After this many consecutive failures to list the changes, each object is polled individually.
 constexpr int most_missed_lists = 3;
-// Between two runs of a job, however often clients ask. Each failure doubles it, up to the poll.
+// The shortest pause between two runs of a job, however often clients ask. Each failure doubles it,
+// up to the polling interval.
 constexpr std::int64_t least_rest_us = 100'000;
 constexpr int most_doublings = 16;
 constexpr std::int64_t awaited_charge_us = 400'000;
@@ -128,12 +130,15 @@ void CardCourier::tick() {
     }));
 }
 
-// A new job is due at once, and so is a buyer's job whose part of the book has changed.
+// Creates or keeps the job with this key. A job becomes due if it is new, or if `version` shows
+// that its part of the book has changed. A changed job without a sale becomes due after
+// `least_poll_us`, and all others at once.
 CardCourier::Job& CardCourier::want(const std::string& key, std::uint64_t version) {
     const auto [entry, is_new] = jobs_.try_emplace(key);
     Job& job = entry->second;
     job.is_wanted = true;
-    // An intention that appears while this node owns the log cannot have been sent by another.
+    // If an intention appears while this node owns the log, no other node can have sent it to
+    // Stripe.
     if (is_new && was_owner_) job.earlier = Stripe::Earlier::none;
     if (std::exchange(job.version, version) == version && !is_new) return job;
     job.quiet_since_us = house_.scheduler().now_us();
@@ -244,8 +249,8 @@ std::int64_t CardCourier::pause_after(const std::string& key, const Job& job) co
     return gets_changes() ? std::max(left_us, poll_us) : poll_us;
 }
 
-// A payment that has just been created is confirmed before further ones are created. Those who wait
-// want the result of the whole charge.
+// Schedules the next step of a charge. A PaymentIntent that was just created is confirmed before
+// further ones are created. The waiters keep waiting, since they want the final result.
 void CardCourier::continue_charge(Job& job, const Stripe::Report& report, const Waiters& waiters) {
     for (const auto& waiter : waiters) {
         if (waiter->then) job.waiters.push_back(waiter);
@@ -280,7 +285,8 @@ void CardCourier::finish(const std::string& key, const Stripe::Report& report, W
         job.is_urgent = job.is_urgent || !job.waiters.empty();
         return;
     }
-    // A page that has just been opened need not be read for those who have asked meanwhile.
+    // A page that was just created cannot have been used yet, so those who began to wait meanwhile
+    // are answered without reading it again.
     if (page != cards().checkouts.end() && !page->second.session.empty() && !report.calls.empty() &&
         report.calls.back().name == "sessions.create") {
         if (std::exchange(job.is_urgent, false)) job.due_us = now_us + pause_us;

@@ -21,7 +21,8 @@ constexpr std::int64_t whole_seconds(std::int64_t time_us) {
     return time_us / 1'000'000;
 }
 
-// A lost session is younger than the backup, unless the backup has its intention.
+// Returns the time from which Stripe is searched for sessions that a restore lost. Such a session
+// was created after the backup, unless the backup already contains its intention.
 std::int64_t search_start_seconds(const CardTable& cards, const RestorePoint& point) {
     std::int64_t since_us = point.time_us;
     for (const auto& [key, checkout] : cards.checkouts) {
@@ -74,7 +75,8 @@ bool CardCourier::has_open_page(const Sale& sale, const std::string& buyer) cons
     });
 }
 
-// The card is charged only when the buyer can no longer pay the same bill on a page.
+// The card is charged only after the buyer's card pages have ended, so that the same bill cannot be
+// paid twice.
 CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Checkout& charge,
                                               const Job& job) const {
     const StartCheckout& start = charge.start;
@@ -103,7 +105,8 @@ CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Chec
                 Stripe& stripe) { stripe.charge(charge, marks, state); }};
 }
 
-// A test key cannot delete a real customer, and a charge may still need the card.
+// Deletes the card at Stripe. This is postponed while a charge still needs the card, or while the
+// card is real and the API key is a test key, which cannot delete a real customer.
 CardCourier::Work CardCourier::work_on_retired(const std::string& key,
                                                const RetiredCard& card) const {
     const auto needs_card = [&key](const auto& entry) {
@@ -189,7 +192,7 @@ void CardCourier::run(const std::string& key, Work work) {
         log_facts(key, std::move(report), waiters);
         start_due_jobs();
     });
-    // The queue of an idle thread has room.
+    // submit() cannot fail, because the queue of an idle thread has room.
     std::ignore = thread->submit([&loop = house_.scheduler(), &settings = settings_,
                                   stopped = stop_.get_token(), call = std::move(work.run),
                                   reported = std::move(done)]() mutable {
@@ -252,12 +255,14 @@ bool CardCourier::prepare(CardFact& fact) const {
     const ProviderPayment* const payment = cards().card_payment(fact.payment);
     if (fact.is_of_case() && payment != nullptr) {
         fact.sale_id = payment->sale_id;
-        // No real money waits for the refund of a test payment, which a live key never finds.
+        // A live API key never finds a test payment. Its refund involves no real money, so it can
+        // simply count as failed.
         const bool is_left_over = payment->is_test && settings().is_live();
         if (is_left_over && fact.text == "resource_missing") fact.status = CardCase::Status::failed;
     }
     if (!has_dated_cards()) {
-        // Format 21 would record another currency as the sale's, so that waits for the upgrade.
+        // Format 21 would record an amount in another currency as if it were in the sale's. Such
+        // facts, and the kinds that this format lacks, are not logged until the upgrade.
         const Sale* const sale = book().sales().find(fact.sale_id);
         if (fact.kind > CardFact::Kind::dispute ||
             (sale != nullptr && fact.currency && fact.currency != sale->details.currency)) {
@@ -270,7 +275,7 @@ bool CardCourier::prepare(CardFact& fact) const {
     return cards().is_changed_by(fact, has_dated_cards(), book().accounts().cards());
 }
 
-// One after the other, the last first: Stripe's lists begin with the newest.
+// Logs the facts one at a time, starting with the last, because Stripe lists the newest first.
 void CardCourier::log_facts(const std::string& key, Stripe::Report report, const Waiters& waiters) {
     while (!report.facts.empty()) {
         CardFact fact = std::move(report.facts.back());
@@ -307,7 +312,8 @@ void CardCourier::change_record(const std::string& key, CardFact fact, Stripe::R
     change.patch["cards"][fact.key] = is_saved ? parse_json(rest.card) : nlohmann::json();
     auto go_on = [this, key, waiters, holder, logged = std::move(fact), report = std::move(rest)](
                      const std::optional<HTTPError>& refusal, AccountNumber) mutable {
-        // The account is deleted, or its record is full. A merge only needs another attempt.
+        // A 409 means that the account is deleted or its record is full, which is final. If the
+        // account was merged meanwhile, another attempt will succeed.
         const bool is_final =
             refusal && refusal->status() == 409 && !book().accounts().is_merged(holder);
         if (refusal && !is_final) return finish(key, {.has_failed = true}, waiters);

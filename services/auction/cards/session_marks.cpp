@@ -17,21 +17,22 @@ std::string generation_at(std::uint64_t index, const AuctionBook& book) {
     return std::to_string(first) + '-' + id;
 }
 
-// Stripe gets no name of a guest.
+// Identifies the buyer by account number or by a hash, so that no guest's name is sent to Stripe.
 std::string buyer_mark(const std::string& party, const std::string& log_id) {
     const PartyId id = PartyId::of(party);
     if (id.account != 0) return std::to_string(id.account);
     return "name-" + sha256_text(log_id + ' ' + id.name);
 }
 
-// The session's log had all entries of the backup, so it gave their numbers the same meaning.
+// True if the log that created the session contained all entries of the backup. Only then do the
+// ids of sales and accounts in its marks mean the same as in this book.
 bool continues_backup(const std::string& generation, const RestorePoint& point,
                       const AuctionBook& book) {
     const auto first = parse_number<std::uint64_t>(generation.substr(0, generation.find('-')));
     return generation == generation_at(point.index - 1, book) || first.value_or(0) >= point.index;
 }
 
-// "" if the backup lacks the buyer.
+// Returns the buyer whom the mark identifies, or "" if the backup does not contain that buyer.
 std::string buyer_marked(const std::string& mark, const Sale& sale, const RestorePoint& point,
                          const std::string& log_id) {
     if (const auto account = parse_number<AccountNumber>(mark)) {

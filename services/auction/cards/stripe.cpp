@@ -14,7 +14,8 @@ namespace {
 
 using nlohmann::json;
 
-// A refund that was made at Stripe this long before Gavel's own counts as made after it.
+// The allowance for clock differences. A refund that was made at Stripe up to this long before
+// Gavel's own counts as made after it.
 constexpr std::int64_t clock_doubt_us = 60'000'000;
 
 std::string page_in(const json& session) {
@@ -24,8 +25,8 @@ std::string page_in(const json& session) {
     return is_web && url.size() <= limits::max_checkout_url_bytes ? url : "";
 }
 
-// With Managed Payments, which some accounts have by default, Stripe would be the seller, add tax,
-// and refuse the list of payment methods.
+// Turns off Managed Payments, which some Stripe accounts use by default. With it, Stripe would act
+// as the seller, add tax, and refuse the list of payment methods.
 std::string session_form(const Checkout& checkout, const SessionMarks& marks) {
     const StartCheckout& start = checkout.start;
     const bool is_order = checkout.purpose == Checkout::Purpose::order;
@@ -62,13 +63,15 @@ std::string payment_in(const json& session) {
     return id.empty() ? word_in(session, "id") : id;
 }
 
-// Without the charge, the end of the page is the latest time at which it can have been paid.
+// Returns the time of the payment. If the session does not include its charge, returns the page's
+// expiry, which is the latest time at which it can have been paid.
 std::int64_t charge_time_in(const json& session) {
     const json& charge = member_of(member_of(session, "payment_intent"), "latest_charge");
     return charge.is_object() ? time_in(charge, "created") : time_in(session, "expires_at");
 }
 
-// The value in which a paid session differs from its checkout; "": none.
+// Returns the name of the value in which a paid session differs from its checkout, or "" if they
+// match.
 const char* difference_of(const json& session, const Checkout& checkout, bool is_live) {
     if (word_in(session, "mode") != "payment") return "mode";
     if (member_of(session, "livemode") != json(is_live)) return "livemode";
@@ -77,6 +80,7 @@ const char* difference_of(const json& session, const Checkout& checkout, bool is
 }
 
 // Stripe prevents a chargeback either by blocking it, or by a resolution that pays the cardholder.
+// Returns true in the second case.
 bool has_paid_cardholder(const json& dispute) {
     const json& card = member_of(member_of(dispute, "payment_method_details"), "card");
     double moved = 0;
@@ -139,7 +143,8 @@ json Stripe::create_session(const Checkout& checkout, const SessionMarks& marks,
                         session_form(checkout, marks), idempotency_key});
 }
 
-// A key that may not read charges must still find payments.
+// An API key that may not read charges must still find payments, so after a 403 the session is read
+// again without its charge.
 json Stripe::read_session(const std::string& id) {
     const std::string path = "/v1/checkout/sessions/" + id;
     json session = calls_.send(
@@ -148,7 +153,7 @@ json Stripe::read_session(const std::string& id) {
     return calls_.send({"sessions.retrieve", "GET", path, true});
 }
 
-// Without an idempotency key, which would replay a 500.
+// Sends no idempotency key, because Stripe would replay a stored 500 response for it.
 json Stripe::expire_session(const std::string& id) {
     return calls_.send(
         {"sessions.expire", "POST", "/v1/checkout/sessions/" + id + "/expire", true});
@@ -157,7 +162,8 @@ json Stripe::expire_session(const std::string& id) {
 void Stripe::open_session(const Checkout& checkout, const SessionMarks& marks) {
     CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key};
     for (int attempt = 1; attempt <= creation_keys; ++attempt) {
-        // A node of format 21 sends other parameters, with keys that lack "page".
+        // A node of format 21 sends different parameters, so the idempotency keys must differ too.
+        // Its keys lack "page".
         const json session =
             create_session(checkout, marks, marks.key + "-page-" + std::to_string(attempt));
         if (calls_.last().status == 500) continue;
@@ -174,7 +180,9 @@ void Stripe::open_session(const Checkout& checkout, const SessionMarks& marks) {
     if (!report_.has_failed) report_.facts.push_back(std::move(fact));
 }
 
-// The key of the object's account may return, so real money is awaited for long.
+// Handles an object that Stripe does not know. The API key may belong to another Stripe account,
+// and the right key may be restored. So a checkout for real money is kept as unknown for a long
+// time.
 void Stripe::add_missing(const Checkout& checkout, CardFact fact, std::int64_t age_seconds) {
     const bool is_awaited = checkout.start.is_live && age_seconds <= limits::card_case_seconds &&
                             checkout.purpose != Checkout::Purpose::saving;
@@ -200,7 +208,7 @@ void Stripe::follow(const Checkout& checkout, const SessionMarks& marks, bool is
     const bool must_end = is_outdated || age_seconds >= seconds_open(checkout);
     if (must_end && word_in(session, "status") == "open") {
         session = expire_session(checkout.session);
-        if (calls_.last().status == 400) session = read();  // just paid
+        if (calls_.last().status == 400) session = read();  // it was just paid
     }
     if (calls_.last().is_missing()) return add_missing(checkout, std::move(fact), age_seconds);
     report_.has_failed = word_in(session, "id") != checkout.session;
@@ -287,7 +295,7 @@ bool Stripe::look_for(const CardCase& refund, bool may_exist) {
         has_substitute |= fact.key.empty() && fact.status != CardCase::Status::failed &&
                           fact.time_us >= refund.time_us - clock_doubt_us;
     }
-    // Somebody has lost patience, and used Stripe's dashboard.
+    // Somebody did not wait for this refund and made one in Stripe's dashboard, so it is not sent.
     if (has_substitute) add_refund_fact(refund, CardCase::Status::failed, "refunded_at_stripe");
     return has_substitute;
 }
@@ -306,7 +314,8 @@ void Stripe::follow(const CardCase& refund, const Currency& currency, Earlier ea
         fact->key = refund.key;
         return report_.facts.push_back(std::move(*fact));
     }
-    // Stripe replays a 500, which may have had its effect. The list above has not shown one.
+    // Stripe replays a 500 for the same idempotency key, and the first call may have created the
+    // refund. The list above did not show one, so after enough time the refund counts as failed.
     if (is_repeated && calls_.last().status == 500 &&
         age_seconds >= limits::unknown_refund_seconds) {
         return add_refund_fact(refund, CardCase::Status::failed, calls_.last().code);
@@ -346,7 +355,8 @@ void Stripe::list_changes(std::int64_t since_seconds) {
 }
 
 void Stripe::test(std::int64_t unix_us, bool with_saved_cards) {
-    // Every account can charge dollars. No restore claims a session with these marks.
+    // Every Stripe account can charge US dollars. The marks below match no house, so the search
+    // after a restore never claims this session.
     const Checkout checkout{{0, "", 10 * Money::units_per_whole, settings_.public_url + '/'},
                             {"USD"},
                             "Test of Gavel",
@@ -358,7 +368,8 @@ void Stripe::test(std::int64_t unix_us, bool with_saved_cards) {
         expire_session(id);
         read_session(id);
     }
-    // Stripe checks the permission before it misses the payment.
+    // The payment does not exist, but Stripe checks the permission first, so the error shows
+    // whether the API key may create refunds.
     create_refund("pi_gavel_test_of_permissions", 1, "");
     calls_.send({"disputes.list", "GET", "/v1/disputes?limit=1", false});
     calls_.send({"events.list", "GET", "/v1/events?limit=1", false});

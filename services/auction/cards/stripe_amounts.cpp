@@ -24,7 +24,7 @@ constexpr std::array<ChargeLimit, 9> least_charges{{
     {1'500, "CZK"},
     {17'500, "HUF"},
 }};
-// Those above eight digits.
+// The currencies whose largest charge exceeds the usual limit of eight digits.
 constexpr std::array<ChargeLimit, 2> greatest_charges{{
     {999'999'999, "INR"},
     {999'999'999'999, "COP HUF IDR JPY LBP"},

@@ -17,7 +17,8 @@ bool is_word(std::string_view text) {
            });
 }
 
-// Stripe quotes a wrong key, whole or in part. The result is one line of ASCII.
+// Removes API keys from an error message, since Stripe quotes a wrong key in whole or in part. The
+// result is one line of ASCII.
 std::string without_keys(std::string message) {
     message.resize(std::min(message.size(), limits::max_stripe_message_bytes));
     for (const char* start : {"sk_test_", "sk_live_", "rk_test_", "rk_live_"}) {
@@ -96,7 +97,7 @@ nlohmann::json StripeCalls::send(const Request& request) {
     if (is_word(request_id)) call.request_id = request_id;
     nlohmann::json body = try_parse_json(response.body);
     const nlohmann::json& error = member_of(body, "error");
-    // Anything else comes from a proxy, or from the sign-in page of a wireless network.
+    // Any other response comes from a proxy, or from the sign-in page of a wireless network.
     const bool is_from_stripe = response.status == 200 ? body.is_object() : error.is_object();
     if (response.failure != WebResponse::Failure::none || !is_from_stripe) {
         call.code = "no_answer";

@@ -10,9 +10,10 @@
 
 // The part of Stripe that saves, charges and deletes cards.
 //
-// A charge has two steps. Creating a PaymentIntent moves no money, and Gavel confirms it only when
-// the log has its id. A PaymentIntent succeeds at most once, and loses its card when that is
-// declined. So a confirmation needs no idempotency key, and a lost response is looked up by the id.
+// A charge has two steps. Creating a PaymentIntent moves no money, and Gavel confirms it only after
+// its id is in the log. A PaymentIntent succeeds at most once, and Stripe detaches its card if the
+// card is declined. So a confirmation needs no idempotency key, and if its response is lost, the
+// result is looked up by the id.
 namespace gavel::auction {
 namespace {
 
@@ -65,7 +66,8 @@ void Stripe::add_saved_card(const json& session, CardFact fact) {
     report_.facts.push_back(std::move(fact));
 }
 
-// The account's record may be erased by now, so the session tells who the customer is.
+// The account's record may have been erased by now, so the customer's id is read from the session
+// in which the card was saved.
 void Stripe::delete_card(const std::string& key, const RetiredCard& card) {
     const json session =
         calls_.send({"sessions.retrieve", "GET", "/v1/checkout/sessions/" + card.session, true});
@@ -82,7 +84,8 @@ void Stripe::create_payment(const Checkout& checkout, const SessionMarks& marks,
                             const ChargeState& state) {
     CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key};
     fact.text = state.obstacle;
-    // Rounding up would take more than the guest has agreed to.
+    // Fail if Stripe cannot express the amount exactly, because rounding up would charge more than
+    // the guest has agreed to.
     if (fact.text.empty() &&
         !StripeAmounts(checkout.currency).can_express(checkout.start.balance_units)) {
         fail_by_card(fact, charge_reason::card_amount);
@@ -144,14 +147,16 @@ void Stripe::charge(const Checkout& checkout, const SessionMarks& marks, const C
             fail_by_card(fact, call.code);
             return report_.facts.push_back(std::move(fact));
         }
-        // Another node may have been faster. If not, Stripe refuses this payment for good.
+        // After a 400, another node may have confirmed or cancelled the payment first, so read it.
+        // If it is still unconfirmed, Stripe has refused it permanently.
         if (call.status == 400) payment = read_payment(id);
         if (call.status == 400 && word_in(payment, "status") == "requires_confirmation") {
             fail_by_card(fact, call.code);
             payment = cancel_payment(id);
         }
     }
-    // The guest is not present to authenticate, and gets a card page instead.
+    // The card requires authentication, but the guest is not present. The charge fails, and the
+    // guest pays on a card page instead.
     if (word_in(payment, "status") == "requires_action") {
         fail_by_card(fact, needs_cardholder);
         payment = cancel_payment(id);
@@ -204,7 +209,8 @@ bool Stripe::list_charges(std::int64_t since_seconds) {
         if (id.empty() || fact.units == 0 || is_over) return;
         report_.sessions.emplace_back(fact, marks_in(payment));
     };
-    // A key that may not read payments has not created any. That is no problem of the setup.
+    // An API key that may not read PaymentIntents cannot have created any, so a 403 is not reported
+    // as a problem with the setup.
     if (calls_.list(
             {"paymentIntents.list", "GET", payments_path + since_query(since_seconds), false},
             limits::max_stripe_pages, add)) {
@@ -215,7 +221,8 @@ bool Stripe::list_charges(std::int64_t since_seconds) {
     return true;
 }
 
-// Stripe checks the permission before it misses the object.
+// These objects do not exist, but Stripe checks the permission first, so each error shows whether
+// the API key may make the call.
 void Stripe::test_saved_cards() {
     const std::string unknown = "_gavel_test_of_permissions";
     cancel_payment("pi" + unknown);
