@@ -18,7 +18,7 @@ void keep_wanted(Ledger& ledger, const ArchivedLedgers::IsWanted& is_wanted) {
     });
 }
 
-// Copies of sales that wait for their ledgers.
+// Copies of sales whose ledgers are being read from the archive.
 struct LedgerReading {
     std::map<AuctionId, Sale> missing;  // by the id in the archive
     std::vector<std::shared_ptr<const Sale>> complete;
@@ -72,7 +72,7 @@ void ArchivedLedgers::read(const std::set<SaleId>& ids, const IsWanted& is_wante
     read_missing(in_memory(), ids, is_wanted, then);
 }
 
-// It calls itself after the read, during which a further ledger may have left.
+// Calls itself again after the read, because another ledger may have been archived meanwhile.
 void ArchivedLedgers::read_missing(SalesWithLedgers known, const std::set<SaleId>& ids,
                                    const IsWanted& is_wanted, const Read& then) {
     const auto reading = std::make_shared<LedgerReading>();
@@ -114,7 +114,7 @@ void ArchivedLedgers::recall(SaleId id, Recalled then) {
     const AuctionId row = LeftAuction::id_of_ledger(sale->archived_ledger.left_at);
     const auto read_checked = [row](Archive& archive) {
         auto found = archive.read(row);
-        for (const auto& left : found) read_ledger(left.state);  // no damage must enter the log
+        for (const auto& left : found) read_ledger(left.state);  // keep damaged data out of the log
         return found;
     };
     house_.read_archive(read_checked, [this, id, row](auto found) {

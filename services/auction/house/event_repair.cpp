@@ -18,7 +18,7 @@ constexpr std::int64_t repair_again_ms = 10LL * 60 * 1'000;
 constexpr const char* restore_advice =
     "run gavel backup, which adds the newest bids to your backup, and restore it";
 
-// Thrown out of a replay that is no longer needed.
+// Thrown to abort a replay that is no longer needed.
 struct RemakeStopped {};
 
 }  // namespace

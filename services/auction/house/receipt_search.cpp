@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint32_t acts_in_a_step = 1'000;
 constexpr std::int64_t pause_between_steps_ms = 1;
-constexpr std::size_t max_marked_journals = 1'000;  // then all marks are forgotten
+constexpr std::size_t max_marked_journals = 1'000;  // beyond this, all marks are dropped
 
 }  // namespace
 

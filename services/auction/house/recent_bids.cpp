@@ -8,7 +8,8 @@
 namespace gavel::auction {
 
 void RecentBids::add(Event&& event) {
-    // Readers parse a long entry in steps. Its copies would hold up the loop all at once.
+    // The events of a long log entry are not kept. Readers parse such an entry in steps, whereas
+    // copying all of its events from here at once would block the event loop.
     const bool is_kept = event.n / 2 < limits::parsed_events_at_once &&
                          event.status == AuctionStatus::open && event.retracted_by.empty() &&
                          (event.type == Event::Type::bid || event.type == Event::Type::extended);
