@@ -35,7 +35,8 @@ const SepaCountry* sepa_country_of(const std::string& iban) {
 
 }  // namespace
 
-// ISO 13616: with its first four characters at the end, and letters as numbers, it is 1 modulo 97.
+// The check of ISO 13616: move the first four characters to the end, and replace each letter with a
+// number from 10 to 35. The resulting number must be 1 modulo 97.
 bool is_iban(const std::string& text) {
     constexpr std::string_view signs = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
     if (text.size() < 15 || text.size() > 34 || text.front() < 'A') return false;

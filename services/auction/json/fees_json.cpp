@@ -10,7 +10,8 @@ namespace {
 
 constexpr double thousandths = 1'000;
 
-// `number` has `decimals` digits after the point, of which `least` are written even if they are 0.
+// Appends `number` divided by 10 to the power of `decimals`. Trailing zeros are dropped, but at
+// least `least` digits are written after the point.
 void append_fixed(std::string& out, Units number, std::size_t decimals, std::size_t least) {
     if (number < 0) out += '-';
     std::string digits;

@@ -33,7 +33,8 @@ void set_detail(const Field& field, CreateAuction& create) {
     create.details.*Member = std::invoke(Read, field);
 }
 
-// For an edit, the book makes these checks, since it has the lot's other values.
+// These checks apply to a create. For an edit the book makes them, since it knows the lot's other
+// values.
 template <auto Member>
 void set_estimate(const Field& field, CreateAuction& create) {
     const Money amount = field.money();
@@ -50,7 +51,7 @@ void set_lot_number(const Field& field, CreateAuction& create) {
     create.lot_number = read_lot_number(field);
 }
 
-// A forged proof may lack the rules that each lot of a sale has.
+// Every lot of a sale has rules, but a lot that is read from a forged proof may lack them.
 void set_live(const Field& field, CreateAuction& create) {
     if (create.rules) create.rules->is_live = field.flag();
 }
@@ -68,7 +69,7 @@ void edit_basic(const nlohmann::json& object, const char*, EditAuction& edit) {
     edit.*Edited = ReadFromObject(object);
 }
 
-// Null gives the field its default.
+// A JSON null resets the field to its default.
 template <auto Edited, auto Read>
 void edit_or_reset(const nlohmann::json& object, const char* name, EditAuction& edit) {
     auto& value = (edit.*Edited).emplace();
@@ -162,7 +163,7 @@ using Details = LotDetails;
 using Edit = EditAuction;
 using Rules = AuctionRules;
 
-// The numbers are LotField::place_in_edit. A new field needs none.
+// The numbers are the values of LotField::place_in_edit. A new field does not need one.
 constexpr std::array all_lot_fields{
     LotField{"sale_id"},
     LotField{"lot_number", Group::of_sale, set_lot_number, edit_lot_number, 13},
@@ -199,7 +200,7 @@ constexpr std::array all_lot_fields{
     LotField{"units", Group::of_sale, set_units},
 };
 
-// Does not compile when LotDetails gets a member. Give it a row above, then name it here.
+// Fails to compile when a member is added to LotDetails. Add a row for it above, then add it here.
 [[maybe_unused]] void each_detail_has_a_row(const LotDetails& details) {
     [[maybe_unused]] const auto& [category, images, low, high, donor, hammer_tax, value] = details;
 }

@@ -42,7 +42,7 @@ SoftClose read_soft_close(const Field& field) {
     soft_close.extension_seconds = fields.at("extension_seconds").whole_number();
     soft_close.max_times = limits::max_soft_close_times;
     if (const auto max_times = fields.find("max_times")) {
-        // The rules refuse 0.
+        // A value out of range becomes 0, which the check of the rules refuses later.
         const std::int64_t times = max_times->whole_number();
         const bool fits = times > 0 && times <= limits::max_soft_close_times;
         soft_close.max_times = fits ? static_cast<std::uint32_t>(times) : 0;

@@ -18,7 +18,8 @@ namespace {
 
 using nlohmann::json;
 
-// Checks them as the rules of a lot. Without a currency, any step can be expressed.
+// Validates the defaults by reading them as the rules of a lot. If no currency is given, CLF is
+// used, whose four decimals can express any step.
 std::string read_defaults(const Field& field, const std::optional<Currency>& currency) {
     Fields(field).allow_only(
         {"format", "increments", "proxy", "soft_close", "buy_now_policy", "retractions", "live"});
@@ -33,7 +34,7 @@ std::string read_defaults(const Field& field, const std::optional<Currency>& cur
                       " bytes");
 }
 
-// Pages make a link of it.
+// The dashboard shows this URL as a link, so only http and https are allowed.
 std::string read_video_url(const Field& field) {
     const std::string& url = field.text(limits::max_video_url_bytes);
     const auto is_blank = [](unsigned char c) { return c <= ' '; };
@@ -43,7 +44,7 @@ std::string read_video_url(const Field& field) {
     throw bad_request("video_url must be a link, like https://example.org/live");
 }
 
-// Null gives a field its default.
+// A JSON null resets a field to its default.
 EditSale read_sale_fields(const json& object) {
     const Fields fields(object);
     EditSale edit;
@@ -83,7 +84,8 @@ EditSale read_sale_fields(const json& object) {
     return edit;
 }
 
-// A default that the lot's own fields exclude does not apply.
+// True if the sale's default for `name` applies to the lot. It does not if the lot sets the field
+// itself, or if the lot's other fields rule it out.
 bool applies_to(const json& lot, const std::string& name) {
     if (lot.contains(name)) return false;
     if (lot.value("live", json()) == true) return name == "increments";
