@@ -13,7 +13,9 @@ Money HiddenMaximums::capped(std::uint64_t act, Money most) const {
     return most;
 }
 
-// A maximum from before a price at the ceiling cannot both stand and be below the reserve.
+// Records the alternative that the latest maximums were below the reserve. It covers only the acts
+// since the price was last at the ceiling or above, because an earlier maximum cannot both still
+// stand and be below the reserve.
 void HiddenMaximums::note_unreached_reserve(std::uint64_t act, Money reserve, std::int64_t step) {
     Ceiling ceiling{act + 1, act, reserve.units - step};
     while (ceiling.first_act > 1 && price_after(ceiling.first_act - 1).units < ceiling.units) {
@@ -25,7 +27,8 @@ void HiddenMaximums::note_unreached_reserve(std::uint64_t act, Money reserve, st
 Money HiddenMaximums::next(std::uint64_t act, const std::string& bidder, Money most, Money leading,
                            std::int64_t step) {
     const std::size_t number = count_++;
-    // It is above the price, so no other amount is more surely idle.
+    // The guess says that this maximum is idle. It must be above the price, so the lowest such
+    // amount is the one most certain to be idle.
     if (guess_.idle.contains(number)) return {price_after(act).units + step};
     if (steps_.empty() || bidder != leader_) {
         if (known_act_ == act) leading = std::max(leading, known_);
@@ -40,7 +43,8 @@ Money HiddenMaximums::next(std::uint64_t act, const std::string& bidder, Money m
     return steps_.back().maximum;
 }
 
-// Leaves room for the later raises up to `most`, but stays above the prices that it may meet.
+// Chooses the amount of a leader's first hidden maximum. It leaves room below `most` for the raises
+// that the guess assumes later, but stays above the prices that the maximum may have to withstand.
 Money HiddenMaximums::first_amount(std::uint64_t act, Money most, Money leading,
                                    std::int64_t step) const {
     const auto raises = std::distance(guess_.raises.lower_bound(count_), guess_.raises.end());
@@ -52,7 +56,8 @@ Money HiddenMaximums::first_amount(std::uint64_t act, Money most, Money leading,
     return {std::min(most.units, std::max(most.units - raises * step, highest.units + step))};
 }
 
-// A known maximum is below the hidden ones that stand, so it is idle. A plain bid never is.
+// A maximum with a known amount is below the hidden ones that stand, so it is idle and adds no
+// step. A plain bid is never idle.
 void HiddenMaximums::note_known(std::uint64_t act, const Offer& offer) {
     if (offer.is_maximum) {
         known_ =
@@ -62,15 +67,17 @@ void HiddenMaximums::note_known(std::uint64_t act, const Offer& offer) {
     }
 }
 
-// If the first hidden maximum was idle, the retraction drops it. If the last idle one was a raise,
-// it may be recent enough for a retraction that the rules would refuse otherwise.
+// Records two alternatives to the guess. The first hidden maximum may have been idle, in which case
+// the retraction drops it. And the last idle maximum may have been a raise, which may be recent
+// enough to allow a retraction that the rules would otherwise refuse.
 void HiddenMaximums::note_retraction(std::uint64_t act, const std::string& bidder) {
     if (steps_.empty() || bidder != leader_) return;
     if (doubtful_) add({.act = act, .idle = std::exchange(doubtful_, std::nullopt)});
     if (steps_.back().last_idle) add({.act = act, .raise = steps_.back().last_idle});
 }
 
-// If an idle maximum after the removed step was a raise, the act has removed that one instead.
+// Records an alternative: a maximum after the removed step that was assumed to be idle may have
+// been a raise. In that case the act has removed that maximum instead.
 void HiddenMaximums::note_removal(std::uint64_t act, const std::string& bidder, std::size_t count) {
     if (steps_.empty() || bidder != leader_) return;
     if (count == 1 && steps_.back().last_idle) add({.act = act, .raise = steps_.back().last_idle});

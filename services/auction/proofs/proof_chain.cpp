@@ -18,7 +18,8 @@ namespace {
 
 using nlohmann::json;
 
-// One entry of the log creates the copy of a lot, and awards it, or closes and offers it.
+// True if both acts belong to the creation of a copy of a lot. A single log entry creates the copy
+// and either awards it, or closes and offers it, so these acts share one index.
 bool makes_copy(const ProofAct& before, const ProofAct& act) {
     const std::string name = text_member(act.object, "act");
     if (act.n == 3) return name == "offer_lot" && text_member(before.object, "act") == "close";
@@ -26,7 +27,7 @@ bool makes_copy(const ProofAct& before, const ProofAct& act) {
            (name == "close" || text_member(act.object, "kind") == "award");
 }
 
-// The bytes for which a commitment stands.
+// Returns the bytes from which the commitment to this value is computed.
 std::string canonical(const json& value) {
     std::string out;
     if (value.is_string()) {
@@ -37,7 +38,8 @@ std::string canonical(const json& value) {
     return out;
 }
 
-// A proof has several lines of JSON. These files are one JSON object, and are easily taken for it.
+// Gives a helpful error for a bid receipt or an error response, which are easily mistaken for a
+// proof. Each of them is a single JSON object, whereas a proof has several lines of JSON.
 void refuse_other_files(std::string_view text) {
     const json whole = text.starts_with(R"({"gavel":)") ? json() : try_parse_json(text);
     if (whole.contains("signed")) {
@@ -198,7 +200,7 @@ void ProofChain::check_acts() const {
     }
 }
 
-// Entries are numbered, so a missing or moved one is distinguished from an altered one.
+// Acts are numbered, so a missing or moved act can be distinguished from an altered one.
 void ProofChain::check_place(const ProofAct& act, const ProofAct& before) const {
     const std::uint64_t wanted = before.n + 1;
     if (act.n == wanted) return;

@@ -80,7 +80,8 @@ class Replay {
         fail_proof(act, act_name(act.n) + ": " + what);
     }
 
-    // An assumed amount has lifted the price to the reserve, which the line's price is below.
+    // Detects that an assumed amount has lifted the price to the reserve although the price in the
+    // proof is below it, and records a lower amount as an alternative.
     void note_false_lift(const ProofAct& act) {
         const Auction& auction = *book_.find(id_);
         if (assumed_ == 0 || auction.rule_state == nullptr) return;
@@ -91,7 +92,7 @@ class Replay {
         }
     }
 
-    // Of a lot with retractions: the bidder's offers that stand and were not idle.
+    // For a lot with retractions, counts the bidder's offers that stand and were not idle.
     std::size_t offers_of(const std::string& bidder) const {
         const auto& state = book_.find(id_)->rule_state;
         if (state == nullptr) return 0;
@@ -100,7 +101,8 @@ class Replay {
             [&bidder](const Offer& offer) { return offer.bidder == bidder && !offer.is_idle; }));
     }
 
-    // For an action that can remove offers of the bidder.
+    // Applies an action that can remove offers of the bidder, and tells `hidden_` how many it
+    // removed.
     void apply_removal(const ProofAct& act, const std::string& bidder, Action action,
                        std::uint8_t version = Command::current_rules_version) {
         const std::size_t before = offers_of(bidder);
@@ -132,7 +134,8 @@ class Replay {
             live.auction_id = id_;
             const LiveLot* const lot = book_.find(id_)->live();
             if (!left_out_.empty() && lot != nullptr) live.sequence = lot->sequence;
-            // A line does not say which edition of the rules has accepted the name of a winner.
+            // A line does not record which Hammer::Edition accepted the name of a winner, so these
+            // acts are replayed with the older one, which is more lenient about that.
             const bool names_winner =
                 live.move.act == LiveAct::sell || live.move.act == LiveAct::finish;
             apply(act, std::move(live),
@@ -191,7 +194,8 @@ class Replay {
                             AnswerLotOffer{id_, read_bidder(act.object), kind == "accept_lot"});
         } else if (kind == "set_clock") {
             clock_offset_us_ += act.object.at("offset_us").get<std::int64_t>();
-            // Started in the future: so the auction keeps its announced end.
+            // With a start time in the future, the auction does not count as recently created, so
+            // it keeps its announced end.
             apply(act, SetClockOffset{clock_offset_us_, limits::max_opens_at_us});
         } else {
             contradict(act, "\"" + kind + "\" is an unknown act");
@@ -199,7 +203,8 @@ class Replay {
         last_time_us_ = act.time_us;
     }
 
-    // The book keeps a journal, with any seed, since a voided bid needs the earlier offers.
+    // The replay's book must keep a journal, because voiding a bid needs the earlier offers. The
+    // journal requires a seed, but its value does not matter.
     static std::string any_seed() { return std::string(limits::seed_bytes, '0'); }
 
     json with_reserve(const ProofAct& act) const {
@@ -216,7 +221,8 @@ class Replay {
             lot.rules->new_leaders_extend = act.object.contains("new_leaders_extend");
         }
         if (!act.object.contains("sale_id")) {
-            // A transaction may have begun before the opening time that the auction has.
+            // The auction may have been prepared by a transaction before its opening time and
+            // committed after it, so the replay prepares it at the earliest possible time.
             id_ = commit(act, std::move(lot), 1).auction_id;
             return;
         }
@@ -284,7 +290,8 @@ class Replay {
 
     Outcome apply_at(std::int64_t time_us, Action action,
                      std::uint8_t version = Command::current_rules_version) {
-        // A bid soon after an edit had a condition, which journals do not name.
+        // A bid shortly after an edit is accepted only with a condition. Journals do not record
+        // conditions, so every command is given one that holds.
         const Command command{.rules_version = version,
                               .time_us = time_us,
                               .unchanged_since = book_.last_index(),
@@ -351,7 +358,7 @@ class Replay {
         return hidden_.next(act.n, bidder, amount, auction.rule_state->maximum, step);
     }
 
-    // The line must say what follows from the rules.
+    // Fails unless the act's line agrees with the state that the rules have produced.
     void compare(const ProofAct& act) const {
         const Auction& auction = *book_.find(id_);
         const json& line = act.object;
@@ -374,7 +381,8 @@ class Replay {
                 contradict(act, "by the rules the price is " + format_decimal(won.price));
             }
         }
-        // The act does not change the result of the bids.
+        // After a settlement or a corrected result, an act no longer changes the result of the
+        // bids, so there is nothing more to compare.
         if (auction.settlement || auction.corrected_result() != nullptr) return;
         std::string winner = auction.highest_bidder();
         Money price = auction.current_bid();
@@ -415,7 +423,8 @@ std::string in_words(const AuctionResult& result) {
     return result.kind == AuctionResult::Kind::cancelled ? "cancelled" : "unsold";
 }
 
-// Searches depth first. If no guess fits, throws the fault of the one that got furthest.
+// Searches depth first for a guess at the hidden maximums that fits the proof. If none fits, throws
+// the fault of the guess that got furthest.
 Replayed replay_proof(const ProofChain& chain, const OwnAmounts& own) {
     const std::vector<Money> prices = prices_of(chain);
     std::vector<HiddenMaximums> path;

@@ -18,7 +18,8 @@ ReachedAmounts::ReachedAmounts(const Auction& auction) {
     }
 }
 
-// The highest bid of a range is a peak, or its last one.
+// The highest bid in a range of bids is either a peak or the last bid of the range, so only those
+// are compared.
 bool ReachedAmounts::contains(const Auction& auction, const Offer& offer,
                               std::uint32_t bid_count) const {
     auto end = static_cast<std::uint32_t>(auction.bids.size());

@@ -166,7 +166,7 @@ void ReceiptCheck::check_end(const BidReceipt& receipt) const {
     if (n <= acts.size() && acts[n - 1].hash == receipt.end->head) return;
     const std::string signed_end = "the house has signed that the lot was " +
                                    in_words(receipt.end->result) + " after " + act_name(n);
-    // A restore may have lost the end, and none of the bidder's own lines.
+    // A restore may have lost the end without losing any of the bidder's own lines.
     const std::uint64_t kept = receipt.lines.empty() ? 0 : receipt.lines.back().n;
     for (const ProofAct& act : acts) {
         const std::string generation = text_member(act.object, "generation");
@@ -184,7 +184,8 @@ void ReceiptCheck::check_end(const BidReceipt& receipt) const {
                                  : ", but the acts up to there have changed since then"));
 }
 
-// The commitment is to the amount as JSON, in which a whole amount is written as 50 or as 50.0.
+// A commitment is computed from the amount's JSON text. A whole amount can be written as 50 or as
+// 50.0, so both are tried.
 void ReceiptCheck::open(const BidReceipt::Opening& opening) {
     for (const auto notation : {Money::Notation::decimal, Money::Notation::integer}) {
         std::string value;
@@ -192,7 +193,8 @@ void ReceiptCheck::open(const BidReceipt::Opening& opening) {
         const auto [first, end] =
             secret_bids_.equal_range(to_hex(bytes_of(commitment_to(value, opening.salt))));
         if (first == end) continue;
-        // Only the first: a copy of her commitment in a later bid is not a bid that she has made.
+        // Only the first match is opened. A later bid that copies the commitment was not made by
+        // this bidder.
         own_[first->second.place] = opening.value;
         return;
     }
@@ -211,8 +213,8 @@ std::vector<SecretPlace> ReceiptCheck::unopened_bids() const {
     return places;
 }
 
-// The search for hidden maximums (hidden_maximums.h) cannot order them around a bidder's known
-// ones.
+// True if the bidder has retracted a bid, and has secret bids that neither the proof nor a receipt
+// opens. The search in hidden_maximums.h cannot order such maximums among the bidder's known ones.
 bool ReceiptCheck::depends_on_unknown_maximums() const {
     const auto is_retraction = [this](const ProofAct& act) {
         return text_member(act.object, "act") == "retract" &&

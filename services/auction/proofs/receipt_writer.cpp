@@ -67,8 +67,9 @@ void ReceiptWriter::read_public_act(const Auction& auction) {
     if (act.action && is_own(*act.action)) keep(std::move(line));
 }
 
-// The number, the index or the hash of a line would show how many bids were before it. The lines
-// with the lot's terms do not, because nobody can edit a sealed lot once it has opened.
+// A sealed bid is listed only by its commitment, because the number, index or hash of its line
+// would reveal how many bids came before it. The lines with the lot's terms reveal nothing, because
+// nobody can edit a sealed lot once it has opened.
 void ReceiptWriter::read_sealed_act(const Auction& auction) {
     const JournalPlace before = place_;
     const JournalAct act = read_act(auction, place_);
