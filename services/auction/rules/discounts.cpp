@@ -8,7 +8,7 @@ Units saved_by(Units discount, Units net, Percent percent, std::int64_t step) {
     return discount + tax_on(net, percent, step) - tax_on(net - discount, percent, step);
 }
 
-// Rounded tax has no inverse, so this is a binary search.
+// Tax is rounded, so saved_by() cannot be inverted. The discount is found by binary search instead.
 Units largest_discount(Units net, Percent percent, Units most, Units gross, std::int64_t step) {
     Units low = 0;
     for (Units high = most / step; low < high;) {
@@ -58,7 +58,7 @@ std::vector<InvoiceLine> divided_discount(const Charges& position, std::int64_t 
         net -= share;
         remaining -= sum.net;
     }
-    if (net != 0) lines.push_back({LineKind::discount, 0, -net});  // nothing is charged
+    if (net != 0) lines.push_back({LineKind::discount, 0, -net});  // no rate has a positive sum
     return lines;
 }
 

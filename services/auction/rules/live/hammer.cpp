@@ -17,8 +17,8 @@ bool raises_own(const LiveState& state, const LiveMove& move) {
     return move.is_maximum && move.bidder == state.leader;
 }
 
-// The leader has sent a maximum since taking the lead. The lot's proof shows that much, so the
-// answer does not depend on a secret amount.
+// True if the leader has sent a maximum since taking the lead. The lot's proof shows this too, so
+// the result does not depend on a secret amount.
 bool leads_with_maximum(const LiveLot& lot) {
     for (auto entry = lot.entries.rbegin(); entry != lot.entries.rend(); ++entry) {
         if (entry->move.is_maximum && entry->move.bidder == lot.now.leader) return true;
@@ -46,9 +46,9 @@ std::vector<LiveBid> name_winner(LiveState& state, const std::string& bidder) {
     return {{bidder, state.price}};
 }
 
-// The name becomes a part of the hammer's entry, as if the clerk had sent it with `sell`. So an
-// undo or a voided bid takes back both. Only copies can have been passed out since.
-// `room_bidder` takes a name back.
+// Stores the winner's name in the entry of the hammer, as if the clerk had sent it with `sell`, so
+// that an undo or a voided bid takes back both. The only entries that can follow the hammer are
+// `pass_out` acts. Passing `room_bidder` removes the name again.
 std::vector<LiveBid> add_name_to_hammer(LiveLot& lot, const std::string& bidder) {
     if (bidder == lot.now.leader) return {};
     auto entry = lot.entries.rbegin();
@@ -104,8 +104,9 @@ std::optional<LiveRefusal> Hammer::refusal_of(const LiveLot& lot, const LiveMove
     }
 }
 
-// Only a winner in the room can get a name, or another one. A maximum of that winner would have
-// answered the other bidder.
+// True if the act names a winner other than the leader where that is not allowed. Only a winner in
+// the room can be named or renamed. In the strict edition, that winner must also have no maximum,
+// because the maximum would have bid against the other bidder.
 bool Hammer::names_other_winner(const LiveLot& lot, const LiveMove& move) const {
     if (move.bidder.empty() || move.bidder == lot.now.leader) return false;
     return lot.now.source != BidSource::room ||
@@ -229,7 +230,8 @@ std::vector<LiveBid> Hammer::compete(LiveState& state, const LiveMove& offer) co
     return shown;
 }
 
-// A maximum that reaches the reserve bids it.
+// Raises the price to the reserve if the leader's maximum reaches it. Returns true if the price
+// rose.
 bool Hammer::lift(LiveState& state) const {
     const std::int64_t reserve = rules_.reserve.value_or(Money()).units;
     if (!state.takes_bids() || state.maximum < reserve || state.price >= reserve) return false;
@@ -250,8 +252,9 @@ LiveBid Hammer::lead_without(const LiveState& state, const std::string& bidder) 
 }
 
 // The entries that next_to_undo() has skipped are applied again, with two exceptions. A hidden
-// raise on the block stays only if its bidder still leads, since it would repeat the undone bid at
-// once. And a later `open` loses its ask, which was meant for the former price.
+// raise of a maximum on the block is kept only if its bidder still leads, since otherwise it would
+// repeat the undone bid at once. And a later `open` loses its ask, which was meant for the former
+// price.
 std::vector<LiveBid> Hammer::undo(LiveLot& lot) const {
     const auto first = lot.entries.begin() + (next_to_undo(lot) - lot.entries.data());
     const LiveMove undone = first->move;
@@ -277,7 +280,8 @@ std::vector<LiveBid> Hammer::void_offers(LiveLot& lot, const std::string& bidder
     return {lead_without(lot.now, bidder)};
 }
 
-// Computes the state again from the remaining entries. False if there was nothing to remove.
+// Removes the bidder's latest offer, or all of them, and recomputes the state from the remaining
+// entries. Returns false if there was nothing to remove.
 bool Hammer::remove_offers(LiveLot& lot, const std::string& bidder, bool all) const {
     const auto is_voided = [&bidder](const LiveLot::Entry& entry) {
         return is_live_offer(entry.move) && entry.move.bidder == bidder;
