@@ -2,7 +2,8 @@
 
 namespace gavel {
 
-// Weak: the simulators replace it (tests/simulation/planted_mutant.cpp).
+// These are weak symbols, so that the simulators can link their own definitions
+// (tests/simulation/planted_mutant.cpp).
 [[gnu::weak]] bool mutated(std::string_view /*bug*/) {
     return false;
 }

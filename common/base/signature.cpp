@@ -29,16 +29,18 @@ const unsigned char* unsigned_bytes(std::string_view text) {
     return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-// Null unless the text is a public key for Ed25519.
+// Returns null unless `pem` is an Ed25519 public key.
 PublicKey read_public_key(std::string_view pem) {
     PublicKey key(nullptr, EVP_PKEY_free);
     if (pem.empty() || pem.size() > max_pem_bytes) return key;
     const MemoryFile file(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free);
-    // Without this callback, a key that claims to be encrypted makes OpenSSL ask on the terminal.
+    // Without this callback, OpenSSL would prompt for a password on the terminal if the PEM text
+    // claims to be encrypted.
     const auto no_password = [](char*, int, int, void*) { return -1; };
     if (file) key.reset(PEM_read_bio_PUBKEY(file.get(), nullptr, no_password, nullptr));
     if (key && EVP_PKEY_get_id(key.get()) != EVP_PKEY_ED25519) key.reset();
-    ERR_clear_error();  // or a TLS connection on this thread would report these errors as its own
+    // Errors left in OpenSSL's queue would be reported by a TLS connection on this thread.
+    ERR_clear_error();
     return key;
 }
 

@@ -34,7 +34,7 @@ WebRequest token_request(const MailOAuth& account, const std::string& refresh_to
     return request;
 }
 
-// Servers send `expires_in` as a number or as text.
+// Returns a string or a number as text, because servers send `expires_in` in either form.
 std::string token_field(const nlohmann::json& body, const char* name) {
     const auto found = body.find(name);
     if (found == body.end()) return "";

@@ -37,7 +37,8 @@ class Lines {
                                                                       &curl_slist_free_all};
 };
 
-// With a blank after it; "" for no name.
+// Returns the quoted or encoded name for a From header, followed by white space. Returns "" for an
+// empty name.
 std::string display_name(const std::string& name) {
     const std::string text = mail_header_text(name);
     if (text != name || name.empty()) return name.empty() ? "" : text + "\r\n ";
@@ -63,7 +64,7 @@ Lines headers_of(const MailServer& server, const Mail& mail, std::int64_t unix_s
     return lines;
 }
 
-// The encoder keeps only such line ends.
+// Converts line ends to CRLF, the only kind that libcurl's quoted-printable encoder preserves.
 std::string with_crlf(std::string_view text) {
     std::string lines;
     for (const char c : text) {
@@ -81,7 +82,7 @@ void add_text(curl_mime* whole, std::string_view content, const char* type) {
     curl_mime_encoder(part, "quoted-printable");
 }
 
-// With a picture the HTML is the first part of a multipart/related (RFC 2387).
+// If the mail includes a picture, the HTML and the picture form a multipart/related (RFC 2387).
 void add_html(CURL* curl, curl_mime* whole, const Mail& mail) {
     constexpr const char* type = "text/html; charset=utf-8";
     if (mail.picture == nullptr) return add_text(whole, mail.html, type);
@@ -105,8 +106,8 @@ int stop_if_cancelled(void* cancelled, curl_off_t, curl_off_t, curl_off_t, curl_
 
 }  // namespace
 
-// A handle of libcurl, with its sockets. libcurl waits as long for the reply to QUIT as for any
-// other; shutting a socket down ends such a wait.
+// A libcurl handle and its open sockets. libcurl waits as long for the reply to QUIT as for any
+// other reply, so the sockets are tracked here: shutting them down ends such a wait.
 class MailConnection::Session {
   public:
     Session() : curl_(curl_easy_init()) {}
@@ -151,7 +152,8 @@ class MailConnection::Session {
     CURL* const curl_;
 };
 
-// What was said about one mail. libcurl's error codes do not tell whom a refusal concerns.
+// Follows the SMTP commands and replies for one mail. This is needed because libcurl's error codes
+// do not say whether the server refused the login, the sender or the recipient.
 struct MailConnection::Dialogue {
     enum class Stage : std::uint8_t { greeting, login, sender, mail };
 
@@ -159,9 +161,9 @@ struct MailConnection::Dialogue {
     Stage stage = Stage::greeting;
     bool has_quit = false;
     std::string offer = {};                 // "AUTH" and the server's mechanisms
-    std::vector<std::string> secrets = {};  // as they were sent; a server may quote them
+    std::vector<std::string> secrets = {};  // credentials as sent; a reply may quote them
     std::string refusal = {};               // the last reply, if its code is 4xx or 5xx
-    std::string token_error = {};           // what the server has said about a refused access token
+    std::string token_error = {};           // the server's reason for refusing the access token
     CURLcode code = CURLE_FAILED_INIT;
     std::string error = {};  // in libcurl's words
 
@@ -197,7 +199,8 @@ struct MailConnection::Dialogue {
         if (line.starts_with("250") && line.find("AUTH ") == code_bytes) {
             offer = line.substr(code_bytes);
         }
-        // Gmail refuses a token with a challenge that has JSON, at which libcurl gives up.
+        // Gmail refuses a token by sending a challenge that contains a JSON error. libcurl gives up
+        // at that point.
         if (stage == Stage::login && line.starts_with("334 ")) {
             const std::string challenge = from_base64(line.substr(code_bytes)).value_or("");
             if (challenge.starts_with('{')) token_error = challenge;
@@ -215,7 +218,7 @@ struct MailConnection::Dialogue {
         if (code == CURLE_USE_SSL_FAILED || code == CURLE_SSL_CONNECT_ERROR) {
             return Cause::no_encryption;
         }
-        // RFC 4954: 530 demands a login.
+        // Reply code 530 means that authentication is required (RFC 4954).
         if (code == CURLE_LOGIN_DENIED || refusal.starts_with("530")) return Cause::login_refused;
         if (refusal.empty()) return stage == Stage::greeting ? Cause::no_connection : Cause::other;
         if (!refusal.starts_with('5') || stage == Stage::greeting) return Cause::other;
@@ -255,8 +258,8 @@ MailOutcome MailConnection::send(const Mail& mail, std::int64_t unix_seconds,
         session_ = std::make_unique<Session>();
     }
     used_at_seconds_ = unix_seconds;
-    // libcurl would prefer GSSAPI, which needs a Kerberos ticket, and then mechanisms that servers
-    // offer even where their store of passwords cannot serve them.
+    // Try PLAIN and LOGIN first. By default libcurl prefers GSSAPI, which needs a Kerberos ticket,
+    // and then mechanisms that servers advertise even if their password store cannot support them.
     Dialogue dialogue =
         transfer(mail, unix_seconds, token_ ? "AUTH=XOAUTH2" : "AUTH=PLAIN;AUTH=LOGIN", cancelled);
     if (!token_ && dialogue.lacks_mechanism()) {
@@ -272,7 +275,8 @@ MailOutcome MailConnection::send(const Mail& mail, std::int64_t unix_seconds,
     const MailResult result = dialogue.stage == Dialogue::Stage::mail
                                   ? result_of_refusal(dialogue.refusal, mail.to)
                                   : MailResult::failed;
-    if (result == MailResult::failed) session_.reset();  // a limit can be that of one connection
+    // The server may have hit a per-connection limit, so the next mail uses a new connection.
+    if (result == MailResult::failed) session_.reset();
     return {result, shown_reason(dialogue.reason(), dialogue.secrets, mail.to)};
 }
 

@@ -28,21 +28,24 @@ bool concerns_all_mails(std::string_view reply, std::string_view recipient) {
         return std::any_of(beginnings.begin(), beginnings.end(),
                            [text](std::string_view one) { return text.starts_with(one); });
     };
-    // Replies quote parts of the address, and anybody can choose one.
+    // Ignore a phrase that also occurs in the recipient's address. Replies quote parts of the
+    // address, and anybody could choose an address that contains the phrase.
     const auto says = [reply, recipient](Texts phrases) {
         return std::any_of(phrases.begin(), phrases.end(), [&](std::string_view one) {
             return find_in_any_case(reply, one) != std::string_view::npos &&
                    find_in_any_case(recipient, one) == std::string_view::npos;
         });
     };
-    // Of "550 5.4.5 …" it is ".4.5 …": subject and detail of the enhanced code (RFC 3463).
+    // For the reply "550 5.4.5 …" this is ".4.5 …", which begins with the subject and the detail of
+    // the enhanced status code (RFC 3463).
     const std::string_view detail = reply.substr(std::min<std::size_t>(reply.size(), 5));
 
     // The connection ends (RFC 5321), or the login fails (RFC 4954). Amazon SES throttles with 454.
     if (begins(reply, {"421", "432", "454", "530", "534", "535"})) return true;
-    // Congestion, which is Gmail's daily limit; a full system; a refused sender.
+    // Congestion (Gmail reports its daily limit this way), a full mail system, or a refused sender.
     if (begins(detail, {".4.5 ", ".3.1 ", ".1.7 ", ".1.8 "})) return true;
-    // Exchange Online has the codes of the recipient's mailbox also for that of the sender.
+    // Exchange Online reports problems with the sender's mailbox under the same codes as problems
+    // with the recipient's, so only the text tells them apart.
     if (says({"QuotaExceededException", "SendAsDenied"})) return true;
     // The recipient's mailbox is unknown, busy or full.
     if (begins(detail, {".1.1 ", ".2.1 ", ".2.2 "})) return false;

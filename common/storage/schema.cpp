@@ -21,7 +21,8 @@ std::int64_t Schema::check(Database& database) const {
         }
         migrations.require_known(version, database.path());
     } catch (const UnknownSchema&) {
-        // Closing the connection would copy the write-ahead log into the file.
+        // The file must stay unchanged, but by default closing the connection would checkpoint the
+        // write-ahead log into it.
         const int has_log = database_exists(database.path() + "-wal") ? 1 : 0;
         sqlite3_db_config(database.handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, has_log, nullptr);
         throw;

@@ -19,7 +19,7 @@ std::vector<std::string_view> parts_of(std::string_view text, char separator) {
     return parts;
 }
 
-// Browsers list the tags in the order of their weights.
+// The q weights are ignored, because browsers already list the tags in order of preference.
 std::vector<std::string_view> tags_of(std::string_view accept_language) {
     std::vector<std::string_view> tags = parts_of(accept_language, ',');
     for (std::string_view& tag : tags) tag = without_outer_blanks(tag.substr(0, tag.find(';')));
@@ -77,7 +77,7 @@ std::string Catalogue::language_for(std::string_view tag) const {
             if (equal_ignoring_case(language, wanted)) return language;
         }
     }
-    // Another country's variant is closer than English.
+    // Another regional variant of the same language is a better fallback than English.
     for (const auto& [language, messages] : by_language_) {
         if (equal_ignoring_case(first_part_of(language), first_part_of(tag))) return language;
     }

@@ -38,8 +38,8 @@ void require(UErrorCode status, std::string_view subject) {
     throw std::runtime_error("cannot format " + std::string(subject) + ": " + u_errorName(status));
 }
 
-// Only one that ICU has data for. Otherwise it would combine German words with the 12-hour clock of
-// another country, or take the machine's locale.
+// Returns the closest locale that ICU has data for. Given an unknown locale, ICU could combine
+// German words with the 12-hour clock of another country, or fall back on the machine's locale.
 icu::Locale locale_of(std::string_view tag) {
     UErrorCode status = U_ZERO_ERROR;
     const auto wanted = icu::Locale::forLanguageTag(std::string(tag), status);
@@ -58,7 +58,8 @@ icu::Locale locale_of(std::string_view tag) {
     return {Catalogue::source_language};
 }
 
-// The formatter of this key; `make` returns it as a std::unique_ptr when it is first needed.
+// Returns this thread's cached formatter for `key`. On a cache miss it calls `make`, which returns
+// the formatter as a std::unique_ptr.
 template <class Make>
 const auto& kept(const std::string& key, Make make) {
     thread_local std::map<std::string, decltype(make())> formatters;
@@ -85,7 +86,7 @@ std::string format_calendar(const std::string& locale, const std::string& text, 
     return utf8_of(format.format(static_cast<UDate>(timegm(&parts)) * 1000, written));
 }
 
-// Nothing if the pattern is invalid.
+// Returns the names of the pattern's arguments, or nothing if the pattern is invalid.
 std::optional<std::set<std::string>> arguments_of(std::string_view pattern) {
     std::set<std::string> names;
     if (pattern.find('{') == std::string_view::npos) return names;
@@ -163,7 +164,7 @@ std::string format_amount(const std::string& locale, Money amount, const std::st
             .precision(number::Precision::minMaxFraction(decimals, Money::decimals))
             .clone();
     });
-    // A double has too few digits for large sums.
+    // Pass the amount as a decimal string, because a double is not precise enough for large sums.
     const std::string digits =
         std::to_string(amount.units) + "E-" + std::to_string(Money::decimals);
     const icu::UnicodeString written = format.formatDecimal(digits, status).toString(status);
@@ -196,7 +197,7 @@ std::string region_of_zone(const std::string& zone) {
     return kept(zone, [&] {
         std::array<char, 4> code{};
         UErrorCode status = U_ZERO_ERROR;
-        // The zones of no country have the code "001".
+        // A country code has two letters. A zone that belongs to no country has the code "001".
         const bool has_country =
             icu::TimeZone::getRegion(unicode_of(zone), code.data(), code.size(), status) == 2;
         return std::make_unique<std::string>(has_country ? code.data() : "");

@@ -24,7 +24,8 @@ std::string_view take_until(std::string_view& text, std::string_view ends) {
 std::string word_html(std::string_view word) {
     const std::size_t begin = std::min(word.find_first_not_of("(<\""), word.size());
     std::string_view link = word.substr(begin);
-    // A closing bracket belongs to the link if the link has opened one.
+    // A closing parenthesis at the end is part of the link only if the link contains an opening
+    // one.
     const std::string_view after =
         link.find('(') == std::string_view::npos ? ".,;:!?>\")" : ".,;:!?>\"";
     link = link.substr(0, link.find_last_not_of(after) + 1);
@@ -35,7 +36,7 @@ std::string word_html(std::string_view word) {
            escaped(word.substr(begin + link.size()));
 }
 
-// Its words, with one blank between two of them.
+// Returns the words of the line as HTML, separated by single spaces.
 std::string line_html(std::string_view line, Links links) {
     std::string html;
     while (!line.empty()) {

@@ -22,7 +22,7 @@ std::string either_variable(const char* name, const char* other_name) {
     return value != nullptr ? value : "";
 }
 
-// In lower case, and with a dot before each label.
+// Returns the name in lower case with a leading dot, so that a suffix matches only whole labels.
 std::string as_domain(std::string name) {
     for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
     return name.starts_with('.') ? name : "." + name;

@@ -27,7 +27,8 @@ WebResponse::Failure failure_of(httplib::Error error, bool has_proxy) {
     if (error == httplib::Error::Connection || error == httplib::Error::ConnectionTimeout) {
         return has_proxy ? Failure::proxy : Failure::unreachable;
     }
-    // By name, since newer versions have errors of these kinds that older ones lack.
+    // Match by name, because newer versions of httplib add proxy and SSL errors that older versions
+    // do not define.
     const std::string name = httplib::to_string(error);
     if (name.starts_with("Proxy")) return Failure::proxy;
     return name.starts_with("SSL") ? Failure::untrusted : Failure::broken;
@@ -54,8 +55,9 @@ class SocketSwitch {
     FileDescriptor socket_;
 };
 
-// Limits the TLS records that precede the end of a response's head. httplib has no such limit, and
-// matches the status line with a recursive regular expression: 30,000 bytes overflow the stack.
+// Limits the size of the TLS records that are read before a response's headers are complete.
+// httplib has no such limit, and it matches the status line with a recursive regular expression, so
+// a line of 30,000 bytes would overflow the stack.
 struct HeadLimit {
     static constexpr std::size_t max_bytes = 24 * 1024;  // a head of 7 KB and one full record
     std::size_t bytes = 0;
@@ -72,7 +74,8 @@ struct HeadLimit {
     }
 };
 
-// It connects when it is used, also after the server has closed it. One thread at a time.
+// Connects on first use, and reconnects if the server has closed the connection. Only one thread
+// may use it at a time.
 class TrustedClient::Connection {
   public:
     Connection(WebURL url, bool is_kept) : origin_(std::move(url)), is_kept_(is_kept) {}
@@ -154,7 +157,8 @@ WebResponse TrustedClient::Connection::exchange(const WebRequest& request) {
     httplib::Response response;
     httplib::Error error = httplib::Error::Success;
     const bool is_complete = client_->send(message, response, error);
-    if (is_complete) result.status = response.status;  // a 204 has no response_handler
+    // httplib does not call response_handler for a 204 response.
+    if (is_complete) result.status = response.status;
     if (!is_complete && (result.status == 0 || request.read_body)) {
         return {failure_of(error, has_proxy_)};
     }
@@ -176,7 +180,8 @@ WebResponse TrustedClient::Connection::call(const WebRequest& request,
     } catch (const std::system_error&) {  // the system has no thread left
         return {Failure::unreachable};
     }
-    // Repeatedly, since the call may not have its socket yet, or may try another address.
+    // Shut the socket down on every check, because the call may not have opened its socket yet, or
+    // may go on to try another address.
     while (call.wait_for(check_interval) != std::future_status::ready) {
         if (reason_to_stop() != Failure::none) off_.shut_down();
     }

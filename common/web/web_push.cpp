@@ -124,7 +124,8 @@ std::string PushSender::authorization(const WebURL& endpoint, std::int64_t unix_
     return "vapid t=" + token.text + ", k=" + base64url(key_.public_key());
 }
 
-// One hash in four billion is not below the order of the curve.
+// A private key must be less than the order of the curve. About one hash in four billion is not,
+// and is then hashed again.
 PushKey::PushKey(std::string_view secret)
     : private_key_(bytes_of(hmac_sha256(secret, "push key"))) {
     const auto group = curve();

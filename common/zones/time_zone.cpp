@@ -36,7 +36,8 @@ constexpr std::pair<std::string_view, const char*> renamed_zones[] = {
     {"Pacific/Truk", "Pacific/Chuuk"},
 };
 
-// cctz would also open other files, and the machine's own zone.
+// Accepts only plain zone names, because cctz would also open an arbitrary file path, or load the
+// machine's own zone.
 bool load_zone(const std::string& name, cctz::time_zone& zone) {
     for (const auto& [former, present] : renamed_zones) {
         if (name == former && cctz::load_time_zone(present, &zone)) return true;

@@ -2,7 +2,8 @@
 
 namespace gavel {
 
-// A linear search: a route has few statuses, and the first one is the most frequent.
+// A linear search is enough: a route returns few different statuses, and the first one in the list
+// is usually the most frequent.
 std::uint64_t& RouteMetrics::count_of(int status) {
     for (auto& [known, count] : by_status_) {
         if (known == status) return count;

@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::size_t max_route_segments = 8;
 
-// The first segments of a path: one more than a route may have, so that a longer path matches no
-// route. Borrows the path.
+// A path, split at its slashes. Keeps at most one segment more than a route may have, which is
+// enough to see that a longer path matches no route. Borrows the path.
 class Segments {
   public:
     explicit Segments(std::string_view path) {
@@ -68,15 +68,15 @@ Router::Route decorated(Router::Route route, const Router::Decorator& decorator)
 
 }  // namespace
 
-// Paths of one length mostly differ in their last segment. The index uses both, so a lookup
-// compares few patterns, however many routes there are.
+// Routes are indexed by their number of segments and by their last segment. Few routes agree in
+// both, so a lookup compares few patterns, however many routes there are.
 struct Router::Table {
     struct Row {
         Route route;
         std::vector<std::string> segments;
         std::shared_ptr<RouteMetrics> metrics;
         std::size_t place;
-        std::vector<std::size_t> parameters = {};  // their places among the segments
+        std::vector<std::size_t> parameters = {};  // indexes into `segments`
     };
     using Candidates = std::vector<const Row*>;
     struct OfLength {

@@ -8,8 +8,8 @@
 namespace gavel {
 namespace {
 
-constexpr std::size_t sent_by_loop = 4;   // in each turn
-constexpr std::size_t sends_at_once = 8;  // the thread is woken for so many
+constexpr std::size_t sent_by_loop = 4;   // responses that the loop sends itself in each turn
+constexpr std::size_t sends_at_once = 8;  // responses that are passed to the thread in one batch
 
 }  // namespace
 
@@ -18,7 +18,8 @@ std::string ResponseSends::Send::take_back() {
     return std::exchange(bytes_, {});
 }
 
-// The loop repeats a send that has failed, and handles its error.
+// Errors are not handled here. If the send fails or is partial, the loop sends the remaining bytes
+// and handles any error.
 void ResponseSends::Send::run(Scheduler& loop) {
     const std::lock_guard lock(mutex_);
     if (bytes_.empty()) return;
@@ -50,7 +51,8 @@ void ResponseSends::add(std::shared_ptr<Send> send) {
     if (waiting_.size() == sends_at_once) submit();
 }
 
-// A connection has one Send at most, so the thread's queue has room. Else the loop sends.
+// A connection has at most one pending Send, so the thread's queue should not fill up. If it does,
+// the loop sends the batch itself.
 void ResponseSends::submit() {
     if (waiting_.empty()) return;
     if (thread_ == nullptr) thread_ = std::make_unique<Worker>("responses");

@@ -14,7 +14,7 @@
 
 namespace gavel {
 
-// Later releases must derive the same values, or they cannot call this one.
+// Later releases must derive the same identity and key, or they cannot connect to this release.
 struct PreSharedKey {
     explicit PreSharedKey(std::string_view secret)
         : identity(to_hex(bytes_of(hmac_sha256(secret, "gavel cluster tls identity")))),
@@ -32,7 +32,8 @@ namespace {
 constexpr const char* cipher_suite = "TLS_CHACHA20_POLY1305_SHA256";
 constexpr std::array<unsigned char, 2> cipher_suite_number = {0x13, 0x03};
 
-// The form in which OpenSSL takes a key. Null without memory.
+// Wraps the key in an SSL_SESSION, which is how OpenSSL accepts a pre-shared key. Returns null if
+// memory runs out.
 SSL_SESSION* session_with(const PreSharedKey& key, SSL* ssl) {
     std::unique_ptr<SSL_SESSION, decltype(&::SSL_SESSION_free)> session(::SSL_SESSION_new(),
                                                                         &::SSL_SESSION_free);
@@ -57,7 +58,7 @@ bool is_weak_secret(std::string_view secret) {
            distinct.size() < limits::strong_secret_distinct_bytes;
 }
 
-// OpenSSL's settings for both ends, and the keys.
+// The OpenSSL context and the pre-shared keys, for both client and server connections.
 class ClusterTLS::Context {
   public:
     explicit Context(const Options& options) : keys_{PreSharedKey(options.secret)} {
@@ -78,10 +79,12 @@ class ClusterTLS::Context {
         // The machine's openssl.cnf could allow a handshake without a key exchange.
         ::SSL_CTX_clear_options(context, SSL_OP_ALLOW_NO_DHE_KEX);
         ::SSL_CTX_set_max_early_data(context, 0);
-        // Each connection proves the present secret; no ticket stands for an earlier one.
+        // Session resumption is off, so each connection must prove that it knows the current
+        // secret. A ticket could have been issued under an earlier secret.
         ::SSL_CTX_set_num_tickets(context, 0);
         SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-        // A frontend has a connection for each event stream, and most of them are idle.
+        // Free the buffers of idle connections: a frontend holds one connection for each event
+        // stream, and most of them are idle.
         SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
     }
 
@@ -105,7 +108,8 @@ class ClusterTLS::Context {
         return *session != nullptr ? 1 : 0;
     }
 
-    // Without a session OpenSSL ends the handshake, because the server has no certificate.
+    // For an unknown identity this sets no session. OpenSSL then fails the handshake, because the
+    // server has no certificate to fall back on.
     static int find_key(SSL* ssl, const unsigned char* identity, std::size_t size,
                         SSL_SESSION** session) {
         const auto& keys = keys_of(ssl);

@@ -11,18 +11,21 @@ namespace gavel {
 namespace {
 
 constexpr std::size_t record_overhead_bytes = 22;  // header, content type and tag
-// How a server without TLS begins its response to a handshake. A ClientHello has the extension
-// number 10, which is a bare line feed in HTTP, so every release of Gavel responds at once.
+// The start of the response that a server without TLS sends to a ClientHello. The ClientHello
+// contains the extension number 10, and that byte is a bare line feed, which is invalid in HTTP. So
+// every release of Gavel responds at once instead of waiting for the rest of a request.
 constexpr std::string_view bad_request_status = "HTTP/1.1 400";
 
-// OpenSSL flushes after each handshake message, and asks for features that are not needed here.
+// OpenSSL flushes after each handshake message, so a flush must succeed. Its other commands ask for
+// features that are not needed here.
 long control_bio(BIO*, int command, long, void*) {
     return command == BIO_CTRL_FLUSH ? 1 : 0;
 }
 
 TLSSession::State failure_of_handshake() {
     switch (ERR_GET_REASON(ERR_peek_last_error())) {
-        // A server without the offered key looks for its certificate, and has none.
+        // A server that does not know the offered key falls back on its certificate. It has none,
+        // so it sends this alert.
         case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE: return TLSSession::State::other_key;
         case SSL_R_CERTIFICATE_VERIFY_FAILED: return TLSSession::State::certificate;
         default: return TLSSession::State::broken;
@@ -39,7 +42,8 @@ void TLSSession::Free::operator()(ssl_st* ssl) const {
     ::SSL_free(ssl);
 }
 
-// A memory BIO would keep a buffer of its largest message for each connection, and copy each byte.
+// Uses a custom BIO, because OpenSSL's memory BIO would copy each byte, and would keep a buffer as
+// large as the largest message for each connection.
 TLSSession::TLSSession(ssl_st* ssl) : ssl_(ssl) {
     static const BIO_METHOD* const method = [] {
         BIO_METHOD* const made = ::BIO_meth_new(BIO_TYPE_SOURCE_SINK, "TLSSession");
@@ -80,7 +84,8 @@ std::string TLSSession::decrypt(std::string_view bytes) {
     std::string data;
     if (state_ == State::handshaking && takes_as_http(bytes)) return data;
     input_ = bytes;
-    ::ERR_clear_error();  // SSL_get_error() would take an error of other code for this session's
+    // SSL_get_error() would mistake an error that other code has left in the queue for our own.
+    ::ERR_clear_error();
     if (state_ == State::handshaking) continue_handshake();
     if (state_ == State::established) read_records(data);
     if (has_failed()) ::ERR_clear_error();
@@ -109,7 +114,7 @@ void TLSSession::continue_handshake() {
     }
 }
 
-// Reads until the input is used up, so no complete record waits here for an event of the socket.
+// Consumes all input. Otherwise a complete record could stay unread until the next socket event.
 void TLSSession::read_records(std::string& data) {
     std::array<char, SSL3_RT_MAX_PLAIN_LENGTH> buffer;
     while (!input_.empty() || ::SSL_pending(ssl_.get()) > 0) {
@@ -132,7 +137,7 @@ std::string TLSSession::encrypt(std::string_view bytes) {
     output_.reserve(output_.size() + bytes.size() + records * record_overhead_bytes);
     std::size_t count = 0;
     if (::SSL_write_ex(ssl_.get(), bytes.data(), bytes.size(), &count) != 1) {
-        state_ = State::broken;  // without memory; the peer's time limit ends the connection
+        state_ = State::broken;  // out of memory; the peer's timeout will close the connection
         ::ERR_clear_error();
     }
     return take_output();
