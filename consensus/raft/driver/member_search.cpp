@@ -59,9 +59,10 @@ void MemberSearch::greet(const Greeted& greeted) {
         greeted(*results);
         search();
     };
-    ++unanswered_;  // a request may fail before the next one is sent
+    // Hold the round open while sending, because a request may fail before the next one is sent.
+    ++unanswered_;
     for (const auto& [id, other] : others_) {
-        // A machine that was alone has no URL in the first entries of the log.
+        // The first log entries contain no URL for a member that began as a single machine.
         if (other.logged.url.empty()) continue;
         send(other.logged.url,
              [this, member = id, results, end_round](const ServiceResult& result) {
@@ -152,7 +153,7 @@ void MemberSearch::note_greeting(NodeId from, const nlohmann::json& greeting,
     const auto sender = others_.find(from);
     if (sender == others_.end() || !is_node_url(url)) return;
     Other& other = sender->second;
-    // The next round shows whether it has moved.
+    // The member may have moved, so ask for another round of greetings to find out.
     if (url != other.own_hint && url != other.logged.url) has_new_hint_ = true;
     other.own_hint = url;
 }

@@ -12,8 +12,9 @@
 //     snapshot_rows   compressed parts of snapshots, each with its own checksum in its frame
 //     snapshot_lists  for a snapshot, the id and the size of each of its rows
 //
-// The checksum of a whole snapshot shows that its rows are the right ones. The index has the ids on
-// few pages, while the table has about one on each.
+// The checksum of a whole snapshot verifies that the right rows were read. The index on the ids
+// makes listing them cheap: it packs them into a few pages, whereas the table holds about one id
+// per page.
 
 namespace gavel::raft {
 
@@ -25,7 +26,8 @@ const char* const snapshot_row_tables =
 
 namespace {
 
-// Of a result with the columns `number`, `crc` and `list`.
+// Decodes a snapshot's list of rows from a query result with the columns `number`, `crc` and
+// `list`.
 std::vector<SnapshotRow> list_in(const Database& database, const Statement& row) {
     const auto number = static_cast<std::uint64_t>(row.column_int(0));
     const std::string_view bytes = row.column_bytes(2);

@@ -5,7 +5,8 @@
 namespace gavel::table_log {
 namespace {
 
-// A known row is written again, so that the commit waits for the standby in any case.
+// An existing row is updated rather than skipped. That way the transaction always writes something,
+// and its commit always waits for the standby.
 constexpr const char* add_attachment_sql = R"(
 INSERT INTO gavel.attachments (sha256, version, bytes) VALUES ($1::bytea, $2::bigint, $3::bytea)
 ON CONFLICT (sha256) DO UPDATE SET added_at = now())";
@@ -26,7 +27,8 @@ PostgresValue list_of_hashes(const std::vector<Digest>& hashes) {
 
 }  // namespace
 
-// An idle connection may have ended unnoticed, and each statement can be repeated.
+// Retries once on a new connection, because an idle connection may have been closed unnoticed. All
+// statements are safe to repeat.
 std::vector<PostgresRows> PostgresAttachments::run(
     const std::vector<PostgresStatement>& statements) {
     for (;;) {
