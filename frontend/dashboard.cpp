@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::json;
 
-// scripts/cmake/bundle.cmake writes the files with hashed names there.
+// The folder to which scripts/cmake/bundle.cmake writes the files whose names contain a hash.
 constexpr std::string_view hashed_folder = "/assets/";
 
 Catalogue texts_in(const StaticFiles& files, std::string_view folder) {
@@ -35,13 +35,15 @@ std::string_view name_without_hash(std::string_view path) {
     return path.substr(0, path.find_first_of("-."));
 }
 
-// The frame of a document if the house serves its own index.html, which has no place for one.
+// The template for a document if the house serves its own index.html and that file has no
+// {{document}} placeholder.
 constexpr std::string_view plain_frame =
     "<!doctype html>\n<html lang=\"{{language}}\">\n<meta charset=\"utf-8\">\n{{head}}"
     "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
     "<title>{{title}}</title>\n<main>{{document}}</main>\n</html>\n";
 
-// The legal texts can be longer than all else in the page, which reads them when it shows them.
+// Leaves the legal texts out of the profile that is embedded in the page, because they can be
+// longer than the rest of the page. The page fetches them when it needs to show them.
 json without_long_texts(const json& house) {
     json profile = house;
     for (const char* name : {"legal_notice", "privacy_notice"}) {
@@ -52,14 +54,15 @@ json without_long_texts(const json& house) {
     return profile;
 }
 
-// The script of the page reads the address from this element.
+// The page's script reads `data-address` from this element to learn which view to open.
 std::string base_of(const Document& document) {
     if (document.root.empty()) return "";
     return R"(<base href=")" + document.root + R"(" data-address=")" + escaped(document.address) +
            "\">\n";
 }
 
-// Replaces each {{name}} by value_of(name). The values are not searched for further places.
+// Replaces each {{name}} with value_of(name). Placeholders within the inserted values are not
+// expanded.
 std::string filled(std::string_view page,
                    const std::function<std::string(const std::string&)>& value_of) {
     std::string html;
@@ -80,7 +83,8 @@ Dashboard::Dashboard(StaticFiles files)
     const Catalogue staff_texts = texts_in(files_, "/texts/staff/");
     json languages = json::object();
     for (const std::string& language : guest_texts_.languages()) {
-        // A name from the fallback would be that of another language.
+        // Use the name only if this language defines it. A fallback would be the name of another
+        // language.
         const bool has_name =
             guest_texts_.find(language, "shell.languageName").language == language;
         guest_text_paths_[language] = add_texts(guest_texts_, language, "texts");
@@ -91,7 +95,8 @@ Dashboard::Dashboard(StaticFiles files)
     languages_ = json_text(languages);
 }
 
-// The messages are grouped by the language that they are in, whose plural rules they need.
+// A message may come from a fallback language, and must be formatted with that language's plural
+// rules. So the file groups the messages by the language that they are written in.
 std::string Dashboard::add_texts(const Catalogue& texts, const std::string& language,
                                  const char* name) {
     json by_language = json::object();
@@ -116,9 +121,10 @@ Dashboard::Found Dashboard::find(std::string_view path) const {
     return {substitute_for(path), false};
 }
 
-// A style sheet of this release serves an older page well enough. A script does not, so the page
-// loads itself again: by its own decision, or through outdated_page.js if it is that of release
-// 0.4.
+// Finds a substitute for a file that a page of an earlier release requests. The current style sheet
+// works well enough for such a page. A current script does not, so the page must reload. Newer
+// pages do that by themselves, and a page of release 0.4 is sent outdated_page.js, which reloads
+// it.
 const StaticFile* Dashboard::substitute_for(std::string_view path) const {
     if (path.ends_with(".css") &&
         (path.starts_with(hashed_folder) || path.starts_with("/styles/"))) {

@@ -24,7 +24,8 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t summary_bytes = 300;
-constexpr const char* without_sale = "none";  // in place of a sale's id, as in the page
+// Used instead of a sale's id for the lots that belong to no sale, as in the dashboard's script.
+constexpr const char* without_sale = "none";
 
 std::string say(const Site& site, std::string_view key,
                 std::initializer_list<MessageArgument> arguments = {}) {
@@ -58,7 +59,7 @@ std::string image_path(const std::string& hash) {
     return "api/images/" + percent_encode(hash);
 }
 
-// Those of the parts that are not empty.
+// Joins the parts that are not empty.
 std::string joined(std::initializer_list<std::string> parts) {
     std::string text;
     for (const std::string& part : parts) {
@@ -67,11 +68,11 @@ std::string joined(std::initializer_list<std::string> parts) {
     return text;
 }
 
-// The beginning of a text in one line.
+// Shortens the text, and puts it on one line.
 std::string summary_of(std::string text) {
     if (text.size() > summary_bytes) {
         std::size_t end = summary_bytes;
-        while ((text[end] & 0xc0) == 0x80) --end;  // within a character of UTF-8
+        while ((text[end] & 0xc0) == 0x80) --end;  // do not split a UTF-8 character
         text = text.substr(0, end) + "…";
     }
     std::replace(text.begin(), text.end(), '\n', ' ');
@@ -95,7 +96,8 @@ std::string start_as(const Site& site, const json& sale, const char* format) {
     return start == 0 ? "" : local_time_text(start, zone_of(site, sale), format);
 }
 
-// A crawler does not tell its country, so dates are written as in that of the event.
+// A crawler does not say which country it is from, so dates use the format of the country in which
+// the event takes place.
 std::string when_and_where(const Site& site, const json& sale) {
     const std::string day = start_as(site, sale, "%Y-%m-%d");
     if (day.empty()) return text_in(sale, "place");
@@ -113,7 +115,7 @@ std::string currency_of(const json& lot) {
     return currency.empty() ? "USD" : currency;
 }
 
-// After the end it is the price that the winner pays.
+// Returns the current bid or, once the lot has ended, the price that the winner pays.
 json price_of(const json& lot) {
     return lot.value(lot.contains("price") ? "price" : "current_bid", json(0));
 }
@@ -172,9 +174,9 @@ std::string meta(const char* attribute, const char* name, const std::string& val
            "\">\n";
 }
 
-// What chats (https://ogp.me) and search engines show of a page.
+// What chat apps (https://ogp.me) and search engines show as the preview of a page.
 struct Preview {
-    std::string path;  // in the dashboard's folder
+    std::string path;  // relative to the dashboard's folder
     std::string title;
     std::string summary;
     std::string image = {};  // a hash; "": the house's logo
@@ -199,7 +201,8 @@ std::string head_of(const Site& site, const Preview& preview) {
     return head + R"(<link rel="canonical" href=")" + escaped(url) + "\">\n";
 }
 
-// In the vocabulary of https://schema.org. `thing` has the members of its type.
+// Returns a JSON-LD element in the vocabulary of https://schema.org. The caller puts the type and
+// its specific members in `thing`.
 std::string structured_data(const Site& site, const Preview& preview, const json& source,
                             json thing) {
     thing["@context"] = "https://schema.org";
@@ -263,7 +266,8 @@ std::string sponsors_html(const Site& site, const json& sale) {
            "</ol>\n";
 }
 
-// `address` is that of a lot or sale that never exists, so that the script says the same.
+// `address` must refer to a lot or sale that can never exist, so that the page's script also shows
+// "not found".
 Document missing_document(const Site& site, const std::string& sentence, const char* address) {
     Document document = document_of(
         site, {.path = "sales/", .title = sentence, .summary = "", .is_indexed = false}, address,
@@ -313,7 +317,7 @@ Document sales_document(const Site& site, const json& list) {
             .append(escaped(when_and_where(site, *sale)))
             .append("</span></li>\n");
     }
-    // A node of an earlier release does not say it.
+    // A node of an earlier release omits this member, so assume that such lots exist.
     if (list.value("has_lots_without_sale", json(true)) == true) {
         content += "<li>" + link(std::string("sales/") + without_sale, sale_name(site, nullptr)) +
                    "</li>\n";
@@ -358,7 +362,8 @@ Document lot_document(const Site& site, const json& lot, const json& sale) {
                           .is_indexed = is_indexed(sale)};
     const std::string address = "#/auctions/" + id;
     const std::string sale_id = sale.is_null() ? without_sale : text_in(sale, "id");
-    // The small file, since a phone that has scanned a label is on the hall's network.
+    // Use the small image, because a phone that has scanned a lot's label is on the hall's shared
+    // network.
     const std::string content =
         "<p>" + link("sales/" + sale_id, sale_name(site, sale)) + "</p>\n" +
         (images.empty() ? "" : image(text_in(images.front(), "small"))) +

@@ -19,7 +19,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t lots_on_page = 100;
-constexpr std::size_t max_sitemap_urls = 50'000;  // of https://www.sitemaps.org/protocol.html
+constexpr std::size_t max_sitemap_urls = 50'000;  // see https://www.sitemaps.org/protocol.html
 
 bool is_id(std::string_view text) {
     return parse_number<std::uint64_t>(text).has_value();
@@ -47,8 +47,8 @@ Response text_response(const char* type, std::string body) {
     return response;
 }
 
-// Without the API the scripts of a crawler show nothing, so it keeps the page that the server
-// wrote.
+// Crawlers are barred from the API. The page's script then renders nothing for them, so they index
+// the HTML that the server wrote.
 std::string robots_text(const std::string& public_url) {
     const auto slash = public_url.find('/', public_url.find("//") + 2);
     const std::string folder = slash == std::string::npos ? "" : public_url.substr(slash);
@@ -64,7 +64,7 @@ struct PublicPages::Visit {
 };
 
 struct PublicPages::Sitemap {
-    std::string entry_start;  // the same for all
+    std::string entry_start;  // the text that every entry begins with
     std::string xml =
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
         "<urlset xmlns=\"http://www.sitemaps.org/schemas/sitemap/0.9\">\n";
@@ -111,7 +111,8 @@ void PublicPages::show(const JSONRequest& request, const Responder& respond) {
     show_lot(visit, id_in(path, "/lots/"));
 }
 
-// Without the gateway the page still loads, and says that it has no connection.
+// If the gateway is unreachable, the page still loads, and tells the user that it has no
+// connection.
 void PublicPages::show_front(const Shared& visit) {
     read_house(visit, [this, visit](const std::string& house) {
         if (house != house_) {
@@ -162,7 +163,7 @@ void PublicPages::show_lot(const Shared& visit, const std::string& id) {
                                 has_sale = !sale_id.empty()](const json& of_sale) {
             const json sale = member_of(of_sale, "sale");
             if (has_sale && sale.is_null())
-                return answer(visit, &missing_lot_document);  // discarded
+                return answer(visit, &missing_lot_document);  // the sale was discarded
             answer(visit, [=](const Site& site) { return lot_document(site, lot, sale); });
         };
         if (sale_id.empty()) return show_with(nullptr);
@@ -170,7 +171,8 @@ void PublicPages::show_lot(const Shared& visit, const std::string& id) {
     });
 }
 
-// It has the lots of the sales that are not over. A crawler finds the others through links.
+// The sitemap lists the lots of the sales that are not closed. A crawler finds the other lots
+// through links.
 void PublicPages::show_sitemap(const Shared& visit) {
     read(visit, "/api/sales", [this, visit](const json& list) {
         const auto sitemap =
@@ -237,7 +239,7 @@ void PublicPages::answer(const Shared& visit, Write write) {
     });
 }
 
-// Crawlers and the servers of chats ask for no language.
+// Crawlers and the servers of chat apps send no Accept-Language, so they get the house's language.
 std::string PublicPages::language_of(const Visit& visit, const std::string& of_house) const {
     return dashboard_.language_for(visit.request.header("Accept-Language").value_or(of_house));
 }
