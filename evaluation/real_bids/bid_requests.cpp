@@ -43,7 +43,8 @@ BidRequests::BidRequests(const std::string& authority, const nlohmann::json& hou
     if (cookies_.empty() || lots_.empty()) throw std::runtime_error("no cookies, or no lots");
 }
 
-// Accounts in turn would each stay with a few lots, if their numbers have a common factor.
+// Picks a pseudo-random account. With round robin, each account would bid on only a few lots
+// whenever the number of accounts and the number of lots have a common factor.
 std::size_t BidRequests::account_of(std::uint64_t number) const {
     return scattered(number) % cookies_.size();
 }
@@ -53,7 +54,8 @@ std::string_view BidRequests::next() {
     last_lot_ = std::max(first_lot_, (last_lot_ + 1) % lots_.size());
     const std::uint64_t turn = turns_[last_lot_]++;
     const std::uint64_t amount = first_amount + turn * amount_step;
-    // The lot's place shifts its maximums, so that each turn has its share of them.
+    // Offset by the lot's index, so that every pass over the lots contains the same share of
+    // maximum bids.
     const bool is_maximum = (turn + last_lot_) % bids_for_each_maximum == 0;
     const std::string body =
         is_maximum ? R"({"max_amount":)" + std::to_string(amount + maximum_headroom) + "}"

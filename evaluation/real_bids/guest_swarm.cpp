@@ -1,4 +1,5 @@
-// The guests of a sale: each has an event stream, and they outbid each other at a fixed rate.
+// Simulates the guests of a sale. Each guest holds an event stream open, and they outbid each other
+// at a fixed rate.
 
 #include <zlib.h>
 
@@ -40,11 +41,12 @@ notice, and the accepted bids. All of them come from one address, as in a hall.
   --settle S      wait so long for the next of the notices that are missing (10)
 )";
 
-constexpr std::size_t opened_at_once = 100;  // a server's queue of new connections is short
+constexpr std::size_t opened_at_once = 100;  // a server's listen backlog is short
 constexpr std::size_t bid_connections = 256;
 constexpr std::int64_t subscribe_limit_ns = 120 * ns_per_second;
 constexpr std::int64_t look_ns = 20'000'000;
-// A guest begins to read so many bids before its own, since another thread sends that one.
+// A guest starts reading its stream this many bids before its own bid. Another thread sends the
+// bids, so without this lead the guest could miss the notice.
 constexpr std::uint64_t bids_ahead = 50;
 
 struct Settings {
@@ -63,7 +65,7 @@ struct Bid {
     std::size_t guest = 0;
     std::size_t lot = 0;
     std::int64_t due_ns = 0;
-    // The lot in the response. The count is 0 unless the bid was accepted.
+    // The lot's state according to the response. `bid_count` is 0 unless the bid was accepted.
     std::uint64_t bid_count = 0;
     std::string leader = {};
     double price = 0;
@@ -74,7 +76,7 @@ double unix_seconds() {
     return std::chrono::duration<double>(now).count();
 }
 
-// Reads the parts of a gzip stream, without its head.
+// Decompresses the parts of a gzip stream that follow the gzip header.
 class PartReader {
   public:
     PartReader() {
@@ -84,7 +86,7 @@ class PartReader {
     PartReader(const PartReader&) = delete;
     PartReader& operator=(const PartReader&) = delete;
 
-    // The text of the next bytes, up to the first damage.
+    // Decompresses the next bytes of the stream, and stops at the first invalid data.
     std::string text_of(std::string bytes) {
         stream_.next_in = reinterpret_cast<Bytef*>(bytes.data());
         stream_.avail_in = static_cast<uInt>(bytes.size());
@@ -113,8 +115,8 @@ std::string stream_target(const nlohmann::json& house, std::size_t place, std::s
     return target;
 }
 
-// Reads the notices in the pieces of gzip streams. Decompressed, all streams together carry
-// gigabytes, but hundreds of guests get the same piece, and it is read once.
+// Extracts the notices from pieces of gzip streams. All streams together decompress to gigabytes,
+// but hundreds of guests receive the same piece, so each distinct piece is decompressed only once.
 class NoticeReader {
   public:
     const std::vector<Outbid>& outbids_in(const std::string& piece) {
@@ -147,9 +149,9 @@ struct Inbox {
     Arrivals arrivals;
 };
 
-// One guest's event stream, in gzip as a browser asks for it. The guest drops the bytes while it
-// has no bid that could be outbid. A stream with `lots` refers to its earlier text, so its guest
-// reads all of it.
+// One guest's event stream, compressed with gzip as it would be for a browser. The guest discards
+// the bytes while it has no bid that could be outbid. The exception is a stream with `lots`: its
+// compressed data refers back to earlier text, so the guest must decompress all of it.
 class Guest : public Connection {
   public:
     Guest(Server& server, const nlohmann::json& house, std::size_t place, std::size_t shown,
@@ -199,7 +201,8 @@ class Guest : public Connection {
         return names_lots_ || standing_bids_ > 0 ? Reading::raw : Reading::dropped;
     }
 
-    // After dropped bytes the first piece may lack its beginning; it then has no readable notice.
+    // After bytes were discarded, the first piece may lack its beginning. No notice is read from
+    // such a piece.
     void on_bytes(std::string_view bytes) override {
         if (names_lots_) {
             unread_ += parts_->text_of(std::string(bytes));
@@ -231,12 +234,12 @@ class Guest : public Connection {
     const std::string name_;
     Inbox& inbox_;
     const bool names_lots_;
-    std::unique_ptr<PartReader> parts_;            // of a stream with `lots`
-    std::atomic<std::int64_t> standing_bids_ = 0;  // bids without a notice that they are outbid
+    std::unique_ptr<PartReader> parts_;            // only for a stream with `lots`
+    std::atomic<std::int64_t> standing_bids_ = 0;  // bids with no outbid notice yet
     bool subscribed_ = false;
-    bool is_chunked_ = false;  // by a proxy
+    bool is_chunked_ = false;  // true if a proxy has added chunked encoding
     std::string failure_;
-    std::string unread_;  // the beginning of a piece
+    std::string unread_;  // the start of an incomplete piece
 };
 
 using Guests = std::vector<std::unique_ptr<Guest>>;
@@ -291,9 +294,9 @@ nlohmann::ordered_json place_bids(const std::string& url, const nlohmann::json& 
     return load.json();
 }
 
-// The notices that the responses imply, each with the time at which its bid was due. A bid outbids
-// the former leader, or a maximum outbids it at once. REQUIRES: the bids were accepted, and are in
-// the order of the log for each lot.
+// Returns the outbid notices that should arrive according to the responses, each with the time at
+// which its bid was due. Either a bid outbids the former leader, or the leader's maximum outbids it
+// at once. REQUIRES: the bids were accepted, and the bids of each lot are in log order.
 std::map<Outbid, std::int64_t> expected_notices(const std::vector<Bid>& bids,
                                                 const nlohmann::json& house, const Guests& guests) {
     std::map<Outbid, std::int64_t> expected;
@@ -336,7 +339,8 @@ nlohmann::ordered_json measure(const std::string& url, const Settings& settings)
     const double late_s = std::max(unix_seconds() - starts_at, 0.0);
     while (unix_seconds() < starts_at) server.wait(now_ns() + look_ns);
 
-    // On a thread of their own, the responses do not wait until thousands of streams are read.
+    // The bids run on their own thread, so that reading thousands of streams does not delay their
+    // responses.
     std::vector<Bid> bids;
     auto load = std::async(std::launch::async,
                            [&] { return place_bids(url, house, settings, guests, bids); });
