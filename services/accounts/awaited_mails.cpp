@@ -18,7 +18,7 @@ AwaitedMails::AwaitedMails(Host& host, AccountsDisk& disk, Mailer& mailer,
     : host_(host), disk_(disk), mailer_(mailer), sealer_(host, secrets, "waiting mails") {
     for (const auto& [id, sealed] : stored) {
         const auto text = sealer_.open(sealed);
-        if (!text) {  // with another secret, its link would not work either
+        if (!text) {  // the secret has changed, so the mail's link would not work either
             forget(id);
             continue;
         }
@@ -31,7 +31,7 @@ void AwaitedMails::send(Mail mail) {
     mail.id = base64url(host_.random_bytes(mail_id_bytes));
     const nlohmann::json parts{mail.to, mail.subject, mail.text, mail.sender_name,
                                mail.awaited_until_us};
-    // Without room on the disk, the mail is still sent.
+    // The mail is sent even if storing it fails, for example on a full disk.
     static_cast<void>(disk_.run(
         [waiting =
              MailStore::Waiting{mail.id, sealer_.close(json_text(parts))}](AccountsStore& store) {
@@ -44,7 +44,8 @@ void AwaitedMails::send(Mail mail) {
 
 void AwaitedMails::attempt(const Mail& mail) {
     mailer_.send(mail, lifetime_.guard([this, mail](const MailOutcome& outcome) {
-        if (outcome.result == MailResult::failed) return attempt(mail);  // after the pause
+        // After a failure the mailer pauses, which delays the next attempt.
+        if (outcome.result == MailResult::failed) return attempt(mail);
         if (outcome.result == MailResult::deferred) {
             host_.loop().call_after_ms(deferred_mail_ms,
                                        lifetime_.guard([this, mail] { attempt(mail); }));

@@ -80,7 +80,7 @@ std::string read_region(const json& object) {
     return region_of("und-" + text_member(object, "region"));
 }
 
-// A mail or a push message on its way.
+// The data that is collected for one mail or push message before it is sent.
 struct DeliveryHandler::Draft {
     Responder respond;
     std::string id;
@@ -95,7 +95,7 @@ struct DeliveryHandler::Draft {
     std::set<std::uint64_t> sales = {};    // whose documents are not read yet
     std::set<std::uint64_t> numbers = {};  // of these documents; see Notice::number
     std::map<std::string, std::vector<std::uint64_t>> won_in_sales =
-        {};                             // whose cost is not read yet
+        {};                             // lots whose cost is not read yet, by sale
     std::vector<MailedLot> debts = {};  // debts that belong to no lot
     Money card_amount = {};
 
@@ -285,7 +285,8 @@ void DeliveryHandler::read_invoices(const std::shared_ptr<Draft>& draft) {
         const json documents = std::exchange(invoice.at("documents"), {});
         for (const json& document : documents) {
             const json& number = document.at("number");
-            // A notifier of an earlier release sends no numbers.
+            // A notifier of an earlier release sends no document numbers. In that case, mail the
+            // newest document.
             const bool is_meant =
                 draft->numbers.contains(0)
                     ? &document == &documents.back()

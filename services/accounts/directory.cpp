@@ -75,7 +75,7 @@ void Directory::ask(const char* method, const std::string& target, const nlohman
         .send(std::move(request), lifetime_.guard(use));
 }
 
-// A mail does not wait for a logo that cannot be read. The next one asks for it again.
+// If the logo cannot be read, the mail is sent without it, and the next mail requests it again.
 void Directory::read_house(const Responder& respond, std::function<void(const House&)> then) {
     const auto use = [this, respond, then = std::move(then)](const nlohmann::json& profile) {
         const std::string hash = text_member(profile, "logo");

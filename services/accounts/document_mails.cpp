@@ -27,7 +27,7 @@ std::string sum_text(const Letterhead& head, const nlohmann::json& invoice,
     return head.amount({value < 0 ? -units : units}, code);
 }
 
-// Without the amount.
+// Describes a line of an invoice, without its amount.
 std::string line_text(const Letterhead& head, const nlohmann::json& line) {
     const std::string kind = line.at("kind");
     const std::string number = text_member(line, "lot_number");
@@ -47,12 +47,13 @@ std::string document_title(const Letterhead& head, const nlohmann::json& documen
         {{"number", json_text(document.at("number"))}});
 }
 
-// A document has its days from the auction service, so they need no time zone here.
+// The auction service supplies the dates of a document as calendar days, so no time zone is needed
+// here.
 std::string day_text(const Letterhead& head, const nlohmann::json& object, const char* member) {
     return format_day(head.locale, text_member(object, member));
 }
 
-// These two give nothing for an empty value.
+// own_line() and fact_line() return "" for an empty value.
 std::string own_line(const std::string& value) {
     return value.empty() ? "" : value + '\n';
 }
@@ -149,9 +150,10 @@ std::string receipt_title(const Letterhead& head, const nlohmann::json& receipt)
                           : head.say("receipt.title", {{"number", number}});
 }
 
-// Publication 1771 of the IRS demands this statement also if nothing was given in return.
+// IRS Publication 1771 requires a statement about goods and services, even if the donor received
+// nothing in return.
 std::string goods_text(const Letterhead& head, const nlohmann::json& receipt) {
-    if (!receipt.contains("goods_or_services")) return "";  // of a node of an earlier release
+    if (!receipt.contains("goods_or_services")) return "";  // an earlier release omits it
     return own_line(
         head.say(receipt["goods_or_services"] == false ? "receipt.noGoods" : "receipt.goods"));
 }
@@ -197,7 +199,8 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
         text += (text.empty() ? "" : "\n") + invoice_text(head, invoice);
     }
     const std::string title = document_title(head, invoices.back().at("documents").back());
-    // An invoice with an open balance has the instructions itself.
+    // No payment instructions are passed, because an invoice with an open balance already includes
+    // them.
     return head.payment_mail(
         head.say("subject.document", {{"document", title}, {"house", head.house}}), text, "",
         invoices_button(head, link_secret), unsubscribe_key);

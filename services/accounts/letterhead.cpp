@@ -73,7 +73,7 @@ Letterhead::Letterhead(std::string of_public_url, const nlohmann::json& profile,
 std::string Letterhead::say(std::string_view key,
                             std::initializer_list<MessageArgument> arguments) const {
     const Catalogue::Message message = mail_texts().find(language, key);
-    assert(!message.pattern.empty());  // scripts/lint compares the keys
+    assert(!message.pattern.empty());  // scripts/lint checks that every key exists
     return format_message(message, arguments);
 }
 
@@ -100,7 +100,8 @@ Mail Letterhead::linked_mail(std::string subject, const std::string& text, const
                             words + "\n\n" + url + '\n', unsubscribe_key);
 }
 
-// At localhost the reader is the one who tries Gavel out.
+// A loopback address counts as reachable: the reader is then someone who is trying Gavel out on
+// this machine.
 bool Letterhead::is_out_of_reach() const {
     std::string_view host = public_url;
     host.remove_prefix(std::min(host.find("//") + 2, host.size()));

@@ -2,7 +2,8 @@
 
 #include "common/texts/html.h"
 
-// Mail programs drop style sheets, and some lay out only tables. So each element has its own style.
+// Mail clients drop style sheets, and some support only tables for layout. So the mail is built
+// from tables, and each element has an inline style.
 
 namespace gavel::accounts {
 namespace {

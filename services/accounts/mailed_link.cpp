@@ -17,7 +17,8 @@ std::string Sealer::close(std::string_view text) const {
     return base64url(seal(keys_.front(), host_.random_bytes(seal_nonce_bytes), text));
 }
 
-// Only one text stands for the bytes, since the hash of the text is what makes a link work once.
+// Accepts only the canonical base64url encoding. A used link is recognized by the hash of its text,
+// so a second encoding of the same bytes would let the link be used twice.
 std::optional<std::string> Sealer::open(std::string_view sealed) const {
     const auto bytes = from_base64url(sealed);
     if (!bytes || base64url(*bytes) != sealed) return std::nullopt;

@@ -20,7 +20,8 @@ namespace {
 
 using nlohmann::json;
 
-// Ending all sessions of an account, as for a lost phone, also ends its subscriptions.
+// Returns a value that changes when all sessions of the account are ended, for example after a
+// phone was lost. A subscription stores this value, so it ends together with the sessions.
 std::string sessions_of(const Holder& holder) {
     return holder.generation + ' ' + std::to_string(holder.revocations);
 }
@@ -34,7 +35,8 @@ json browsers_of(const Holder& holder) {
     return browsers;
 }
 
-// Makes room for a browser. Returns null if it is stored already.
+// Returns a patch that adds the browser, and removes outdated subscriptions and, at the limit, the
+// oldest ones. Returns null if the browser is already stored.
 json patch_adding(const Holder& holder, json browser, std::int64_t now_us) {
     const std::string id = sha256_text(text_member(browser, "endpoint")).substr(0, 16);
     json kept = browsers_of(holder);
@@ -78,7 +80,7 @@ PushResult push_result(const WebResponse& response) {
     return may_work_later ? PushResult::failed : PushResult::refused;
 }
 
-// Without the endpoint's path, which is a secret.
+// Logs only the endpoint's host, because its path is a secret.
 void log_push_failure(AccountNumber account, const WebURL& endpoint, const WebResponse& response) {
     const int status = response.status;
     service_logger("accounts_service")
@@ -107,7 +109,7 @@ Response PushHandler::describe(const JSONRequest&) {
     return JSONResponse(200, {{"public_key", base64url(key_.public_key())}});
 }
 
-// call_web() checks the addresses of the endpoint, at each call.
+// The endpoint's IP addresses are not checked here, because call_web() checks them on every call.
 PushSubscription PushHandler::read_subscription(const json& stored) const {
     const std::string endpoint = text_member(stored, "endpoint");
     if (endpoint.size() > limits::max_webhook_url_bytes) throw bad_request("endpoint is too long");
@@ -152,7 +154,8 @@ void PushHandler::unsubscribe(const JSONRequest& request, const Responder& respo
                             [respond](const Holder&) { respond(no_content()); });
 }
 
-// Each subscription asks, since a restore can have taken the outbox away.
+// Creates the push outbox if it does not exist. This is checked for every subscription, because
+// restoring a backup can remove the outbox.
 void PushHandler::open_outbox(const Responder& respond, const std::function<void()>& then) {
     const auto create = [this, respond, then](const json& answer) {
         const json& all = answer.at("settings");
@@ -160,7 +163,7 @@ void PushHandler::open_outbox(const Responder& respond, const std::function<void
             return one.at("name") == push_outbox_setting;
         };
         if (std::any_of(all.begin(), all.end(), is_outbox)) return then();
-        // Another subscription may have been faster.
+        // Status 409 means that a concurrent subscription has created the outbox first.
         const Responder created(lifetime_.guard([respond, then](Response result) {
             if (result.status == 204 || result.status == 409) return then();
             respond(std::move(result));

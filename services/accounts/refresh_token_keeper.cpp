@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::int64_t token_read_interval_ms = 60'000;
 constexpr std::int64_t token_retry_ms = 500;
-// While the mail server refuses the login, each attempt replaces the token. That must not fill the
-// log.
+// While the mail server refuses the login, each attempt replaces the token. Writes are
+// rate-limited, so that these tokens do not fill the replicated log.
 constexpr std::int64_t token_write_interval_us = 3'600'000'000;
 constexpr std::int64_t token_writes_at_once = 10;
 
@@ -66,7 +66,7 @@ RefreshToken::Version RefreshTokenKeeper::stored_in(const nlohmann::json& settin
     return {};
 }
 
-// If another machine overwrites it with an older token, the next synchronize() repairs that.
+// If another machine overwrites the setting with an older token, the next synchronize() repairs it.
 void RefreshTokenKeeper::store(const RefreshToken::Version& newest, const Responder& done) {
     const std::int64_t now_us = host_.loop().now_us();
     if (paid_until_us_ - now_us >= token_writes_at_once * token_write_interval_us) {

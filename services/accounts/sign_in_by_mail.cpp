@@ -68,7 +68,8 @@ void SignInHandler::mail_link(const JSONRequest& request, const Responder& respo
     }
 }
 
-// If an account has the address, the link signs in to that account, even if another one asked.
+// If the address belongs to an account, the link signs in to that account, even if a different
+// account requested the link.
 void SignInHandler::choose_link(MailedLink link, const Responder& respond) {
     auto send_for = [this, link, respond](Use use, const Holder& holder) mutable {
         link.use = use;
@@ -104,7 +105,8 @@ void SignInHandler::send_link(const MailedLink& link, const Responder& respond) 
     };
     parts_.older.find_place([this, link, respond, write](OlderPeopleMove::Place place) {
         if (place == OlderPeopleMove::Place::log) return write(link.secret(parts_.links));
-        // A gateway of release 0.2 passes only the hash of a link on.
+        // A gateway of release 0.2 forwards only the hash of a link, so the link cannot carry its
+        // own data. It is stored in the file instead.
         const std::string secret = std::string(mailed_link_prefix) +
                                    base64url(parts_.host.random_bytes(limits::salt_bytes));
         const Responder stored(lifetime_.guard([respond, write, secret](Response answer) {
@@ -164,7 +166,7 @@ void SignInHandler::use_link(const json& object, const Responder& respond) {
     }
 }
 
-// Links of release 0.2 and those for new people name no generation.
+// In links of release 0.2, and in sign-up links, the generation is empty.
 void SignInHandler::follow(const MailedLink& link, const LinkUse& use) {
     if (link.use == Use::sign_up) {
         const auto admit = [this, link, use](const Holder& holder) {
@@ -182,7 +184,8 @@ void SignInHandler::follow(const MailedLink& link, const LinkUse& use) {
     });
 }
 
-// The new address ends all mailed links of the account, so this one is noted under the next count.
+// Changing the address increments the account's revocation count, which invalidates all its mailed
+// links. So the use of this link is recorded with the incremented count.
 void SignInHandler::change_address(const MailedLink& link, const Holder& holder,
                                    const LinkUse& use) {
     if (holder.text("email") == link.email)
@@ -197,7 +200,8 @@ void SignInHandler::change_address(const MailedLink& link, const Holder& holder,
 
 void SignInHandler::note_use(const MailedLink& link, const Holder& holder,
                              std::uint32_t revocations, const LinkUse& use) {
-    // The log keeps it a little longer, for machines whose clocks are behind.
+    // The log remembers the use for a while after the link expires, because a machine whose clock
+    // is behind would still accept the link.
     const std::int64_t lifetime_us =
         link.expires_us - parts_.host.wall_clock_us() + limits::mailed_link_us;
     const json note{{"link", use.link},

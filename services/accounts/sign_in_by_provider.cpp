@@ -14,7 +14,8 @@ namespace gavel::accounts {
 
 using nlohmann::json;
 
-// A call takes a round trip to the provider, so a crowd needs several threads.
+// Each call blocks for a round trip to the provider, so several threads are needed when many people
+// sign in at once.
 void SignInHandler::ask_provider(const Responder& respond,
                                  std::function<Response(Provider&)> work) {
     if (!provider_) return respond(JSONResponse::error(404, "this server has no sign-in provider"));
@@ -42,7 +43,8 @@ void SignInHandler::begin_with_provider(const JSONRequest& request, const Respon
     });
 }
 
-// A new account gets the provider's name and address; never an address that another account has.
+// A new account takes its name and e-mail address from the provider, but never an address that
+// already belongs to another account.
 void SignInHandler::use_provider(const json& object, const Responder& respond) {
     const Provider::Return returned{text_member(object, "code"), text_member(object, "state"),
                                     text_member(object, "secret"), text_member(object, "error")};
@@ -56,7 +58,7 @@ void SignInHandler::use_provider(const json& object, const Responder& respond) {
             is_mail_address(email) ? with_address(email, language, region) : json::object();
         try {
             person["name"] = read_account_name(identity);
-        } catch (const HTTPError&) {  // the dashboard asks for one
+        } catch (const HTTPError&) {  // no usable name, so the dashboard will ask for one
         }
         person["subjects"][subject] = true;
         parts_.directory.sign_up(

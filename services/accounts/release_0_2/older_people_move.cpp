@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::int64_t look_again_ms = 1'000;
 
-// The bodies of POST /people/older, the last one first. That one has no people.
+// Returns the request bodies for POST /people/older, to be sent from back to front. The body that
+// is sent last contains no people, which marks the move as complete.
 std::vector<std::string> batches_of(const std::map<AccountNumber, nlohmann::json>& people) {
     std::vector<std::string> bodies{R"({"people":{}})"};
     std::string members;
@@ -56,8 +57,10 @@ void OlderPeopleMove::find_place(std::function<void(Place)> then) {
     if (!is_busy_) look();
 }
 
-// Each write to the file follows an answer that is younger than its account. So the log counts that
-// account among the older ones.
+// Asks the auction service where people are stored. Callers that arrive while the request is in
+// flight wait for the next one. So a person is written to the file only on a response that is newer
+// than the person's account, which ensures that the log counts the account among those of release
+// 0.2.
 void OlderPeopleMove::look() {
     is_busy_ = true;
     waiting_ = std::exchange(following_, {});

@@ -155,7 +155,8 @@ void OlderTables::put(AccountNumber account, const json& person) {
     known = person;
 }
 
-// The rows go last: until then, a start finds them and does this again.
+// The rows are first emptied, and deleted only at the end. If the process crashes in between, the
+// next start finds them and repeats the erasure.
 void OlderTables::erase_people() {
     people_.clear();
     owners_.clear();
@@ -168,7 +169,8 @@ void OlderTables::erase_people() {
     file_.write(ViewFile::Durability::synced, [&] { file_.run("DELETE FROM older_people"); });
 }
 
-// Pages can have old copies of rows, and the write-ahead log has old pages.
+// Removes all traces of deleted data: database pages can contain old copies of rows, and the
+// write-ahead log contains old pages.
 void OlderTables::rewrite_file() {
     if (file_.in_memory()) return;
     file_.database().execute("VACUUM");
@@ -208,7 +210,8 @@ std::optional<MailedLink> OlderTables::use_link(const std::string& sha256,
 
 void OlderTables::erase_links_of(AccountNumber account) {
     if (!file_.number("SELECT 1 FROM mailed_links WHERE email <> '' LIMIT 1")) return;
-    // A link to a new address names no account, so those that were used go, too.
+    // A link that was sent to a new address stores no account number, so it cannot be matched to
+    // this account. Therefore all used links are deleted as well.
     file_.write(ViewFile::Durability::synced, [&] {
         file_.run("DELETE FROM mailed_links WHERE account = ?1 OR cookie <> ''", account);
     });
