@@ -27,7 +27,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* folder_in_archive = "gavel-backup/";
 constexpr const char* list_file = "backup.json";
-constexpr std::size_t max_archived_files = 1'000'000;  // more: the archive is refused
+constexpr std::size_t max_archived_files = 1'000'000;  // a larger archive is refused
 constexpr int max_archived_depth = 4;                  // likewise
 constexpr std::uintmax_t max_list_bytes = 64'000'000;  // likewise
 constexpr std::size_t unpacked_block_bytes = 65'536;
@@ -49,7 +49,7 @@ class Unpacker {
         if (status != ARCHIVE_OK) refuse(error_in(reader_.get()));
     }
 
-    // Returns the folder that has the backup.
+    // Returns the folder that contains the backup.
     fs::path unpack() {
         std::optional<fs::path> list;
         for (std::size_t count = 0;; ++count) {
@@ -61,7 +61,7 @@ class Unpacker {
             if (archive_entry_filetype(entry) == AE_IFDIR) continue;
             const fs::path path = checked_path(entry);
             write(path);
-            // Subfolders of a backup have lists of their own.
+            // Subfolders of a backup contain their own backup.json, so use the outermost one.
             const bool is_outermost = !list || path.native().size() < list->native().size();
             if (path.filename() == list_file && is_outermost) list = path;
         }
@@ -127,7 +127,7 @@ struct BackupPacker::State {
     std::vector<fs::path> waiting;  // relative to the folder; the last one is packed first
     std::optional<FileReader> file;
     bool is_abandoned = false;
-    std::string packed;  // before the writer, which appends to it until it is destroyed
+    std::string packed;  // declared before `writer`, which appends to it until it is destroyed
     std::unique_ptr<archive, decltype(&archive_write_free)> writer{archive_write_new(),
                                                                    &archive_write_free};
 
@@ -156,7 +156,7 @@ struct BackupPacker::State {
 
 BackupPacker::BackupPacker(const std::string& folder) : state_(std::make_unique<State>()) {
     state_->folder = folder;
-    // The list comes last, so that an archive whose download was broken off is no backup.
+    // backup.json is packed last, so that a truncated download cannot be mistaken for a backup.
     state_->waiting.emplace_back(list_file);
     for (const auto& entry : fs::recursive_directory_iterator(folder)) {
         const fs::path name = entry.path().lexically_relative(folder);
@@ -170,7 +170,8 @@ BackupPacker::BackupPacker(const std::string& folder) : state_(std::make_unique<
                   ARCHIVE_OK);
 }
 
-// Closing the writer fills an unfinished file with zeros.
+// When the writer is closed, it pads an unfinished file with zeros. The flag makes take() discard
+// them instead of collecting them in memory.
 BackupPacker::~BackupPacker() {
     state_->is_abandoned = true;
 }

@@ -13,7 +13,7 @@
 namespace gavel {
 namespace {
 
-constexpr std::size_t most_listed = 20;  // in a message
+constexpr std::size_t most_listed = 20;  // items listed in one message
 
 template <class Items, class Name>
 std::string listed(const Items& items, Name name_of_item) {

@@ -9,7 +9,8 @@
 #include "services/auction/house/event_store.h"
 #include "services/contract/limits.h"
 
-// A part is a letter for its kind, and then its content. Those of the archive come first.
+// Each part consists of one letter, which identifies its kind, followed by its content. The archive
+// parts come before the event parts.
 
 namespace gavel {
 namespace {

@@ -9,7 +9,8 @@
 
 namespace gavel {
 
-// The entry has no time, so the server still sees how long the outage was.
+// The entry carries no timestamp, so that the server can still tell from the log how long the
+// outage lasted.
 std::string record_of_new_generation(Host& host) {
     auction::BeginGeneration begin{to_hex(host.random_bytes(limits::generation_digits / 2))};
     if (mutated("restores_share_generation")) begin.id.assign(limits::generation_digits, '0');

@@ -12,12 +12,14 @@ constexpr const char* posted_sql =
     "SELECT position, auction_id, event_type, payload, timestamp_us FROM posted_events"
     " ORDER BY position";
 
-// An event keeps its position unless another one has it.
+// An event keeps its position unless that position is taken, in which case SQLite assigns a new
+// one.
 constexpr const char* add_posted_sql =
     "INSERT INTO posted_events VALUES(iif(?1 IN (SELECT position FROM posted_events), NULL, ?1),"
     " ?2, ?3, ?4, ?5)";
 
-// The position is no part of it: it differs between machines. JSON text has no line feed.
+// The position is left out of the hash, because it differs between machines. A line feed is a safe
+// separator, because the JSON text contains none.
 Digest identity_of_posted(const Statement& row) {
     return sha256_of({row.column_bytes(1), "\n", row.column_bytes(2), "\n", row.column_bytes(3),
                       "\n", std::to_string(row.column_int(4))});
@@ -47,7 +49,8 @@ void keep_posted_events(const std::string& earlier_copy, const std::string& new_
 std::set<AccountNumber> accounts_with_names(const std::string& copy) {
     Database database(copy, Database::Mode::file_alone);
     std::set<AccountNumber> accounts;
-    // An upgrade converts the table `names`, and empties the new one when the log has the people.
+    // An upgrade converts the table `names` to `older_people`, and empties that table once the
+    // people have been moved to the log.
     const bool is_upgraded =
         database.query_text("SELECT 1 FROM sqlite_master WHERE name = 'names'").empty();
     const char* const sql = is_upgraded ? "SELECT account FROM older_people WHERE person <> '{}'"

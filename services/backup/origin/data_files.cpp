@@ -16,7 +16,7 @@ bool DataFiles::copy_accounts(const std::string& copy) const {
 
 bool DataFiles::copy_history(const std::string& copy) const {
     if (!database_exists(history)) return false;
-    // copy_posted_events() opens its source for writing, so it gets a copy.
+    // copy_posted_events() opens its source for writing, so it is given a copy of the database.
     const DraftDatabase whole(copy + ".whole");
     copy_database(history, whole.path());
     const DraftDatabase draft(copy + ".new");

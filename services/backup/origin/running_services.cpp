@@ -21,9 +21,10 @@
 namespace gavel {
 namespace {
 
-// For the response, and between two parts of a long one. Above the server's own limit.
+// How long to wait for a response, and for each further part of a long one. It is longer than the
+// server's own timeout.
 constexpr std::int64_t answer_timeout_ms = limits::response_timeout_ms + 5'000;
-constexpr int max_rounds = 20;  // of requests to all nodes: enough for an election
+constexpr int max_rounds = 20;  // each round asks all nodes; enough to outlast an election
 constexpr std::chrono::milliseconds pause_between_rounds{500};
 
 // Writes the body of a response to a file. Calls `done` once: with false when the response was
@@ -75,7 +76,7 @@ struct ClusterAccess {
     ClusterTLS tls;
 };
 
-// Sends a request and waits for the response. With a `file`, the body goes there.
+// Sends a request and waits for the response. If `file` is not null, the body is written to it.
 ServiceResult ask(const ServiceURL& url, ClusterAccess& access, const std::string& target,
                   FileWriter* file, const char* method = "GET") {
     LinuxHost host(access.tls);
@@ -106,7 +107,8 @@ ServiceResult ask(const ServiceURL& url, ClusterAccess& access, const std::strin
     return result;
 }
 
-// No node has sent a copy of a database, and one had no room to make it.
+// Thrown if no node has sent a copy of a database, and at least one lacked the disk space to make
+// the copy.
 class NoRoomForCopy : public std::runtime_error {
   public:
     using std::runtime_error::runtime_error;
@@ -114,7 +116,7 @@ class NoRoomForCopy : public std::runtime_error {
 
 bool reports_full_disk(const ServiceResult& result) {
     if (!result.ok()) return false;
-    // Releases up to 0.4 send only this sentence.
+    // Releases up to 0.4 do not send the header, only this error message.
     return result.response.headers.find(disk_full_header) ||
            raft::error_in(result.response).starts_with("the disk is full");
 }
@@ -132,9 +134,9 @@ class BackedUpService {
         urls_.push_back(url);
     }
 
-    // Asks one node after the other until one answers with 200, and then that one first. Returns
-    // nothing if the nodes that answer no longer have this (410). With a `path`, the body becomes
-    // that file. `is_new_route`: also returns nothing if a node does not know it (404).
+    // Tries the nodes in turn until one responds with 200. Later calls try that node first. Returns
+    // nothing if the nodes that respond no longer have the data (410) or, with `is_new_route`, if a
+    // node does not know the route (404). If `path` is given, the body is written to that file.
     std::optional<Response> get(const std::string& target, const std::string& path = "",
                                 bool is_new_route = false) {
         bool is_gone = false;
@@ -196,8 +198,8 @@ class BackedUpService {
         }
     }
 
-    // An image, which a majority of the nodes or their database stores; nothing if a majority says
-    // that it has no intact copy.
+    // Fetches an image, which is stored on a majority of the nodes or in their shared database.
+    // Returns nothing if a majority of the nodes report that they have no intact copy.
     std::optional<std::string> find_image(const Digest& sha256) {
         const std::string target = "/images/" + to_hex(bytes_of(sha256));
         std::size_t without = 0;
@@ -218,13 +220,14 @@ class BackedUpService {
                                  " answer to copy the pictures; try again later");
     }
 
-    // For the metric of the last backup. A node that misses this has an older time than the others.
+    // Tells each node that a backup has finished, for its metric of the last backup's time. A node
+    // that misses the request reports an older time than the others.
     void report_backup() const {
         for (const auto& url : urls_) ask(url, access_, "/backup/done", nullptr, "PUT");
     }
 
     // Deletes the log entries up to `through` from each node, if a snapshot replaces them. Returns
-    // a sentence.
+    // a text for the operator that says where each log now begins.
     std::string drop_log(std::uint64_t through) {
         std::string done;
         const std::string target = "/backup/log?through=" + std::to_string(through);

@@ -25,8 +25,8 @@ FileLock lock_stopped_log(const std::string& path) {
     return FileLock(path + ".lock");
 }
 
-// A node does not know which of its last entries were committed, and any of them may have been
-// acknowledged. So the backup gets all that are stored.
+// A stopped node does not know which of its last entries were committed, and any of them may have
+// been acknowledged to a client. So the backup includes all stored entries.
 class StoppedMachine : public BackupOrigin {
   public:
     explicit StoppedMachine(DataFiles files)
@@ -104,7 +104,7 @@ class StoppedMachine : public BackupOrigin {
     const DataFiles files_;
     const FileLock lock_;
     std::string log_id_;
-    raft::Index first_ = 0;  // of the stored entries
+    raft::Index first_ = 0;  // the range of the stored entries
     raft::Index last_ = 0;
     std::optional<Database> images_;
 };

@@ -21,7 +21,7 @@ constexpr int application_id = 0x4756'4c31;  // "GVL1"
                              "; restore the data folder from a backup");
 }
 
-// They only shortened the start.
+// The snapshots of release 0.1 only made startup faster, so deleting them loses no data.
 void remove_snapshots(const std::string& path) {
     const auto log = std::filesystem::absolute(path);
     for (const auto& file : std::filesystem::directory_iterator(log.parent_path())) {
@@ -32,11 +32,11 @@ void remove_snapshots(const std::string& path) {
 
 void replace_log(const std::string& path, const std::map<raft::NodeId, std::string>& peers) {
     const std::string new_path = path + ".new";
-    remove_database(new_path);  // of a start that was killed
+    remove_database(new_path);  // left over if an earlier upgrade was killed
     Database database(path);
     const Log log(database);
-    // SQLite would apply a write-ahead log that remains to the new file. The exclusive lock keeps
-    // release 0.1 from appending entries meanwhile.
+    // Remove the write-ahead log, because SQLite would apply a leftover one to the new file. Then
+    // take an exclusive lock, which keeps release 0.1 from appending entries during the upgrade.
     if (database.query_text("PRAGMA journal_mode=DELETE") != "delete") {
         throw std::runtime_error(path + ": another process uses it; stop it and start again");
     }
@@ -65,14 +65,16 @@ void refuse_running(const std::string& path) {
 bool is_log(const std::string& path) {
     if (!database_exists(path)) return false;
     try {
-        // A reader of a write-ahead log needs room on the disk, and the header is nearly always
-        // in the file itself.
+        // Try the file alone first. Reading through the write-ahead log needs free disk space, and
+        // the application id is nearly always in the file itself.
         for (const auto mode : {Database::Mode::file_alone, Database::Mode::read_only}) {
             const auto owner = Database(path, mode).query_text("PRAGMA application_id");
             if (owner != "0") return owner == std::to_string(application_id);
         }
     } catch (const StorageError& error) {
-        if (error.kind() == StorageError::Kind::full) throw;  // else the server reports the damage
+        // Other errors are ignored here, because the server reports the damage when it opens the
+        // log.
+        if (error.kind() == StorageError::Kind::full) throw;
     }
     return false;
 }
@@ -106,7 +108,7 @@ void upgrade_log(const std::string& path, const std::map<raft::NodeId, std::stri
     try {
         if (!is_log(path)) return;
         const FileLock lock(path + ".lock");
-        if (!is_log(path)) return;  // another process was faster
+        if (!is_log(path)) return;  // another process has upgraded it meanwhile
         if (peers.size() > 1) {
             throw std::runtime_error(path + " has the auctions of a single machine; start it " +
                                      "without RAFT_PEERS, and let other machines JOIN it");
