@@ -17,7 +17,7 @@ std::string with_signature(std::string_view key, const std::string& text) {
     return text + '.' + to_hex(bytes_of(hmac_sha256(key, "gavel bidder " + text)));
 }
 
-// Nothing if the token has another signature, or has expired.
+// Returns the bidder's name, or nothing if the token's signature is wrong or the token has expired.
 std::optional<std::string> name_in(std::string_view token, std::string_view key,
                                    std::int64_t now_s) {
     const std::string text(token.substr(0, token.rfind('.')));
@@ -71,7 +71,8 @@ struct TokenCheck {
         return false;
     }
 
-    // Nothing without a token.
+    // Returns the name that the token proves, or nothing if there is no token. Throws HTTPError if
+    // the token is invalid.
     std::optional<std::string> name_of_token() const {
         auto proved = token ? name_in(*token, key, now_s) : std::nullopt;
         if (token && !proved) throw unauthorized("the bidder's token is wrong, or has expired");

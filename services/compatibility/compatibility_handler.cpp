@@ -21,7 +21,8 @@ std::string warning_for(const JSONRequest& request, std::string_view path) {
         if (is_rest) return warning_for_create(object);
         const auto auction = object.find("auction");
         if (text_member(object, "command") != "create" || auction == object.end()) return "";
-        // This dialect replaces a missing or unusable duration by its default.
+        // The Go dialect replaces a missing or unusable duration with its default, so check the
+        // other fields with a valid duration.
         nlohmann::json create = auction->is_object() ? *auction : nlohmann::json::object();
         create["duration_seconds"] = 1;
         return warning_for_create(create);

@@ -14,10 +14,12 @@
 namespace gavel::compatibility {
 namespace {
 
-// Proxies refuse long headers, and a name has endless spellings.
+// The warning needs a limit, because proxies refuse long headers, and a request can contain any
+// number of spellings of a field name.
 constexpr std::size_t max_warning_bytes = 1'000;
 
-// The names that are taken for each field, without their case and separators.
+// For each field, the names that a client may have used for it by mistake, in lower case and
+// without separators.
 constexpr std::pair<std::string_view, std::string_view> meant_fields[] = {
     {"duration_seconds",
      " duration durationseconds durationsecs durationminutes durationhours durationms "},

@@ -17,7 +17,7 @@ using nlohmann::json;
 constexpr const char* members_path = "/raft/members";
 constexpr std::int64_t ask_again_ms = 300;
 constexpr std::int64_t ask_timeout_ms = 1'000;
-// Above the time that a leader needs to add a node.
+// Longer than a leader needs to add a node.
 constexpr std::int64_t add_timeout_ms = 8'000;
 
 // An empty object unless the answer has status 200.
@@ -67,8 +67,9 @@ void NamedMembers::start_when_added(std::function<void()> start_node) {
     to_node_.send(by_house("GET", "/raft/status"), lifetime_.guard(read_status));
 }
 
-// A member whose log does not have the new node yet would refuse it, so all members that answer
-// must list it. With a wrong secret the node starts, too, and ends with the reason.
+// A member whose log does not list the new node yet would refuse its requests, so the node waits
+// until all members that respond list it. The node also starts if its secret is refused (401), so
+// that it exits with that error instead of waiting forever.
 void NamedMembers::ask_peers() {
     struct Round {
         std::size_t missing = 0;
@@ -150,7 +151,7 @@ void NamedMembers::greet(raft::JoinRequest wanted, const Responder& respond) {
         request.timeout_ms = add_timeout_ms;
         pass_on(to_node_, "auction service", std::move(request), respond);
     };
-    // Only a node that belongs to no cluster answers the greeting of a stranger.
+    // The greeting carries no cluster id, so only a node that belongs to no cluster answers it.
     new_node_->send(raft::hello_request({}, {}), lifetime_.guard(std::move(add)));
 }
 

@@ -18,9 +18,10 @@ namespace {
 
 using nlohmann::json;
 
-// That release showed clients the newest 50.
+// How many finished transactions are listed. Release 0.1 showed clients the newest 50.
 constexpr std::size_t listed_finished = 1'000;
-constexpr std::size_t max_unfinished = 10'000;  // it began no transaction beyond these
+// Release 0.1 began no new transaction while this many were unfinished.
+constexpr std::size_t max_unfinished = 10'000;
 constexpr std::uint64_t entries_at_once = 10'000;
 
 // Reads fields of the form "5:hello". Numbers are decimal. Borrows the bytes.
@@ -102,7 +103,7 @@ void finish(json& record, std::int64_t time_us) {
     record["acknowledged"] = record["participants"];
 }
 
-// The table of that release: a state machine whose commands are in the log.
+// The transaction table of release 0.1: a state machine whose commands are in the log.
 class Table {
   public:
     void add_record(std::string_view bytes) {
@@ -223,7 +224,7 @@ json decisions_in_log(const std::string& log_path, std::uint64_t last_index,
     Table table;
     auto [next, last] = SqliteRaftStorage::stored_entries(log_path);
     last = std::min(last, last_index);
-    // A snapshot of that release is 'S', the book and the table.
+    // A snapshot of release 0.1 consists of the letter 'S', the book and the transaction table.
     const auto snapshot = SqliteRaftStorage::read_newest_snapshot(log_path);
     if (snapshot && snapshot->second.starts_with('S')) {
         ByteReader in(std::string_view(snapshot->second).substr(1));

@@ -22,7 +22,7 @@ constexpr const char* records_path = "/decisions/0.1";
 constexpr std::int64_t watch_ms = 500;
 constexpr std::int64_t read_again_ms = 20;
 constexpr std::int64_t coordinator_timeout_ms = 1'000;
-// An undecided transaction locks its auction so long if no coordinator answers.
+// How long an undecided transaction keeps its auction locked if no coordinator answers.
 constexpr std::int64_t coordinator_wait_us = 300'000'000;
 constexpr const char* abort_reason = "it was not decided before the upgrade";
 
@@ -61,12 +61,13 @@ void Transactions::watch() {
     });
 }
 
-// A current book has applied all entries of that release that were committed.
+// Waits until the book is current, because only then has it applied all committed entries of
+// release 0.1.
 void Transactions::begin() {
     if (stage_ != Stage::starting || !parts_.house.is_current()) return;
     const auto& book = parts_.house.live().book();
     const auto& entries = book.transactions().entries();
-    // The book has no participants for a transaction of that release.
+    // A transaction of release 0.1 is recognized by its empty list of participants in the book.
     const bool is_needed = std::any_of(entries.begin(), entries.end(), [](const auto& item) {
         return item.second.fingerprint != 0 && item.second.details.participants.empty();
     });
@@ -79,7 +80,7 @@ void Transactions::begin() {
         if (coordinators_ == nullptr) records_ = records;
     });
     disk_ = parts_.host.make_thread("release-0.1", {.background = true});
-    // The queue of a new thread has room.
+    // This cannot fail, because the queue of a new thread is empty.
     static_cast<void>(disk_->submit([this, take, last_index = book.last_index()] {
         json records = json::array();
         try {
@@ -110,7 +111,7 @@ void Transactions::find_records(std::function<void()> then) {
         }));
 }
 
-// A decision that is appended twice takes effect once.
+// Calling this repeatedly is safe: a decision that is appended twice takes effect only once.
 bool Transactions::complete_transactions() {
     auction::AuctionHouse& house = parts_.house;
     const TransactionTable& table = house.live().book().transactions();
@@ -161,7 +162,8 @@ void Transactions::read_transactions(const JSONRequest& request, const Responder
     });
 }
 
-// The node has checked the request. Its own transactions are newer than all records.
+// Adds the records of release 0.1 to the node's response. The node has already validated the
+// request. Its own transactions are newer than all these records, so the records go last.
 void Transactions::add_records(const JSONRequest& request, Response& response) const {
     if (response.status != 200 && response.status != 404) return;
     if (const auto id = request.path_parameter("id"); !id.empty()) {
@@ -174,7 +176,8 @@ void Transactions::add_records(const JSONRequest& request, Response& response) c
     json& list = body["transactions"];
     const auto limit = request.query_number("limit", limits::max_transaction_page)
                            .value_or(limits::max_transaction_page);
-    // The position of a record is a time, which is far above every index of the log.
+    // The position of a record is a timestamp, which is far larger than any log index. So the value
+    // of `before` shows whether the previous page ended within the records.
     const auto before = request.query_number("before", ~0ULL).value_or(0);
     const bool continues_records = before >= records_->back().at("position").get<std::uint64_t>() &&
                                    before <= records_->front().at("position").get<std::uint64_t>();
@@ -196,7 +199,7 @@ json Transactions::as_of_now(json record) const {
     const auto* const entry = live.book().transactions().find(record["id"]);
     const bool is_prepared = entry != nullptr && entry->state == TransactionTable::State::prepared;
     if (!record["finished"].is_null() || is_prepared) return record;
-    // No coordinator finishes this record any more, so the book has its end.
+    // No coordinator will finish this record any more, so take its outcome from the book.
     const bool is_committed = entry != nullptr ? entry->state == TransactionTable::State::committed
                                                : record["state"] == "COMMIT";
     record["state"] = is_committed ? "COMMIT" : "ABORT";
@@ -213,7 +216,8 @@ json Transactions::as_of_now(json record) const {
 // ---- The coordinator ---------------------------------------------------------------------------
 
 void add_records_route(Router& coordinator, const std::string& data_dir) {
-    // Blocks the loop. An auction service asks once after its start, on the day of the upgrade.
+    // This blocks the loop, which is acceptable: an auction service asks only once after it starts,
+    // and only on the day of the upgrade.
     const auto read = [data_dir](const JSONRequest& request, const Responder& respond) {
         require_from_service(request);
         respond(JSONResponse(200, decisions_in_folder(data_dir)));
