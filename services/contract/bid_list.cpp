@@ -5,12 +5,13 @@
 
 #include "services/contract/limits.h"
 
-// A bid as bytes, which never change, since snapshots have them:
+// The encoding of a bid. It must never change, because snapshots contain it. A step is a signed
+// difference (ByteWriter::step()), and a run is a group of records (DeltaRecords).
 //
 //     varint  the length of the bidder's name times 8, plus the flags below
 //     bytes   the name
-//     varint  only with the flag `retracted`: the length of that name, and then its bytes
-//     step    the time, from that of the bid before; from 0 at the start of a run
+//     varint  only with the flag `retracted`: the length of `retracted_by`, and then its bytes
+//     step    the time, relative to the previous bid, or to 0 at the start of a run
 //     step    the units of the amount, likewise
 namespace gavel {
 namespace {
@@ -22,7 +23,7 @@ struct BidFlags {
     static constexpr unsigned bits = 3;
 };
 
-// A bid whose names are in the packed bytes.
+// A decoded bid whose names point into the packed bytes.
 struct PackedBid {
     std::uint64_t head = 0;
     std::string_view bidder;

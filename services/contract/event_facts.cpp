@@ -1,4 +1,5 @@
-// The only code that reads facts out of the texts of an event. All other code uses Event's members.
+// This is the only code that parses facts out of an event's text fields. All other code uses the
+// members of Event.
 
 #include <algorithm>
 #include <array>
@@ -11,8 +12,9 @@
 namespace gavel {
 namespace {
 
-// Calls `visit` with a reader and the name of each of these members. It returns false if it has not
-// read the value.
+// `members` is the text of a JSON object without its braces. Calls `visit` with a reader and the
+// name of each member. If `visit` does not read the value, it must return false, and the value is
+// skipped.
 template <class Visit>
 void visit_members(const std::string& members, Visit visit) {
     if (members.empty()) return;
@@ -50,7 +52,7 @@ void read_description_facts(Event& event) {
     });
 }
 
-// An offer is new if it has no answer, and the lot has no mark.
+// An offer counts as new if it is unanswered, and the lot is not marked as paid or collected.
 void read_offer_facts(Event& event) {
     bool is_new = true;
     const auto read_offer = [&](JSONReader& in) {

@@ -11,7 +11,7 @@
 namespace gavel {
 namespace {
 
-// Calls `visit` with each identity and its place.
+// Calls `visit` with each identity and the JSON pointer to it within `person`.
 void each_identity(const nlohmann::json& person, const auto& visit) {
     using Pointer = nlohmann::json::json_pointer;
     if (const std::string email = text_member(person, "email"); !email.empty()) {
