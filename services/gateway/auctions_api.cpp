@@ -20,7 +20,8 @@
 namespace gavel::gateway {
 namespace {
 
-// For lists that do not come from the view, and so have no index.
+// Derives the ETag from the response body. This is for lists that do not come from the view, and so
+// have no log index to derive it from.
 Responder tagging_content(Headers known, const Responder& respond) {
     return Responder([known = std::move(known), respond](Response answer) {
         respond(answer.status == 200 ? with_content_tag(known, std::move(answer))
@@ -42,7 +43,7 @@ void add_current_price(Response& refusal, const AuctionDocument& auction) {
     if (in.ok()) refusal.body = std::move(body);
 }
 
-// Does so for a 409 response.
+// Returns a callback that applies add_current_price() to a 409 response.
 WritePath::Callback with_current_price(const AuctionsView& view, std::uint64_t auction_id,
                                        const Responder& respond) {
     return [&view, life = view.life(), auction_id, respond](Response response) {
@@ -73,7 +74,8 @@ void AuctionsAPI::place_bid(const JSONRequest& request, const Responder& respond
     const auto id = auction_id_of(request);
     WritePath::Callback callback = respond;
     if (wants_problem(request.headers())) callback = with_current_price(view_, id, respond);
-    // Everybody can read the activity, and nobody may learn when a sealed auction gets a bid.
+    // Bids on a sealed auction are not measured. The activity figures are public, and nobody may
+    // learn when a sealed auction receives a bid.
     const AuctionDocument* const auction = view_.find(id);
     if (auction == nullptr || !auction->hides_bids()) callback = measured(std::move(callback));
     writes_.bid(request, id, bid, std::move(callback));
@@ -88,7 +90,8 @@ WritePath::Callback AuctionsAPI::measured(WritePath::Callback callback) const {
 }
 
 void AuctionsAPI::place_bids(const JSONRequest& request, const Responder& respond) {
-    // For an id that is no number, the answer says of each bid that there is no such auction.
+    // If the id is not a number, 0 is sent, and the response reports for each bid that the auction
+    // does not exist.
     const auto id = parse_id(request.path_parameter("auction_id"));
     writes_.bulk(request, id.value_or(0), respond);
 }
@@ -165,7 +168,8 @@ void AuctionsAPI::when_current(const JSONRequest& request, const Responder& resp
     const auto index = std::max(min_index, writes_.acknowledged_index());
     view_.when_reached(index, respond, [this, respond, render = std::move(render)] {
         Response answer = render();
-        // The last public event: the view's own index would reveal the number of hidden bids.
+        // Report the index of the last public event, because the view's own index would reveal the
+        // number of hidden bids.
         answer.headers.set("Gavel-Index", std::to_string(view_.last_event_index()));
         respond(std::move(answer));
     });

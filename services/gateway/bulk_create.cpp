@@ -34,7 +34,8 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
     }
 
     void send_next() {
-        if (std::exchange(is_sending_, true)) return;  // a refusal has come at once
+        // An immediate refusal calls this function again from within the loop below.
+        if (std::exchange(is_sending_, true)) return;
         while (sent_ < items_.size() &&
                (sent_ == answered_ || items_[sent_].contains("lot_number"))) {
             send(sent_++);
@@ -66,7 +67,7 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
         }
     }
 
-    // Without any new lot, status and headers are those of the first refusal.
+    // If no lot was created, the status and the headers are those of the first refusal.
     Response answer() const {
         const auto is_created = [](const Response& result) { return result.status == 201; };
         const auto last = std::find_if(results_.rbegin(), results_.rend(), is_created);

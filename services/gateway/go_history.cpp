@@ -17,10 +17,11 @@
 namespace gavel::gateway {
 namespace {
 
-// An event of the history service. The views are JSON text, and borrow its answer.
+// An event from the history service. The string views are raw JSON text, and point into the
+// service's response.
 struct StoredEvent {
     std::uint64_t position = 0;
-    bool is_of_log = false;  // else a REST client has posted it
+    bool is_of_log = false;  // false if a REST client has posted it
     std::string_view auction_id;
     std::string_view type;
     std::string_view payload;
@@ -54,7 +55,7 @@ struct StoredPage {
     bool has_next = false;
 };
 
-// Nothing for an invalid answer. Borrows it.
+// Returns nothing if the body is invalid. The result points into `body`.
 std::optional<StoredPage> read_stored_page(std::string_view body) {
     JSONReader in(body);
     StoredPage page;
@@ -75,7 +76,7 @@ std::optional<StoredPage> read_stored_page(std::string_view body) {
 // Writes the answer's JSON text, which can be taken in parts.
 class GoHistoryText {
   public:
-    // `with_update`: for the second half of the history.
+    // `with_update` also adds the event's update text, as the second half of the history requires.
     void add(const StoredEvent& event, bool with_update) {
         if (!event.is_of_log) return;
         const std::string payload = JSONReader(event.payload).text();
@@ -114,8 +115,8 @@ class GoHistoryText {
     bool has_entries_ = false;
 };
 
-// Reads the position of the first event in a long answer of the history service, and leaves the
-// rest unread. Owns itself until then.
+// Reads the position of the first event in a long response from the history service, and leaves the
+// rest unread. The object keeps itself alive until it has finished.
 class FirstPosition : public StreamSink {
   public:
     using Found = std::function<void(std::optional<std::uint64_t>)>;
@@ -141,7 +142,8 @@ class FirstPosition : public StreamSink {
         if (in.ok()) return finish(position);
         if (text_.size() > limits::max_body_bytes) finish(std::nullopt);
     }
-    // After the first event the writer pauses, until the sink is closed.
+    // Once the first event is read, this reports a backlog, so that the writer pauses until the
+    // sink is closed.
     std::size_t queued_bytes() const override { return self_ == nullptr ? 1 : 0; }
     void close(bool) override { finish(std::nullopt); }
     void on_drain(std::function<void()>) override {}
@@ -150,7 +152,7 @@ class FirstPosition : public StreamSink {
   private:
     void finish(std::optional<std::uint64_t> position) {
         if (self_ == nullptr) return;
-        // Later, since the writer does not expect its callback within write().
+        // Deferred, because the writer does not expect its callback to run within write().
         scheduler_.post([self = std::exchange(self_, nullptr), position] {
             if (const auto closed = std::exchange(self->on_close_, nullptr)) closed();
             std::exchange(self->found_, nullptr)(position);
@@ -164,7 +166,8 @@ class FirstPosition : public StreamSink {
     std::string text_;
 };
 
-// One GetHistory. Owned by its requests, and by the callbacks of its client's sink.
+// Serves one GetHistory request. It is kept alive by its pending requests to the history service,
+// and by the callbacks of the client's sink.
 class GoHistory : public std::enable_shared_from_this<GoHistory> {
   public:
     GoHistory(Scheduler& scheduler, ServiceClient& history, ServiceRequest all_events)
@@ -192,7 +195,8 @@ class GoHistory : public std::enable_shared_from_this<GoHistory> {
         pass_on(history_, "history service", std::move(request), std::move(then));
     }
 
-    // Only the history service knows where its newest events begin.
+    // The response is limited to the newest events, and only the history service knows where they
+    // begin. So request them all as a stream, and read just the first position.
     void find_start(const Responder& respond) {
         ServiceRequest request = all_events_;
         request.takes_stream = true;
@@ -241,8 +245,8 @@ class GoHistory : public std::enable_shared_from_this<GoHistory> {
         read_on();
     }
 
-    // True after the last page of the second half. Both halves have the same events, although
-    // others may have been added in between.
+    // Returns true after the last page of the second half. The second half is limited to as many
+    // events as the first, so both list the same events even if new ones were added in between.
     bool add_page(const StoredPage& page) {
         for (const auto& event : page.events) {
             if (left_ == 0) break;
@@ -267,7 +271,7 @@ class GoHistory : public std::enable_shared_from_this<GoHistory> {
     std::weak_ptr<StreamSink> sink_;
     std::uint64_t start_ = 0;  // the position before the first event
     std::uint64_t after_ = 0;  // the position of the last event in this half
-    std::size_t left_ = limits::max_history_response_events;  // in this half, at most
+    std::size_t left_ = limits::max_history_response_events;  // events still allowed in this half
     bool is_second_half_ = false;
     bool is_reading_ = false;
 };

@@ -31,8 +31,8 @@ Response see_other(const char* location) {
     return response;
 }
 
-// The page may load only its own files, and ask only this server. Its viewer makes markup with the
-// Trusted Types policy of lit, and has attributes with styles and an image.
+// The page may load only its own files, and connect only to this server. The API viewer creates its
+// markup through lit's Trusted Types policy, and needs inline style attributes and a data: image.
 constexpr const char* documentation_policy =
     "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; "
     "img-src 'self' data:; connect-src 'self'; frame-ancestors 'none'; base-uri 'none'; "
@@ -60,7 +60,8 @@ void HouseAPI::read_profile(const JSONRequest& request, const Responder& respond
     });
 }
 
-// The text of each code begins with the dashboard's address, so it leads nowhere else.
+// The link in each QR code begins with the dashboard's URL, so a caller cannot create a code that
+// leads to another site.
 Response HouseAPI::read_codes(const JSONRequest& request) {
     const std::string paths = request.query("paths").value_or("");
     std::vector<nlohmann::json> codes;

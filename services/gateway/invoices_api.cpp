@@ -16,7 +16,7 @@ namespace {
 
 // A link that is too long for a QR code still works as a link.
 void add_qr_code(nlohmann::json& code) {
-    constexpr std::size_t most_bytes = 2'331;  // of version 40 at level M
+    constexpr std::size_t most_bytes = 2'331;  // capacity of QR version 40 at level M
     const std::string text = code.at("text");
     code["qr"] = text.size() > most_bytes ? std::vector<std::string>() : qr_code(text);
 }
@@ -44,7 +44,8 @@ void InvoicesAPI::read_payment_codes(const JSONRequest& request, const Responder
                        }));
 }
 
-// No auction has the id of a sale, so the condition has the index of the client's tag.
+// The sale's id is passed in place of an auction's id, which enables If-Match. No auction has the
+// same id as a sale, so the precondition uses the log index from the client's ETag unchanged.
 void InvoicesAPI::write(const JSONRequest& request, const Responder& respond) {
     const std::uint64_t sale_id = parse_id(request.path_parameter("sale_id")).value_or(0);
     writes_.send_body(request, path_after_api(request), sale_id, respond);

@@ -17,16 +17,16 @@ std::string target_after_api(const JSONRequest& request) {
     return request.target().substr(std::string_view("/api").size());
 }
 
-// Appends the client's query. The first parameter of a name counts, so a client cannot replace
-// those that the gateway has set.
+// Appends the client's query. If a parameter occurs twice, the first occurrence is used, so a
+// client cannot override the parameters that the gateway has set.
 std::string with_query(std::string target, const JSONRequest& request) {
     const auto mark = request.target().find('?');
     if (mark != std::string::npos) target += "&" + request.target().substr(mark + 1);
     return target;
 }
 
-// Any node answers, once it has all acknowledged writes: a client must find every receipt it has
-// got.
+// Any node may answer this request, but only after it has applied all acknowledged writes. A client
+// must be able to find every receipt that it was given.
 ServiceRequest linearizable(const JSONRequest& request) {
     ServiceRequest outgoing = forwarded(
         request, with_query(path_after_api(request) + "?level=linearizable", request), {});
@@ -34,7 +34,8 @@ ServiceRequest linearizable(const JSONRequest& request) {
     return outgoing;
 }
 
-// A mail that belongs to no sale, such as one about a lot outside sales, counts in each.
+// Adds the number of failed mails to a sale's open work. A mail that belongs to no sale, such as
+// one about a standalone lot, is counted for every sale.
 std::string with_failed_mails(const std::string& open_work, const Response& outbox,
                               const JSONRequest& request) {
     nlohmann::json work = parse_json(open_work);
@@ -77,7 +78,8 @@ void RelayAPI::read_transactions(const JSONRequest& request, const Responder& re
 }
 // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
-// The service answers once it includes everything that clients of this gateway have seen.
+// `min_index` makes the service wait until it has caught up with everything that clients of this
+// gateway have seen.
 void RelayAPI::read_from_service(ServiceClient& service, const char* name, const std::string& path,
                                  const JSONRequest& request,
                                  std::function<void(Response)> respond) {
@@ -104,7 +106,7 @@ void RelayAPI::read_secret(const JSONRequest& request, const Responder& respond)
     });
 }
 
-// The notifier knows the mails, and the auction service all other work.
+// The failed mails come from the notifier, and all other open work from the auction service.
 void RelayAPI::read_open_work(const JSONRequest& request, const Responder& respond) {
     const auto add_mails = [notifier = parts_.notifier, request, respond](Response work) {
         if (work.status != 200 || notifier == nullptr) return respond(std::move(work));

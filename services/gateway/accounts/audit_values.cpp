@@ -13,7 +13,8 @@ namespace {
 
 using nlohmann::json;
 
-// A route that ignores its body accepts any, so the limits of a request apply here, too.
+// Parses the body under the same limits as a request. It may not have been checked yet, because a
+// route that ignores its body accepts any body.
 json audited_object(const std::string& body) {
     try {
         return JSONRequest("POST", "/", body).object();
@@ -22,7 +23,8 @@ json audited_object(const std::string& body) {
     }
 }
 
-// The caller chooses the names of unknown members. Those of settings are in capitals.
+// A caller can put any text in the name of an unknown member, so only plain names are audited.
+// Upper case is allowed for the names of settings.
 bool is_plain_name(std::string_view name) {
     const auto has_only = [name](const char* letters) {
         return name.find_first_not_of(letters) == std::string_view::npos;
@@ -71,7 +73,7 @@ std::string change_in(const std::string& body, std::string_view shown) {
     return change.empty() ? "" : json_text(change);
 }
 
-// The name of a member can be written with escapes.
+// A body with a backslash counts too, because JSON escapes could hide the member name "bidder".
 bool may_name_bidder(std::string_view body) {
     return body.find("bidder") != std::string_view::npos ||
            body.find('\\') != std::string_view::npos;

@@ -17,7 +17,8 @@ namespace {
 
 using nlohmann::json;
 
-// An id as the auction service makes it: the beginning of the credential's SHA-256.
+// Accepts only an id in the form that the auction service creates: a prefix of the credential's
+// SHA-256.
 std::string credential_path(std::string_view id) {
     constexpr std::size_t id_bytes = 8;
     const auto bytes = from_hex(id);
@@ -30,7 +31,7 @@ std::string id_of(const Digest& credential) {
     return to_hex(bytes_of(credential)).substr(0, id_digits);
 }
 
-// A token must not become a session.
+// Refuses API tokens, because a sign-in link would let a token be turned into a browser session.
 AccountNumber browser_account(const CallerAccount& caller) {
     if (!caller.has_token && caller.number != house_account) return caller.number;
     throw HTTPError(403, "only a browser that is signed in can make this link");
@@ -56,7 +57,8 @@ void CredentialsAPI::create_link(const JSONRequest& request, const Responder& re
     send_link(request, std::move(credential), lifetime_s, "", respond);
 }
 
-// The state is for the page on the other device. It is in the link's fragment, and stored nowhere.
+// `state` is passed to the page on the other device. It travels in the link's fragment, and is not
+// stored on the server.
 AfterCheck CredentialsAPI::create_device_link(const JSONRequest& request) {
     const json state = request.object().value("state", json(""));
     const std::string query = state.is_string() ? percent_encode(state.get<std::string>()) : "";

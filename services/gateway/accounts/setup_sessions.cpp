@@ -18,9 +18,10 @@ std::string SetupSessions::hashes() const {
     return host_.read_file(path_).value_or("");
 }
 
-// A full disk must not keep the operator from the page that shows it.
+// If the file cannot be written, the session is kept in memory. Otherwise a full disk would lock
+// the operator out of the page that reports it.
 void SetupSessions::add(std::string_view cookie_secret) {
-    constexpr std::size_t most_sessions = 50;  // the oldest one loses its right
+    constexpr std::size_t most_sessions = 50;  // beyond this, the oldest loses its setup rights
     const std::string line = sha256_text(cookie_secret) + '\n';
     try {
         unsaved_ = (line + hashes()).substr(0, most_sessions * line.size());

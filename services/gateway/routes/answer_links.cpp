@@ -20,7 +20,7 @@ void note_next_page(Response& page) {
     });
     in.end();
     if (!in.ok()) return;
-    // Ids of auctions are texts; other positions are numbers.
+    // `next` is a string if it is an auction's id, and a number otherwise.
     JSONReader as_text(next);
     JSONReader as_number(next);
     const auto text = as_text.text_or_null();

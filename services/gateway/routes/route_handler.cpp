@@ -9,7 +9,7 @@
 namespace gavel::gateway {
 namespace {
 
-// "this is for operators and clerks only"
+// Returns a message such as "this is for operators and clerks only".
 std::string refusal_of_others(const Roles& roles) {
     if (roles.has(Role::bidder)) return "this is not for your role";
     std::vector<const char*> names;
@@ -26,7 +26,7 @@ std::string refusal_of_others(const Roles& roles) {
     return text + " only";
 }
 
-// Throws HTTPError 401 or 403 unless the caller is one of them.
+// Throws HTTPError 401 or 403 unless `callers` admits the caller.
 void check_caller(const Callers& callers, AccessMode access,
                   const std::optional<CallerAccount>& caller) {
     const bool needs_no_credential =

@@ -1,11 +1,13 @@
-// Every public route: who may call it, what the audit log gets, and which limit applies. Any
-// gateway takes any request; the routes of the services behind it say which node answers.
+// The table of all public routes: who may call each one, what the audit log records, and which rate
+// limit applies. Any gateway accepts any request. The routes of the services behind it determine
+// which node answers.
 //
 // A new route needs a row here and an operation in openapi.json. The tests in
 // tests/gateway/routes compare the two, and call each row as each kind of caller.
 //
-// One public route is not the gateway's: the port itself answers GET /metrics, with accounts only
-// to operators and auditors (services/runner/metrics_handler.h).
+// One public route is not in this table: GET /metrics is answered by the port's own handler. If the
+// house requires accounts, only operators and auditors may read it
+// (services/runner/metrics_handler.h).
 
 #include "services/gateway/routes/route_table.h"
 
@@ -65,15 +67,17 @@ constexpr RoutePolicy policy(Audit::When when, std::string_view values, ClientLi
     return {Audit(when, values), AnsweredBy::receiver, limit};
 }
 
-// Sign-ins and the acts of the staff.
+// For sign-ins and for actions of the staff.
 constexpr RoutePolicy audited(std::string_view values = "") {
     return policy(Audit::When::always, values, ClientLimit::rate);
 }
-// Acts that anybody may do in open mode.
+// For actions that anybody may take in open mode. They are audited if the caller sends a
+// credential.
 constexpr RoutePolicy audited_with_credential(std::string_view values = "") {
     return policy(Audit::When::with_credential, values, ClientLimit::rate);
 }
-// Acts of bidders, which the desk can do for them. The amount of a bid can be secret.
+// For actions of bidders, which are audited when the desk takes them on a bidder's behalf. The
+// amount is not recorded, because the amount of a bid can be secret.
 constexpr RoutePolicy audited_for_others =
     policy(Audit::When::for_others, "bidder", ClientLimit::rate);
 // Reads, and new lots with their pictures: only refusals are audited. The replicated log already
@@ -87,7 +91,8 @@ constexpr RoutePolicy with_secret_in_path(RoutePolicy changed) {
     return changed;
 }
 
-// Values for the audit log: those that decide who pays how much, when, and to whom.
+// The members whose values the audit log records: those that determine who pays how much, when, and
+// to whom.
 constexpr std::string_view of_lot =
     "starting_bid closes_at seller currency increments buy_now_price buy_now_policy "
     "hammer_tax_percent value";
@@ -167,7 +172,7 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/terms/accept", by_log(bidders), audited("bidder"),
          &RelayAPI::write},
 
-        // Invoices and statements. Guests reach only their own, and add only donations.
+        // Invoices and statements. Guests can access only their own, and can add only donations.
         {"GET", "/api/sales/<sale_id>/invoices", by_log(staff), unaudited, &RelayAPI::read_secret},
         {"POST", "/api/sales/<sale_id>/invoices/issue", by_log(desk), audited(), &RelayAPI::write},
         {"GET", "/api/sales/<sale_id>/invoices/<account>", by_log(any_account), unaudited,
@@ -321,7 +326,7 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/setup/dismiss", operators, audited("notice"), &SetupAPI::relay},
         {"POST", "/api/setup/phone", anybody, audited(), &SetupAPI::note_phone},
 
-        // Signing in and out. The link, passkey or key in the request is the proof.
+        // Signing in and out. The link, passkey or key in the request authenticates the caller.
         {"GET", "/api/me", anybody, unaudited, &AccountsAPI::describe_caller},
         {"POST", "/api/sign_in", anybody, audited("keep_name"), &AccountsAPI::sign_in},
         {"POST", "/api/sign_in/check", anybody, audited("with_name"), &CredentialsAPI::check_link},

@@ -11,12 +11,13 @@ namespace {
 
 constexpr std::size_t shortest_run = sizeof(std::uint64_t);
 constexpr int run_hash_bits = 11;
-// Of one copy in the format.
+// Shortest and longest match that is written. DEFLATE also allows a length of 258, but that needs a
+// special code.
 constexpr std::size_t shortest_copy = 3;
 constexpr std::size_t longest_copy = 257;
 constexpr std::size_t end_of_block = 256;
 
-// REQUIRES: the text has shortest_run bytes from there on.
+// REQUIRES: at least shortest_run bytes of the text remain at position `at`.
 std::size_t run_hash(std::string_view text, std::size_t at) {
     std::uint64_t bytes = 0;
     std::memcpy(&bytes, &text[at], sizeof bytes);
@@ -28,7 +29,8 @@ std::size_t common_bytes(std::string_view a, std::string_view b) {
                                     a.begin());
 }
 
-// The format packs codes from their highest bit on, and all other numbers from their lowest.
+// Reverses the bits of a Huffman code. DEFLATE packs these codes starting with their highest bit,
+// and all other numbers starting with their lowest.
 constexpr std::uint32_t mirrored(std::size_t code, int count) {
     std::uint32_t result = 0;
     for (int bit = 0; bit < count; ++bit) result = (result << 1) | ((code >> bit) & 1);
@@ -54,14 +56,16 @@ constexpr auto fixed_codes = [] {
     return codes;
 }();
 
-// Lengths and distances are written as a range and a place in it (section 3.2.5).
+// DEFLATE writes a length or a distance as the code of a range, followed by extra bits for the
+// offset within that range (RFC 1951, section 3.2.5).
 struct CodedRange {
     std::size_t number = 0;
     std::uint32_t place = 0;
     int place_bits = 0;
 };
 
-// `value` counts from the least one. There are 2^`step_bits` ranges of each width.
+// `value` is the length or distance minus its minimum. The ranges double in width after every
+// 2^`step_bits` of them, except that twice as many have the width 1.
 CodedRange range_of(std::size_t value, int step_bits) {
     const int place_bits = std::max(static_cast<int>(std::bit_width(value)) - step_bits - 1, 0);
     return {(static_cast<std::size_t>(place_bits) << step_bits) + (value >> place_bits),
@@ -116,7 +120,7 @@ void CopyingPart::add(std::string_view text, std::span<const SharedRun> runs,
     put_literals(text.substr(done));
 }
 
-// An empty stored block follows, so that the next part begins with a whole byte.
+// Ends with an empty stored block, so that the next part begins at a byte boundary.
 std::string CopyingPart::finish() {
     put_symbol(end_of_block);
     put_bits(0, 3);

@@ -11,7 +11,7 @@ namespace gavel::gateway {
 namespace {
 
 constexpr std::int64_t half_second_ms = 500;
-// Served before other tasks of the loop have their turn.
+// How many viewers are served before the loop runs its other tasks.
 constexpr int viewers_per_turn = 128;
 
 }  // namespace
@@ -54,7 +54,9 @@ void LotStreams::subscribe(std::shared_ptr<StreamSink> sink, ViewerRequest reque
         if (sale->newest == nullptr) read_totals(*sale_id, sale);
     }
     add_merged_bidders(number, *viewer);
-    // A notice is sent before the states of its entry, so those of earlier entries have arrived.
+    // Resend the notices that a reconnecting viewer has missed. A notice is always sent before the
+    // states of its log entry, so the viewer already has all notices up to the entry of its last
+    // event.
     const auto& last = viewer->request.last_event;
     if (last && last->log_id == view_.log_part_at(last->position.index)) {
         queue_notices(*viewer, viewer->request.bidders, last->position.index);
@@ -89,7 +91,8 @@ std::vector<std::string> LotStreams::add_merged_bidders(std::uint64_t number, Vi
     return added;
 }
 
-// Notices that came while the merge was not known yet are sent now.
+// Reads new account merges, and sends viewers the notices that they missed while the gateway did
+// not yet know of a merge.
 void LotStreams::follow_merges() {
     if (auctions_ == nullptr || view_.merges() <= merged_.count()) return;
     merged_.read(*auctions_, [this] {
@@ -199,7 +202,7 @@ void LotStreams::on_page_end() {
     if (!urgent_.empty()) request_round();
     for (const auto& lot : std::exchange(urgent_, {})) render(*lot, true);
     if (notified_viewers_.empty()) return;
-    // The answers to the bids of this turn are sent first.
+    // Deferred, so that the responses to the bids of this turn are sent first.
     scheduler_.post(lifetime_.guard([this, numbers = std::exchange(notified_viewers_, {})] {
         for (const std::uint64_t number : numbers) serve(number);
     }));
@@ -256,7 +259,8 @@ void LotStreams::read_totals(std::uint64_t sale_id, const std::shared_ptr<Sale>&
     const auto take = [this, sale_id, sale](const std::optional<SaleTotals>& totals) {
         sale->is_being_read = false;
         if (!totals) return;
-        // The lot came on the block before the sale had a viewer.
+        // If a lot came on the block before the sale had a viewer, on_event() has ignored it, so
+        // start following it now.
         const auto lot = sale->on_block == nullptr ? lot_for(totals->on_block) : nullptr;
         if (lot != nullptr && lot->is_called) {
             sale->on_block = lot;
@@ -278,7 +282,8 @@ void LotStreams::read_totals(std::uint64_t sale_id, const std::shared_ptr<Sale>&
 
 // ---- Rounds -------------------------------------------------------------------------------------
 
-// Each half second, for quick pings. The totals are read between two seconds.
+// Runs every half second, because quick pings need that rate. The ticks alternate between reading
+// the totals and rendering the changed lots.
 void LotStreams::tick() {
     timer_.reset();
     if (viewers_.empty()) {
@@ -356,7 +361,7 @@ void LotStreams::serve(std::uint64_t number) {
     if (!bytes.empty()) write(*viewer, std::move(bytes));
 }
 
-// The viewer follows its lots from this state on.
+// Returns a snapshot of the viewer's lots, and subscribes the viewer to their later changes.
 std::string LotStreams::snapshot_for(Viewer& viewer) {
     std::vector<const AuctionDocument*> auctions;
     const auto add = [&](const std::shared_ptr<Lot>& lot, bool is_named) {

@@ -8,7 +8,8 @@
 namespace gavel::gateway {
 namespace {
 
-// Most viewers have the state before, and the others that of one of a few neighbours.
+// How many results runs_from() caches. Most viewers were last sent the previous state of the same
+// lot, and the others a state of one of a few neighbouring lots.
 constexpr std::size_t kept_searches = 4;
 
 }  // namespace
@@ -45,7 +46,7 @@ bool LotViewer::is_in_reach(const SentState& sent) const {
 LotViewer::Batch LotViewer::take_batch(bool all) {
     Batch batch;
     CopyingPart part;
-    // `like` is null, or a state in reach.
+    // `like` is null, or an earlier state within the gzip window to compress against.
     const auto add = [&](const std::string& text, const SharedState* state, const SentState* like) {
         if (!is_gzip_) {
             batch.bytes += text;
@@ -62,7 +63,8 @@ LotViewer::Batch LotViewer::take_batch(bool all) {
         const auto& state = one.topic->newest;
         if (state == nullptr || state->change() <= one.change) continue;
         if (!all && !state->is_urgent()) continue;
-        // Another lot has at least the same names of members.
+        // If this lot's last state is outside the gzip window, compress against the last state of
+        // any lot, which at least contains the same JSON member names.
         const SentState& like = is_in_reach(one.sent) ? one.sent : last_sent_;
         const std::uint64_t offset = text_bytes_;
         add(state->text(), state.get(), is_in_reach(like) ? &like : nullptr);

@@ -15,7 +15,7 @@ std::optional<SaleTotals> totals_in(const ServiceResult& result) {
     const auto sale = answer.find("sale");
     if (sale == answer.end()) return std::nullopt;
     SaleTotals totals;
-    // During an upgrade, the service may not have all of them.
+    // During an upgrade, the auction service may not send all of these members.
     for (const std::string name : {"id", "state", "lot_count", "open_lots", "live_lots", "on_block",
                                    "total", "item_count", "items_total"}) {
         const auto value = sale->find(name);

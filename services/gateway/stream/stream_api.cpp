@@ -16,8 +16,8 @@
 namespace gavel::gateway {
 namespace {
 
-// The last event that a returning subscriber has received. The header counts more than the query,
-// because a browser that reconnects repeats its old URL with a new header.
+// The last event that a reconnecting subscriber has received. The header takes precedence over the
+// query, because a browser that reconnects repeats its old URL with a new header.
 std::optional<StreamEventId> last_event_of(const JSONRequest& request) {
     if (const auto header = request.header("Last-Event-ID")) return StreamEventId::parse(*header);
     if (const auto query = request.query("last_event_id")) return StreamEventId::parse(*query);
@@ -31,7 +31,7 @@ bool read_switch(const JSONRequest& request, const std::string& name) {
     return text == "1";
 }
 
-// Each once, in the order of the text.
+// Returns the ids in the given order, without duplicates.
 std::vector<std::uint64_t> read_named_lots(std::string_view text) {
     std::vector<std::uint64_t> lots;
     std::size_t count = 0;
@@ -49,7 +49,7 @@ std::vector<std::uint64_t> read_named_lots(std::string_view text) {
     return lots;
 }
 
-// Nothing without `lots`.
+// Returns nothing if the request has no `lots` parameter.
 std::optional<ViewerRequest> read_viewer(const JSONRequest& request, const StreamShape& shape) {
     const auto lots = request.query("lots");
     if (!lots) return std::nullopt;
@@ -73,7 +73,8 @@ std::optional<ViewerRequest> read_viewer(const JSONRequest& request, const Strea
     return viewer;
 }
 
-// The stream gets the notices of all the account's numbers, unless it names another bidder.
+// Subscribes the stream to the notices for the caller's account and for the accounts that were
+// merged into it, unless the request asks for a different bidder.
 void add_account(ViewerRequest& viewer, const CallerAccount& caller) {
     if (caller.number == house_account) return;
     std::vector<std::string> names = {name_of_account(caller.number)};
@@ -122,7 +123,8 @@ void StreamAPI::subscribe(const JSONRequest& request, const Responder& respond) 
         if (is_gzip) response.headers.set("Content-Encoding", "gzip");
         return response;
     };
-    // A house without accounts may still have guests with one, whose own notices need it.
+    // Even in open mode a guest can have an account, and it must be looked up to deliver the
+    // guest's own notices.
     const bool follows_account = viewer && request.caller().has_credential();
     if (access_ == AccessMode::open && !follows_account) return respond(start(place, std::nullopt));
     lookup_.guess(request, lifetime_.guard([this, respond, start, place = std::move(place),
