@@ -61,7 +61,8 @@ void ClusterAgreement::exchange() {
     house_.clock().set_voters(voters);
     compare_rules();
     require_accounts_for_open_lots();
-    // The round itself counts as one, so that it also ends without other nodes.
+    // The count starts at 1 and is decremented after all requests are sent, so that the round also
+    // ends if there are no other nodes.
     const auto unanswered = std::make_shared<std::size_t>(1);
     const bool is_guess = !house_.clock().is_running();
     if (!is_guess || voters.empty()) spare_rounds_ = 0;
@@ -175,8 +176,9 @@ bool ClusterAgreement::requires_accounts() const {
     return auctions_.mode() == AccessMode::accounts;
 }
 
-// Any node can become the leader, which decides who can bid. So one that was started without the
-// ACCESS or PUBLIC_URL of the others must not open the auctions to everybody.
+// The leader decides who may bid, and any node can become the leader. So if another node requires
+// accounts, this one does too. Otherwise a node that was started without the others' ACCESS or
+// PUBLIC_URL would open the auctions to everybody.
 void ClusterAgreement::compare_access(const nlohmann::json& other_node) {
     if (requires_accounts() || !other_node.value("requires_accounts", false)) return;
     auctions_.set_mode(AccessMode::accounts);
@@ -186,7 +188,8 @@ void ClusterAgreement::compare_access(const nlohmann::json& other_node) {
             "this setting; start this one with the same ACCESS and PUBLIC_URL");
 }
 
-// New lots get the mark in their create.
+// Sets `needs_account` on the lots that are already open. New lots get this flag from the command
+// that creates them.
 void ClusterAgreement::require_accounts_for_open_lots() {
     if (has_marked_lots_ || !requires_accounts() || !house_.is_caught_up_owner() ||
         house_.rules_version() < auction::Command::rules_with_people) {

@@ -68,7 +68,8 @@ void LedgerPublisher::publish() {
     if (progress_.sale == 0) progress_.pass_index = index;
     std::optional<std::string> parties = take_changed();
     if (!parties) {
-        // A ledger that cannot be read must not hold up those of later sales.
+        // Skip a ledger that cannot be read, so that it does not hold up the ledgers of later
+        // sales.
         const auto after_read = [this](const auction::SalesWithLedgers* sales) {
             if (sales == nullptr) {
                 progress_ = {progress_.stored_index, progress_.stored_index, progress_.sale + 1};

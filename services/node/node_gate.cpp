@@ -15,7 +15,8 @@ constexpr std::size_t max_waiting_for_others = 1'000;
 constexpr const char* forwarded_header = "Gavel-Forwarded";
 constexpr const char* no_leader_message = "no leader is known at the moment, try again";
 
-// A newer book may have the credential, the right or the record.
+// True for a refusal that stale state can cause: a newer book may contain the missing credential,
+// permission or record.
 bool may_be_outdated(const Response& refusal) {
     return refusal.status == 401 || refusal.status == 403 || refusal.status == 404;
 }
@@ -83,7 +84,8 @@ void NodeGate::answer_at_leader(const JSONRequest& request, const Responder& res
         }
         return;
     }
-    // A single machine without a leader has a full disk or has just started; the answer says so.
+    // A single machine has no leader only if its disk is full or it has just started. The route's
+    // own response reports which.
     if (node_.is_alone()) return answer_here(request, respond, route);
     if (node_.leads()) return answer_as_leader(request, respond, route);
     ServiceClient* const client = node_.client(node_.owner());
@@ -98,7 +100,9 @@ void NodeGate::answer_at_leader(const JSONRequest& request, const Responder& res
     pass_on(*client, "leader", std::move(outgoing), with_leader_header(respond));
 }
 
-// A leader that was cut off does not know yet that another one has taken over.
+// A leader that was cut off from the others may not know yet that another node has taken over. So
+// it confirms its leadership before it answers a linearizable request, and before it sends a
+// refusal that stale state could have caused.
 void NodeGate::answer_as_leader(const JSONRequest& request, const Responder& respond,
                                 const Router::Route& route) {
     if (route.policy.node == AnsweredBy::confirmed_leader ||
@@ -114,7 +118,7 @@ void NodeGate::answer_as_leader(const JSONRequest& request, const Responder& res
             if (node_.leads() && node_.log()->epoch() == epoch) return respond(std::move(*held));
             refuse_without_leader(respond);
         };
-        // The refusal may come while the log is being applied.
+        // Deferred, because the refusal may be produced while the log is being applied.
         house_.scheduler().post(
             lifetime_.guard([this, respond, send] { when_confirmed(respond, send); }));
     });
@@ -145,7 +149,8 @@ void NodeGate::read(const JSONRequest& request, const Responder& respond,
         respond(JSONResponse::error(400, "level must be none or linearizable"));
         return;
     }
-    // A node that lacks the reader's write catches up as for a linearizable read.
+    // If this node has not applied the client's write (`min_index`) yet, it catches up in the same
+    // way as for a linearizable read.
     const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);
     const bool is_behind = house_.live().book().last_index() < min_index;
     const bool has_all_writes = node_.is_alone() && house_.is_caught_up_owner();

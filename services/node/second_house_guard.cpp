@@ -11,7 +11,8 @@
 namespace gavel {
 namespace {
 
-// Members call within an election timeout.
+// How long a house counts as new. If this machine belongs to a running cluster, the other members
+// contact it within an election timeout.
 constexpr std::int64_t new_house_us = 30'000'000;
 
 }  // namespace
@@ -45,7 +46,8 @@ std::string SecondHouseGuard::refusal() const {
            "or start it with NEW_HOUSE=1 to begin another house";
 }
 
-// A start writes an operator's link and the settings of the outboxes by itself.
+// Ignores the operator's link and the settings of the outboxes, because the server writes them by
+// itself when it starts.
 bool SecondHouseGuard::has_data() const {
     const auction::AuctionBook& book = house_.live().book();
     const auto& settings = book.settings().all();
