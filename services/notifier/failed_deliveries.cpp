@@ -22,7 +22,8 @@ Failures without(Failures failures, const Failures& others) {
 }  // namespace
 
 Failures FailedDeliveries::share(std::int64_t webhook) {
-    // A leader that is still reading the feed passes on those that it has not reached.
+    // A new leader may still be reading the feed. Keep the listed failures of the log entries that
+    // it has not reached yet.
     Failures failures = stored(webhook);
     failures.erase(failures.begin(), failures.lower_bound({file_.reached().index + 1, 0}));
     Statement rows = file_.statement(

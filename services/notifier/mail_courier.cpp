@@ -61,7 +61,7 @@ void MailCourier::wake() {
     if (!parts_.may_send()) return wake_at(now_us + courier_pause_us);
     if (now_us < paused_until_us_) return wake_at(paused_until_us_);
     looks_again_ = is_looking_;
-    // One mail tests a server that has failed.
+    // After the server has failed, send only one mail at a time until it works again.
     const std::size_t most = trouble_.empty() ? allowed_calls_ : 1;
     if (is_looking_ || busy_.size() >= most) return;
     const std::size_t count = most - busy_.size();
@@ -76,7 +76,7 @@ void MailCourier::wake() {
         for (const PendingMail& mail : due.mails) send(as_begun(mail));
         if (looks_again_) return wake();
         if (!due.next_us && !error) return;
-        // The wall clock may be set back meanwhile.
+        // The wait is capped, because the wall clock may be set back in the meantime.
         const std::int64_t wait_us =
             error ? courier_pause_us : *due.next_us - parts_.host.wall_clock_us();
         wake_at(parts_.host.loop().now_us() +
@@ -89,7 +89,9 @@ void MailCourier::wake() {
     if (!is_looking_) wake_at(now_us + courier_pause_us);
 }
 
-// With newer notices it would be another mail, which repeats the older ones.
+// If a slow server may still accept an earlier attempt, returns the mail exactly as it was sent
+// then. Adding newer notices would make it a different mail, and the recipient could receive the
+// older notices twice.
 const PendingMail& MailCourier::as_begun(const PendingMail& mail) const {
     const auto begun = under_way_.find(mail.items.front().notice_id);
     return begun == under_way_.end() ? mail : begun->second;
@@ -120,7 +122,8 @@ void MailCourier::note(const PendingMail& mail, const ServiceResult& result) {
     const MailAttempt attempt = attempt_of(result, answer);
     const bool has_failed = attempt.result == MailAttempt::Result::failed;
     trouble_ = has_failed ? attempt.reason : "";
-    // The accounts service logs what mail servers and push services refuse.
+    // Only unexpected statuses are logged here. The accounts service itself logs the refusals of
+    // mail servers and push services.
     if (!has_failed && result.response.status != 200) {
         service_logger("notifier_service")
             ->warn("delivery of notice {} through {} failed, attempt {}: status {}, {}",

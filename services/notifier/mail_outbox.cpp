@@ -17,7 +17,8 @@ constexpr std::int64_t postponement_us = 5'000'000;
 
 }  // namespace
 
-// Lots may end between the first start with a mail server and the entry that creates the transport.
+// Lots may end after the first start with a mail server, but before the log entry that creates the
+// mail transport. So when the transport is created, the notices since that start are queued too.
 MailOutbox::MailOutbox(ViewFile& file, WebhookStore& webhooks, std::int64_t transport)
     : file_(file), webhooks_(webhooks), transport_(transport) {
     since_index();
@@ -37,8 +38,8 @@ std::optional<std::uint64_t> MailOutbox::since_index() {
     return index;
 }
 
-// Of the lots that a bidder has lost, only those that nobody has outbid are worth a message: a
-// cancelled one, one below its reserve, and a live one without a hammer.
+// A `lost` notice is sent only if the bidder lost for another reason than being outbid: the lot was
+// cancelled, stayed below its reserve, or was a live lot that was passed or never called.
 void MailOutbox::enqueue(std::int64_t first_new_notice) {
     using Kind = Notice::Kind;
     constexpr NoticeKinds pushed =
@@ -86,9 +87,11 @@ MailOutbox::Due MailOutbox::due(std::int64_t now_us, const std::set<std::string>
     return due;
 }
 
-// Also those that are not due yet. But a push message that was tried keeps its notices, since some
-// browsers have it. Its column `answer` lists them; the reasons of its failures are only logged.
-// Each document has a mail of its own.
+// Collects the recipient's pending notices of this kind into one mail, including those that are not
+// due yet. There are two exceptions. Each document is sent in a mail of its own. And a push message
+// that was already attempted keeps its set of notices, because some browsers have received it. For
+// a push message, the column `answer` lists these browsers, so the reasons for its failures are
+// only logged.
 PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind,
                                 std::int64_t tried_us) {
     PendingMail mail;
@@ -128,9 +131,10 @@ void MailOutbox::record(const std::vector<AttemptedMail>& attempted) {
     });
 }
 
-// A failure of the server is no attempt of the mail: it stays due, and the courier pauses. It goes
-// behind the other due mails, in case the failure concerns it alone. Nor is a postponement an
-// attempt: its delay does not grow, so that the mail follows soon after a repair.
+// A failure of the server does not count as an attempt: the mail stays due, and the courier pauses.
+// The mail moves behind the other due mails, in case it has caused the failure itself. A
+// postponement does not count as an attempt either. Its delay is constant, so that the mail is sent
+// soon after the cause is repaired.
 void MailOutbox::update(const PendingMail& mail, const MailAttempt& attempt, std::int64_t now_us) {
     using Result = MailAttempt::Result;
     const bool is_postponed = attempt.result == Result::postponed;

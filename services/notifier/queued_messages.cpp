@@ -32,9 +32,11 @@ std::optional<std::deque<Notice>> messages_in(const ServiceResult& result) {
                 notice.recipient = invoice.at("buyer");
                 notice.amount.units = invoice.at("units");
                 notice.number = invoice.at("number");
-                // One entry can pay a buyer's invoices of several sales.
+                // One log entry can pay a buyer's invoices in several sales, so `n` is derived from
+                // the sale to keep these notices distinct.
                 notice.n = static_cast<std::uint32_t>(fnv1a(std::to_string(notice.sale_id)));
-                // A replacement issues two documents to one buyer.
+                // A replacement issues two documents to the same buyer, so the second needs a
+                // different `n`.
                 const auto key_of = [](const Notice& one) {
                     return std::tie(one.index, one.kind, one.sale_id, one.recipient);
                 };
