@@ -24,20 +24,22 @@ std::string_view file(const std::string& name) {
     throw std::runtime_error("this executable was built without evaluation/catalogue/" + name);
 }
 
-// Without the member `german`, which has the texts of the other language.
+// Returns the sample in the chosen language. Its member `german` contains the German texts, and is
+// always removed.
 json in_language(json sample, const Options& options) {
     if (options.language == "de") sample.update(json(sample.at("german")));
     sample.erase("german");
     return sample;
 }
 
-// Uploads each picture and creates each account at its first use.
+// Creates the sample data through the gateway. Each picture is uploaded, and each account is
+// created, when it is first used.
 class Filler {
   public:
     explicit Filler(const GatewayClient& gateway)
         : gateway_(gateway), has_accounts_(gateway.call("GET", "/api/me").at("access") != "open") {}
 
-    // A rehearsal, so that the house can discard it. Returns its id.
+    // Opens the sale as a rehearsal, so that the house can discard it. Returns its id.
     std::string open_sale(json sale, const std::string& key) {
         sale["currency"] = "USD";
         sale["rehearsal"] = true;
@@ -64,10 +66,10 @@ class Filler {
         }
     }
 
-    // With its key, a repeated request creates no second lot.
+    // `key` is the idempotency key, so a repeated request does not create a second lot.
     void create(json lot, const std::string& key) {
         const bool is_live = lot.value("live", false);
-        if (is_live) lot.erase("duration_seconds");  // it is for benchmarks without a sale
+        if (is_live) lot.erase("duration_seconds");  // only for benchmarks without a sale
         json bids = json::array();
         for (const json& bid : lot.at("bids")) {
             bids.push_back(
@@ -107,7 +109,8 @@ class Filler {
         return gateway_.call("POST", "/api/images", std::string(file(path))).at("hash");
     }
 
-    // The name itself, or its account as in "#42".
+    // Returns the name itself in open mode, and otherwise the account created for it, such as
+    // "#42".
     std::string bidder(const std::string& name) {
         if (!has_accounts_) return name;
         std::string& number = accounts_[name];

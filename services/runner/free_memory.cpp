@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 
-// Of gperftools/malloc_extension_c.h. Null unless the executable has tcmalloc.
+// Declared in gperftools/malloc_extension_c.h. Null unless the executable is linked with tcmalloc.
 // NOLINTNEXTLINE(readability-identifier-naming)
 extern "C" [[gnu::weak]] void MallocExtension_ReleaseToSystem(std::size_t bytes);
 
@@ -11,7 +11,7 @@ namespace gavel {
 
 void return_free_memory_regularly(Scheduler& loop) {
     constexpr std::int64_t pause_ms = 1'000;
-    constexpr std::size_t bytes_at_once = std::size_t{8} << 20;  // the loop waits for the call
+    constexpr std::size_t bytes_at_once = std::size_t{8} << 20;  // the call blocks the loop
     if (MallocExtension_ReleaseToSystem == nullptr) return;
     MallocExtension_ReleaseToSystem(bytes_at_once);
     loop.call_after_ms(pause_ms, [&loop] { return_free_memory_regularly(loop); });

@@ -57,7 +57,7 @@ std::string member_lines(const nlohmann::json& members, const nlohmann::json& le
     std::string lines;
     for (const auto& member : members) {
         const std::string role = member.at("id") == leader_id ? "leader" : member.value("role", "");
-        const std::string url = member.value("url", "");  // a machine that is alone has none
+        const std::string url = member.value("url", "");  // empty for a single machine
         lines += json_text(member.at("id")) + " " + role + (url.empty() ? "" : " " + url) + "\n";
     }
     return lines;
@@ -73,7 +73,8 @@ std::string run_members_command(const MembersOptions& options) {
         settings, options.url.empty() ? settings.backup_source().auction_urls
                                       : std::vector{ServiceURL::parse(options.url)});
     const nlohmann::json changed = change ? node.call(*change) : nlohmann::json::object();
-    // The called node may be the removed one, which ends now.
+    // Send no further request, because the node that was called may be the removed one, which is
+    // now exiting.
     if (options.remove) return member_lines(changed.at("members"), nullptr);
     const nlohmann::json status = options.lead ? changed : node.call({"GET", "/raft/status"});
     const nlohmann::json listed = options.add ? changed : node.call({"GET", members_route});

@@ -17,7 +17,8 @@
 namespace gavel {
 namespace {
 
-// Returns an errno, or 0. The child has only its three streams, and blocks no signal.
+// Returns an errno, or 0. The child inherits only the three standard streams, and starts with no
+// signals blocked.
 int spawn_program(pid_t& child, std::vector<std::string>& arguments, int output) {
     std::vector<char*> pointers;
     pointers.reserve(arguments.size() + 1);
@@ -74,7 +75,8 @@ ProgramResult run_program(std::vector<std::string> arguments, const std::stop_to
     to_parent.reset();
     ProgramResult result;
     {
-        // It ends before the wait, after which another process could have the child's id.
+        // The callback must be destroyed before waitpid(), because afterwards the child's pid could
+        // be reused by another process.
         const std::stop_callback end_child(cancelled, [child] { ::kill(child, SIGKILL); });
         result.output = end_of_output(from_child.get());
     }

@@ -43,7 +43,8 @@ void make_room_for_connections(const Settings& settings) {
         granted, settings.max_subscribers, wanted);
 }
 
-// A process that only this machine can call is in no cluster, or its peers log the warning.
+// No warning is needed if the process listens only on loopback: either it is not in a cluster, or
+// its peers log the warning.
 void warn_of_weak_secret(const Settings& settings) {
     const bool is_local =
         is_localhost(settings.bind_address) || settings.bind_address == "localhost";
@@ -56,7 +57,7 @@ void warn_of_weak_secret(const Settings& settings) {
         limits::strong_secret_bytes);
 }
 
-// For a person at a terminal, below the lines of the log.
+// Prints instructions for a person at a terminal, below the log output.
 void print_next_steps(const Environment& environment, const Settings& settings,
                       const std::string& link_secret) {
     const std::string url = setup_url(environment, settings);
@@ -79,7 +80,8 @@ void print_next_steps(const Environment& environment, const Settings& settings,
     std::fflush(stdout);
 }
 
-// The services have started with these settings, so a trial of them has succeeded.
+// Called once the services have started. If the settings were on trial, they have worked, and are
+// now saved permanently.
 void note_start(const Environment& environment, const Settings& settings) {
     if (!settings.has_all_data()) return;
     SavedSetup::try_update(environment.data_dir(), [&](SavedSetup& saved) {
@@ -132,14 +134,16 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
         note_start(environment, settings);
         process->when_open(report_ready);
         host.event_loop().run();
-        // Like an error at the start, the reason becomes the last line of the output.
+        // Throw, so that the reason becomes the last line of the output, as it does for an error
+        // during startup.
         if (const auto& why = process->failure()) throw std::runtime_error(*why);
     }
     if (restarts) execute_again();
     return exit_status;
 }
 
-// Serves with the settings that the page has just saved, or else with the previous ones.
+// Tries the settings that were just saved on the Setup page. If the server cannot start with them,
+// falls back on the previous settings.
 int serve_with_trial(const Environment& environment, bool is_at_terminal) {
     const SavedSetup found = SavedSetup::read(environment.data_dir());
     bool has_started = false;
@@ -168,9 +172,11 @@ int serve_with_trial(const Environment& environment, bool is_at_terminal) {
 
 }  // namespace
 
-// A program that reads JSON lines also finds the reason of a failed start there.
+// If the log format is JSON, the reason for a failed start is also logged as JSON, so that a
+// program that reads the log finds it.
 int run_services() {
-    ::prctl(PR_SET_NAME, program_invocation_short_name);  // execute_again() has made it "exe"
+    // After execute_again() the process is named "exe", so restore its name.
+    ::prctl(PR_SET_NAME, program_invocation_short_name);
     const Environment environment;
     const LogSettings logging = read_log_settings(environment);
     try {

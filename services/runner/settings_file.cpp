@@ -16,7 +16,7 @@ bool is_setting_name(std::string_view text) {
                                 std::string_view::npos;
 }
 
-// In settings_help, two blanks come before the name of each setting.
+// Searches the help text, in which the name of each setting is preceded by two spaces.
 bool is_known_setting(std::string_view name) {
     const std::string_view help(settings_help);
     const std::string wanted = "  " + std::string(name);
@@ -40,7 +40,7 @@ std::string without_quotes(std::string_view text) {
     return std::string(is_quoted(text) ? text.substr(1, text.size() - 2) : text);
 }
 
-// A `#` within quotes begins no comment.
+// A `#` within quotes does not begin a comment.
 std::string_view without_comment(std::string_view text) {
     const auto first = text.find_first_not_of(" \t");
     const bool has_quote = first != std::string_view::npos && is_quote(text[first]);
@@ -82,7 +82,8 @@ SettingsFile parse_settings_file(std::string_view text, const std::string& path,
         const std::string name(without_outer_blanks(line.substr(0, equals)));
         if (equals == std::string_view::npos || !is_setting_name(name))
             throw ConfigError(place + " must be NAME=VALUE");
-        // Ignoring ACCES=accounts would let everybody bid.
+        // An unknown name is an error, because ignoring a typo such as ACCES=accounts would let
+        // everybody bid.
         if (!is_known_setting(name)) {
             throw ConfigError(place + ": there is no setting " + without_passwords(name, {name}) +
                               "; gavel --help lists all");

@@ -17,7 +17,9 @@ BackupDownload::BackupDownload(Host& host, const std::string& data_dir)
     : host_(host),
       folder_(data_dir + "/download"),
       thread_(host.make_thread("download", {.background = true})) {
-    clean_up();  // after a kill, the folder may have names that are erased later
+    // A killed process may have left a backup here. It must not keep personal data that is later
+    // erased from the server.
+    clean_up();
 }
 
 void BackupDownload::send(const Responder& respond) {
@@ -46,7 +48,8 @@ void BackupDownload::back_up() {
             if (failure.cause.empty()) failure = run_backup_command(folder, false, cancelled);
             std::shared_ptr<BackupPacker> packer;
             try {
-                // A backup that lacks a picture is reported as failed, but has all else.
+                // A backup that lacks a picture is reported as failed, but contains everything
+                // else, so it is still offered for download.
                 if (std::filesystem::exists(folder + "/backup.json")) {
                     packer = std::make_shared<BackupPacker>(folder);
                 }
@@ -78,7 +81,8 @@ void BackupDownload::finish(const Diagnosis& failure, std::shared_ptr<BackupPack
 void BackupDownload::send_archive(const Responder& respond) {
     state_ = State::sending;
     host_.loop().cancel(std::exchange(timer_, {}));
-    // The stream destroys it on the loop, also if the browser has gone away.
+    // `at_end` cleans up when the stream releases it. That happens on the loop thread, even if the
+    // browser has disconnected.
     const std::shared_ptr<void> at_end(nullptr, lifetime_.guard([this](void*) { clean_up(); }));
     const auto next = [at_end, packer = std::exchange(packer_, nullptr)](std::string& out) {
         return packer->append_next(out) ? Piece::more : Piece::last;
@@ -96,7 +100,7 @@ void BackupDownload::send_archive(const Responder& respond) {
     respond(std::move(response));
 }
 
-// The thread removes the folder before it begins the next backup.
+// The thread runs its tasks in order, so it removes the folder before it begins the next backup.
 void BackupDownload::clean_up() {
     state_ = State::idle;
     packer_ = nullptr;

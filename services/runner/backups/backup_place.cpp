@@ -39,7 +39,7 @@ bool is_temporary_folder(const std::string& folder) {
 }
 
 Diagnosis test_backup_folder(const std::string& folder) {
-    // The unit has its own /tmp, which a restart deletes.
+    // The systemd unit has a private /tmp, which is deleted when the service restarts.
     if (is_sandboxed() && is_temporary_folder(folder)) {
         return {"temporary", "the files in " + folder + " are deleted when Gavel stops"};
     }

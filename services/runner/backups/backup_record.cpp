@@ -22,7 +22,8 @@ bool BackupRecord::needs_backup(const House& house, std::int64_t now_s,
         return has_passed(std::min(interval_s, limits::backup_retry_seconds), failed_s, now_s);
     }
     if (house.closed_sales > saved.closed_sales) return true;
-    // The audit log changes without the log, and the alert expects a backup every day.
+    // Back up daily even if the replicated log is unchanged: the audit log changes independently of
+    // it, and the monitoring alert expects a backup every day.
     return has_passed(house.index != saved.index ? interval_s : seconds_of_a_day, good_s, now_s);
 }
 

@@ -24,8 +24,8 @@ BackupRecord::House state_for_backups(const auction::AuctionBook& book) {
     return {book.last_index(), static_cast<std::uint64_t>(closed)};
 }
 
-// Without its drive, the path of the folder leads to the machine's own disk. A backup there would
-// seem to succeed, and be lost with that disk.
+// If the backup drive is not mounted, the folder's path leads to the machine's own disk. A backup
+// there would seem to succeed, but would be lost together with that disk.
 Diagnosis check_backup_drive(const BackupRecord& record) {
     if (record.good_s == 0) return {};
     const std::string mount_point = mount_point_of(record.folder);
@@ -69,7 +69,8 @@ void BackupSchedule::check() {
     const auction::AuctionBook* const book = parts_.book();
     if (book == nullptr || is_running_) return;
     const BackupRecord::House house = state_for_backups(*book);
-    // A discarded rehearsal is no longer counted.
+    // The number of closed sales drops when a rehearsal is discarded. Lower the saved number too,
+    // so that the next closed sale still triggers a backup.
     record_.saved.closed_sales = std::min(record_.saved.closed_sales, house.closed_sales);
     if (std::exchange(is_requested_, false) ||
         record_.needs_backup(house, now_s(), parts_.settings.backup_interval_s)) {

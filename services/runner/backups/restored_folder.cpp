@@ -17,7 +17,7 @@ void prepare_restored_folder(const std::string& data_dir, const Backup& backup) 
     SavedSetup::update(data_dir, [&backup](SavedSetup& saved) {
         for (const std::string& name : backup.setting_names) {
             if (name == "ACCESS") {
-                saved.values[name] = "accounts";  // the only value that the page can give it
+                saved.values[name] = "accounts";  // the only value that the Setup page can set
             } else if (is_page_setting(name)) {
                 saved.to_enter.insert(name);
             }

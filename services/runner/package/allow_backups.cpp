@@ -30,13 +30,13 @@ std::string allow_backups(const std::string& folder) {
     if (is_temporary_folder(name)) {
         throw std::runtime_error(name + " is for temporary files; choose another folder");
     }
-    // The folder gets another owner, so it must have nobody else's files.
+    // The folder's owner is changed recursively, so it must not contain anybody else's files.
     if (fs::exists(path) && !fs::is_empty(path) && !fs::exists(path / "backup.json")) {
         throw std::runtime_error(name + " has other files; name a new folder, such as " +
                                  (path / "gavel-backups").string());
     }
     fs::create_directory(path);
-    run_program({"chown", "--recursive", "gavel:gavel", name});  // FAT has no owners
+    run_program({"chown", "--recursive", "gavel:gavel", name});  // may fail: FAT has no owners
     if (!run_program({"runuser", "--user", "gavel", "--", "test", "-w", name}).has_succeeded) {
         throw std::runtime_error(
             "the user gavel cannot write to " + name +
@@ -45,7 +45,7 @@ std::string allow_backups(const std::string& folder) {
     }
     constexpr const char* units = "/etc/systemd/system/gavel.service.d";
     require_program({"install", "--directory", "--mode=755", units});
-    // With "-" the service also starts without the drive.
+    // The prefix "-" lets the service start even if the drive is missing.
     std::string unit = "[Service]\nReadWritePaths=\"-" + name + "\"\n";
     if (name.starts_with("/home/")) unit += "ProtectHome=read-only\n";
     replace_system_file(units + ("/backups-" + sha256_text(name).substr(0, 8) + ".conf"), unit);

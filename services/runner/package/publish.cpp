@@ -29,7 +29,7 @@ namespace {
 constexpr const char* caddyfile_path = "/etc/caddy/Caddyfile";
 constexpr const char* acme_root_path = "/etc/caddy/gavel-acme-root.pem";
 
-// Also from "https://Auctions.example.org/".
+// Returns the host name in lower case. Also accepts a URL such as "https://Auctions.example.org/".
 std::string published_name(std::string name) {
     for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
     if (name.starts_with("https://") || name.starts_with("http://"))
@@ -45,7 +45,7 @@ std::string published_name(std::string name) {
         "with accents in its xn-- form");
 }
 
-// Separated by commas.
+// Returns the IP addresses of the name, separated by commas.
 std::string addresses_in_dns(const std::string& name) {
     addrinfo wanted{};
     wanted.ai_socktype = SOCK_STREAM;
@@ -99,7 +99,8 @@ void require_port_for_caddy(std::uint16_t port) {
         "let it pass requests on to Gavel, as \"Reverse proxies\" in docs/deployment.md describes");
 }
 
-// While Gavel restarts, an event stream must not get an error, or browsers would give it up.
+// Returns the site block for the Caddyfile. Browsers stop reconnecting to an event stream after an
+// HTTP error, so while Gavel restarts, Caddy answers a stream with 200 and a retry interval.
 std::string caddy_site(const std::string& name, const PublishOptions& options,
                        const Settings& settings) {
     std::string site = name + " {\n";
@@ -131,7 +132,8 @@ std::string caddy_site(const std::string& name, const PublishOptions& options,
 )";
 }
 
-// They come last in the file, so they replace its other lines with these names.
+// These lines are appended to the settings file, so they override earlier lines that set the same
+// names.
 std::string published_settings(const std::string& name, const Environment& environment) {
     std::string proxies = environment.text("TRUSTED_PROXIES", "");
     if (!AddressSet::parse(proxies).contains("127.0.0.1")) {
@@ -144,7 +146,7 @@ std::string published_settings(const std::string& name, const Environment& envir
 // A file of settings, and the service that reads it.
 class ServiceFile {
   public:
-    // `apply` is the command of systemctl that makes the service read the file.
+    // `apply` is the systemctl command that makes the service read the file.
     ServiceFile(std::string path, const char* service, const char* apply)
         : path_(std::move(path)),
           service_(service),
@@ -152,7 +154,7 @@ class ServiceFile {
           before_(read_file(path_).value_or("")),
           present_(before_) {}
 
-    // Returns true if they differ from the present ones.
+    // Returns true if the file has changed.
     bool write_own_lines(const std::string& lines) {
         try {
             return write(with_own_lines(before_, lines));
@@ -206,7 +208,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
     require_port_for_caddy(443);
     if (!run_program({"caddy", "version"}).has_succeeded) {
         progress << "Installing Caddy, which provides HTTPS" << '\n' << std::flush;
-        run_program({"apt-get", "update"});  // a source that fails need not be Caddy's
+        run_program({"apt-get", "update"});  // may fail because of an unrelated package source
         require_program(
             {"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "--yes", "caddy"});
     }
@@ -221,7 +223,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
     try {
         caddy.write_own_lines(site);
         require_program({"caddy", "adapt", "--config", caddyfile_path});
-        // Gavel demands accounts before Caddy lets the Internet in.
+        // Make Gavel require accounts before Caddy exposes it to the Internet.
         if (gavel.write_own_lines(published_settings(name, environment))) gavel.apply();
         require_program({"systemctl", "start", "gavel"});
         caddy.apply();

@@ -44,7 +44,7 @@ std::string with_own_lines(std::string text, const std::string& lines) {
 }
 
 void replace_system_file(const std::string& path, const std::string& text) {
-    const std::string target = std::filesystem::weakly_canonical(path);  // a link stays one
+    const std::string target = std::filesystem::weakly_canonical(path);  // preserves a symlink
     struct stat old {};
     if (::stat(target.c_str(), &old) != 0) old.st_mode = 0644;
     const std::string draft = target + ".new";

@@ -53,7 +53,8 @@ std::vector<WifiAddress> wifi_addresses() {
     return found;
 }
 
-// An IPv6 client is known only by its network, so it never equals an address.
+// An IPv6 client is identified by its /64 network (client_id_of()), so apart from loopback it never
+// matches an interface's address.
 bool is_own_address(const std::string& client) {
     if (client == client_id_of("127.0.0.1")) return true;
     const std::vector<WifiAddress> all = interface_addresses();
@@ -61,7 +62,8 @@ bool is_own_address(const std::string& client) {
                        [&client](const WifiAddress& one) { return one.address == client; });
 }
 
-// An address from the environment may be that of a router or of a container's host.
+// Checks only an address that was chosen on the Setup page. An address from the environment may
+// belong to a router or to a container's host, and so to no interface of this machine.
 bool has_lost_address(const Environment& environment, const Settings& settings) {
     const std::string& host = settings.guard.public_host;
     return environment.source_of("PUBLIC_URL") == Environment::Source::page && is_in_a_wifi(host) &&

@@ -71,7 +71,7 @@ void OutageWatch::mark() {
     } catch (const std::runtime_error& error) {
         service_logger("gavel")->warn("the dashboard will not show an outage: {}", error.what());
     }
-    // While the disk hangs, marks are left out.
+    // If the disk hangs, the queue is full and this update is skipped.
     static_cast<void>(disk_->submit(std::bind_front(set_file_time, alive_path(data_dir_), now_s)));
 }
 

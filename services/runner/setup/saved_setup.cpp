@@ -28,7 +28,7 @@ bool is_page_setting(const std::string& name) {
                        [&name](const PageSetting& setting) { return name == setting.name; });
 }
 
-// Without a damaged file a house could start without accounts, so that is an error.
+// A damaged file is an error. Ignoring it could start a house that requires accounts in open mode.
 SavedSetup SavedSetup::read(const std::string& data_dir) {
     const std::string path = saved_setup_path(data_dir);
     SavedSetup saved;
@@ -44,7 +44,7 @@ SavedSetup SavedSetup::read(const std::string& data_dir) {
         saved.to_enter = file.value("to_enter", saved.to_enter);
         saved.outage_from_s = file.value("outage_from", std::int64_t{0});
         saved.outage_until_s = file.value("outage_until", std::int64_t{0});
-    } catch (const nlohmann::json::exception&) {  // its text may quote a secret
+    } catch (const nlohmann::json::exception&) {  // not passed on, since it may quote a secret
         throw ConfigError(path +
                           " is damaged; delete it, start with ACCESS=accounts, and enter the "
                           "settings on the page Setup again");

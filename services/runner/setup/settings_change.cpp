@@ -12,7 +12,7 @@
 namespace gavel {
 namespace {
 
-// The name is not repeated, since a secret may stand in its place.
+// The error does not quote the name, because the user may have entered a secret there by mistake.
 void check_setting_name(const std::string& name) {
     if (is_page_setting(name)) return;
     std::string known;
@@ -44,7 +44,8 @@ std::string checked_setting_value(const std::string& name, const nlohmann::json&
     if (name == "BACKUP_DIR" && !value.starts_with('/')) {
         throw bad_request("BACKUP_DIR must begin with /, as in /var/backups/gavel");
     }
-    // The error of the start would repeat a password in it.
+    // Reject such a URL here, because the error message at startup would quote it, including any
+    // password in it.
     if (name == "PUBLIC_URL" && value.find_first_of("@ \"<>") != std::string::npos) {
         throw bad_request("PUBLIC_URL must be an address like http://192.168.1.5:8080");
     }
@@ -72,7 +73,8 @@ Environment changed_environment(const Environment& present, const nlohmann::json
         if (!value.empty()) values[name] = value;
     }
     try {
-        // An address on the Internet turns accounts on. They stay on if it is replaced.
+        // A PUBLIC_URL on the Internet implicitly turns accounts on. Set ACCESS explicitly, so that
+        // they stay on when the URL is replaced.
         const bool has_accounts = Settings::read(present).access == AccessMode::accounts;
         if (has_accounts && change.contains("PUBLIC_URL") && !present.find("ACCESS")) {
             values["ACCESS"] = "accounts";

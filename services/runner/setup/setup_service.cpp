@@ -36,7 +36,7 @@ nlohmann::json describe_settings(const Environment& environment) {
     return all;
 }
 
-// Without the user, which some providers make of the password.
+// Leaves out the user name, because some providers use the password as the user name.
 nlohmann::json describe_mail(const std::optional<MailServer>& server) {
     if (!server) return nullptr;
     std::string_view authority = server->url;
@@ -53,7 +53,7 @@ HTTPError still_starting() {
     return {503, "the server is starting, try again", {{"Retry-After", "1"}}};
 }
 
-// Codes with such an address have never worked on another device.
+// QR codes with such a URL have never worked on another device, so changing the URL breaks none.
 bool is_local_url(const std::string& url) {
     return url.starts_with("http://localhost:") || url.starts_with("http://127.");
 }
@@ -166,7 +166,7 @@ Response SetupService::describe(const JSONRequest&) {
     for (const std::string& name : saved.to_enter) {
         if (!parts_.environment.find(name.c_str())) setup["to_enter"].push_back(name);
     }
-    // Other machines may have served meanwhile.
+    // An outage is not shown if there are other machines, because they may have kept serving.
     const std::int64_t since_s = parts_.host.wall_clock_us() / 1'000'000 - saved.outage_until_s;
     if (since_s < limits::outage_notice_seconds && read_only == nullptr) {
         setup["outage"] = {{"from", saved.outage_from_s}, {"until", saved.outage_until_s}};
@@ -284,7 +284,8 @@ void SetupService::test(const JSONRequest& request, const Responder& respond) {
     });
 }
 
-// The present folder may have the files of an interrupted first backup.
+// The current backup folder is not required to be empty, because it may contain the files of an
+// interrupted first backup.
 SetupService::Test SetupService::test_of_folder(const std::string& folder) const {
     if (folder == parts_.settings.backup_dir || !parts_.settings.has_all_data()) {
         return [folder](const std::stop_token&) { return test_backup_folder(folder); };
