@@ -104,8 +104,9 @@ AddressSet AddressSet::parse(std::string_view list) {
                               ? max_bits
                               : parse_number<int>(part.substr(slash + 1)).value_or(-1);
         if (!address || bits < 0 || bits > max_bits) {
-            throw std::invalid_argument("\"" + std::string(part) +
-                                        "\" is no address and no network like 10.0.0.0/8");
+            throw std::invalid_argument(
+                "\"" + std::string(part) +
+                "\" is neither an IP address nor a network like 10.0.0.0/8");
         }
         set.networks_.push_back({*address, address_bits - max_bits + bits});
         list.remove_prefix(std::min(list.size(), part.size() + 1));

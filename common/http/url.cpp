@@ -83,9 +83,8 @@ std::string ServiceURL::authority() const {
 ServiceURL ServiceURL::parse(const std::string& text) {
     constexpr std::string_view scheme = "http://";
     const auto invalid = [&text] {
-        return std::invalid_argument("\"" + text +
-                                     "\" is no URL of a service; it must look like "
-                                     "http://host:port");
+        return std::invalid_argument(
+            "\"" + text + "\" is not a valid service URL; it must look like http://host:port");
     };
     if (!text.starts_with(scheme)) throw invalid();
     std::string_view rest = std::string_view(text).substr(scheme.size());

@@ -54,7 +54,8 @@ MailServer MailServer::parse(const std::string& text, const std::string& own_hos
         } else if (parameter == "certificate=any") {
             server.checks_certificate = false;
         } else {
-            throw std::invalid_argument("after the ? it can have from=… and certificate=any only");
+            throw std::invalid_argument(
+                "the only parameters allowed after the ? are from=… and certificate=any");
         }
     }
     if (!is_mail_address(server.from)) {

@@ -231,7 +231,10 @@ struct MailConnection::Dialogue {
             return "the server refuses the token: " + token_error + ' ' + refusal;
         }
         if (!refusal.empty()) return refusal;
-        if (lacks_mechanism()) return "no login fits the settings; the server offers " + offer;
+        if (lacks_mechanism())
+            return "none of the server's login methods works with these settings; the server "
+                   "offers " +
+                   offer;
         return error.empty() ? curl_easy_strerror(code) : error;
     }
 };

@@ -160,9 +160,10 @@ PostgresConnection::PostgresConnection(const std::string& url, const std::atomic
     connection_.reset(::PQconnectdbParams(names.data(), values.data(), 1));
     if (::PQstatus(connection_.get()) != CONNECTION_OK) {
         if (!has_misplaced_password(url)) fail();
-        throw PostgresError(
-            std::string("no connection, and the reason may contain the password; ") + url_advice,
-            "");
+        throw PostgresError(std::string("cannot connect, and the reason is not shown because it "
+                                        "may contain the password; ") +
+                                url_advice,
+                            "");
     }
     ::PQsetNoticeReceiver(
         connection_.get(),

@@ -16,8 +16,8 @@ std::int64_t Schema::check(Database& database) const {
     try {
         if (owner != application_id) {
             throw UnknownSchema(database.path() +
-                                ": it belongs to another program, or has other data of Gavel. It "
-                                "was not changed; choose another DATA_DIR");
+                                ": it belongs to another program, or contains a different kind of "
+                                "Gavel data. It was not changed; choose another DATA_DIR");
         }
         migrations.require_known(version, database.path());
     } catch (const UnknownSchema&) {

@@ -191,7 +191,7 @@ WebResponse send_to(const std::vector<std::string>& addresses, const WebRequest&
 
 const char* to_string(Failure failure) {
     switch (failure) {
-        case Failure::not_found: return "its name has no address";
+        case Failure::not_found: return "its host name cannot be resolved";
         case Failure::private_address: return "its address is in a private network";
         case Failure::unreachable: return "it cannot be reached";
         case Failure::untrusted: return "its certificate cannot be trusted";
@@ -268,13 +268,14 @@ WebURL WebURL::parse(const std::string& text) {
     }
     const bool printable =
         std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 127; });
-    if (!printable) throw std::invalid_argument("spaces and other letters must be percent-encoded");
+    if (!printable)
+        throw std::invalid_argument("spaces and non-ASCII characters must be percent-encoded");
     if (text.find('#') != std::string::npos) throw std::invalid_argument("it has a fragment (#)");
     const auto host_at = text.find("//") + 2;
     const auto path_at = std::min(text.find_first_of("/?", host_at), text.size());
     const std::string authority = text.substr(host_at, path_at - host_at);
     if (authority.find('@') != std::string::npos) {
-        throw std::invalid_argument("a user name in it is not sent");
+        throw std::invalid_argument("it must not contain a user name or password");
     }
     try {
         const auto service = ServiceURL::parse("http://" + authority);

@@ -157,7 +157,7 @@ Proposed RaftCore::transfer_leadership(NodeId target) {
     if (answer.refusal != ProposeError::none) return answer;
     if (target == config_.id) return {ProposeError::invalid, "this node leads already"};
     if (!membership().is_voter(target)) {
-        return {ProposeError::invalid, "the target is no voter"};
+        return {ProposeError::invalid, "the target is not a voting member"};
     }
     if (!answers(target)) return {ProposeError::unsafe, "the target does not answer"};
     if (!has_caught_up(target)) {

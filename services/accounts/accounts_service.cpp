@@ -224,8 +224,8 @@ void AccountsService::set_name(const JSONRequest& request, const Responder& resp
         const std::string name = holder.text("name");
         if (name.empty() || name == text_member(named, "name")) return store();
         throw HTTPError({409, "account_bound"},
-                        "your name stays while you sell a lot, may win one, owe money or have a "
-                        "credit: ask the house to change it");
+                        "you cannot change your name while you are selling a lot, may still win "
+                        "one, owe money or have a credit: ask the house to change it");
     });
 }
 

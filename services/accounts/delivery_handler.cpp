@@ -229,8 +229,10 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
     parts_.directory.read_recipient(
         draft->addressed, unless_unknown, [this, draft](const Holder& holder) {
             if (holder.is_lost) {
-                return draft->respond(delivery_answer(
-                    "postponed", "no node has the address of this account; put people.db back"));
+                return draft->respond(
+                    delivery_answer("postponed",
+                                    "the e-mail address of this account is missing on all nodes; "
+                                    "restore the file people.db"));
             }
             draft->holder = holder;
             if (draft->is_push ? !PushHandler::has_browsers(holder) : draft->address().empty()) {

@@ -81,7 +81,7 @@ class BackupRun {
         if (backup_.state_index > 0) {
             throw std::runtime_error(
                 "the backup is complete, but the server deleted no entries: " + folder_.path() +
-                " lacks the first ones; use the folder that has them");
+                " does not contain the start of the log; use the backup folder that does");
         }
         for (const auto& file : backup_.log) folder_.check(file);  // also the new ones
         // The next backup begins with the last command, see copy_log().
@@ -117,7 +117,7 @@ class BackupRun {
             backup_.end.hash = auction::HashChain::start(log_id);
             backup_.before_last_command = backup_.end;
         } else if (backup_.log_id != log_id) {
-            refuse_folder("has a backup of other auctions");
+            refuse_folder("contains a backup of a different installation");
         }
     }
 
@@ -196,7 +196,7 @@ class BackupRun {
                 if (entry.index > *last) return;
                 point.pass(entry);
                 if (point.index == old_end.index && point.hash != old_end.hash) {
-                    refuse_folder("has other entries than the server");
+                    refuse_folder("contains log entries that differ from the server's");
                 }
                 if (point.index > backup_.end.index) writer.add(entry);
             });
@@ -218,7 +218,8 @@ class BackupRun {
         backup_.copies["state"] = folder_.describe(state_name);
         const std::string state = folder_.read_checked(backup_.copies.at("state"));
         const auto differs = first_difference(known, auction::read_snapshot(state).generations());
-        if (differs && *differs <= old_end) refuse_folder("has other entries than the server");
+        if (differs && *differs <= old_end)
+            refuse_folder("contains log entries that differ from the server's");
         const std::string events_name = new_name("events", suffix + ".db");
         origin_.copy_events(folder_.path_of(events_name), index);
         backup_.copies["events"] = folder_.describe(events_name);

@@ -39,8 +39,8 @@ Response log_page(const CommandLog& log, std::uint64_t after, std::uint64_t last
             const std::string why =
                 "the entries after " + std::to_string(after) +
                 " cannot all be read: " + damage.what() +
-                ". Before a restore, run gavel backup with a folder that has the damaged entries: "
-                "it adds the newest bids";
+                ". Before you restore, run gavel backup on a backup folder that already contains "
+                "intact copies of these entries, so that the newest bids are added to it";
             service_logger("auction_service")->error("{}", why);
             // The entries before the damage are sent, since another node may lack those.
             if (page.bytes().empty()) return JSONResponse::error(500, why);

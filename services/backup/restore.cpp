@@ -117,13 +117,15 @@ class DatabaseRestore {
     void compare_log() {
         const auto contents = database_.open("");
         const std::uint64_t last = contents.last.index;
-        if (contents.log_id != backup_.log_id) refuse("has the log of other auctions");
+        if (contents.log_id != backup_.log_id)
+            refuse("contains the log of a different installation");
         if (last < backup_.end.index) refuse("has fewer entries than the backup");
         LogPoint point = backup_.before_last_command;
         database_.read(point.index + 1, backup_.end.index, [&point](const LogEntry& entry) {
             point.pass({entry.index, entry.record.view()});
         });
-        if (point.hash != backup_.end.hash) refuse("has other entries than the backup");
+        if (point.hash != backup_.end.hash)
+            refuse("contains log entries that differ from the backup's");
         if (last != backup_.end.index + 1) return;
         // Attachments follow in transactions of their own, so an interrupted restore may lack some.
         database_.read(last, last, [this](const LogEntry& entry) {
@@ -135,7 +137,7 @@ class DatabaseRestore {
 
     [[noreturn]] static void refuse(const std::string& why) {
         throw std::runtime_error("the database of AUCTION_LOG " + why +
-                                 "; name an empty database to restore the backup");
+                                 "; use an empty database to restore the backup");
     }
 
     // Has the entries of one file in memory at a time.

@@ -99,11 +99,12 @@ struct TokenCheck {
 std::string make_bidder_token(std::string_view key, const std::string& name,
                               std::int64_t expires_s) {
     if (name.empty() || name.size() > limits::max_bidder_bytes) {
-        throw std::runtime_error("a bidder's name has 1 to " +
+        throw std::runtime_error("the length of a bidder's name must be 1 to " +
                                  std::to_string(limits::max_bidder_bytes) + " bytes");
     }
     if (!is_free_name(normalize_name(name))) {
-        throw std::runtime_error("a bidder's name is not blank, and only accounts begin with #");
+        throw std::runtime_error(
+            "a bidder's name must not be blank or begin with #, which is reserved for accounts");
     }
     return with_signature(key, to_hex(name) + '.' + std::to_string(expires_s));
 }

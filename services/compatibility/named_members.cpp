@@ -138,7 +138,7 @@ void NamedMembers::greet(raft::JoinRequest wanted, const Responder& respond) {
         wanted.disk_id = text_member(identity, "disk_id");
         if (wanted.disk_id.empty()) {
             return respond(JSONResponse::error(
-                409, "no node waits at " + wanted.url +
+                409, "no node is waiting to join at " + wanted.url +
                          "; start it with RAFT_JOIN=1, the cluster's secret and a new data "
                          "folder, then add it"));
         }

@@ -48,7 +48,7 @@ std::optional<AccountState> parse_account_state(std::string_view name);
 inline constexpr const char* account_needed_message =
     "this needs an account: sign in, or send a token as Authorization: Bearer gavel_...";
 inline constexpr const char* merged_account_message =
-    "this account was merged into another one: use that";
+    "this account was merged into another one: use the other account";
 inline constexpr const char* suspended_message = "this account is suspended";
 
 // The secret of a link that was sent by e-mail begins with this: the accounts service knows it, and

@@ -80,7 +80,7 @@ nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch
     if (passkeys != person.end() && passkeys->size() > limits::max_passkeys) {
         throw HTTPError(
             {409, "too_many_passkeys"},
-            "an account can have " + std::to_string(limits::max_passkeys) + " passkeys");
+            "an account can have at most " + std::to_string(limits::max_passkeys) + " passkeys");
     }
     if (passkeys != person.end() && passkeys->empty()) person.erase(passkeys);
     if (json_text(person).size() > limits::max_record_of_person_bytes) {

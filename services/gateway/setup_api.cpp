@@ -35,7 +35,7 @@ void SetupAPI::read(const JSONRequest& request, const Responder& respond) {
 
 void SetupAPI::relay(const JSONRequest& request, const Responder& respond) {
     if (parts_.links.service == nullptr) {
-        return respond(JSONResponse::error(404, "this server has no setup"));
+        return respond(JSONResponse::error(404, "the page Setup is not available on this server"));
     }
     ServiceRequest outgoing =
         following(request, request.method(), path_after_api(request), request.body());

@@ -143,7 +143,8 @@ std::string read_webhook_secret(const json& object) {
     std::string secret = text_of(object, "secret");
     if (!secret.empty() && !is_webhook_secret(secret)) {
         throw bad_request(
-            "secret must be whsec_ and base64 of 24 to 64 bytes; without it one is made");
+            "secret must be whsec_ followed by 24 to 64 bytes in base64; leave it out to have one "
+            "generated");
     }
     return secret;
 }

@@ -70,7 +70,8 @@ nlohmann::json CommandClient::call(ServiceRequest request) const {
     const Response& response = result.response;
     if (response.status == 401) {
         throw std::runtime_error("the server at " + url_.authority() +
-                                 " has another secret: set DATA_DIR or CLUSTER_TOKEN as it does");
+                                 " uses a different secret: run this command with the server's "
+                                 "DATA_DIR or CLUSTER_TOKEN");
     }
     if (response.status / 100 != 2) {
         const auto refusal = try_parse_json(response.body);

@@ -127,7 +127,8 @@ void print_token(const std::string& name, const std::string& seconds) {
     if (key.empty()) throw ConfigError("BIDDER_TOKEN_KEY must be set, as it is for the server");
     const std::int64_t lasts = parse_python_int(seconds).value_or(0);
     if (lasts < 1 || lasts > max_seconds) {
-        throw ConfigError("a token lasts 1 to " + std::to_string(max_seconds) + " seconds");
+        throw ConfigError("the lifetime of a token must be 1 to " + std::to_string(max_seconds) +
+                          " seconds");
     }
     std::cout << compatibility::make_bidder_token(key, name, wall_clock_us() / 1'000'000 + lasts)
               << "\n";
@@ -179,7 +180,7 @@ std::string make_setup_link(AccountNumber account, const std::string& url = "") 
 
 void publish_and_print_link(const PublishOptions& options) {
     if (options.name.empty())
-        throw std::runtime_error("name the server, as in auctions.example.org");
+        throw std::runtime_error("the server's host name is required, as in auctions.example.org");
     const std::string url = publish(options, std::cout);
     std::cout << "\nGavel is at " << url << "/\n"
               << "Open this link to sign in and set it up. It works once, within an hour:\n\n"
@@ -223,8 +224,9 @@ std::string backup(BackupOptions options, bool is_offline) {
     }
     if (files.log.empty()) {
         throw ConfigError(
-            "--offline needs the SERVICE and AUCTION_LOG of a machine whose log is a file; with "
-            "PostgreSQL, start any machine and leave it out");
+            "--offline works only if the log is a file: set SERVICE and AUCTION_LOG as on the "
+            "stopped machine. If the log is in PostgreSQL, start any machine and run the command "
+            "without --offline");
     }
     return back_up_offline(files, options);
 }

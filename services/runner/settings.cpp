@@ -217,7 +217,8 @@ std::vector<ServiceURL> read_urls(const Environment& environment, const char* na
 CoordinatorSettings::Participant parse_participant(const std::string& text) {
     const auto [name, urls] = parse_pair(text);
     if (name.empty() || name.size() > max_name_bytes) {
-        throw std::invalid_argument("a name has 1 to " + std::to_string(max_name_bytes) + " bytes");
+        throw std::invalid_argument("the length of a name must be 1 to " +
+                                    std::to_string(max_name_bytes) + " bytes");
     }
     if (urls.empty()) throw std::invalid_argument(name + " has no URL");
     return {name, parse_urls(urls, '|')};
@@ -343,8 +344,8 @@ raft::NodeSettings read_raft(const Environment& environment) {
 void read_founders(const Environment& environment, raft::NodeSettings& node) {
     if (!environment.find("RAFT_NODE_ID")) {
         throw ConfigError(
-            "RAFT_NODE_ID must be set, the number of this node in RAFT_PEERS; or JOIN, to join a "
-            "running cluster");
+            "RAFT_NODE_ID must be set to the number of this node in RAFT_PEERS. To join a running "
+            "cluster, set JOIN instead");
     }
     node.id = static_cast<raft::NodeId>(environment.number("RAFT_NODE_ID", 0, 1, max_node_id));
     const std::string text = environment.text("RAFT_PEERS", "");
@@ -514,7 +515,8 @@ std::map<std::string, std::string> read_settings_file() {
     }
     std::string text(limits::max_settings_file_bytes + 1, '\0');
     file.read(text.data(), std::ssize(text));
-    if (file.bad()) throw ConfigError("cannot read the settings in " + path + ": it is no file");
+    if (file.bad())
+        throw ConfigError("cannot read the settings in " + path + ": it is not a readable file");
     text.resize(static_cast<std::size_t>(file.gcount()));
     SettingsFile parsed = parse_settings_file(text, path, [](const std::string& named) {
         std::error_code unreadable;
@@ -539,7 +541,7 @@ auction::StripeSettings read_stripe(const Environment& environment, const std::s
     auction::StripeSettings stripe{key, environment.text("STRIPE_WEBHOOK_SECRET", ""), url,
                                    public_url};
     if (stripe.is_live() && !url.is_protected()) {
-        throw ConfigError("STRIPE_URL must begin with https://, since it gets a live key");
+        throw ConfigError("STRIPE_URL must begin with https://, because a live key is sent to it");
     }
     return stripe;
 }
@@ -859,8 +861,8 @@ BackupSource Settings::backup_source() const {
 RestoreTarget Settings::restore_target() const {
     if (raft.peers.size() > 1) {
         throw ConfigError(
-            "RAFT_PEERS must name this node alone: it begins a new cluster, and the others start "
-            "with JOIN and new folders");
+            "RAFT_PEERS must list only this node, because a restore begins a new cluster. "
+            "Afterwards, start the other nodes with JOIN and empty data folders");
     }
     const auto stores = [this](Service one) { return service == Service::all || service == one; };
     RestoreTarget target{.data_dir = data_dir,
@@ -873,7 +875,7 @@ RestoreTarget Settings::restore_target() const {
         throw ConfigError("AUCTION_LOG=memory: stores nothing");
     }
     if (!target.has_log && !target.has_accounts && !target.has_history) {
-        throw ConfigError("this SERVICE has no data in a backup");
+        throw ConfigError("there is nothing to restore: backups contain no data for this SERVICE");
     }
     return target;
 }

@@ -230,10 +230,9 @@ TEST_CASE("a forged chain does not fit the heads of the day") {
     const Forged second(false, true);
     CHECK(fault_of(both, both).empty());
     CHECK(fault_of(both, first) == "act 3 is not in the published heads");
-    CHECK(fault_of(first, both) ==
-          "act 3, or one before it, is another than the published heads say");
+    CHECK(fault_of(first, both) == "act 3, or an earlier act, does not match the published heads");
     CHECK(fault_of(first, second) ==
-          "act 2, or one before it, is another than the published heads say");
+          "act 2, or an earlier act, does not match the published heads");
     // The heads of a day on which the auction changed do not contain it.
     TimedBook other;
     other.now_us += us_per_day;
@@ -243,7 +242,8 @@ TEST_CASE("a forged chain does not fit the heads of the day") {
     const std::string text = HeadsWriter(other.book.daily_heads().days().at(0)).rest();
     const auto report = check_proof(proof_of(both.at(both.id), "log"), text);
     REQUIRE_FALSE(report.holds());
-    CHECK(report.faults[0].what == "act 2 is of 2023-11-15, whose published heads do not know it");
+    CHECK(report.faults[0].what ==
+          "act 2 is dated 2023-11-15, but the published heads of that day do not include it");
 }
 
 TEST_CASE("a text that has no heads is refused") {

@@ -155,7 +155,8 @@ TEST_CASE("days that do not exist or have no heads are refused with a reason") {
         CHECK(answer->status() == status);
         CHECK(parse_json(answer->body())["error"] == error);
     };
-    const std::string none = "there are no heads of that day: it is not over, or nothing was done";
+    const std::string none =
+        "there are no heads for that day: the day is not over yet, or no auction changed on it";
     refused("/log/heads/2023-11-13", 404, none);
     refused("/log/heads/2023-11-15", 404, none);  // it is not over
     refused("/log/heads/2023-11-31", 400, "the day must be written as 2026-01-31");

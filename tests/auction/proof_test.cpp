@@ -212,7 +212,7 @@ TEST_CASE("one altered byte is found, wherever it is") {
     const auto fault = fault_of(replaced(proof, R"("amount":90)", R"("amount":91)"));
     CHECK(fault.n == 3);
     CHECK(fault.index == 3);
-    CHECK(fault.what == "act 3 was altered, or what act 4 says of it");
+    CHECK(fault.what == "act 3 was altered, or the hash that act 4 records for it was altered");
 }
 
 TEST_CASE("a dropped bid is found, with its place") {
@@ -225,7 +225,8 @@ TEST_CASE("a dropped bid is found, with its place") {
     CHECK(fault.what == "act 3 was dropped, after index 2");
     lines = lines_of(sale.proof());
     lines.erase(lines.begin() + 7);
-    CHECK(fault_of(joined(lines)).what == "act 7 and what follows was dropped: there are to be 7");
+    CHECK(fault_of(joined(lines)).what ==
+          "act 7 and all later acts were dropped: the number of acts should be 7");
 }
 
 TEST_CASE("two swapped bids are found, with their place") {
@@ -268,7 +269,7 @@ TEST_CASE("a forged chain breaks the rules or differs from the published heads")
     CHECK(check_proof(shorter).holds());
     const auto report = check_proof(shorter, later_heads);
     REQUIRE_FALSE(report.holds());
-    CHECK(report.faults[0].what == "the heads know act 7, which is missing here");
+    CHECK(report.faults[0].what == "the published heads include act 7, which is missing here");
     CHECK_FALSE(check_proof(open.proof(), heads_of(open.book, "another log").rest()).holds());
     CHECK_FALSE(check_proof(open.proof(), heads_of(AuctionBook(), "log").rest()).holds());
 }

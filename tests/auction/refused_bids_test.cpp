@@ -99,8 +99,9 @@ TEST_CASE("each rule refuses with its own error text") {
         {R"("retractions":true)", ann_60, 0, "retract", R"({"bidder":"bob"})", 409,
          R"({"error":"this bidder has no bid on this auction","code":"nothing_to_retract"})"},
         {R"("retractions":true,"duration_seconds":43200)", ann_60, 3'601, "retract", only_ann, 409,
-         R"({"error":"in the last twelve hours only the latest bid can be retracted, and only )"
-         R"(within an hour","code":"too_late_to_retract"})"},
+         R"({"error":"the auction ends within twelve hours, so only the bidder's latest bid )"
+         R"(can be retracted, and only within an hour after it was placed",)"
+         R"("code":"too_late_to_retract"})"},
         {R"("retractions":true)", ann_60, 3'600, "retract", only_ann, 409,
          R"({"error":"Bid time ended"})"},
     };

@@ -51,8 +51,8 @@ TEST_CASE("a person has a limited number of passkeys and bytes") {
         patch["passkeys"][std::to_string(i)]["key"] = "00";
     }
     CHECK(patched_person(nlohmann::json::object(), patch) == patch);
-    CHECK_THROWS_WITH_AS(patched_person(whole_person(), patch), "an account can have 20 passkeys",
-                         HTTPError);
+    CHECK_THROWS_WITH_AS(patched_person(whole_person(), patch),
+                         "an account can have at most 20 passkeys", HTTPError);
     const std::string long_name(limits::max_record_of_person_bytes, 'x');
     CHECK_THROWS_AS(patched_person(whole_person(), {{"name", long_name}}), HTTPError);
 }

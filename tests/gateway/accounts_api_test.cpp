@@ -328,7 +328,8 @@ TEST_CASE("a link is refused if it cannot be as requested") {
     const std::pair<const char*, const char*> rows[] = {
         {R"({"expires_at":1600000000})", wrong_time},
         {R"({"expires_at":1800000000})", wrong_time},
-        {R"({"account":1,"uses":5})", "a link to an account has no role, limit or uses of its own"},
+        {R"({"account":1,"uses":5})",
+         "role, limit and uses are not allowed in a link to an existing account: leave them out"},
         {R"({"account":0})", "account must be the number of an account"},
     };
     for (const auto& row : rows) {

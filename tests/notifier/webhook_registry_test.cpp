@@ -274,7 +274,8 @@ TEST_CASE("an invalid webhook is refused with the reason") {
         {R"({"url":"https://example.com/","kinds":"won"})", "kinds must be a non-empty list"},
         {R"({"url":"https://example.com/","kinds":[1]})", "kinds must be a list of texts"},
         {R"({"url":"https://example.com/","secret":"whsec_AAAA"})",
-         "secret must be whsec_ and base64 of 24 to 64 bytes; without it one is made"},
+         "secret must be whsec_ followed by 24 to 64 bytes in base64; leave it out to have one "
+         "generated"},
     };
     for (const auto& row : rows) {
         CAPTURE(row.body);

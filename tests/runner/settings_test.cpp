@@ -246,11 +246,12 @@ TEST_CASE("the auction service can have several nodes, separated by commas") {
 
 TEST_CASE("an invalid list of nodes is refused with the wrong item") {
     const std::pair<const char*, const char*> rows[] = {
-        {"http://n1:9001,n2:9001,http://n3:9001", "\"n2:9001\" is no URL"},
-        {"http://n1:9001,http://n2:x", "\"http://n2:x\" is no URL"},
-        {"http://n1:9001,", "\"\" is no URL"},
-        {",http://n1:9001", "\"\" is no URL"},
-        {"http://n1:9001;http://n2:9001", "\"http://n1:9001;http://n2:9001\" is no URL"},
+        {"http://n1:9001,n2:9001,http://n3:9001", "\"n2:9001\" is not a valid service URL"},
+        {"http://n1:9001,http://n2:x", "\"http://n2:x\" is not a valid service URL"},
+        {"http://n1:9001,", "\"\" is not a valid service URL"},
+        {",http://n1:9001", "\"\" is not a valid service URL"},
+        {"http://n1:9001;http://n2:9001",
+         "\"http://n1:9001;http://n2:9001\" is not a valid service URL"},
         {"http://n1:9001,http://n2:9001,http://n1:9001/", "\"http://n1:9001/\" is listed twice"},
     };
     for (const auto& row : rows) {
@@ -365,7 +366,7 @@ TEST_CASE("the auction service is the first participant, and each one can have s
 TEST_CASE("an invalid list of participants is refused in one line with the reason") {
     const std::pair<const char*, const char*> rows[] = {
         {"auction_service", "has no ="},
-        {"=http://a:1", "a name has"},
+        {"=http://a:1", "the length of a name"},
         {"a=", "a has no URL"},
         {"a=nowhere", "nowhere"},
         {",", "has no ="},

@@ -136,7 +136,7 @@ class Access(SystemTest):
         self.assertFalse(link_file.exists())
         elsewhere = {**gavel.environment, "CLUSTER_TOKEN": "the secret of another server"}
         refused = run_gavel("link", environment=elsewhere)
-        self.assertIn("set DATA_DIR or CLUSTER_TOKEN", refused.stderr)
+        self.assertIn("the server's DATA_DIR or CLUSTER_TOKEN", refused.stderr)
 
     def test_each_visitor_of_a_frontend_has_its_own_rate_limit(self):
         gavel = self.platform(separate=True, environment={

@@ -128,7 +128,8 @@ class Pruning(ArchiveTest):
     def test_a_backup_without_the_first_entries_deletes_none(self):
         ended = self.run_here("backup", str(self.gavel.folder / "other"), "--prune")
         self.assertEqual(ended.status, 1, ended)
-        self.assertIn("lacks the first ones; use the folder that has them", ended.stderr)
+        self.assertIn("does not contain the start of the log; use the backup folder that does",
+                      ended.stderr)
 
     def test_an_export_without_the_first_entries_is_imported_with_all_auctions(self):
         part = self.gavel.folder / "part"

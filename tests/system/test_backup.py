@@ -113,8 +113,8 @@ class Backups(DataFolderTest):
         self.assert_refused(self.backup(restored), "back up into another folder")
         for amount in range(300, 320):
             self.assert_answer(restored.bid(auction, "bob", amount), 200)
-        self.assert_refused(self.backup(restored), "has other entries than the server")
-        self.assert_refused(self.backup(self.platform()), "has a backup of other auctions")
+        self.assert_refused(self.backup(restored), "log entries that differ from the server's")
+        self.assert_refused(self.backup(self.platform()), "a backup of a different installation")
         for name, content in files.items():
             self.assertEqual((self.folder / "backup" / name).read_bytes(), content, name)
 
@@ -222,7 +222,7 @@ class Backups(DataFolderTest):
         self.assert_answer(gavel.call("PUT", "/backup/done", {}, service="auction_service"), 401)
         ended = run_gavel("backup", str(self.folder / "backup"),
                           environment={**gavel.environment, "CLUSTER_TOKEN": "x" * 32})
-        self.assert_refused(ended, "has another secret; set DATA_DIR")
+        self.assert_refused(ended, "uses a different secret; set DATA_DIR")
 
 
 class Privacy(DataFolderTest):

@@ -157,7 +157,7 @@ class Settings(CommandLineTest):
         file.unlink()
         self.assert_refused(run_gavel(environment=environment), str(file), "No such file")
         self.assert_refused(run_gavel(environment={**environment, "SETTINGS_FILE": "/tmp"}),
-                            "/tmp", "no file")
+                            "/tmp", "not a readable file")
 
     def test_an_empty_variable_does_not_undo_the_accounts_of_the_file(self):
         file = self.folder / "gavel.conf"

@@ -256,9 +256,9 @@ class BidderTokens(SystemTest):
                                        ("short", ("ann",), "at least 16 characters"),
                                        (KEY, ("",), "1 to 255 bytes"),
                                        (KEY, ("x" * 256,), "1 to 255 bytes"),
-                                       (KEY, ("#1",), "only accounts begin with #"),
-                                       (KEY, ("ann", "0"), "a token lasts 1 to"),
-                                       (KEY, ("ann", "1h"), "a token lasts 1 to")):
+                                       (KEY, ("#1",), "reserved for accounts"),
+                                       (KEY, ("ann", "0"), "lifetime of a token must be 1 to"),
+                                       (KEY, ("ann", "1h"), "lifetime of a token must be 1 to")):
             ended = run_gavel("token", *arguments, environment={"BIDDER_TOKEN_KEY": key})
             self.assertEqual((ended.status, ended.stdout), (1, ""))
             self.assertIn(reason, ended.stderr)

@@ -91,7 +91,7 @@ class Demo(SystemTest):
             self.assertIn("no gateway at", self.demo(gavel, status=1, **setting))
         self.assertFalse(gavel.data_dir.exists())
         gavel.start()
-        self.assertIn("another secret", self.demo(gavel, status=1, CLUSTER_TOKEN="x" * 16))
+        self.assertIn("different secret", self.demo(gavel, status=1, CLUSTER_TOKEN="x" * 16))
         self.assertEqual(gavel.auctions(), [])
 
     def test_no_file_is_made_in_the_folder_of_another_user(self):

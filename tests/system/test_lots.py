@@ -81,7 +81,8 @@ class Lots(SystemTest):
                      "closes_at, estimate_low, estimate_high, donor, reserve, seller, currency, "
                      "lot_number, increments, buy_now_price, buy_now_policy, hammer_tax_percent, "
                      "value"),
-                ({"proxy": True}, "proxy cannot be changed, only name, description, category, "
+                ({"proxy": True}, "proxy cannot be changed; the fields that can be changed are "
+                                  "name, description, category, "
                                   "images, starting_bid, closes_at, estimate_low, estimate_high, "
                                   "donor, reserve, seller, currency, lot_number, increments, "
                                   "buy_now_price, buy_now_policy, hammer_tax_percent, value"),

@@ -168,7 +168,8 @@ class Delivery(MailsTest):
         gavel.start()
         self.act(gavel, lot, "close")
         wait_for(lambda: [(mail["status"], mail["reason"]) for mail in self.outbox(gavel)["mails"]]
-                 == [("pending", "no node has the address of this account; put people.db back")],
+                 == [("pending", "the e-mail address of this account is missing on all nodes; "
+                                 "restore the file people.db")],
                  15, "the mail waits")
         gavel.stop()
         move_people(gavel.data_dir, self.folder / "meanwhile")
@@ -298,7 +299,8 @@ class Server(MailsTest):
         gavel = self.machine({"MAIL_URL": self.server.url.replace("//", "//house:secret@")})
         self.server.set_rules(mechanisms="GSSAPI XOAUTH2")
         self.assertEqual(self.send_test_mail(gavel)["result"],
-                         "no login fits the settings; the server offers AUTH GSSAPI XOAUTH2")
+                         "none of the server's login methods works with these settings; "
+                         "the server offers AUTH GSSAPI XOAUTH2")
         for offer in ("GSSAPI NTLM LOGIN", "DIGEST-MD5 PLAIN XOAUTH2", "GSSAPI CRAM-MD5"):
             self.server.set_rules(password="secret", mechanisms=offer)
             gavel.restart()

@@ -112,7 +112,7 @@ class InstalledPackage(unittest.TestCase):
         self.run_in("systemctl", "stop", "web")
         self.start_pebble()
         # Nothing listens on the port of this authority.
-        self.assertIn("has got no certificate",
+        self.assertIn("did not obtain a certificate",
                       publish(NAME, "--wait", "1", "--acme-url", "https://localhost:14001/dir"))
         self.assertEqual(self.run_in("cat", *SETTINGS), before)
 
@@ -168,7 +168,7 @@ class InstalledPackage(unittest.TestCase):
 
         self.assertEqual(cause_for("/tmp/saved"), "temporary")
         self.shell("mkdir '/srv/a drive' && mount -t tmpfs -o mode=755 tmpfs '/srv/a drive'")
-        self.assertIn("has other files", self.shell("gavel allow-backups /etc", False))
+        self.assertIn("contains other files", self.shell("gavel allow-backups /etc", False))
         folder = "/srv/a drive/gavel"
         self.assertEqual(cause_for(folder), "sandboxed")
         self.run_in("gavel", "allow-backups", folder)

@@ -148,7 +148,7 @@ class Mistakes(RaftTest):
     def test_join_needs_the_port_of_an_auction_service(self):
         gavel = self.platform(environment={"CLUSTER_TOKEN": "another cluster secret"})
         self.refused({"JOIN": f"http://127.0.0.1:{gavel.ports['gateway']}"},
-                     "there is no auction service at http://.*; JOIN must name its port")
+                     "there is no auction service at http://.*; JOIN must include the port")
 
     def test_join_needs_the_token_of_the_cluster(self):
         self.refused({"CLUSTER_TOKEN": "another cluster secret"},

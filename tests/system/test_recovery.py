@@ -114,7 +114,7 @@ class StoppedMachine(RecoveryTest):
         gavel.create()
         self.assertIn("another process is using this data; stop it", refusal())
         self.assertIn("auction.db does not exist", refusal(DATA_DIR=str(self.folder)))
-        self.assertIn("whose log is a file", refusal(AUCTION_LOG="memory:"))
+        self.assertIn("only if the log is a file", refusal(AUCTION_LOG="memory:"))
         gavel.kill()
         (gavel.data_dir / "auction.db-wal").unlink()
         self.assertIn("auction.db-wal is not there", refusal())

@@ -216,7 +216,7 @@ class AnyMachine(RestoreTest):
         content = older.read_bytes()
         self.prune(gavel, lot, self.folder / "pruning")
 
-        self.assertIn("has other entries than the server",
+        self.assertIn("contains log entries that differ from the server's",
                       self.command("backup", self.folder / "lost", on=gavel, status=1))
         self.assertIn("the older ones are in", self.back_up(gavel))
         self.assertIn("saved 0 new log entries", self.back_up(gavel))
@@ -359,7 +359,7 @@ class WithPostgres(RestoreTest):
 
         other = self.platform()
         other.stop()
-        self.assertIn("has the log of other auctions",
+        self.assertIn("contains the log of a different installation",
                       self.command("restore", self.saved, on=other, status=1))
 
     def test_a_machine_whose_database_has_the_log_gets_only_its_own_files(self):

@@ -184,7 +184,7 @@ class Clocks(MachinesTest):
     def assert_waits(self, machine: Platform, lot: str) -> None:
         refused = machine.call("POST", f"/api/auctions/{lot}/bid", {"amount": 60}, self.ann.headers)
         self.assert_answer(refused, 409)
-        self.assertIn("waits for the operator", refused.text)
+        self.assertIn("on hold until an operator intervenes", refused.text)
         self.assertEqual(machine.auctions()[0]["status"], "OPEN")
 
     def extend(self, machine: Platform) -> None:

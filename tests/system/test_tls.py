@@ -86,7 +86,7 @@ class Handshake(TLSTest):
                              f"1 leader http://{OTHER_MACHINE}:{port}\n")
         refused = members(port, "the secret of another cluster")
         self.assertEqual(refused.status, 1)
-        self.assertIn("has another secret", refused.stderr)
+        self.assertIn("uses a different secret", refused.stderr)
 
     def test_a_server_with_only_a_certificate_gets_no_request(self):
         certificate = self.folder / "server.pem"

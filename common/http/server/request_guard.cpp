@@ -131,7 +131,8 @@ void RequestGuard::check_site(const JSONRequest& request) const {
                         "server's, or CORS_ORIGINS");
     }
     if (!bearer_token(headers).value_or("").starts_with(token_prefix)) {
-        throw HTTPError(403, "pages of other sites write with a token, not with a cookie");
+        throw HTTPError(
+            403, "a write request from a page of another site must use a token, not a cookie");
     }
 }
 

@@ -181,7 +181,9 @@ JoinRequest JoinRequest::from_json(const nlohmann::json& json) {
     } catch (const nlohmann::json::exception&) {
         // the error below has the reason
     }
-    throw std::runtime_error("a node joins by itself: start it with JOIN=URL of a node that runs");
+    throw std::runtime_error(
+        "to add a node, start it with JOIN set to the URL of a running node; it then sends this "
+        "request itself");
 }
 
 Joining::Joining(Scheduler& scheduler, std::unique_ptr<ServiceClient> client, JoinRequest request,
@@ -221,7 +223,8 @@ void Joining::answered(const ServiceResult& result) {
         ask_again("the node at " + url + " cannot add this node: " + error);
     } else if (status == 404 || status == 405 || error.empty()) {
         refused_("there is no auction service at " + url +
-                 "; JOIN must name its port, 8001 unless AUCTION_SERVICE_PORT says otherwise");
+                 "; JOIN must include the port of the auction service, which is 8001 unless "
+                 "AUCTION_SERVICE_PORT is set");
     } else {
         refused_("the node at " + url + " refuses this node: " + error);
     }

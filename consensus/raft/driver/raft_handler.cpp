@@ -184,7 +184,8 @@ void RaftHandler::add_member(const JSONRequest& request, const Responder& respon
         throw HTTPError(400, error.what());
     }
     if (node_.driver() == nullptr && wanted.disk_id == node_.identity().disk_id) {
-        throw HTTPError(409, "JOIN must name another node than the one that joins");
+        throw HTTPError(
+            409, "JOIN points to the joining node itself; set it to the URL of another node");
     }
     if (wanted.url.empty()) {
         wanted.url = "http://" + request.peer() + ":" + std::to_string(wanted.port);
@@ -372,7 +373,7 @@ void RaftHandler::transfer_leadership(const JSONRequest& request, const Responde
         } else if (node_.driver()->hand_over_leadership()) {
             confirm_new_leader(respond);
         } else {
-            throw HTTPError(409, "no other node could lead now");
+            throw HTTPError(409, "no other node can take over as leader at the moment");
         }
     });
 }

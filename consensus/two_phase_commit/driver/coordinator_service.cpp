@@ -173,7 +173,8 @@ void CoordinatorService::finish(const Result& result) {
             return;
         case Result::Kind::unknown:
             call->respond(JSONResponse::error(
-                504, "it is not known yet what becomes of this; ask again with the same key"));
+                504,
+                "the outcome is not known yet; repeat the request with the same Idempotency-Key"));
             return;
         case Result::Kind::missing: break;
     }

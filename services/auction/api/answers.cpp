@@ -20,7 +20,8 @@ constexpr const char* keys_unreadable_message =
     "older idempotency keys cannot be read now, try again";
 
 constexpr auto not_found_message = "auction not found";
-constexpr auto locked_message = "the auction waits for a decision, try again";
+constexpr auto locked_message =
+    "the auction is locked until a transaction commits or aborts, try again";
 
 struct Refusal {
     ErrorStatus status;
@@ -50,8 +51,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{409, "nothing_to_retract"}, "this bidder has no bid on this auction"}};
         case OutcomeCode::too_late_to_retract:
             return {{{409, "too_late_to_retract"},
-                     "in the last twelve hours only the latest bid can be retracted, and only "
-                     "within an hour"}};
+                     "the auction ends within twelve hours, so only the bidder's latest bid can be "
+                     "retracted, and only within an hour after it was placed"}};
         case OutcomeCode::hard_end_before_end:
             return {{{400, "hard_end_before_end"},
                      "hard_end of soft_close must not be before the closing time"}};
@@ -64,9 +65,9 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "before it opens"}};
         case OutcomeCode::breaks_rules:
             return {{{400, "breaks_rules"},
-                     "the rules of this auction exclude the change: starting_bid must be below "
-                     "reserve and buy_now_price and above the floor of dutch, and soft_close needs "
-                     "closes_at"}};
+                     "the change conflicts with the auction's rules. starting_bid must stay below "
+                     "reserve and buy_now_price, and above dutch.floor. An auction with soft_close "
+                     "must keep a closing time"}};
         case OutcomeCode::estimates_reversed: return {{400, reversed_estimates_message}};
         case OutcomeCode::too_many_edits:
             return {
@@ -85,8 +86,7 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "after the end, a lot can be offered only to the next bidder: the highest one "
                      "who has neither won it nor had an offer"}};
         case OutcomeCode::no_lot_offer:
-            return {
-                {{409, "no_lot_offer"}, "this lot is not offered to this bidder, or no longer"}};
+            return {{{409, "no_lot_offer"}, "this bidder has no open offer for this lot"}};
         case OutcomeCode::no_such_sale: return {{404, no_sale_message}};
         case OutcomeCode::not_live: return {{{409, "not_live"}, "this is not a live lot"}};
         case OutcomeCode::stale:
@@ -114,7 +114,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::no_online_bid: return {{{409, "no_online_bid"}, "no online bid leads"}};
         case OutcomeCode::winner_unnamed:
             return {{{409, "winner_unnamed"},
-                     "a winner in the room has no name yet: finish that lot with a bidder"}};
+                     "a lot was knocked down to the room, but its winner has not been entered: "
+                     "send the act finish for that lot, with the winner in bidder"}};
         case OutcomeCode::nothing_to_undo:
             return {{{409, "nothing_to_undo"}, "this lot has no act or bid left to undo"}};
         case OutcomeCode::too_many_copies:
@@ -129,7 +130,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{400, "too_high"}, "the amount for all units is above 100,000,000,000"}};
         case OutcomeCode::has_no_end:
             return {{{400, "has_no_end"},
-                     "a live lot ends by the hammer: leave out closes_at and duration_seconds"}};
+                     "a live lot has no closing time, because the auctioneer ends it: leave out "
+                     "closes_at and duration_seconds"}};
         case OutcomeCode::sale_state:
             return {{{409, "sale_state"}, "this is not possible in the present state of the sale"}};
         case OutcomeCode::sale_paused: return {{{409, "sale_paused"}, "the sale is paused"}};
@@ -143,14 +145,15 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                  "the currency of a sale cannot be changed once it has lots, items or invoices"}};
         case OutcomeCode::sale_full:
             return {{{409, "sale_full"},
-                     "there is no room: the limits are 10,000 sales, each with 20,000 lots and "
-                     "100,000 bidders"}};
+                     "a limit has been reached: Gavel allows 10,000 sales, and 20,000 lots and "
+                     "100,000 bidders per sale"}};
         case OutcomeCode::lot_number_taken:
             return {{{409, "lot_number_taken"}, "another lot of this sale has this lot_number"}};
         case OutcomeCode::breaks_sale:
             return {{{400, "breaks_sale"},
-                     "a lot of a sale has the sale's currency, and keeps an end once it is open; "
-                     "only such a lot has a lot_number, a value and a hammer_tax_percent"}};
+                     "a lot in a sale must use the sale's currency, and its closes_at cannot be "
+                     "removed once it is open. lot_number, value and hammer_tax_percent are "
+                     "allowed only for a lot in a sale"}};
         case OutcomeCode::terms_not_accepted:
             return {{{409, "terms_not_accepted"},
                      "accept the terms of the sale first, with POST /api/sales/ID/terms/accept"}};
@@ -158,7 +161,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{400, "ends_too_late"}, "closes_at must be within ten years"}};
         case OutcomeCode::no_journal:
             return {{{409, "no_journal"},
-                     "this auction has no proof, which would show the correction"}};
+                     "this auction cannot be corrected, because it was created before Gavel kept "
+                     "proofs"}};
         case OutcomeCode::too_many_corrections:
             return {{{409, "too_many_corrections"},
                      "this lot has 200 corrections, and can have no more"}};
@@ -180,30 +184,32 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                  "a clerk can undo only their own last entry for a lot, within a minute: ask an "
                  "operator"}};
         case OutcomeCode::fees_rise:
-            return {
-                {{409, "fees_rise"},
-                 "after the first bid or award, the premium and the taxes of fees cannot rise"}};
+            return {{{409, "fees_rise"},
+                     "the buyer's premium and the buyer's taxes in fees cannot be raised after the "
+                     "sale's first bid or award"}};
         case OutcomeCode::fee_too_fine:
-            return {{{400, "too_fine"}, "lot_fee of fees has more decimals than the currency"}};
+            return {{{400, "too_fine"}, "fees.lot_fee has more decimals than the currency allows"}};
         case OutcomeCode::above_balance:
             return {{{409, "above_balance"}, "amount is above the open balance"}};
         case OutcomeCode::above_paid:
-            return {{{409, "above_paid"},
-                     "amount is a refund of more than was paid, less pending refunds"}};
+            return {
+                {{409, "above_paid"},
+                 "amount is a refund that is larger than the sum paid, minus any pending refunds"}};
         case OutcomeCode::provider_id_taken:
             return {{{409, "provider_id_taken"},
                      "provider_id belongs to a payment with another amount, buyer or sale"}};
         case OutcomeCode::above_refundable:
             return {{{409, "above_refundable"},
-                     "no card payment has that amount left to refund; one that is disputed or was "
-                     "entered at the desk has none"}};
+                     "no single card payment has that amount left to refund. Payments that are "
+                     "disputed or were entered at the desk cannot be refunded through Stripe"}};
         case OutcomeCode::too_many_checkouts:
             return {{{409, "too_many_checkouts"}, "too many card pages are open, try again later"}};
         case OutcomeCode::rehearsal: return {{{409, "rehearsal"}, "a rehearsal charges no card"}};
         case OutcomeCode::desk_session:
             return {{{403, "desk_session"},
-                     "this session cannot agree to more, since the desk may have opened it: sign "
-                     "in by mail or passkey, or save the card again"}};
+                     "this session cannot give or raise a consent to charge the card, because it "
+                     "may have been opened by the desk: sign in by mail or passkey, or save the "
+                     "card again"}};
         case OutcomeCode::charge_pending:
             return {{{409, "charge_pending"},
                      "the buyer's saved card is being charged: wait for the result"}};
@@ -215,8 +221,9 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "an operator can charge the card"}};
         case OutcomeCode::restore_unconfirmed:
             return {{{409, "restore_unconfirmed"},
-                     "the house was restored from a backup: Gavel must find Stripe's payments, "
-                     "and an operator must enter the desk's and confirm the restore"}};
+                     "the house was restored from a backup, so saved cards cannot be charged yet. "
+                     "Wait until Gavel has read the missing payments from Stripe. An operator must "
+                     "then enter the payments taken at the desk and confirm the restore"}};
         case OutcomeCode::order_held:
             return {{{409, "order_held"},
                      "you have another order that is not paid yet: pay or cancel it first"}};
@@ -231,29 +238,31 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "three of your orders were not paid within a day: try again tomorrow, or "
                      "ask the house"}};
         case OutcomeCode::above_total:
-            return {{{409, "above_total"}, "amount is a discount of more than the total"}};
+            return {{{409, "above_total"}, "amount is a discount that is larger than the total"}};
         case OutcomeCode::above_line:
             return {{{409, "above_line"},
-                     "amount is more than the line, or these units of it, still cost after "
-                     "discounts and refunds"}};
+                     "amount is larger than the remaining cost of this line or of the selected "
+                     "units, after earlier discounts and refunds"}};
         case OutcomeCode::above_quantity:
             return {{{409, "above_quantity"},
-                     "the line has fewer units to return; only an order at a fixed price has any"}};
+                     "quantity is larger than the number of units that can still be returned. Only "
+                     "units of an order at a fixed price can be returned"}};
         case OutcomeCode::no_such_item: return {{404, "the sale has no such item"}};
         case OutcomeCode::no_such_order: return {{404, "the item has no such order"}};
         case OutcomeCode::items_full:
             return {{{409, "items_full"}, "a sale has at most 200 items and 100,000 orders"}};
         case OutcomeCode::has_orders:
             return {{{409, "has_orders"},
-                     "the orders of this item exclude the change: void or release them first"}};
+                     "the change conflicts with existing orders of this item: void or release them "
+                     "first"}};
         case OutcomeCode::levels_with_price:
-            return {{400, "levels are for an appeal, which has no price"}};
+            return {{400, "levels is allowed only for an appeal, not for an item with a price"}};
         case OutcomeCode::unfit_level_texts:
             return {{400, "level_texts must have one text for each level; a text may be empty"}};
         case OutcomeCode::unfit_order:
-            return {
-                {400,
-                 "a gift needs amount, and has no quantity; an item with a price takes no paddle"}};
+            return {{400,
+                     "for an appeal, send amount and leave out quantity. For an item with a price, "
+                     "send bidder instead of paddle"}};
         case OutcomeCode::price_changed:
             return {{{409, "price_changed"}, "amount is not the price of these units"}};
         case OutcomeCode::sold_out: return {{{409, "sold_out"}, "not enough units are left"}};
@@ -267,7 +276,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::paddle_taken:
             return {{{409, "paddle_taken"}, "paddle belongs to another account"}};
         case OutcomeCode::no_such_guest:
-            return {{{404, "no_such_guest"}, "there is no such account, or no such entry"}};
+            return {{{404, "no_such_guest"},
+                     "the account does not exist, or is not on the guest list"}};
         case OutcomeCode::guests_full:
             return {{{409, "guests_full"}, "the guest list of this sale is full"}};
         case OutcomeCode::too_many_invitations:
@@ -292,7 +302,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "this would change your own invoice or statement: ask a colleague"}};
         case OutcomeCode::donation_over_limit:
             return {{{409, "donation_over_limit"},
-                     "amount takes your donations above your limit: ask the desk to enter it"}};
+                     "with this amount, your donations would exceed your limit: ask the desk to "
+                     "enter it"}};
         case OutcomeCode::nothing_to_replace:
             return {{{409, "nothing_to_replace"}, "there is no valid document to replace"}};
         case OutcomeCode::invoice_full:
@@ -307,8 +318,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{403, "suspended"}, "the account of this bidder is suspended or deleted"}};
         case OutcomeCode::too_many_auctions:
             return {{{409, "too_many_auctions"},
-                     "this account has too many open auctions: it can create 1,000, and operators "
-                     "100,000 for it"}};
+                     "this account has too many open auctions: the limit is 1,000, or 100,000 if "
+                     "an operator creates them for the account"}};
         case OutcomeCode::too_many_credentials:
             return {{{409, "too_many_credentials"},
                      "there are too many unused links or tokens: delete some first"}};
@@ -325,8 +336,9 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::not_prepared:
             return {{{409, "not_prepared"}, "the transaction was not prepared"}};
         case OutcomeCode::contradicts:
-            return {
-                {{409, "contradicts"}, "the transaction was decided otherwise, or is another one"}};
+            return {{{409, "contradicts"},
+                     "the request conflicts with the recorded decision or action of the "
+                     "transaction with this id"}};
         case OutcomeCode::keys_full:
             return {{503, "no more idempotency keys can be remembered, try again later"}};
         case OutcomeCode::key_on_disk: return {{503, keys_unreadable_message}};
@@ -554,8 +566,9 @@ Response answer_for(SubmitError refusal) {
             return JSONResponse::error(
                 504, "the leader changed before this was answered, it may have taken effect");
         case SubmitError::clocks_disagree:
-            return JSONResponse::error(
-                409, "this auction waits for the operator, because the servers' clocks disagree");
+            return JSONResponse::error(409,
+                                       "this auction is on hold until an operator intervenes, "
+                                       "because the servers' clocks disagree");
         case SubmitError::old_node:
             return JSONResponse::unavailable(
                 "this is not possible until all nodes of the cluster are upgraded", 60);

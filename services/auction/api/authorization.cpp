@@ -19,9 +19,10 @@ HTTPError refusal_of(Access access, Right right, const CallingAccount& caller) {
     switch (access) {
         case Access::no_credential: return unauthorized(account_needed_message);
         case Access::reserved_name:
-            return {{403, "reserved_name"},
-                    "sellers, and names that begin with #, need an account: sign in first",
-                    headers};
+            return {
+                {403, "reserved_name"},
+                "you need an account to sell, or to use a name that begins with #: sign in first",
+                headers};
         case Access::suspended: return {{403, "suspended"}, suspended_message, headers};
         case Access::other_account:
             if (right == Right::bid && caller.role && works_at_desk(*caller.role)) {
@@ -303,7 +304,9 @@ class Authorization {
         if (role == Role::bidder) return;
         check(Right::operate, Relation::other);
         if (caller_.has_token) {
-            throw HTTPError(403, "a token can only give the role bidder: sign in for others",
+            throw HTTPError(403,
+                            "a request with a token can grant only the role bidder: sign in with a "
+                            "browser to grant other roles",
                             account_headers(caller_));
         }
     }

@@ -38,13 +38,16 @@ void require_consignor_fields(const nlohmann::json& object, bool is_create, cons
                               const CallingAccount& caller) {
     const std::string format = text_member(object, "format");
     if (!format.empty() && format != "english" && is_live_by_default(sale)) {
-        throw HTTPError(403, "only the house takes a lot out of a live sale: leave format out",
+        throw HTTPError(403,
+                        "only the house can give a lot in a live sale a format other than english: "
+                        "leave out format",
                         account_headers(caller));
     }
     for (const auto& [name, value] : object.items()) {
         if (std::count(consignors_fields.begin(), consignors_fields.end(), name) != 0) continue;
         if (is_create && is_as_without(name, value, sale)) continue;
-        throw HTTPError(403, "only the house gives a lot of a sale its " + name + ": leave it out",
+        throw HTTPError(403,
+                        "for a lot in a sale, only the house can set " + name + ": leave it out",
                         account_headers(caller));
     }
 }

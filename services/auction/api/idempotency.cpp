@@ -126,7 +126,8 @@ std::optional<SessionKey> read_session(const JSONRequest& request) {
     const auto low = parse_number<std::uint64_t>(rest);
     if (id.size() != session_digits || !session || !serial || !low || *low > *serial) {
         throw bad_request(std::string(write_number_header) +
-                          " must be 16 hex digits, a serial and the lowest one that is waited for");
+                          " must be SESSION-SERIAL-LOWEST, where SESSION is 16 hex digits and "
+                          "LOWEST is the lowest serial that still awaits a response");
     }
     // A gateway repeats the same bytes.
     const std::string sent = request.method() + " " + path_of(request) + "\n" + request.body();

@@ -55,9 +55,9 @@ void ImageLibrary::distribute(const Digest& sha256, ImageFile image, const Uploa
     const bool is_new = !disk.images().contains(sha256);
     if (is_new && disk.image_bytes() + image.bytes.size() > max_bytes_) {
         return done(HTTPError({409, "images_full"},
-                              "the pictures of this house take up all of the " +
+                              "the pictures of this house have reached the storage limit of " +
                                   std::to_string(max_bytes_ / 1'000'000) +
-                                  " MB that they may have: an operator can raise IMAGES_MAX_MB"),
+                                  " MB: an operator can raise IMAGES_MAX_MB"),
                     {});
     }
     const StoredImage stored{sha256, image.type, image.width, image.height, image.bytes.size()};

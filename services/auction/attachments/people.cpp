@@ -28,7 +28,7 @@ HTTPError people_error(SubmitError error) {
 }  // namespace
 
 HTTPError people_are_missing() {
-    return try_again("some people are only on nodes that do not answer");
+    return try_again("some accounts' personal data is stored only on nodes that do not answer");
 }
 
 People::People(Attachments& attachments)

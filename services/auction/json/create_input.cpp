@@ -129,7 +129,7 @@ void check_edited_fields(const nlohmann::json& object) {
     if (object.empty()) throw bad_request("give at least one of " + all);
     for (const auto& [name, value] : object.items()) {
         if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-        throw bad_request(name + " cannot be changed, only " + all);
+        throw bad_request(name + " cannot be changed; the fields that can be changed are " + all);
     }
 }
 

@@ -49,7 +49,7 @@ Tiers read_tiers(const Field& field) {
         const auto below = tier.find("below");
         if (below.has_value() == (tiers.size() + 1 == field.value.size())) {
             throw bad_request("each tier of " + field.name +
-                              " but the last needs below, and the last has none");
+                              " must have the field below, except the last tier, which must not");
         }
         const std::int64_t units = below ? below->money().units : 0;
         if (below && !tiers.empty() && units <= tiers.back().below_units) {

@@ -110,7 +110,8 @@ std::string read_profile(const nlohmann::json& object) {
         const auto* const field =
             std::find_if(std::begin(optional_fields), std::end(optional_fields),
                          [&wanted = name](const auto& one) { return wanted == one.name; });
-        if (field == std::end(optional_fields)) throw bad_request("a house has no " + name);
+        if (field == std::end(optional_fields))
+            throw bad_request("unknown field in the house's profile: " + name);
         if (value.is_null()) continue;
         if (!value.is_string() || !field->is_valid(value.get<std::string>())) {
             throw bad_request(name + " must be null, or " + field->form);
@@ -119,7 +120,7 @@ std::string read_profile(const nlohmann::json& object) {
     }
     std::string text = json_text(profile);
     if (text.size() > limits::max_profile_bytes) {
-        throw bad_request("the texts of a house have at most " +
+        throw bad_request("the texts of the house must not exceed " +
                           std::to_string(limits::max_profile_bytes) + " bytes together");
     }
     return text;

@@ -113,7 +113,7 @@ class Fields {
         for (const auto& [name, value] : object_.items()) {
             if (std::find(known.begin(), known.end(), name) != known.end()) continue;
             throw bad_request((name.size() > limits::max_search_bytes ? "a long name" : name) +
-                              suffix_ + " is no field here: " + hint_for(name, known));
+                              suffix_ + " is not a known field: " + hint_for(name, known));
         }
     }
 

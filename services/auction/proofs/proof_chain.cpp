@@ -93,7 +93,7 @@ std::vector<std::string_view> lines_of(std::string_view text) {
 json object_in(std::string_view text, std::size_t line_number) {
     auto object = try_parse_json(text);
     if (!object.is_object()) {
-        fail_proof("line " + std::to_string(line_number) + " of the file is no JSON object");
+        fail_proof("line " + std::to_string(line_number) + " of the file is not a JSON object");
     }
     return object;
 }
@@ -104,7 +104,7 @@ ProofChain::ProofChain(std::string_view text) {
     refuse_other_files(text);
     header_ = object_in(lines[0], 1);
     if (text_member(header_, "gavel") != "proof" || number_in(header_, "version") != 1) {
-        fail_proof("the file is no proof of version 1");
+        fail_proof("the file is not a proof of version 1");
     }
     const std::string as_written =
         proof_header(text_member(header_, "log_id"), auction_id(), length(), head());
@@ -147,11 +147,12 @@ void ProofChain::read(std::string_view text, std::size_t line_number) {
         const std::string field = text_member(object, "field");
         const std::uint64_t offer = number_in(object, "offer");
         if (!object.contains("value") || openings_.contains({n, field, offer})) {
-            fail_proof(n, 0, "a secret of it is opened twice, or has no value");
+            fail_proof(n, 0, "a secret of this act is revealed twice, or without its value");
         }
         const std::string as_written = opening_line(n, field, offer, text_member(object, "salt"),
                                                     canonical(object.at("value")));
-        if (text != as_written) fail_proof(n, 0, "what is opened of it was altered");
+        if (text != as_written)
+            fail_proof(n, 0, "a line that reveals a secret of this act was altered");
         openings_.emplace(SecretPlace{n, field, offer}, std::move(object));
         return;
     }
@@ -172,9 +173,11 @@ void ProofChain::check_acts() const {
         check_place(act, *before);
         if (text_member(act.object, "before") != before->hash) {
             // Either line may have been altered; only a receipt shows which.
-            if (act.n == 1) fail_proof(act, "act 1 was altered: nothing stands before it");
-            fail_proof(*before, act_name(before->n) + " was altered, or what " + act_name(act.n) +
-                                    " says of it");
+            if (act.n == 1)
+                fail_proof(act,
+                           "act 1 was altered: it refers to an earlier act, but it is the first");
+            fail_proof(*before, act_name(before->n) + " was altered, or the hash that " +
+                                    act_name(act.n) + " records for it was altered");
         }
         const bool is_same_entry = makes_copy(*before, act);
         if (act.index < before->index + (is_same_entry ? 0 : 1) || act.time_us < before->time_us) {
@@ -188,12 +191,13 @@ void ProofChain::check_acts() const {
     if (acts_.empty()) fail_proof("it has no acts");
     if (before->n != length()) {
         fail_proof(before->n + 1, 0,
-                   act_name(before->n + 1) + " and what follows was dropped: there are to be " +
+                   act_name(before->n + 1) +
+                       " and all later acts were dropped: the number of acts should be " +
                        std::to_string(length()));
     }
     if (before->hash != head()) {
         fail_proof(*before, act_name(before->n) +
-                                " was altered: it is not the one that the head stands for");
+                                " was altered: its hash does not match the head of the proof");
     }
     if (text_member(acts_.front().object, "auction_id") != auction_id()) {
         fail_proof(acts_.front(), "it is the proof of another auction");
@@ -229,7 +233,7 @@ void ProofChain::check_opening(const SecretPlace& place, const json& opening) co
                       text_member(object->at(field), "commitment") ==
                           to_hex(bytes_of(commitment_to(canonical(opening.at("value")), *salt)));
     if (!fits) {
-        fail_proof(act, "the opened " + field + " is not what the act has committed to");
+        fail_proof(act, "the opened " + field + " does not match the commitment in the act");
     }
 }
 

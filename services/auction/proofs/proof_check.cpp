@@ -35,7 +35,8 @@ class Heads {
             if (text_member(head, "auction_id") == chain.auction_id()) head_ = std::move(head);
         }
         if (lines.size() - 1 != number_in(header, "auctions")) {
-            fail_proof("the number of heads is not that of the first line");
+            fail_proof(
+                "the number of heads does not match the count in the first line of their file");
         }
         // The heads of a day are the same in every copy of a log, whatever its id.
         if (!day_ && text_member(header, "log_id") != chain.log_id()) {
@@ -56,12 +57,13 @@ class Heads {
         const auto& acts = chain_.acts();
         const std::uint64_t count = number_in(*head_, "acts");
         if (count == 0 || count > acts.size()) {
-            fail_proof(count, 0, "the heads know " + act_name(count) + ", which is missing here");
+            fail_proof(
+                count, 0,
+                "the published heads include " + act_name(count) + ", which is missing here");
         }
         if (acts[count - 1].hash != text_member(*head_, "head")) {
-            fail_proof(
-                acts[count - 1],
-                act_name(count) + ", or one before it, is another than the published heads say");
+            fail_proof(acts[count - 1],
+                       act_name(count) + ", or an earlier act, does not match the published heads");
         }
         if (count < acts.size() && cover(acts[count])) {
             fail_proof(acts[count], act_name(count + 1) + " is not in the published heads");
@@ -84,8 +86,8 @@ class Heads {
         const auto format = find_format(text_member(acts.front().object, "format"));
         const bool is_sealed = format == Format::sealed_first_price || format == Format::vickrey;
         if (!is_sealed || (chain_.is_over() && cover(chain_.end()))) {
-            fail_proof(*found, act_name(found->n) + " is of " + day +
-                                   ", whose published heads do not know it");
+            fail_proof(*found, act_name(found->n) + " is dated " + day +
+                                   ", but the published heads of that day do not include it");
         }
         return "its bids were sealed on " + day + ": check the heads of the day on which it ended";
     }

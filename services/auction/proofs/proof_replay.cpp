@@ -50,7 +50,7 @@ class Replay {
             } catch (const HTTPError& refusal) {
                 contradict(act, refusal.what());
             } catch (const json::exception&) {
-                contradict(act, "it lacks a field, or has one of another kind");
+                contradict(act, "a field is missing or has the wrong type");
             }
             const Auction& auction = *book_.find(id_);
             if (is_over(auction.status)) replayed.results[act.n] = current_result(auction);
@@ -169,7 +169,7 @@ class Replay {
         } else if (kind == "extend") {
             const auto seconds = act.object.at("seconds").get<std::int64_t>();
             if (seconds < 1 || seconds > limits::max_extension_seconds) {
-                contradict(act, "no extension has this length");
+                contradict(act, "the length of the extension is out of range");
             }
             apply(act, ExtendAuctions{seconds});
         } else if (kind == "edit") {

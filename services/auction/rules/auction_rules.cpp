@@ -56,7 +56,7 @@ bool within(std::int64_t value, std::int64_t least, std::int64_t most) {
 std::string format_error(const AuctionRules& rules, Money starting_bid) {
     const auto& dutch = rules.dutch;
     if (rules.format == Format::english) {
-        return dutch ? "dutch makes no sense without format dutch: leave it out" : "";
+        return dutch ? "the field dutch is allowed only if format is dutch: leave it out" : "";
     }
     const std::string without_sense = std::string(" makes no sense with format ") +
                                       to_string(rules.format) + ", where " +
@@ -65,7 +65,7 @@ std::string format_error(const AuctionRules& rules, Money starting_bid) {
                                       ": leave it out";
     const bool is_dutch = rules.format == Format::dutch;
     return first_error({
-        {dutch && !is_dutch, "dutch makes no sense without format dutch: leave it out"},
+        {dutch && !is_dutch, "the field dutch is allowed only if format is dutch: leave it out"},
         {rules.increments.kind != Increments::Kind::none, "increments" + without_sense},
         {rules.proxy, "proxy" + without_sense},
         {rules.buy_now_price.has_value(), "buy_now_price" + without_sense},
@@ -100,7 +100,8 @@ std::string increments_error(const std::vector<Increments::Row>& rows) {
     for (std::size_t i = 0; i < rows.size(); ++i) {
         const bool last = i + 1 == rows.size();
         if (last != (rows[i].below_units == Increments::no_end)) {
-            return "each row of increments but the last needs below";
+            return "each row of increments must have the field below, except the last row, which "
+                   "must not";
         }
         if (i == 0) continue;
         if (rows[i].below_units <= rows[i - 1].below_units) {
@@ -116,7 +117,7 @@ std::string increments_error(const std::vector<Increments::Row>& rows) {
 std::string soft_close_error(const SoftClose& soft_close, bool has_end) {
     constexpr std::int64_t most_seconds = limits::max_soft_close_seconds;
     return first_error({
-        {!has_end, "soft_close needs a duration_seconds or closes_at to prolong"},
+        {!has_end, "soft_close needs a closing time to extend: send duration_seconds or closes_at"},
         {!within(soft_close.window_seconds, 1, most_seconds) ||
              !within(soft_close.extension_seconds, 1, most_seconds),
          "window_seconds and extension_seconds of soft_close must be from 1 to " +
@@ -166,7 +167,7 @@ std::string refusal_of(const AuctionRules& rules, Money starting_bid, bool has_e
     const std::string currency = currency_error(rules, starting_bid);
     return first_error({
         {rules.proxy && !rules.currency && rules.increments.kind == Increments::Kind::none,
-         "proxy needs increments or a currency: a maximum is bid in such steps"},
+         "proxy needs increments or a currency, which determine the step of automatic bids"},
         {rules.reserve && *rules.reserve <= starting_bid, "reserve must be above starting_bid"},
         {!buy_now_price && rules.buy_now_policy != BuyNowPolicy::until_first_bid,
          "buy_now_policy needs a buy_now_price"},

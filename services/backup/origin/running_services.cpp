@@ -256,9 +256,9 @@ class BackedUpService {
             throw std::runtime_error(name + " needs TLS; run this command without CLUSTER_TLS=off");
         }
         if (status == 401 || status == 403) {
-            throw std::runtime_error(name +
-                                     " has another secret; set DATA_DIR to its data folder, or "
-                                     "CLUSTER_TOKEN");
+            throw std::runtime_error(
+                name +
+                " uses a different secret; set DATA_DIR to its data folder, or CLUSTER_TOKEN");
         }
         if (status == 404 || status == 409) {
             throw std::runtime_error(name + " has no data on disk, or is of an earlier version");

@@ -81,7 +81,7 @@ bool has_staff_role(const json& account) {
 
 void require_own_or_operator(const CallerAccount& caller, AccountNumber account) {
     if (caller.number == account || caller.is_operator()) return;
-    throw HTTPError({403, "other_account"}, "this is another account");
+    throw HTTPError({403, "other_account"}, "you can do this only for your own account");
 }
 
 }  // namespace
@@ -556,7 +556,7 @@ AfterCheck AccountsAPI::change_own_sign_in(const JSONRequest& request, AccountNu
     }
     auto work = [this, request, account](const auto& caller, const Responder& answer) {
         if (caller->number != account) {
-            throw HTTPError({403, "other_account"}, "this is another account");
+            throw HTTPError({403, "other_account"}, "you can do this only for your own account");
         }
         // Otherwise a lost token would give its finder the account for good.
         if (caller->has_token) {
@@ -577,9 +577,10 @@ AfterCheck AccountsAPI::change_own_sign_in(const JSONRequest& request, AccountNu
         }
         const auto change = [this, request, account](const json& known, const Responder& next) {
             if (known.value("has_open_business", false)) {
-                throw HTTPError({409, "account_bound"},
-                                "the house needs an address while you sell a lot, may win one, "
-                                "owe money or have a credit; you can give another one");
+                throw HTTPError(
+                    {409, "account_bound"},
+                    "you cannot remove your e-mail address while you are selling a lot, may still "
+                    "win one, owe money or have a credit. You can replace it with another address");
             }
             pass_on(accounts_service(), accounts_service_name,
                     patient(following(request, "PATCH", sign_in_path(account),
@@ -695,7 +696,10 @@ void AccountsAPI::read_audit_log(const JSONRequest& request, const Responder& re
 
 AfterCheck AccountsAPI::change_push(const JSONRequest& request) {
     return [this, request](const auto& caller, const Responder& answer) {
-        if (caller->number == house_account) throw HTTPError(403, "the house has no browsers");
+        if (caller->number == house_account)
+            throw HTTPError(403,
+                            "push notifications need a personal account; the house's account "
+                            "cannot receive them");
         pass_on(accounts_service(), accounts_service_name,
                 patient(following(request, request.method(),
                                   "/push/" + std::to_string(caller->number), request.body())),

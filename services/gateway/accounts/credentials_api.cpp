@@ -49,7 +49,9 @@ void CredentialsAPI::create_link(const JSONRequest& request, const Responder& re
     json credential = members(object, {"account", "role", "limit", "uses"});
     const bool creates_accounts = credential.value("account", json()).is_null();
     if (!creates_accounts && credential.size() > 1) {
-        throw bad_request("a link to an account has no role, limit or uses of its own");
+        throw bad_request(
+            "role, limit and uses are not allowed in a link to an existing account: leave them "
+            "out");
     }
     const json keeps_others = object.value("keep_others", json(false));
     if (!keeps_others.is_boolean()) throw bad_request("keep_others must be true or false");

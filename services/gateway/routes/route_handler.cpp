@@ -11,7 +11,7 @@ namespace {
 
 // Returns a message such as "this is for operators and clerks only".
 std::string refusal_of_others(const Roles& roles) {
-    if (roles.has(Role::bidder)) return "this is not for your role";
+    if (roles.has(Role::bidder)) return "your role is not allowed to make this request";
     std::vector<const char*> names;
     for (const auto& [role, name] :
          {std::pair(Role::manager, "operators"), std::pair(Role::clerk, "clerks"),

@@ -62,7 +62,7 @@ Diagnosis test_new_backup_folder(const std::string& folder, const std::string& l
     try {
         if (const auto backup = BackupFolder(folder).read()) {
             if (backup->log_id == log_id) return {};
-            return {"occupied", folder + " has a backup of other auctions"};
+            return {"occupied", folder + " contains a backup of a different installation"};
         }
         for (const auto& entry : std::filesystem::directory_iterator(folder)) {
             const std::string name = entry.path().filename();

@@ -21,7 +21,8 @@ std::string allow_backups(const std::string& folder) {
     if (!path.has_filename()) path = path.parent_path();
     const std::string name = path.string();
     if (std::any_of(name.begin(), name.end(), is_special_for_systemd)) {
-        throw std::runtime_error("choose a folder whose path has none of the signs \" \\ %");
+        throw std::runtime_error(
+            "choose a folder whose path contains none of the characters \" \\ %");
     }
     if (!fs::is_directory(path.parent_path())) {
         throw std::runtime_error(path.parent_path().string() +
@@ -32,16 +33,16 @@ std::string allow_backups(const std::string& folder) {
     }
     // The folder's owner is changed recursively, so it must not contain anybody else's files.
     if (fs::exists(path) && !fs::is_empty(path) && !fs::exists(path / "backup.json")) {
-        throw std::runtime_error(name + " has other files; name a new folder, such as " +
+        throw std::runtime_error(name +
+                                 " already contains other files; choose a new folder, such as " +
                                  (path / "gavel-backups").string());
     }
     fs::create_directory(path);
     run_program({"chown", "--recursive", "gavel:gavel", name});  // may fail: FAT has no owners
     if (!run_program({"runuser", "--user", "gavel", "--", "test", "-w", name}).has_succeeded) {
-        throw std::runtime_error(
-            "the user gavel cannot write to " + name +
-            ": the drive or a folder above it is for another user only. docs/backup.md says how "
-            "to mount a drive for backups");
+        throw std::runtime_error("the user gavel cannot write to " + name +
+                                 ": the drive or a parent folder is accessible only to another "
+                                 "user. docs/backup.md says how to mount a drive for backups");
     }
     constexpr const char* units = "/etc/systemd/system/gavel.service.d";
     require_program({"install", "--directory", "--mode=755", units});

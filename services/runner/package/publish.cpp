@@ -187,8 +187,8 @@ void wait_for_certificate(const std::string& name, const std::string& addresses,
     while (!serves_here_over_tls(name, "/readyz")) {
         if (std::chrono::steady_clock::now() >= deadline) {
             throw std::runtime_error(
-                "Caddy has got no certificate for " + name + " within " + std::to_string(seconds) +
-                " seconds. The name leads to " + addresses +
+                "Caddy did not obtain a certificate for " + name + " within " +
+                std::to_string(seconds) + " seconds. The name leads to " + addresses +
                 ": check that this is the server's public address, and that no firewall blocks the "
                 "ports 80 and 443. `journalctl --unit caddy` has the authority's reason");
         }

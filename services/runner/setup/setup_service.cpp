@@ -265,7 +265,8 @@ void SetupService::test(const JSONRequest& request, const Responder& respond) {
         // The provider may replace the token, and only the server's own connection stores that.
         if (tried.mail_server->oauth && !tried.mail_server->oauth->refresh_token.empty()) {
             throw HTTPError(409,
-                            "with a refresh token, save the settings, and test them under Mails");
+                            "settings with a refresh token cannot be tested before they are saved: "
+                            "save them, then send a test mail under Mails");
         }
         work = std::bind_front(test_mail_server, tried, accounts::read_email(object),
                                accounts::read_language(object));

@@ -92,9 +92,9 @@ TEST_CASE("rules that make no sense are refused with the field to change") {
          "buy_now_price must not be below the reserve"},
         // increments
         {with_rows({{10'000, 100}, {20'000, 200}}),
-         "each row of increments but the last needs below"},
+         "each row of increments must have the field below, except the last row, which must not"},
         {with_rows({{Increments::no_end, 100}, {Increments::no_end, 200}}),
-         "each row of increments but the last needs below"},
+         "each row of increments must have the field below, except the last row, which must not"},
         {with_rows({{20'000, 100}, {10'000, 200}, {Increments::no_end, 300}}),
          "increments must be in rising order of below"},
         {with_rows({{20'000, 100}, {20'000, 200}, {Increments::no_end, 300}}),
@@ -104,7 +104,7 @@ TEST_CASE("rules that make no sense are refused with the field to change") {
         {with_rows(std::vector<Increments::Row>(51)), "increments have at most 50 rows"},
         // maximum bids
         {[](auto& rules) { rules.proxy = true; },
-         "proxy needs increments or a currency: a maximum is bid in such steps"},
+         "proxy needs increments or a currency, which determine the step of automatic bids"},
         // soft close
         {[](auto& rules) {
              rules.soft_close = SoftClose{0, 60, 1, 0};
@@ -131,7 +131,7 @@ TEST_CASE("rules that make no sense are refused with the field to change") {
         {[](auto& rules) {
              rules.dutch = DutchFall{amount_of(10), amount_of(5), 60};
          },
-         "dutch makes no sense without format dutch: leave it out"},
+         "the field dutch is allowed only if format is dutch: leave it out"},
         {[](auto& rules) { rules.format = Format::dutch; },
          "format dutch needs dutch: floor, step and interval_seconds"},
         {in_format(Format::dutch, [](auto& rules) { rules.dutch->floor = amount_of(50); }),
@@ -160,7 +160,7 @@ TEST_CASE("rules that make no sense are refused with the field to change") {
          "retractions makes no sense with format vickrey, where bids are sealed until the "
          "end: leave it out"},
         {in_format(Format::vickrey, [](auto& rules) { rules.dutch = DutchFall{}; }),
-         "dutch makes no sense without format dutch: leave it out"},
+         "the field dutch is allowed only if format is dutch: leave it out"},
         // currency
         {[](auto& rules) {
              rules.currency = find_currency("JPY");
@@ -194,7 +194,8 @@ TEST_CASE("rules that make no sense are refused with the field to change") {
 
 TEST_CASE("a soft close needs a duration") {
     const Change change = [](AuctionRules& rules) { rules.soft_close = SoftClose{60, 60, 1, 0}; };
-    CHECK(error_of(change, 0) == "soft_close needs a duration_seconds or closes_at to prolong");
+    CHECK(error_of(change, 0) ==
+          "soft_close needs a closing time to extend: send duration_seconds or closes_at");
     CHECK(error_of(change, 1) == "");
 }
 

@@ -21,7 +21,9 @@ namespace {
 constexpr int checkout_rounds = 3;
 
 HTTPError unfit_for_cards() {
-    return {{409, "card_amount"}, "the amount is too small, too large or too fine for a card"};
+    return {{409, "card_amount"},
+            "Stripe does not accept this amount: it is too small or too large, or has too many "
+            "decimals"};
 }
 
 std::string read_return_path(const Fields& fields) {
@@ -40,7 +42,9 @@ void refuse_as_stripe(const std::string& refusal) {
 }
 
 HTTPError page_has_ended() {
-    return {{409, "checkout_ended"}, "the page of this Idempotency-Key has ended: send a new key"};
+    return {{409, "checkout_ended"},
+            "the card page that was opened with this Idempotency-Key is no longer open: repeat the "
+            "request with a new key"};
 }
 
 Response stripe_is_late() {
@@ -68,7 +72,8 @@ Response with_headers(Response response, const Headers& first) {
 
 void require_cards(const CardCourier& courier) {
     if (courier.is_on()) return;
-    throw HTTPError({409, "cards_off"}, "this house takes no cards: STRIPE_SECRET_KEY is not set");
+    throw HTTPError({409, "cards_off"},
+                    "this house does not accept cards: STRIPE_SECRET_KEY is not set");
 }
 
 CardMode CardRequests::mode() const {

@@ -42,7 +42,8 @@ class SavedCardHandler : public JSONRequestHandler {
             find_account(request.caller(), book().accounts(), house_.clock().now_us());
         if (!caller.role) throw unauthorized(account_needed_message);
         if (caller.number != house_account) return caller;
-        throw HTTPError(403, "only a guest can do this, for her own card");
+        throw HTTPError(403,
+                        "only a guest can manage a saved card: sign in with the guest's account");
     }
 
     Response own_card(const CallingAccount& caller) const {
@@ -93,9 +94,9 @@ class SavedCardHandler : public JSONRequestHandler {
         const auto submit = [this, request, number, respond](bool is_bound) {
             if (is_bound) {
                 throw HTTPError({409, "account_bound"},
-                                "your card stays while you sell a lot, may win one, owe money or "
-                                "have a credit, and for 30 days after you have won; you can "
-                                "replace it, or end your consent");
+                                "you cannot remove your card while you are selling a lot, may "
+                                "still win one, owe money or have a credit, or for 30 days after a "
+                                "win. You can replace it, or end your consent");
             }
             const auto render = [](const Outcome& outcome) {
                 const bool is_accepted = outcome.code == OutcomeCode::accepted;

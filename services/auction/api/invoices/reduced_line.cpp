@@ -23,7 +23,9 @@ ReducedLine read_reduced_line(const Fields& fields) {
     const auto quantity = fields.find("quantity");
     const auto premium = fields.find("premium");
     if (line && lot) throw bad_request("give line or auction_id, not both");
-    if (quantity && !line) throw bad_request("quantity needs the line of an order");
+    if (quantity && !line)
+        throw bad_request(
+            "quantity is allowed only together with line, which must refer to an order");
     if (premium && !lot) throw bad_request("premium needs auction_id");
     if (lot) {
         return {premium && premium->flag() ? ReducedLine::Of::premium : ReducedLine::Of::hammer,
@@ -41,7 +43,8 @@ bool read_reduce_price(const Fields& fields, const ReducedLine& reduced) {
     const auto given = fields.find("reduce_price");
     if (!given) return reduced.names_line();
     if (given->flag() || !reduced.names_line()) return given->flag();
-    throw bad_request("a refund that names a line reduces its price: leave out reduce_price");
+    throw bad_request(
+        "a refund for a specific line or lot always reduces its price: leave out reduce_price");
 }
 
 void append_reduced_line(std::string& out, const ReducedLine& reduced) {

@@ -124,9 +124,10 @@ Render on_success(std::function<Response(const Outcome&)> render) {
             return JSONResponse::error(404, "there is no such account or credential");
         }
         if (outcome.code == OutcomeCode::has_bids) {
-            return JSONResponse::error(409,
-                                       "two numbers of this account have bids on one open lot: "
-                                       "suspend it and void its bids first");
+            return JSONResponse::error(
+                409,
+                "this merged account has bids under two of its numbers on the same open lot: "
+                "suspend the account and void its bids first");
         }
         if (outcome.code == OutcomeCode::ignored) {
             return JSONResponse::error(409, "the account is deleted, or the credential exists");
@@ -175,7 +176,7 @@ class AccountsHandler : public JSONRequestHandler {
     void check(const JSONRequest& request) const {
         require_from_service(request);
         if (house_.not_caught_up() == SubmitError::none) return;
-        throw HTTPError(503, "this node does not know all accounts now, try again",
+        throw HTTPError(503, "this node's list of accounts may be out of date, try again",
                         {{"Retry-After", "1"}});
     }
 

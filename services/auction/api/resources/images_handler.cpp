@@ -118,7 +118,9 @@ class ImagesHandler : public JSONRequestHandler {
             if (outcome.code == OutcomeCode::accepted) return no_content();
             if (outcome.code != OutcomeCode::ignored)
                 return answer_for(outcome, nullptr, 204, true);
-            return JSONResponse::error(409, "too many pictures were removed before this one");
+            return JSONResponse::error(
+                409,
+                "no more pictures can be removed, because the list of removed pictures is full");
         };
         submitter_.submit(request, RemoveImage{hash_in_path(request)}, render, respond);
     }

@@ -58,7 +58,8 @@ void read_origin(const Fields& fields, const Currency& currency, RecordPayment& 
     if (const auto id = fields.find("provider_id")) {
         payment.provider_id = id->text(limits::max_provider_id_bytes);
         if (payment.provider_id.empty() || normalize_name(id->text()) != id->text()) {
-            throw bad_request("provider_id must be one line of text without outer blanks");
+            throw bad_request(
+                "provider_id must be one line of text without leading or trailing spaces");
         }
     }
     const auto named = fields.find("currency");
@@ -437,10 +438,11 @@ class InvoicesHandler : public JSONRequestHandler {
                            .reduces = read_reduced_line(fields)};
         const bool names_line = add.reduces.names_line();
         if (names_line && kind != LineKind::discount) {
-            throw bad_request("only a discount can name a line or a lot");
+            throw bad_request("line and auction_id are allowed only for a discount");
         }
         if (names_line && tax) {
-            throw bad_request("a discount has the rate of its line: leave out tax_percent");
+            throw bad_request(
+                "a discount on a line uses the tax rate of that line: leave out tax_percent");
         }
         add.is_in_full = names_line && !fields.find("amount");
         if (!add.is_in_full) add.amount = fields.at("amount").money();
@@ -531,7 +533,8 @@ class InvoicesHandler : public JSONRequestHandler {
         }
         payment.reduces = read_reduced_line(fields);
         if (payment.reduces.names_line()) {
-            if (payment.units > 0) throw bad_request("only a refund can name a line or a lot");
+            if (payment.units > 0)
+                throw bad_request("line and auction_id are allowed only for a refund");
             payment.reduces_price = read_reduce_price(fields, payment.reduces);
         }
         read_origin(fields, sale_in(request).details.currency, payment);

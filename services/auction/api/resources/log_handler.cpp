@@ -41,7 +41,8 @@ class LogHandler : public JSONRequestHandler {
         const Auction* auction = house_.live().find(id);
         if (auction == nullptr) throw HTTPError(404, "auction not found");
         if (!auction->journal.is_kept()) {
-            throw HTTPError(404, "this auction is from before there were proofs");
+            throw HTTPError(
+                404, "this auction has no proof, because it was created before Gavel kept proofs");
         }
         if (hides_its_bids(*auction)) {
             throw HTTPError(409, "this auction is sealed: it has a proof after its end");
@@ -88,7 +89,8 @@ class LogHandler : public JSONRequestHandler {
         const HeadsOfDay* heads = house_.live().book().daily_heads().find(*day);
         if (heads == nullptr) {
             throw HTTPError(404,
-                            "there are no heads of that day: it is not over, or nothing was done");
+                            "there are no heads for that day: the day is not over yet, or no "
+                            "auction changed on it");
         }
         if (heads->has_heads()) return respond(answer_heads(request, HeadsWriter(*heads)));
         const AuctionId id = LeftAuction::id_of_heads(*day);

@@ -108,8 +108,8 @@ class ReceiptsHandler : public JSONRequestHandler {
         const Auction* const auction = house_.live().find(id);
         if (auction == nullptr) return respond(JSONResponse::error(404, "auction not found"));
         if (!auction->journal.is_kept()) {
-            return respond(
-                JSONResponse::error(404, "this auction is from before there were proofs"));
+            return respond(JSONResponse::error(
+                404, "this auction has no proof, because it was created before Gavel kept proofs"));
         }
         // All guests in a hall share one IP address, so the limit is per account where there is
         // one.
