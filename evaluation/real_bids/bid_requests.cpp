@@ -14,7 +14,7 @@ constexpr std::uint64_t maximum_headroom = 6;
 constexpr std::uint64_t bids_for_each_maximum = 5;
 
 // The output function of SplitMix64. Different numbers give different results.
-std::uint64_t scattered(std::uint64_t number) {
+std::uint64_t splitmix64(std::uint64_t number) {
     number = (number ^ (number >> 30)) * 0xbf58476d1ce4e5b9ULL;
     number = (number ^ (number >> 27)) * 0x94d049bb133111ebULL;
     return number ^ (number >> 31);
@@ -46,7 +46,7 @@ BidRequests::BidRequests(const std::string& authority, const nlohmann::json& hou
 // Picks a pseudo-random account. With round robin, each account would bid on only a few lots
 // whenever the number of accounts and the number of lots have a common factor.
 std::size_t BidRequests::account_of(std::uint64_t number) const {
-    return scattered(number) % cookies_.size();
+    return splitmix64(number) % cookies_.size();
 }
 
 std::string_view BidRequests::next() {
@@ -77,7 +77,7 @@ std::string_view BidRequests::next() {
 // A random UUID (RFC 9562, version 4), like those of a browser's crypto.randomUUID().
 void BidRequests::append_key() {
     constexpr std::string_view digits = "0123456789abcdef";
-    std::uint64_t bits = scattered(key_seed_ + 2 * number_);
+    std::uint64_t bits = splitmix64(key_seed_ + 2 * number_);
     const auto append = [&](std::string_view pattern) {
         for (const char mark : pattern) {
             if (mark == '-' || mark == '4') {
@@ -89,7 +89,7 @@ void BidRequests::append_key() {
         }
     };
     append("xxxxxxxx-xxxx-4xxx-");
-    bits = scattered(key_seed_ + 2 * number_ + 1);
+    bits = splitmix64(key_seed_ + 2 * number_ + 1);
     append("vxxx-xxxxxxxxxxxx");
 }
 

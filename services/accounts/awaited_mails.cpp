@@ -17,7 +17,7 @@ AwaitedMails::AwaitedMails(Host& host, AccountsDisk& disk, Mailer& mailer,
                            const std::vector<MailStore::Waiting>& stored)
     : host_(host), disk_(disk), mailer_(mailer), sealer_(host, secrets, "waiting mails") {
     for (const auto& [id, sealed] : stored) {
-        const auto text = sealer_.open(sealed);
+        const auto text = sealer_.decrypt(sealed);
         if (!text) {  // the secret has changed, so the mail's link would not work either
             forget(id);
             continue;
@@ -34,7 +34,7 @@ void AwaitedMails::send(Mail mail) {
     // The mail is sent even if storing it fails, for example on a full disk.
     static_cast<void>(disk_.run(
         [waiting =
-             MailStore::Waiting{mail.id, sealer_.close(json_text(parts))}](AccountsStore& store) {
+             MailStore::Waiting{mail.id, sealer_.encrypt(json_text(parts))}](AccountsStore& store) {
             store.mails().add(waiting);
             return true;
         },

@@ -13,13 +13,13 @@ Sealer::Sealer(Host& host, const std::vector<std::string>& secrets, std::string_
     if (keys_.empty()) keys_.push_back(sha256_of({host.random_bytes(secret_bytes)}));
 }
 
-std::string Sealer::close(std::string_view text) const {
+std::string Sealer::encrypt(std::string_view text) const {
     return base64url(seal(keys_.front(), host_.random_bytes(seal_nonce_bytes), text));
 }
 
 // Accepts only the canonical base64url encoding. A used link is recognized by the hash of its text,
 // so a second encoding of the same bytes would let the link be used twice.
-std::optional<std::string> Sealer::open(std::string_view sealed) const {
+std::optional<std::string> Sealer::decrypt(std::string_view sealed) const {
     const auto bytes = from_base64url(sealed);
     if (!bytes || base64url(*bytes) != sealed) return std::nullopt;
     for (const Digest& key : keys_) {
@@ -38,12 +38,12 @@ std::string MailedLink::secret(const Sealer& sealer) const {
         out.u8(static_cast<std::uint8_t>(text->size()));
         out.raw(*text);
     }
-    return std::string(mailed_link_prefix) + sealer.close(out.bytes());
+    return std::string(mailed_link_prefix) + sealer.encrypt(out.bytes());
 }
 
 std::optional<MailedLink> MailedLink::read(std::string_view secret, const Sealer& sealer) {
     if (!secret.starts_with(mailed_link_prefix)) return std::nullopt;
-    const auto bytes = sealer.open(secret.substr(mailed_link_prefix.size()));
+    const auto bytes = sealer.decrypt(secret.substr(mailed_link_prefix.size()));
     if (!bytes) return std::nullopt;
     ByteReader in(*bytes);
     MailedLink link;

@@ -16,12 +16,12 @@ namespace gavel::accounts {
 // secret, so any machine can decrypt the data. Loop thread only; borrows the host.
 class Sealer {
   public:
-    // Seals with the first secret, and opens with any. Each purpose has keys of its own.
+    // Encrypts with the first secret, and decrypts with any. Each purpose has its own keys.
     Sealer(Host& host, const std::vector<std::string>& secrets, std::string_view purpose);
 
-    // In base64url.
-    std::string close(std::string_view text) const;
-    std::optional<std::string> open(std::string_view sealed) const;
+    // The encrypted text is in base64url.
+    std::string encrypt(std::string_view text) const;
+    std::optional<std::string> decrypt(std::string_view sealed) const;
 
   private:
     Host& host_;

@@ -58,7 +58,7 @@ void RefreshTokenKeeper::synchronize() {
 RefreshToken::Version RefreshTokenKeeper::stored_in(const nlohmann::json& settings) const {
     for (const nlohmann::json& setting : settings) {
         if (text_member(setting, "name") != setting_name_) continue;
-        const auto text = sealer_.open(text_member(setting, "value"));
+        const auto text = sealer_.decrypt(text_member(setting, "value"));
         if (!text) break;
         const nlohmann::json stored = parse_json(*text);
         return {stored.at("token"), stored.at("number")};
@@ -75,7 +75,7 @@ void RefreshTokenKeeper::store(const RefreshToken::Version& newest, const Respon
     paid_until_us_ = std::max(paid_until_us_, now_us) + token_write_interval_us;
     const nlohmann::json stored{{"token", newest.text}, {"number", newest.number}};
     directory_.ask("PUT", "/settings/" + setting_name_,
-                   {{"value", sealer_.close(json_text(stored))}}, done,
+                   {{"value", sealer_.encrypt(json_text(stored))}}, done,
                    [done](const nlohmann::json&) { done(no_content()); });
 }
 

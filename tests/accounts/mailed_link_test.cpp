@@ -23,26 +23,26 @@ struct Seals {
 
 TEST_CASE("a sealed text opens with its secret and its purpose only") {
     Seals seals;
-    const std::string sealed = seals.with({"old"}).close("text");
-    CHECK(seals.with({"old"}).open(sealed) == "text");
-    CHECK(seals.with({"old"}).close("text") != sealed);
-    CHECK_FALSE(seals.with({"new"}).open(sealed));
-    CHECK_FALSE(seals.with({"old"}, "mails").open(sealed));
+    const std::string sealed = seals.with({"old"}).encrypt("text");
+    CHECK(seals.with({"old"}).decrypt(sealed) == "text");
+    CHECK(seals.with({"old"}).encrypt("text") != sealed);
+    CHECK_FALSE(seals.with({"new"}).decrypt(sealed));
+    CHECK_FALSE(seals.with({"old"}, "mails").decrypt(sealed));
 }
 
 TEST_CASE("while the secret is replaced, the second one opens but does not seal") {
     Seals seals;
     const Sealer both = seals.with({"new", "old"});
-    CHECK(both.open(seals.with({"old"}).close("text")) == "text");
-    CHECK(seals.with({"new"}).open(both.close("text")) == "text");
-    CHECK_FALSE(seals.with({"old"}).open(both.close("text")));
+    CHECK(both.decrypt(seals.with({"old"}).encrypt("text")) == "text");
+    CHECK(seals.with({"new"}).decrypt(both.encrypt("text")) == "text");
+    CHECK_FALSE(seals.with({"old"}).decrypt(both.encrypt("text")));
 }
 
 TEST_CASE("without a secret, the key is random") {
     Seals seals;
     const Sealer own = seals.with({""});
-    CHECK(own.open(own.close("text")) == "text");
-    CHECK_FALSE(seals.with({""}).open(own.close("text")));
+    CHECK(own.decrypt(own.encrypt("text")) == "text");
+    CHECK_FALSE(seals.with({""}).decrypt(own.encrypt("text")));
 }
 
 TEST_CASE("a mailed link carries its meaning, also with the longest address") {

@@ -36,7 +36,7 @@ bool may_lead_again(const Auction& auction, const std::string& bidder) {
                        [&bidder](const auto& offer) { return offer.bidder == bidder; });
 }
 
-bool has_business_in_book(const AuctionBook& book, AccountNumber number) {
+bool has_open_obligations(const AuctionBook& book, AccountNumber number) {
     if (book.accounts().open_auctions(number) > 0) return true;
     if (book.billing().cards().held_order_of(number, book.accounts()) != nullptr) return true;
     for (const auto& [id, sale] : book.sales().all()) {
@@ -78,7 +78,7 @@ void find_open_business(AuctionHouse& house, AccountNumber number, const Respond
     };
     const AuctionBook& book = house.live().book();
     for (const AccountNumber one : book.accounts().numbers_of(number)) {
-        if (has_business_in_book(book, one)) return finish(true);
+        if (has_open_obligations(book, one)) return finish(true);
     }
     if (book.accounts().last_archived_win_us(number) == 0) return finish(false);
     SettlementQuery query;

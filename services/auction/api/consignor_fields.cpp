@@ -26,7 +26,7 @@ bool is_live_by_default(const Sale& sale) {
 
 // True if the lot would get this value even without the field. A consignor may include such a field
 // in a create.
-bool is_as_without(const std::string& name, const nlohmann::json& value, const Sale& sale) {
+bool is_default_value(const std::string& name, const nlohmann::json& value, const Sale& sale) {
     if (name == "live") return (value == true) == is_live_by_default(sale);
     return value.is_null() || (name == "duration_seconds" && value == 0) ||
            (name == "units" && value == 1);
@@ -45,7 +45,7 @@ void require_consignor_fields(const nlohmann::json& object, bool is_create, cons
     }
     for (const auto& [name, value] : object.items()) {
         if (std::count(consignors_fields.begin(), consignors_fields.end(), name) != 0) continue;
-        if (is_create && is_as_without(name, value, sale)) continue;
+        if (is_create && is_default_value(name, value, sale)) continue;
         throw HTTPError(403,
                         "for a lot in a sale, only the house can set " + name + ": leave it out",
                         account_headers(caller));

@@ -10,7 +10,7 @@ namespace {
 
 // How long to wait before fetching a missing record. The leader's copy usually arrives just before
 // the log entry, and is still being written to disk when the entry is applied.
-constexpr std::int64_t copy_patience_ms = 50;
+constexpr std::int64_t fetch_delay_ms = 50;
 constexpr std::int64_t fetch_again_ms = 500;
 
 }  // namespace
@@ -65,7 +65,7 @@ void Attachments::compare_records() {
         }
     }
     erase_unnamed_records();
-    if (!has_all_records()) fetch_records_after_ms(copy_patience_ms);
+    if (!has_all_records()) fetch_records_after_ms(fetch_delay_ms);
     on_settled_();
 }
 

@@ -26,7 +26,7 @@ constexpr std::int64_t check_again_us = 86'400 * one_second_us;
 constexpr int most_missed_lists = 3;
 // The shortest pause between two runs of a job, however often clients ask. Each failure doubles it,
 // up to the polling interval.
-constexpr std::int64_t least_rest_us = 100'000;
+constexpr std::int64_t min_run_interval_us = 100'000;
 constexpr int most_doublings = 16;
 constexpr std::int64_t awaited_charge_us = 400'000;
 constexpr std::int64_t unseen_page_us = 30 * one_second_us;
@@ -102,7 +102,7 @@ void CardCourier::urge(Job& job) {
     job.not_before_us = std::min(job.not_before_us, now_us + one_second_us);
 }
 
-void CardCourier::hasten(const std::string& id, const std::string& payment) {
+void CardCourier::poll_now(const std::string& id, const std::string& payment) {
     urge_about({id}, {payment});
     start_due_jobs();
 }
@@ -270,7 +270,7 @@ void CardCourier::finish(const std::string& key, const Stripe::Report& report, W
     job.is_running = false;
     job.failures = report.has_failed ? std::min(job.failures + 1, most_doublings) : 0;
     const std::int64_t pause_us = pause_after(key, job);
-    job.not_before_us = now_us + std::min(least_rest_us << job.failures, pause_us);
+    job.not_before_us = now_us + std::min(min_run_interval_us << job.failures, pause_us);
     job.due_us = std::min(job.due_us, report.has_failed ? now_us : now_us + pause_us);
     if (key == changes_job && job.failures == most_missed_lists) {
         for (auto& [other_key, other] : jobs_) other.due_us = std::min(other.due_us, now_us);

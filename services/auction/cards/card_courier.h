@@ -51,7 +51,7 @@ class CardCourier {
     // Calls `then` once status() has the result of a new test, or at the deadline.
     void test(Attended then);
     // Schedules an early read of the Stripe object with this id or payment, if the book knows it.
-    void hasten(const std::string& id, const std::string& payment);
+    void poll_now(const std::string& id, const std::string& payment);
 
   private:
     struct Waiter {

@@ -16,7 +16,7 @@ using nlohmann::json;
 
 // The allowance for clock differences. A refund that was made at Stripe up to this long before
 // Gavel's own counts as made after it.
-constexpr std::int64_t clock_doubt_us = 60'000'000;
+constexpr std::int64_t clock_skew_us = 60'000'000;
 
 std::string page_in(const json& session) {
     const json& value = member_of(session, "url");
@@ -293,7 +293,7 @@ bool Stripe::look_for(const CardCase& refund, bool may_exist) {
             return true;
         }
         has_substitute |= fact.key.empty() && fact.status != CardCase::Status::failed &&
-                          fact.time_us >= refund.time_us - clock_doubt_us;
+                          fact.time_us >= refund.time_us - clock_skew_us;
     }
     // Somebody did not wait for this refund and made one in Stripe's dashboard, so it is not sent.
     if (has_substitute) add_refund_fact(refund, CardCase::Status::failed, "refunded_at_stripe");

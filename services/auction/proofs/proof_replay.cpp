@@ -45,7 +45,7 @@ class Replay {
         for (const auto& act : chain_.acts()) {
             try {
                 apply(act);
-                note_false_lift(act);
+                note_wrongly_reached_reserve(act);
                 compare(act);
             } catch (const HTTPError& refusal) {
                 contradict(act, refusal.what());
@@ -82,7 +82,7 @@ class Replay {
 
     // Detects that an assumed amount has lifted the price to the reserve although the price in the
     // proof is below it, and records a lower amount as an alternative.
-    void note_false_lift(const ProofAct& act) {
+    void note_wrongly_reached_reserve(const ProofAct& act) {
         const Auction& auction = *book_.find(id_);
         if (assumed_ == 0 || auction.rule_state == nullptr) return;
         const AuctionRules& rules = auction.rule_state->rules;

@@ -156,7 +156,7 @@ class BackedUpService {
                     return std::move(result.response);
                 }
                 if (status == 404 && is_new_route) return std::nullopt;
-                if (result.ok()) refuse_final(url, result.response);
+                if (result.ok()) throw_if_permanent_error(url, result.response);
                 is_full = is_full || reports_full_disk(result);
                 gone += status == 410 ? 1 : 0;
                 why = url.authority() + (result.ok()
@@ -249,7 +249,7 @@ class BackedUpService {
     }
 
   private:
-    void refuse_final(const ServiceURL& url, const Response& response) const {
+    void throw_if_permanent_error(const ServiceURL& url, const Response& response) const {
         const std::string name = "the " + service_ + " at " + url.authority();
         const int status = response.status;
         if (response.headers.find(error_header) == tls_required_code) {

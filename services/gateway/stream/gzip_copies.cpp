@@ -31,7 +31,7 @@ std::size_t common_bytes(std::string_view a, std::string_view b) {
 
 // Reverses the bits of a Huffman code. DEFLATE packs these codes starting with their highest bit,
 // and all other numbers starting with their lowest.
-constexpr std::uint32_t mirrored(std::size_t code, int count) {
+constexpr std::uint32_t reverse_bits(std::size_t code, int count) {
     std::uint32_t result = 0;
     for (int bit = 0; bit < count; ++bit) result = (result << 1) | ((code >> bit) & 1);
     return result;
@@ -46,7 +46,7 @@ constexpr auto fixed_codes = [] {
     std::array<FixedCode, 288> codes{};
     const auto fill = [&codes](std::size_t first, std::size_t end, std::size_t code, int count) {
         for (std::size_t symbol = first; symbol < end; ++symbol) {
-            codes[symbol] = {mirrored(code + symbol - first, count), count};
+            codes[symbol] = {reverse_bits(code + symbol - first, count), count};
         }
     };
     fill(0, 144, 0x30, 8);
@@ -153,7 +153,7 @@ void CopyingPart::put_copy(std::size_t size_bytes, std::size_t distance) {
     put_symbol(end_of_block + 1 + length.number);
     put_bits(length.place, length.place_bits);
     const CodedRange back = range_of(distance - 1, 1);
-    put_bits(mirrored(back.number, 5), 5);
+    put_bits(reverse_bits(back.number, 5), 5);
     put_bits(back.place, back.place_bits);
 }
 

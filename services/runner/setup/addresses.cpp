@@ -31,7 +31,7 @@ std::vector<WifiAddress> interface_addresses() {
     return all;
 }
 
-bool is_in_a_wifi(const std::string& address) {
+bool is_private_ipv4(const std::string& address) {
     return AddressSet::parse("10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10")
         .contains(address);
 }
@@ -45,7 +45,7 @@ int rank_of_interface(const std::string& name) {
 
 std::vector<WifiAddress> wifi_addresses() {
     std::vector<WifiAddress> found = interface_addresses();
-    std::erase_if(found, [](const WifiAddress& one) { return !is_in_a_wifi(one.address); });
+    std::erase_if(found, [](const WifiAddress& one) { return !is_private_ipv4(one.address); });
     std::sort(found.begin(), found.end(), [](const WifiAddress& one, const WifiAddress& other) {
         return std::pair(rank_of_interface(one.interface), one.address) <
                std::pair(rank_of_interface(other.interface), other.address);
@@ -66,8 +66,8 @@ bool is_own_address(const std::string& client) {
 // belong to a router or to a container's host, and so to no interface of this machine.
 bool has_lost_address(const Environment& environment, const Settings& settings) {
     const std::string& host = settings.guard.public_host;
-    return environment.source_of("PUBLIC_URL") == Environment::Source::page && is_in_a_wifi(host) &&
-           !is_own_address(host);
+    return environment.source_of("PUBLIC_URL") == Environment::Source::page &&
+           is_private_ipv4(host) && !is_own_address(host);
 }
 
 std::string setup_url(const Environment& environment, const Settings& settings) {

@@ -37,14 +37,14 @@ void add_card_case(SaleObject& out, const CardCase* one) {
 }
 
 void add_sale_and_buyer(SaleObject& out, const Sale& sale, const Party& buyer,
-                        const Surroundings& around) {
+                        const InvoiceContext& context) {
     out.text("sale_id", std::to_string(sale.id));
     out.text("sale_name", sale.details.name);
     out.text("currency", sale.details.currency.code);
     if (sale.details.is_rehearsal) out.flag("rehearsal", true);
     out.party(buyer);
-    out.text_or_null("paddle", around.paddle_of(sale, buyer));
-    out.text_or_null("name", text_member(around.person_behind(buyer), "name"));
+    out.text_or_null("paddle", context.paddle_of(sale, buyer));
+    out.text_or_null("name", text_member(context.person_behind(buyer), "name"));
 }
 
 // True for a dispute that was lost in a currency other than the sale's, and that the desk has not
@@ -97,13 +97,13 @@ bool needs_attention(const CardCase& one, const CardTable& cards) {
 }
 
 void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
-                    const Surroundings& around) {
-    const CardTable& cards = around.book().billing().cards();
-    if (around.card_mode() != CardMode::off && !sale.details.is_rehearsal &&
+                    const InvoiceContext& context) {
+    const CardTable& cards = context.book().billing().cards();
+    if (context.card_mode() != CardMode::off && !sale.details.is_rehearsal &&
         !cards.has_mismatch(sale.id, buyer.bidder) && !buyer.has_pending_charge() &&
         StripeAmounts(sale.details.currency).can_charge(balance_of(sale, buyer))) {
         invoice.flag("pay_by_card", true);
-        if (around.card_mode() == CardMode::test) invoice.flag("card_test_mode", true);
+        if (context.card_mode() == CardMode::test) invoice.flag("card_test_mode", true);
     }
     if (std::any_of(cards.checkouts.begin(), cards.checkouts.end(), [&](const auto& entry) {
             return entry.second.is_page_of_bill(sale.id, buyer.bidder) && !entry.second.is_unknown;
@@ -112,20 +112,20 @@ void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
     }
     std::vector<const CardCase*> own;
     for (const CardCase& one : cards.cases_of(sale.id)) {
-        if (payer_of(sale, one.party, around.book().accounts()) == buyer.bidder)
+        if (payer_of(sale, one.party, context.book().accounts()) == buyer.bidder)
             own.push_back(&one);
     }
     if (!own.empty()) invoice.list("card_cases", own, add_card_case);
 }
 
-bool is_disputed(const Sale& sale, AuctionId lot, const Surroundings& around) {
-    if (!around.is_known()) return false;
-    const CardTable& cards = around.book().billing().cards();
+bool is_disputed(const Sale& sale, AuctionId lot, const InvoiceContext& context) {
+    if (!context.is_known()) return false;
+    const CardTable& cards = context.book().billing().cards();
     const std::vector<CardCase>& cases = cards.cases_of(sale.id);
     return std::any_of(cases.begin(), cases.end(), [&](const CardCase& one) {
         if (one.kind != CardCase::Kind::dispute || one.is_inquiry) return false;
         if (!needs_attention(one, cards)) return false;
-        const std::string payer = payer_of(sale, one.party, around.book().accounts());
+        const std::string payer = payer_of(sale, one.party, context.book().accounts());
         return PartyId::of(payer) == sale.ledger.lots.at(lot).buyer;
     });
 }
@@ -150,8 +150,8 @@ void add_card_channels(SaleObject& report, const Sale& sale) {
     });
 }
 
-std::string card_payments_json(const Sale& sale, const Surroundings& around) {
-    const CardTable& cards = around.book().billing().cards();
+std::string card_payments_json(const Sale& sale, const InvoiceContext& context) {
+    const CardTable& cards = context.book().billing().cards();
     std::vector<PaymentOf> all = card_payments_in(sale);
     std::stable_sort(all.begin(), all.end(), [](const PaymentOf& a, const PaymentOf& b) {
         return a.second->time_us < b.second->time_us;
@@ -174,27 +174,27 @@ std::string card_payments_json(const Sale& sale, const Surroundings& around) {
             row.text_or_null("provider_id", id);
             const auto source = sources.find(id.substr(0, id.find(':')));
             if (source != sources.end()) row.text("payment", source->second);
-            if (is_from_saved_card(sale, buyer, id, around.book().accounts())) {
+            if (is_from_saved_card(sale, buyer, id, context.book().accounts())) {
                 row.flag("saved_card", true);
             }
             if (cards.is_test(id)) row.flag("test", true);
             row.party(buyer);
-            row.text_or_null("paddle", around.paddle_of(sale, buyer));
-            row.text_or_null("name", text_member(around.person_behind(buyer), "name"));
+            row.text_or_null("paddle", context.paddle_of(sale, buyer));
+            row.text_or_null("name", text_member(context.person_behind(buyer), "name"));
         });
     }
     return out;
 }
 
-std::string credits_json(const Surroundings& around, std::int64_t since_us) {
-    const AuctionBook& book = around.book();
+std::string credits_json(const InvoiceContext& context, std::int64_t since_us) {
+    const AuctionBook& book = context.book();
     std::string out = R"({"credits":[)";
     for (const auto& [id, sale] : book.sales().all()) {
         for (const auto& [party_id, buyer] : sale.ledger.parties) {
             const Units balance = buyer.payments.empty() ? 0 : balance_of(sale, buyer);
             if (balance >= 0) continue;
             SaleObject row(out, sale);
-            add_sale_and_buyer(row, sale, buyer, around);
+            add_sale_and_buyer(row, sale, buyer, context);
             row.units("balance", balance);
         }
     }
@@ -204,7 +204,7 @@ std::string credits_json(const Surroundings& around, std::int64_t since_us) {
             const bool is_open = needs_attention(one, book.billing().cards());
             if (!is_open && one.changed_us < since_us) continue;
             SaleObject row(out, sale);
-            add_sale_and_buyer(row, sale, {payer_of(sale, one.party, book.accounts())}, around);
+            add_sale_and_buyer(row, sale, {payer_of(sale, one.party, book.accounts())}, context);
             add_card_case(row, &one);
         }
     }

@@ -3,29 +3,29 @@
 #include <cstdint>
 #include <string>
 
+#include "services/auction/api/invoices/invoice_context.h"
 #include "services/auction/api/invoices/sale_object.h"
-#include "services/auction/api/invoices/surroundings.h"
 
 namespace gavel::auction {
 
-// An invoice's members about its card page, refunds and disputes. REQUIRES: around.is_known()
+// An invoice's members about its card page, refunds and disputes. REQUIRES: context.is_known()
 void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
-                    const Surroundings& around);
+                    const InvoiceContext& context);
 
 // True if a dispute that still needs attention may take back what the lot's buyer has paid. False
-// unless around.is_known().
-bool is_disputed(const Sale& sale, AuctionId lot, const Surroundings& around);
+// unless context.is_known().
+bool is_disputed(const Sale& sale, AuctionId lot, const InvoiceContext& context);
 
 // The report's member that divides the method `card` between Stripe and the desk's terminal.
 void add_card_channels(SaleObject& report, const Sale& sale);
 
 // The sale's payments and refunds with the method `card`, in the order of their times.
-// REQUIRES: around.is_known()
-std::string card_payments_json(const Sale& sale, const Surroundings& around);
+// REQUIRES: context.is_known()
+std::string card_payments_json(const Sale& sale, const InvoiceContext& context);
 
 // The negative balances of all sales, and the cases that are open or have changed since this Unix
 // time. A ledger with such a balance is never in the archive.
-std::string credits_json(const Surroundings& around, std::int64_t since_us);
+std::string credits_json(const InvoiceContext& context, std::int64_t since_us);
 
 // The case is pending, or the desk must still do something about it.
 bool needs_attention(const CardCase& one, const CardTable& cards);

@@ -47,7 +47,7 @@ HTTPError page_has_ended() {
             "request with a new key"};
 }
 
-Response stripe_is_late() {
+Response stripe_timeout_response() {
     Response later = JSONResponse::unavailable("Stripe has not answered yet, try again");
     later.headers.set(final_header, "1");
     return later;
@@ -130,7 +130,7 @@ Response CardRequests::answer_with(const Page& page, const Outcome& outcome,
         }
         return JSONResponse::error(page_has_ended());
     }
-    if (checkout->url.empty()) return stripe_is_late();
+    if (checkout->url.empty()) return stripe_timeout_response();
     std::string body = "{";
     JSONMembers members(body);
     if (page.add_members) page.add_members(members, *checkout);
@@ -203,7 +203,7 @@ void CardRequests::end_round(Attempt attempt, const std::string& refusal) {
         if (attempt.rounds < checkout_rounds && house.scheduler().now_us() < attempt.deadline_us) {
             return start_round(attempt, nullptr);
         }
-        attempt.respond(stripe_is_late());
+        attempt.respond(stripe_timeout_response());
     } catch (const HTTPError& error) {
         attempt.respond(JSONResponse::error(error));
     }
@@ -277,7 +277,7 @@ Response CardRequests::take_message(const JSONRequest& request) {
     }
     const Fields data(Fields(request.object()).at("data"));
     const Field object = data.at("object");
-    courier_.hasten(text_member(object.value, "id"), text_member(object.value, "payment_intent"));
+    courier_.poll_now(text_member(object.value, "id"), text_member(object.value, "payment_intent"));
     return JSONResponse(200, {{"received", true}});
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/base/json_writer.h"
-#include "services/auction/api/invoices/surroundings.h"
+#include "services/auction/api/invoices/invoice_context.h"
 #include "services/auction/api/submitter.h"
 #include "services/auction/cards/card_courier.h"
 

@@ -88,18 +88,18 @@ std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const Auct
 }
 
 void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
-                      const nlohmann::json& person, const Surroundings& around) {
+                      const nlohmann::json& person, const InvoiceContext& context) {
     if (!buyer.charges.empty()) invoice.list("charges", buyer.charges, add_charge);
-    const AccountTable& accounts = around.book().accounts();
+    const AccountTable& accounts = context.book().accounts();
     const AccountNumber number = account_named(buyer.bidder);
     if (accounts.cards().find(number) == nullptr || sale.details.is_rehearsal) return;
     add_saved_card(invoice, "saved_card", accounts, number, person);
     if (const std::int64_t agreed = agreed_units(sale, accounts, number)) {
         invoice.units("card_consent", agreed);
     }
-    if (around.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0) return;
+    if (context.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0) return;
     const std::string obstacle =
-        obstacle_to_balance(sale, buyer, around.book(), around.card_mode());
+        obstacle_to_balance(sale, buyer, context.book(), context.card_mode());
     if (!obstacle.empty()) return invoice.text("charge_obstacle", obstacle);
     invoice.text("charge_by", has_lines_of_desk(buyer) ? "operator" : "desk");
 }

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "services/auction/api/authorization.h"
+#include "services/auction/api/invoices/invoice_context.h"
 #include "services/auction/api/invoices/sale_object.h"
-#include "services/auction/api/invoices/surroundings.h"
 
 // Saved cards, consents and charges as JSON. `person` is the record of the account.
 namespace gavel::auction {
@@ -31,9 +31,9 @@ void add_charge(SaleObject& row, const CardCharge& charge);
 std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const AuctionBook& book,
                                 CardMode mode);
 
-// An invoice's members about the buyer's saved card and its charges. REQUIRES: around.is_known()
+// An invoice's members about the buyer's saved card and its charges. REQUIRES: context.is_known()
 void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
-                      const nlohmann::json& person, const Surroundings& around);
+                      const nlohmann::json& person, const InvoiceContext& context);
 
 // Adds the member `restore` while charges are held back after a restore, because the backup may
 // lack some payments.

@@ -21,8 +21,8 @@ namespace {
 // computed on demand, with the current names.
 class ReceiptWriter {
   public:
-    ReceiptWriter(const Sale& sale, const Party& buyer, const Surroundings& around)
-        : sale_(sale), buyer_(buyer), around_(around) {
+    ReceiptWriter(const Sale& sale, const Party& buyer, const InvoiceContext& context)
+        : sale_(sale), buyer_(buyer), around_(context) {
         if (sale.ledger.issues_receipts) return;
         if (auto only = unnumbered_receipt(sale, buyer)) unstored_.push_back(std::move(*only));
     }
@@ -168,34 +168,34 @@ class ReceiptWriter {
 
     const Sale& sale_;
     const Party& buyer_;
-    const Surroundings& around_;
+    const InvoiceContext& around_;
     std::vector<GiftReceipt> unstored_;
 };
 
 }  // namespace
 
 void add_gift_receipts(SaleObject& invoice, const Sale& sale, const Party& buyer,
-                       const Surroundings& around) {
-    const ReceiptWriter writer(sale, buyer, around);
+                       const InvoiceContext& context) {
+    const ReceiptWriter writer(sale, buyer, context);
     if (writer.all().empty()) return;
     invoice.list("gift_receipts", writer.all(),
                  [&writer](SaleObject& out, const GiftReceipt& one) { writer.write(out, one); });
 }
 
 void append_gift_summary(std::string& out, const Sale& sale, const Party& buyer,
-                         const Surroundings& around) {
+                         const InvoiceContext& context) {
     SaleObject summary(out, sale);
-    ReceiptWriter(sale, buyer, around).write_summary(summary);
+    ReceiptWriter(sale, buyer, context).write_summary(summary);
 }
 
 bool append_gift_receipt(std::string& out, const Sale& sale, AccountNumber account,
-                         std::uint64_t number, const Surroundings& around) {
-    for (const AccountNumber one : around.book().accounts().numbers_of(account)) {
+                         std::uint64_t number, const InvoiceContext& context) {
+    for (const AccountNumber one : context.book().accounts().numbers_of(account)) {
         const Party& buyer = sale.ledger.party({one});
         for (const GiftReceipt& receipt : buyer.receipts) {
             if (number == 0 || receipt.number != number) continue;
             SaleObject object(out, sale);
-            ReceiptWriter(sale, buyer, around).write(object, receipt);
+            ReceiptWriter(sale, buyer, context).write(object, receipt);
             return true;
         }
     }
@@ -207,21 +207,21 @@ bool is_giver(const Sale& sale, const Party& buyer) {
 }
 
 void append_giver(std::string& out, const Sale& sale, const Party& buyer,
-                  const Surroundings& around) {
-    const AccountNumber holder = around.merged_into(buyer);
+                  const InvoiceContext& context) {
+    const AccountNumber holder = context.merged_into(buyer);
     const Party named{holder == 0 ? buyer.bidder : name_of_account(holder)};
-    const nlohmann::json person = around.person_behind(named);
+    const nlohmann::json person = context.person_behind(named);
     const Gifts gifts = gifts_of(sale, buyer);
     Units outright = 0;
     for (const GiftLine& line : gifts.lines) outright += line.is_for_goods() ? 0 : line.gift;
-    const ReceiptWriter writer(sale, buyer, around);
+    const ReceiptWriter writer(sale, buyer, context);
     Units certified = 0;
     for (const GiftReceipt& receipt : writer.all()) {
         if (receipt.is_in_force()) certified += receipt.gifts.gift();
     }
     SaleObject giver(out, sale);
     giver.party(buyer);
-    giver.text_or_null("paddle", around.paddle_of(sale, named));
+    giver.text_or_null("paddle", context.paddle_of(sale, named));
     giver.addressee(person);
     giver.text_or_null("email", text_member(person, "email"));
     giver.units("gift", gifts.gift());

@@ -18,21 +18,21 @@ namespace gavel::auction {
 namespace {
 
 void add_head(SaleObject& out, const Sale& sale, const Party& party, Side side,
-              const nlohmann::json& person, const Surroundings& around) {
+              const nlohmann::json& person, const InvoiceContext& context) {
     out.text("sale_id", std::to_string(sale.id));
     out.text("sale_name", sale.details.name);
     out.text("currency", sale.details.currency.code);
     if (sale.details.is_rehearsal) out.flag("rehearsal", true);
     out.party(party);
     const std::vector<Document>& documents = party.issued(side);
-    const AccountNumber holder = around.merged_into(party);
+    const AccountNumber holder = context.merged_into(party);
     if (holder != 0) out.number("merged_into", static_cast<std::int64_t>(holder));
     // A merged account keeps only the names that appear on its documents, so the name on the newest
     // document is shown.
     out.addressee(holder == 0 || documents.empty()
                       ? person
                       : addressee_at(person, documents.back().people_version));
-    out.text_or_null("paddle", around.paddle_of(sale, party));
+    out.text_or_null("paddle", context.paddle_of(sale, party));
     const std::size_t first = first_in_force(documents);
     if (first == documents.size()) return out.text_or_null("number", "");
     out.document_number(documents[first], side);
@@ -45,8 +45,8 @@ void add_open_lot(SaleObject& out, const Auction* lot) {
 // A guest without an account cannot store an address, so there is no warning about a missing
 // address for such a guest.
 std::vector<std::string> document_warnings(const Party& party, const nlohmann::json& person,
-                                           const Surroundings& around) {
-    std::vector<std::string> codes = around.house_warnings();
+                                           const InvoiceContext& context) {
+    std::vector<std::string> codes = context.house_warnings();
     if (account_named(party.bidder) != 0 && text_member(person, "address").empty()) {
         codes.emplace_back("address");
     }
@@ -55,8 +55,8 @@ std::vector<std::string> document_warnings(const Party& party, const nlohmann::j
 
 // What the desk should know before the buyer leaves.
 void add_buyer_notes(SaleObject& out, const Sale& sale, const Party& buyer,
-                     const nlohmann::json& person, const Surroundings& around) {
-    const Surroundings::OpenLots& open = around.open_lots(sale, buyer.bidder);
+                     const nlohmann::json& person, const InvoiceContext& context) {
+    const InvoiceContext::OpenLots& open = context.open_lots(sale, buyer.bidder);
     out.list("leading_lots", open.led, [](SaleObject& row, const Auction* lot) {
         add_open_lot(row, lot);
         row.units("price", lot->amount_due(lot->bids.back().amount).units);
@@ -67,29 +67,29 @@ void add_buyer_notes(SaleObject& out, const Sale& sale, const Party& buyer,
     } else {
         out.text_or_null("consignor_balance", "");
     }
-    std::vector<std::string> codes = document_warnings(buyer, person, around);
+    std::vector<std::string> codes = document_warnings(buyer, person, context);
     if (buyer.is_exempt && buyer.exemption.empty()) codes.emplace_back("exemption");
     out.begin("warnings") += json_text(nlohmann::json(codes));
 }
 
 // What the desk should know before a payout.
 void add_consignor_notes(SaleObject& out, const Sale& sale, const Party& consignor,
-                         const nlohmann::json& person, const Surroundings& around) {
-    const auto& open = around.open_lots(sale, consignor.bidder).consigned;
+                         const nlohmann::json& person, const InvoiceContext& context) {
+    const auto& open = context.open_lots(sale, consignor.bidder).consigned;
     out.list("open_lots", open, add_open_lot);
     if (consignor.has_invoice()) {
         out.units("buyer_balance", balance_of(sale, consignor));
     } else {
         out.text_or_null("buyer_balance", "");
     }
-    std::vector<std::string> codes = document_warnings(consignor, person, around);
+    std::vector<std::string> codes = document_warnings(consignor, person, context);
     if (!open.empty()) codes.emplace_back("open_lots");
     if (std::any_of(consignor.consigned.begin(), consignor.consigned.end(),
-                    [&](AuctionId id) { return around.is_unpaid(sale, id); })) {
+                    [&](AuctionId id) { return context.is_unpaid(sale, id); })) {
         codes.emplace_back("unpaid_lots");
     }
     if (std::any_of(consignor.consigned.begin(), consignor.consigned.end(),
-                    [&](AuctionId id) { return is_disputed(sale, id, around); })) {
+                    [&](AuctionId id) { return is_disputed(sale, id, context); })) {
         codes.emplace_back("disputed_lots");
     }
     out.begin("warnings") += json_text(nlohmann::json(codes));
@@ -97,9 +97,9 @@ void add_consignor_notes(SaleObject& out, const Sale& sale, const Party& consign
 
 // The sale's commission and fees are shown only to a party that has consigned a lot to it.
 void add_consignor_terms(SaleObject& out, const Sale& sale, const Party& consignor,
-                         const Surroundings& around) {
-    const bool has_lots =
-        !consignor.consigned.empty() || !around.open_lots(sale, consignor.bidder).consigned.empty();
+                         const InvoiceContext& context) {
+    const bool has_lots = !consignor.consigned.empty() ||
+                          !context.open_lots(sale, consignor.bidder).consigned.empty();
     const Fees fees = has_lots ? sale.details.fees : Fees();
     append_tiers(out.begin("commission_tiers"), consignor.commission.value_or(fees.commission),
                  sale.details.currency);
@@ -120,13 +120,13 @@ void add_lot_proceeds(SaleObject& out, const Sale& sale, AuctionId id) {
 }
 
 // A merged account, which can remain a party of a past sale, is shown with its holder's name.
-std::string present_name(const Party& party, const Surroundings& around) {
-    const AccountNumber holder = around.merged_into(party);
-    return text_member(around.person_behind({holder == 0 ? party.bidder : name_of_account(holder)}),
-                       "name");
+std::string present_name(const Party& party, const InvoiceContext& context) {
+    const AccountNumber holder = context.merged_into(party);
+    return text_member(
+        context.person_behind({holder == 0 ? party.bidder : name_of_account(holder)}), "name");
 }
 
-void add_sold_lots(SaleObject& out, const Sale& sale, const Surroundings& around) {
+void add_sold_lots(SaleObject& out, const Sale& sale, const InvoiceContext& context) {
     std::set<AuctionId> sold;
     for (const auto& [id, lot] : sale.ledger.lots) {
         if (lot.price_units != 0) sold.insert(id);
@@ -139,10 +139,10 @@ void add_sold_lots(SaleObject& out, const Sale& sale, const Surroundings& around
         const Party& buyer = sale.ledger.party(lot.buyer);
         const Party& consignor = sale.ledger.party(lot.consignor);
         row.text("buyer", buyer.bidder);
-        row.text_or_null("buyer_name", present_name(buyer, around));
-        row.text_or_null("buyer_paddle", around.paddle_of(sale, buyer));
+        row.text_or_null("buyer_name", present_name(buyer, context));
+        row.text_or_null("buyer_paddle", context.paddle_of(sale, buyer));
         row.text_or_null("consignor", consignor.bidder);
-        row.text_or_null("consignor_name", present_name(consignor, around));
+        row.text_or_null("consignor_name", present_name(consignor, context));
     });
 }
 
@@ -154,11 +154,11 @@ std::string payment_reference(const Sale& sale, const Party& buyer) {
 }
 
 void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
-                    const Surroundings& around, Detail detail) {
-    const nlohmann::json person = around.person_behind(buyer);
+                    const InvoiceContext& context, Detail detail) {
+    const nlohmann::json person = context.person_behind(buyer);
     const Charges position = position_of(sale, buyer);
     SaleObject invoice(out, sale);
-    add_head(invoice, sale, buyer, Side::buyer, person, around);
+    add_head(invoice, sale, buyer, Side::buyer, person, context);
     invoice.text("reference", payment_reference(sale, buyer));
     invoice.flag("tax_exempt", buyer.is_exempt);
     invoice.text_or_null("exemption", buyer.exemption);
@@ -174,14 +174,14 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
         }
     });
     invoice.payments("payments", buyer.payments,
-                     around.is_known() ? &around.book().billing().cards() : nullptr);
-    if (around.is_known()) add_card_notes(invoice, sale, buyer, around);
-    if (around.is_known()) add_charge_notes(invoice, sale, buyer, person, around);
+                     context.is_known() ? &context.book().billing().cards() : nullptr);
+    if (context.is_known()) add_card_notes(invoice, sale, buyer, context);
+    if (context.is_known()) add_charge_notes(invoice, sale, buyer, person, context);
     add_documents(invoice, sale, buyer, Side::buyer, person);
-    add_gift_receipts(invoice, sale, buyer, around);
-    if (!around.is_known()) return;
-    add_buyer_notes(invoice, sale, buyer, person, around);
-    const auto& keys = around.book().receipt_keys();
+    add_gift_receipts(invoice, sale, buyer, context);
+    if (!context.is_known()) return;
+    add_buyer_notes(invoice, sale, buyer, person, context);
+    const auto& keys = context.book().receipt_keys();
     const auto is_lot = [](const InvoiceLine& line) { return line.kind == LineKind::hammer; };
     if (!keys.empty() && std::ranges::any_of(position.lines, is_lot)) {
         invoice.text("receipt_key", keys.back().signer().fingerprint());
@@ -189,30 +189,31 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
 }
 
 void append_statement(std::string& out, const Sale& sale, const Party& consignor,
-                      const Surroundings& around, Detail detail) {
-    const nlohmann::json person = around.person_behind(consignor);
+                      const InvoiceContext& context, Detail detail) {
+    const nlohmann::json person = context.person_behind(consignor);
     const Charges position = position_of(sale, consignor, Side::consignor);
     SaleObject statement(out, sale);
-    add_head(statement, sale, consignor, Side::consignor, person, around);
+    add_head(statement, sale, consignor, Side::consignor, person, context);
     statement.flag("needs_issue", !not_issued(position, consignor, Side::consignor).lines.empty());
     statement.proceeds(proceeds_in(position));
     statement.balance(-position.total(), sum_of(consignor.payouts));
     if (detail == Detail::sums) return;
-    add_consignor_terms(statement, sale, consignor, around);
+    add_consignor_terms(statement, sale, consignor, context);
     statement.list("lots", in_catalogue_order(sale, consignor.consigned),
                    [&](SaleObject& row, AuctionId id) {
                        add_lot_proceeds(row, sale, id);
                        row.flag("sold", sale.ledger.lots.at(id).price_units != 0);
-                       if (around.is_known()) row.flag("unpaid", around.is_unpaid(sale, id));
-                       if (is_disputed(sale, id, around)) row.flag("disputed", true);
+                       if (context.is_known()) row.flag("unpaid", context.is_unpaid(sale, id));
+                       if (is_disputed(sale, id, context)) row.flag("disputed", true);
                    });
     statement.lines({consignor.fee_lines, position.taxes}, [](SaleObject&, const InvoiceLine&) {});
     statement.payments("payouts", consignor.payouts);
     add_documents(statement, sale, consignor, Side::consignor, person);
-    if (around.is_known()) add_consignor_notes(statement, sale, consignor, person, around);
+    if (context.is_known()) add_consignor_notes(statement, sale, consignor, person, context);
 }
 
-void append_report(std::string& out, const Sale& sale, const Surroundings& around, Detail detail) {
+void append_report(std::string& out, const Sale& sale, const InvoiceContext& context,
+                   Detail detail) {
     const SaleReport sums = report_of(sale);
     SaleObject report(out, sale);
     report.text("sale_id", std::to_string(sale.id));
@@ -222,7 +223,7 @@ void append_report(std::string& out, const Sale& sale, const Surroundings& aroun
         report.units(line_kinds.at(kind), sums.lines.at(kind));
     }
     append_items(report.begin("items"), sale,
-                 around.is_known() ? &around.book().accounts() : nullptr);
+                 context.is_known() ? &context.book().accounts() : nullptr);
     report.units("tax", sums.tax);
     report.units("total", sums.total);
     report.units("paid", sums.paid);
@@ -236,8 +237,8 @@ void append_report(std::string& out, const Sale& sale, const Surroundings& aroun
     report.units("income", sums.income);
     report.units("net_income", sums.net_income());
     report.units("whole_income", sums.whole_income());
-    report.begin("warnings") += json_text(nlohmann::json(around.house_warnings()));
-    if (detail == Detail::all) add_sold_lots(report, sale, around);
+    report.begin("warnings") += json_text(nlohmann::json(context.house_warnings()));
+    if (detail == Detail::all) add_sold_lots(report, sale, context);
     report.taxes(sums.taxes);
     std::size_t method = 0;
     report.list("methods", sums.methods, [&method](SaleObject& row, const SaleReport::Method& of) {
@@ -252,8 +253,8 @@ void append_report(std::string& out, const Sale& sale, const Surroundings& aroun
     report.list(
         "open_balances", sums.open_balances, [&](SaleObject& row, const SaleReport::Balance& open) {
             row.party(*open.party);
-            row.text_or_null("paddle", around.paddle_of(sale, *open.party));
-            row.text_or_null("name", text_member(around.person_behind(*open.party), "name"));
+            row.text_or_null("paddle", context.paddle_of(sale, *open.party));
+            row.text_or_null("name", text_member(context.person_behind(*open.party), "name"));
             row.text("as", open.is_consignor ? "consignor" : "buyer");
             row.units("balance", open.units);
         });

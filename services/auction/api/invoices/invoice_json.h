@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string>
 
-#include "services/auction/api/invoices/surroundings.h"
+#include "services/auction/api/invoices/invoice_context.h"
 #include "services/auction/book/sale.h"
 
 // Invoices, statements and the report as JSON objects. Each function appends one, after a comma if
@@ -14,11 +14,11 @@ namespace gavel::auction {
 enum class Detail : std::uint8_t { sums, all };
 
 void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
-                    const Surroundings& around, Detail detail = Detail::all);
+                    const InvoiceContext& context, Detail detail = Detail::all);
 void append_statement(std::string& out, const Sale& sale, const Party& consignor,
-                      const Surroundings& around, Detail detail = Detail::all);
+                      const InvoiceContext& context, Detail detail = Detail::all);
 // With Detail::all it has the sold lots.
-void append_report(std::string& out, const Sale& sale, const Surroundings& around,
+void append_report(std::string& out, const Sale& sale, const InvoiceContext& context,
                    Detail detail = Detail::sums);
 
 // What a payer writes on a transfer. It names the sale and the account, as in "1798170388969-42".

@@ -38,9 +38,8 @@ constexpr Paper statement_paper{
     [](const Sale&, const Party& party) { return party.has_statement(); }, &append_statement};
 constexpr Paper giver_paper{
     "giver", Side::buyer, &is_giver,
-    [](std::string& out, const Sale& sale, const Party& buyer, const Surroundings& around, Detail) {
-        append_giver(out, sale, buyer, around);
-    }};
+    [](std::string& out, const Sale& sale, const Party& buyer, const InvoiceContext& context,
+       Detail) { append_giver(out, sale, buyer, context); }};
 
 // Returns the field's text as a single line, or "" if the field is absent.
 std::string read_invoice_text(const Fields& fields, const char* name) {
@@ -52,7 +51,7 @@ std::string read_invoice_text(const Fields& fields, const char* name) {
 
 // Reads the fields that describe money which has already arrived, such as a bank transfer:
 // `credit`, `provider_id` and `currency`.
-void read_origin(const Fields& fields, const Currency& currency, RecordPayment& payment) {
+void read_provider_fields(const Fields& fields, const Currency& currency, RecordPayment& payment) {
     if (const auto credit = fields.find("credit")) payment.is_credit = credit->flag();
     if (payment.is_credit && payment.units < 0) throw bad_request("credit needs an amount above 0");
     if (const auto id = fields.find("provider_id")) {
@@ -178,7 +177,7 @@ class InvoicesHandler : public JSONRequestHandler {
     }
 
     const AuctionBook& book() const { return house_.live().book(); }
-    Surroundings surroundings(std::string only = "") const {
+    InvoiceContext invoice_context(std::string only = "") const {
         return {book(), [&people = people_](AccountNumber account) { return people.of(account); },
                 std::move(only), cards_.mode()};
     }
@@ -234,7 +233,7 @@ class InvoicesHandler : public JSONRequestHandler {
             return name_of_account(stays ? number : book().accounts().holder_of(number));
         }
         if (is_known) return named;
-        const Surroundings::OpenLots open = surroundings().open_lots(sale, named);
+        const InvoiceContext::OpenLots open = invoice_context().open_lots(sale, named);
         if (!open.consigned.empty()) return open.consigned.front()->rule_state->rules.seller;
         if (!open.led.empty()) return open.led.front()->bids.back().bidder;
         throw HTTPError(404, "the sale has no such buyer or consignor");
@@ -250,7 +249,7 @@ class InvoicesHandler : public JSONRequestHandler {
         const bool is_known = sale->ledger.parties.contains(party_id);
         std::string body = std::string("{\"") + paper.name + "\":";
         paper.append(body, *sale, is_known ? sale->ledger.party(party_id) : blank,
-                     surroundings(bidder), Detail::all);
+                     invoice_context(bidder), Detail::all);
         return JSONResponse::rendered(status, body + '}');
     }
 
@@ -281,14 +280,14 @@ class InvoicesHandler : public JSONRequestHandler {
             const Sale* const sale = sales.find(id);
             if (sale == nullptr) return Piece::lost;
             if (std::exchange(is_first, false)) out += std::string("{\"") + Which.name + "s\":[";
-            const Surroundings around = surroundings();
+            const InvoiceContext context = invoice_context();
             const auto& parties = sale->ledger.parties;
             for (auto party = parties.upper_bound(last); party != parties.end(); ++party) {
                 if (out.size() >= limits::response_piece_bytes) return Piece::more;
                 last = party->first;
                 if (!Which.exists(*sale, party->second)) continue;
                 if (std::exchange(has_any, true)) out += ',';
-                Which.append(out, *sale, party->second, around, detail);
+                Which.append(out, *sale, party->second, context, detail);
             }
             out += "]}";
             return Piece::last;
@@ -317,7 +316,7 @@ class InvoicesHandler : public JSONRequestHandler {
     // Lists the account's invoices and statements, starting with the newest sale.
     Response papers_of(const PartyId& own, const std::set<SaleId>& ids,
                        const SalesWithLedgers& sales) const {
-        const Surroundings around = surroundings(name_of_account(own.account));
+        const InvoiceContext context = invoice_context(name_of_account(own.account));
         std::vector<AccountNumber> numbers = book().accounts().merged_of(own.account);
         numbers.insert(numbers.begin(), own.account);
         std::string body = "{";
@@ -329,7 +328,7 @@ class InvoicesHandler : public JSONRequestHandler {
                 for (const AccountNumber number : numbers) {
                     const Party& party = sale->ledger.party({number});
                     if (paper->exists(*sale, party))
-                        paper->append(body, *sale, party, around, Detail::all);
+                        paper->append(body, *sale, party, context, Detail::all);
                 }
             }
             body += ']';
@@ -353,11 +352,11 @@ class InvoicesHandler : public JSONRequestHandler {
         // When a receipt is mailed, `mailed` is its number. In a notice from before format 22, it
         // is the number of an invoice instead.
         const std::uint64_t mailed = request.query_number("mailed", UINT64_MAX).value_or(0);
-        if (!append_gift_receipt(body, sale, id.account, mailed, surroundings())) {
+        if (!append_gift_receipt(body, sale, id.account, mailed, invoice_context())) {
             if (!buyer.has_invoice() || balance_of(sale, buyer) > 0) {
                 throw HTTPError({409, "not_settled"}, "a gift receipt needs a paid invoice");
             }
-            append_gift_summary(body, sale, buyer, surroundings());
+            append_gift_summary(body, sale, buyer, invoice_context());
         }
         return JSONResponse::rendered(200, body + '}');
     }
@@ -371,7 +370,7 @@ class InvoicesHandler : public JSONRequestHandler {
     Response read_report(const JSONRequest& request) {
         require_staff_or_own(request);
         std::string body = R"({"report":)";
-        append_report(body, sale_in(request), surroundings(),
+        append_report(body, sale_in(request), invoice_context(),
                       request.query_number("lots", 1) == 1U ? Detail::all : Detail::sums);
         return JSONResponse::rendered(200, body + '}');
     }
@@ -480,7 +479,7 @@ class InvoicesHandler : public JSONRequestHandler {
         const auto render = [this](const Outcome& outcome) {
             Response response = render_count("issued")(outcome);
             std::string missing;
-            for (const std::string& code : surroundings().house_warnings()) {
+            for (const std::string& code : invoice_context().house_warnings()) {
                 missing.append(missing.empty() ? "" : "; ").append(code).append(" is missing");
             }
             if (outcome.affected != 0 && !missing.empty()) {
@@ -537,7 +536,7 @@ class InvoicesHandler : public JSONRequestHandler {
                 throw bad_request("line and auction_id are allowed only for a refund");
             payment.reduces_price = read_reduce_price(fields, payment.reduces);
         }
-        read_origin(fields, sale_in(request).details.currency, payment);
+        read_provider_fields(fields, sale_in(request).details.currency, payment);
         submit(request, IsPayout ? statement_paper : invoice_paper, payment, respond);
     }
 
@@ -601,7 +600,7 @@ class InvoicesHandler : public JSONRequestHandler {
 
     Response list_card_payments(const JSONRequest& request) {
         require_staff_or_own(request);
-        return JSONResponse::rendered(200, card_payments_json(sale_in(request), surroundings()));
+        return JSONResponse::rendered(200, card_payments_json(sale_in(request), invoice_context()));
     }
 
     Response take_message(const JSONRequest& request) { return cards_.take_message(request); }
@@ -610,7 +609,7 @@ class InvoicesHandler : public JSONRequestHandler {
         require_staff_or_own(request);
         const std::int64_t since_us =
             house_.host().wall_clock_us() - limits::card_case_seconds * 1'000'000;
-        return JSONResponse::rendered(200, credits_json(surroundings(), since_us));
+        return JSONResponse::rendered(200, credits_json(invoice_context(), since_us));
     }
 
     AuctionHouse& house_;

@@ -27,7 +27,7 @@ bool is_open_to_strangers(CardAttempt::Kind kind) {
     return kind == CardAttempt::Kind::order || kind == CardAttempt::Kind::saving;
 }
 
-bool is_news_for(const CardCase& known, const CardFact& fact, bool is_dated) {
+bool changes_case(const CardCase& known, const CardFact& fact, bool is_dated) {
     // A refund that was given up for lack of an answer may still appear.
     if (fact.id != known.id || fact.status > known.status) return true;
     if (!is_dated) return false;
@@ -201,7 +201,7 @@ bool CardTable::is_changed_by(const CardFact& fact, bool is_dated, const SavedCa
         const std::vector<CardCase>& all = cases_of(fact.sale_id);
         const std::size_t position = case_named_by(fact);
         if (position == all.size()) return !fact.id.empty();
-        return is_news_for(all[position], fact, is_dated);
+        return changes_case(all[position], fact, is_dated);
     }
     const auto found = checkouts.find(fact.key);
     if (fact.kind == CardFact::Kind::found) {

@@ -13,7 +13,7 @@ namespace {
 
 // True if the clerk's own acts may have lowered the price: the act is forced, the price is below
 // the starting bid, or a bid was taken back.
-bool is_favoured_price(const Auction& lot, const LiveMove& move) {
+bool may_be_lowered_price(const Auction& lot, const LiveMove& move) {
     return move.force || lot.current_bid() < lot.starting_bid ||
            std::any_of(lot.bids.begin(), lot.bids.end(),
                        [](const Bid& bid) { return !bid.retracted_by.empty(); });
@@ -42,7 +42,7 @@ bool favours_clerk(const AuctionBook& book, const ActLive& act, const Command& c
     const bool follows_hammer = move.act == LiveAct::finish || move.act == LiveAct::name;
     const bool sells = move.act == LiveAct::sell || (follows_hammer && names_winner);
     return sells && is_clerks(names_winner ? move.bidder : live.now.leader) &&
-           is_favoured_price(*lot, move);
+           may_be_lowered_price(*lot, move);
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ enum class CardMode : std::uint8_t { off, test, live };
 // The context that invoices and statements show beside a party's own entries: names, paddles, open
 // lots and warnings. It caches its results, so a list of invoices scans the lots only once. Borrows
 // the book, and is valid until the book changes.
-class Surroundings {
+class InvoiceContext {
   public:
     struct OpenLots {
         std::vector<const Auction*> led;  // the party leads them in public, so no sealed lots
@@ -30,10 +30,10 @@ class Surroundings {
     };
 
     // Without names, open lots and warnings.
-    Surroundings() = default;
+    InvoiceContext() = default;
     // `only` names the one account whose open lots are needed, like "#7". "": all parties.
-    Surroundings(const AuctionBook& book, PersonOf person_of, std::string only = "",
-                 CardMode cards = CardMode::off)
+    InvoiceContext(const AuctionBook& book, PersonOf person_of, std::string only = "",
+                   CardMode cards = CardMode::off)
         : book_(&book),
           person_of_(std::move(person_of)),
           only_(std::move(only)),

@@ -1,4 +1,4 @@
-#include "services/auction/api/invoices/surroundings.h"
+#include "services/auction/api/invoices/invoice_context.h"
 
 #include <nlohmann/json.hpp>
 
@@ -12,26 +12,26 @@
 
 namespace gavel::auction {
 
-nlohmann::json Surroundings::person_behind(const Party& party) const {
+nlohmann::json InvoiceContext::person_behind(const Party& party) const {
     const AccountNumber account = account_named(party.bidder);
     return account == 0 || !person_of_ ? nlohmann::json::object() : person_of_(account);
 }
 
-std::string Surroundings::paddle_of(const Sale& sale, const Party& party) const {
+std::string InvoiceContext::paddle_of(const Sale& sale, const Party& party) const {
     if (!is_known()) return "";
     // `sale` may be a copy made for an archived ledger. Such a copy lacks the guest list, so the
     // sale is looked up in the book.
     return paddle_in(book_->sales().find(sale.id), book_->accounts(), account_named(party.bidder));
 }
 
-AccountNumber Surroundings::merged_into(const Party& party) const {
+AccountNumber InvoiceContext::merged_into(const Party& party) const {
     const AccountNumber account = account_named(party.bidder);
     return is_known() && book_->accounts().is_merged(account) ? book_->accounts().holder_of(account)
                                                               : 0;
 }
 
-const Surroundings::OpenLots& Surroundings::open_lots(const Sale& sale,
-                                                      const std::string& bidder) const {
+const InvoiceContext::OpenLots& InvoiceContext::open_lots(const Sale& sale,
+                                                          const std::string& bidder) const {
     const auto [entry, is_new] = open_lots_.try_emplace(sale.id);
     auto& by_party = entry->second;
     const auto is_wanted = [this](const std::string& name) {
@@ -52,14 +52,14 @@ const Surroundings::OpenLots& Surroundings::open_lots(const Sale& sale,
     return by_party[folded_name(bidder)];
 }
 
-bool Surroundings::is_unpaid(const Sale& sale, AuctionId lot) const {
+bool InvoiceContext::is_unpaid(const Sale& sale, AuctionId lot) const {
     const PartyId& buyer = sale.ledger.lots.at(lot).buyer;
     if (buyer.is_nobody()) return false;
     if (!shares_.contains(lot)) shares_.merge(shares_of(sale, sale.ledger.party(buyer)));
     return shares_[lot].owed > 0;
 }
 
-std::vector<std::string> Surroundings::house_warnings() const {
+std::vector<std::string> InvoiceContext::house_warnings() const {
     std::vector<std::string> codes;
     if (!is_known()) return codes;
     const nlohmann::json profile = parse_json(profile_in(book_->settings()));
