@@ -234,7 +234,10 @@ struct Auction {
     Money current_bid() const { return bids.empty() ? starting_bid : bids.back().amount; }
     std::string highest_bidder() const { return bids.empty() ? "" : bids.back().bidder; }
     LotDetails details_or_empty() const { return details ? *details : LotDetails(); }
-    AuctionRules rules_or_plain() const { return rule_state ? rule_state->rules : AuctionRules(); }
+    const AuctionRules& rules_or_plain() const {
+        static const AuctionRules plain;
+        return rule_state ? rule_state->rules : plain;
+    }
     SaleId sale_id() const { return place ? place->sale_id : 0; }
     // Null for other lots.
     const LiveLot* live() const {

@@ -265,7 +265,7 @@ AuctionResult result_of(const Auction& auction) {
             return {AuctionResult::Kind::unsold, "", {}};
         return {AuctionResult::Kind::sold, lead.bidder, lead.price};
     }
-    return result_of(auction.rule_state ? auction.rule_state->rules : AuctionRules(), lead);
+    return result_of(auction.rules_or_plain(), lead);
 }
 
 AuctionResult current_result(const Auction& auction) {

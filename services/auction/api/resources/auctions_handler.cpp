@@ -57,8 +57,7 @@ class AuctionsHandler : public JSONRequestHandler {
         require(AccessMode::accounts, Right::close, caller, Relation::self);
         const Auction* const auction = house_.live().find(auction_id_of(request));
         if (auction == nullptr) throw HTTPError(404, "auction not found");
-        const AuctionRules rules =
-            auction->rule_state ? auction->rule_state->rules : AuctionRules();
+        const AuctionRules& rules = auction->rules_or_plain();
         const bool is_own =
             house_.live().book().accounts().is_one_person(rules.seller, caller.name());
         require(AccessMode::accounts, Right::close, caller,

@@ -167,7 +167,7 @@ Outcome AuctionBook::award(Auction& auction, Correction& made, const CorrectAuct
         return outcome_for(auction, OutcomeCode::not_open);
     }
     if (hides_its_bids(auction)) return outcome_for(auction, OutcomeCode::sealed);
-    const AuctionRules rules = auction.rules_or_plain();
+    const AuctionRules& rules = auction.rules_or_plain();
     const Money price = made.price.value_or(Money());
     const auto of_buyer = refusal_of_buyer(*this, auction, made.bidder);
     if (of_buyer == OutcomeCode::seller_bids) return outcome_for(auction, *of_buyer);
