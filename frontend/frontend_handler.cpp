@@ -50,19 +50,16 @@ constexpr std::string_view of_the_answer[] = {"Date", "Server"};
 
 constexpr std::string_view gateway_folders[] = {"/api", "/docs"};
 
-Headers without(const Headers& headers, std::span<const std::string_view> names) {
-    Headers kept;
-    for (const auto& [name, value] : headers) {
-        const auto is_name = [&name = name](std::string_view known) {
-            return equal_ignoring_case(name, known);
-        };
-        const bool dropped =
-            std::any_of(std::begin(of_one_connection), std::end(of_one_connection), is_name) ||
-            std::any_of(names.begin(), names.end(), is_name) ||
-            headers.has_token("Connection", name);
-        if (!dropped) kept.add(name, value);
+// Removes these headers, and those that belong to one connection.
+void remove_from(Headers& headers, std::span<const std::string_view> names) {
+    if (headers.find("Connection")) {  // it can list further headers of the connection
+        const Headers all = headers;
+        for (const auto& [name, value] : all) {
+            if (all.has_token("Connection", name)) headers.remove(name);
+        }
     }
-    return kept;
+    for (const std::string_view name : of_one_connection) headers.remove(name);
+    for (const std::string_view name : names) headers.remove(name);
 }
 
 // The API, its description and its documentation.
@@ -130,7 +127,8 @@ void FrontendHandler::pass_on(const JSONRequest& request, const Responder& respo
     outgoing.method = request.method();
     outgoing.target = request.target();
     outgoing.body = request.body();
-    outgoing.headers = without(request.headers(), of_the_request);
+    outgoing.headers = request.headers();
+    remove_from(outgoing.headers, of_the_request);
     const auto provider_secret = cookie_of(request.headers(), provider_cookie);
     if (!provider_secret.empty()) {
         outgoing.headers.set("Cookie",
@@ -147,7 +145,7 @@ void FrontendHandler::pass_on(const JSONRequest& request, const Responder& respo
     outgoing.takes_stream = true;
     gateway_.send(std::move(outgoing), [respond](ServiceResult result) {
         if (!result.ok()) return respond(answer_for_failure(result.failure));
-        result.response.headers = without(result.response.headers, of_the_answer);
+        remove_from(result.response.headers, of_the_answer);
         respond(std::move(result.response));
     });
 }

@@ -45,7 +45,12 @@ Headers::Headers(std::initializer_list<Field> fields) {
 }
 
 Headers::Headers(const Headers& other) {
-    for (const auto& [name, value] : other) add(name, value);
+    if (other.extent_.used == 0) return;
+    const std::size_t capacity = std::max<std::size_t>(usual_bytes, other.extent_.used);
+    bytes_ = std::make_unique_for_overwrite<char[]>(capacity);
+    std::copy_n(other.bytes_.get(), other.extent_.used, bytes_.get());
+    extent_ = other.extent_;
+    extent_.capacity = static_cast<std::uint32_t>(capacity);
 }
 
 // Returns the former buffer.
