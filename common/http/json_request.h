@@ -29,6 +29,11 @@ std::string valid_request_id(std::string_view id);
 
 class RouteMetrics;
 
+// The base of types that hold what a sender in this process has already read from a request's body.
+struct ParsedBody {
+    virtual ~ParsedBody() = default;
+};
+
 // A request without its connection, so that tests can construct one. Used by one thread at a time.
 class JSONRequest {
   public:
@@ -67,6 +72,12 @@ class JSONRequest {
     // The body as a JSON object, parsed at the first call; an empty body is `{}`. Throws HTTPError
     // 400 for other JSON values, invalid JSON and invalid UTF-8.
     const nlohmann::json& object() const;
+
+    // What the body contains, if the sender runs in this process and has attached it; else null.
+    const std::shared_ptr<const ParsedBody>& parsed_body() const { return parsed_body_; }
+    void set_parsed_body(std::shared_ptr<const ParsedBody> parsed) {
+        parsed_body_ = std::move(parsed);
+    }
 
     // The same in every service that the request passes (header X-Request-Id).
     const std::string& request_id() const { return request_id_; }
@@ -117,6 +128,7 @@ class JSONRequest {
     RouteNote route_note_;
     std::vector<std::pair<std::string, std::string>> path_parameters_;
     mutable std::shared_ptr<const nlohmann::json> object_;
+    std::shared_ptr<const ParsedBody> parsed_body_;
 };
 
 // Throws HTTPError 401 unless the request is_from_service().

@@ -70,7 +70,7 @@ void AuctionsAPI::edit(const JSONRequest& request, const Responder& respond) {
 }
 
 void AuctionsAPI::place_bid(const JSONRequest& request, const Responder& respond) {
-    const BidInput bid = read_bid(request);
+    BidInput bid = read_bid(request);
     const auto id = auction_id_of(request);
     WritePath::Callback callback = respond;
     if (wants_problem(request.headers())) callback = with_current_price(view_, id, respond);
@@ -78,7 +78,7 @@ void AuctionsAPI::place_bid(const JSONRequest& request, const Responder& respond
     // learn when a sealed auction receives a bid.
     const AuctionDocument* const auction = view_.find(id);
     if (auction == nullptr || !auction->hides_bids()) callback = measured(std::move(callback));
-    writes_.bid(request, id, bid, std::move(callback));
+    writes_.bid(request, id, std::move(bid), std::move(callback));
 }
 
 WritePath::Callback AuctionsAPI::measured(WritePath::Callback callback) const {

@@ -82,18 +82,20 @@ void WritePath::close(const JSONRequest& request, std::uint64_t auction_id, Call
     send(coordinator_, request, auction_id, "/transactions", std::move(body), std::move(callback));
 }
 
-void WritePath::bid(const JSONRequest& request, std::uint64_t auction_id, const BidInput& bid,
+void WritePath::bid(const JSONRequest& request, std::uint64_t auction_id, BidInput bid,
                     Callback callback) {
+    // The original gateway converted every amount to a float, which its clients see in answers.
+    bid.amount.notation = Money::Notation::decimal;
     std::string body;
     {
         JSONObject object(body);
         add_bidder(object, bid.bidder);
-        // The original gateway converted every amount to a float, which its clients see in answers.
-        object.money(bid.is_maximum ? "max_amount" : "amount",
-                     {bid.amount.units, Money::Notation::decimal});
+        object.money(bid.is_maximum ? "max_amount" : "amount", bid.amount);
     }
+    ServiceRequest outgoing = forwarded(request, auction_path(auction_id, "bid"), std::move(body));
+    outgoing.parsed_body = as_parsed_body(std::move(bid));
     send(corrected_.contains(auction_id) ? auctions_ : bidding_, request, auction_id,
-         auction_path(auction_id, "bid"), std::move(body), std::move(callback));
+         std::move(outgoing), std::move(callback));
 }
 
 void WritePath::bulk(const JSONRequest& request, std::uint64_t auction_id, Callback callback) {
@@ -127,7 +129,12 @@ void WritePath::send_body(const JSONRequest& request, std::string path, std::uin
 
 void WritePath::send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
                      std::string path, std::string body, Callback callback) {
-    ServiceRequest outgoing = forwarded(request, std::move(path), std::move(body));
+    send(target, request, auction_id, forwarded(request, std::move(path), std::move(body)),
+         std::move(callback));
+}
+
+void WritePath::send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
+                     ServiceRequest&& outgoing, Callback callback) {
     if (!add_condition(outgoing, request, auction_id)) {
         return callback(JSONResponse::unavailable("the auctions are being read, try again"));
     }

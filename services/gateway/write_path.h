@@ -58,8 +58,7 @@ class WritePath {
     // after this object was destroyed.
     void create(const JSONRequest& request, const nlohmann::json& auction, Callback callback);
     void close(const JSONRequest& request, std::uint64_t auction_id, Callback callback);
-    void bid(const JSONRequest& request, std::uint64_t auction_id, const BidInput& bid,
-             Callback callback);
+    void bid(const JSONRequest& request, std::uint64_t auction_id, BidInput bid, Callback callback);
     // Sends the body of the request, which has a list of bids.
     void bulk(const JSONRequest& request, std::uint64_t auction_id, Callback callback);
     // `action`: "buy_now", "retract" or "cancel". With the bidder "" it is the caller's account.
@@ -95,6 +94,8 @@ class WritePath {
 
     void send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
               std::string path, std::string body, Callback callback);
+    void send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
+              ServiceRequest&& outgoing, Callback callback);
     // `without_bids`: whether the answer has auctions without bids; nothing if it has no auctions.
     void transmit(const Target& target, ServiceRequest outgoing, std::optional<bool> without_bids,
                   Callback callback);

@@ -112,6 +112,7 @@ void InProcessServiceClient::send(ServiceRequest request, Callback callback) {
     incoming.set_caller(request.caller);
     incoming.set_from_service(true);
     incoming.set_takes_value(request.takes_value);
+    incoming.set_parsed_body(std::move(request.parsed_body));
     handler_.handle(std::move(incoming), std::move(respond));
 }
 

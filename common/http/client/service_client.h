@@ -36,6 +36,8 @@ struct ServiceRequest {
     // The caller accepts a Response::value in place of the body. Only a handler within this process
     // can respond with one.
     bool takes_value = false;
+    // Null, or the same content as `body`. Only a handler within this process receives it.
+    std::shared_ptr<const ParsedBody> parsed_body = {};
 };
 
 // Set to "1" on a request that is sent a second time: the first one may have taken effect.
