@@ -113,13 +113,18 @@ def measure(url: str, small_url: str,
     later = {"closes_at": time.time() + 3_600}
     steps: list[tuple[str, str, dict]] = [("opens", "/open", {}), ("moves", "", later),
                                           ("closes", "/close", {})]
+    slowest: dict[str, list[float]] = {name: [] for name, _, _ in steps}
     with ProcessPoolExecutor(1) as operator:
-        for name, step, body in steps:
-            done = operator.submit(change, f"{url}/api/sales/{large}{step}", body,
-                                   "POST" if step else "PATCH")
-            results.append((f"slowest bid while it {name}, ms", slowest_ms(bid, done.done), 50.0))
-            done.result()
-    return results
+        for number in range(options.rounds):
+            sale = new_sale(url, options.large) if number else large
+            read(f"{url}/api/history?limit=1", None)
+            for name, step, body in steps:
+                done = operator.submit(change, f"{url}/api/sales/{sale}{step}", body,
+                                       "POST" if step else "PATCH")
+                slowest[name].append(slowest_ms(bid, done.done))
+                done.result()
+    return results + [(f"slowest bid while it {name}, ms", statistics.median(rounds), 50.0)
+                      for name, rounds in slowest.items()]
 
 
 def print_results(results: list[tuple[str, float, float]]) -> int:
@@ -137,6 +142,8 @@ def main() -> int:
     parser.add_argument("--sales", type=int, default=100, help="other sales (100)")
     parser.add_argument("--lots", type=int, default=1_000, help="of each of them (1000)")
     parser.add_argument("--large", type=int, default=10_000, help="lots of the large sale (10000)")
+    parser.add_argument("--rounds", type=int, default=7,
+                        help="large sales that open, move and close; the median counts (7)")
     options = parser.parse_args()
     with ExitStack() as stack:
 
