@@ -5,8 +5,9 @@
 
 It needs the packages of the tests, and PostgreSQL.
 
-NAME.tar.xz has the data. NAME.json.xz has requests with the release's responses, proofs, webhook
-messages, and the metrics of each port. Beside them are openapi.json.xz and help.txt.
+NAME.tar.xz has the data. NAME.json.xz has requests with the release's responses, proofs, signed bid
+receipts, webhook messages, and the metrics of each port. Beside them are openapi.json.xz and
+help.txt.
 
     machine      all services in one process
     coordinated  the same with two-phase commit
@@ -16,6 +17,7 @@ messages, and the metrics of each port. Beside them are openapi.json.xz and help
     pruned       from 0.2: a pruned log with compressed blocks and its backup, after a kill
     backup       from 0.2: the output of `gavel backup`
     postgresql   from 0.2: a dump of the log, and the data folder
+    restored     from 0.5: a machine that was restored from a backup between the two days
 
 The responses come from two runs of the release on copies of the folder. A value that differs
 between them is stored as {"$varies": KIND}. `repeats` are earlier writes with their idempotency
@@ -68,6 +70,7 @@ FOLDERS: dict[str, tuple[str, dict[str, str], str]] = {
     "joined": ("joined", SNAPSHOTS, "ADVERTISE_URL"),
     "pruned": ("machine", SNAPSHOTS, "--prune"),
     "postgresql": ("machine", SNAPSHOTS, "postgresql://"),
+    "restored": ("machine", SNAPSHOTS, "BACKUP_DIR"),
 }
 BUSY_BIDS = {"pruned": 4_500}  # the log is pruned in blocks of 2,000 entries
 
@@ -79,6 +82,14 @@ def with_least_rights(gavel: Installation, read: Request) -> Request:
             if send(gavel, read | {"headers": headers}).status not in (401, 403):
                 return read | {"headers": headers}
     return read
+
+
+def stop_and_restore(gavel: Installation) -> None:
+    """Replaces the data folder with a new backup of it."""
+    gavel.run("backup", BACKUP, settings=gavel.started_with)
+    gavel.stop()
+    shutil.rmtree(gavel.folder / "data")
+    gavel.run("restore", BACKUP, settings=gavel.started_with)
 
 
 class Recorder:
@@ -115,11 +126,12 @@ class Recorder:
 
     def _record_folder(self, name: str, setup: dict[str, Any]) -> None:
         with installed(self._executable, setup) as gavel:
-            scenario, delivered = self._play(gavel, BUSY_BIDS.get(name, 3))
+            scenario, delivered = self._play(gavel, name)
             reads = [with_least_rights(gavel, read) for read in scenario.all_reads()]
             archives = self._archive(gavel, name)
             recording = {"setup": setup, "time": round(gavel.now()) + 1, "lots": scenario.lots,
-                         "passkey": scenario.passkey, "delivered": delivered}
+                         "passkey": scenario.passkey, "receipts": scenario.receipts,
+                         "delivered": delivered}
         requests = {"repeats": scenario.repeats, "reads": reads, "writes": scenario.all_writes()}
         for archive in archives:
             print(archive.name, flush=True)
@@ -131,22 +143,27 @@ class Recorder:
             both["undelivered"] = self._undelivered(archive, recording)
             write_json(archive.with_name(archive.name.replace(".tar.", ".json.")), recording | both)
 
-    def _play(self, gavel: Installation, busy_bids: int) -> tuple[Scenario, dict[str, str]]:
+    def _play(self, gavel: Installation, name: str) -> tuple[Scenario, dict[str, str]]:
         gavel.set_clock(FIRST_DAY_S)
         # Without the setting, a single process stores a secret of its own.
         gavel.start(**{"CLUSTER_TOKEN": ""} if len(gavel.processes) == 1 else {})
         scenario = Scenario(gavel)
         scenario.first_day()
         gavel.wait_for_views()
+        if name == "restored":
+            stop_and_restore(gavel)
         gavel.stop()
         gavel.set_clock(FIRST_DAY_S + 10 * DAY_S)
-        with (contextlib.closing(MailServer()) as mail, fake_stripe(gavel.clock) as stripe,
+        with (contextlib.closing(MailServer()) as mail, contextlib.ExitStack() as stripe,
               receivers(gavel, 500) as (working, failing)):
-            gavel.start(MAIL_URL=mail.url, **stripe)
+            gavel.start(MAIL_URL=mail.url, **stripe.enter_context(fake_stripe(gavel.clock)))
+            if name == "restored":
+                scenario.after_restore()
             kinds = f"/api/notifications?kinds={','.join(KINDS)}"
             before = len(gavel.call("GET", kinds, None, ADMIN).json["notifications"])
-            scenario.last_day(working, failing, mail, busy_bids)
+            scenario.last_day(working, failing, mail, stripe.close, BUSY_BIDS.get(name, 3))
             count = len(gavel.call("GET", kinds, None, ADMIN).json["notifications"]) - before
+            count += scenario.unlisted_notices
             wait_for(lambda: len(messages_of(working)) == count and failing.messages, 30,
                      f"the webhook has {count} messages")
             return scenario, messages_of(working)

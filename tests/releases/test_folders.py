@@ -193,6 +193,25 @@ class WithPasskey:
             self.assertEqual(answer.json["account"]["number"], recorded["account"])
 
 
+class WithReceipts:
+    def test_the_receipts_that_the_release_has_signed_hold_against_new_proofs(self):
+        self.assertTrue(self.recording["receipts"])
+        with self.open(10) as gavel:
+            gavel.start()
+            for lot, receipts in self.recording["receipts"].items():
+                path = f"/api/auctions/{lot}"
+                # A sealed lot has a proof only after its end. Some lots have ended already.
+                send(gavel, request("POST", path + "/close", None, ADMIN))
+                options = []
+                for number, receipt in enumerate(receipts):
+                    (gavel.folder / f"receipt-{number}.json").write_text(json.dumps(receipt))
+                    options += ["--receipt", f"receipt-{number}.json"]
+                proof = send(gavel, request("GET", path + "/proof")).text
+                said = gavel.run("verify", *options, "-", stdin=proof)
+                self.assertIn("the proof has what the house has signed", said)
+                self.assertNotIn("CHECK", said)
+
+
 class WithBackups:
     def test_a_backup_after_the_upgrade_restores_old_and_new_bids(self):
         """If the release has begun the folder of the backup, the new one continues it."""
@@ -239,6 +258,8 @@ def add_classes():
             bases = [Folder]
             if name != "export":  # which has the log only
                 bases += [WithWebhooks] + [WithPasskey] * (release.name != "0.1")
+            if release.name not in ("0.1", "0.2", "0.3", "0.4"):
+                bases.append(WithReceipts)
             if name in ("machine", "pruned", "backup"):
                 bases.append(WithBackups)
             if (release.name, name) == ("0.2", "backup"):

@@ -80,6 +80,7 @@ class Installation:
         self.folder = Path(tempfile.mkdtemp(prefix="gavel-test-"))
         self.processes: dict[str, GavelProcess] = {}
         self.clock: dict[str, str] = {}
+        self.started_with: dict[str, str] = {}  # all settings of the last start()
         self._ahead_s = 0.0
         self._pids: list[int] = []
         help_text = self.run("--help", settings={})
@@ -160,12 +161,16 @@ class Installation:
 
     def start(self, **settings: str) -> None:
         """`settings` apply to this start only."""
+        self.started_with = self.environment | settings
         for process in self.processes.values():
             usual = process.environment
             process.environment = {**usual, **self.clock, **settings}
             process.start()
             process.environment = usual
             self._pids.append(process.pid)
+        self.wait_until_ready()
+
+    def wait_until_ready(self) -> None:
         wait_for(self._is_ready, 60, "all services are ready")
         self.wait_for_views()
 

@@ -4,7 +4,7 @@ Add what a new release stores here. A step runs if the release's OpenAPI documen
 from __future__ import annotations
 
 import base64
-from typing import Any
+from typing import Any, Callable
 
 from harness import passkey
 from harness.gavel_process import CLUSTER, OPERATOR
@@ -15,23 +15,32 @@ from harness.waiting import wait_for
 from harness.webhook_receiver import Receiver
 
 from .exchange import Request, request
-from .gala_steps import GalaSteps
 from .installation import ADMIN
 from .steps import DAY_S
+from .steps.event_steps import EventSteps
+from .steps.guest_steps import GuestSteps
+from .steps.receipt_steps import ReceiptSteps
+from .steps.refund_steps import RefundSteps
+from .steps.saved_card_steps import SavedCardSteps
+from .steps.setup_steps import SetupSteps
 
 MONTH = {"duration_seconds": 30 * DAY_S}
 PROXY = {"proxy": True, "increments": 5}
 KINDS = ["won", "outbid", "lost", "unsold", "extended"]
+CHARGE_KINDS = ["charge_succeeded", "charge_failed"]
 WEBHOOK_SECRET = "whsec_" + base64.b64encode(b"the secret of recorded webhooks.").decode()
 GO_EXECUTE = "/auction.AuctionGateway/Execute"
 HOUSE_OF_SALES = {"time_zone": "Europe/Berlin", "language": "de", "bidder_names": "shown",
                   "address": "1 Quay", "tax_number": "DE 123", "iban": "DE89370400440532013000",
                   "payment_link": "https://pay.example.org/{amount}"}
 LIVE = "/api/auctions/{auction_id}/live"
+GIVERS = "/api/sales/{sale_id}/givers"
+GUESTS = "/api/sales/{sale_id}/guests"
+CHARGES = "/api/sales/{sale_id}/charges"
 PROBLEM = {"Accept": "application/problem+json"}
 
 
-class Scenario(GalaSteps):
+class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps, SetupSteps):
     # ---- The first day ----
 
     def first_day(self) -> None:
@@ -53,6 +62,10 @@ class Scenario(GalaSteps):
             self._old_sale()
         if self.has(LIVE):
             self._settled_sale()
+        if self.has(GIVERS, "get"):
+            self._old_gift()
+        if self.has("/api/setup", "patch"):
+            self._save_settings()
         self.repeats.clear()
 
     def _post_event(self, lot: str, kind: str, payload: Any) -> None:
@@ -61,8 +74,18 @@ class Scenario(GalaSteps):
 
     # ---- The last day ----
 
+    def after_restore(self) -> None:
+        """The next line of the open lot's journal names the log's new generation."""
+        def is_searching() -> bool:
+            status = self._do("GET", "/api/cards", None, ADMIN).json
+            return status.get("restore", {}).get("searching", False)
+
+        wait_for(lambda: not is_searching(), 30, "the payments at Stripe are read")
+        self._with_key("/api/cards/confirm_restore", {}, ADMIN)
+        self._bids("old open", dan=20)
+
     def last_day(self, working: Receiver, failing: Receiver, mail: MailServer,
-                 busy_bids: int) -> None:
+                 stop_stripe: Callable[[], None], busy_bids: int) -> None:
         if self.has("/api/sales"):  # so that most keys are in the archive
             self._do("PUT", "/settings/key_batch", {"value": "50"}, CLUSTER, "auction_service")
         self._busy_lot(busy_bids)
@@ -80,10 +103,13 @@ class Scenario(GalaSteps):
             self._sales()
         if self.has(LIVE):
             self._gala()
+        self._since_0_4(mail, stop_stripe)
         if self.has("/api/sessions", "get"):
             self._devices(working.url + "/push")
         if self.has("/api/outbox", "get"):
             self._waiting_mail(mail)
+        if self.has(GUESTS, "patch"):
+            self._waiting_invitation()
         if self.has("/api/auctions/extend"):
             self._with_key("/api/auctions/extend", {"seconds": 600}, ADMIN)
         self._fill_a_snapshot()
@@ -95,6 +121,20 @@ class Scenario(GalaSteps):
                              self._do("GET", "/api/transactions").json["transactions"]),
                  30, "all transactions are finished")
         self.gavel.wait_for_views()
+
+    def _since_0_4(self, mail: MailServer, stop_stripe: Callable[[], None]) -> None:
+        if self.has("/api/sales/{sale_id}/screen", "put"):
+            self._event()
+        if self.has(GIVERS, "get"):
+            self._refunds()
+        if self.has(GUESTS, "patch"):
+            self._guests(mail)
+        if self.has(CHARGES):
+            self._saved_cards(stop_stripe)
+        if self.has("/api/log/keys"):
+            self._signed_receipts()
+        if self.has("/api/setup", "patch"):
+            self._setup_session()
 
     def _busy_lot(self, bids: int) -> None:
         """Thousands of bids fill the compressed blocks of the log, the events and the history."""
@@ -119,7 +159,8 @@ class Scenario(GalaSteps):
                 self._do("POST", "/api/webhooks", body, ADMIN).json["webhook"]["id"])
 
         self._do("DELETE", add(working.url + "/deleted", KINDS), None, ADMIN)
-        paths = [add(working.url, KINDS), add(failing.url, ["won"])]
+        kinds = KINDS + (CHARGE_KINDS if self.has(CHARGES) else [])
+        paths = [add(working.url, kinds), add(failing.url, ["won"])]
         if self.has("/api/webhooks/{webhook_id}/secret"):
             paths.append(add(working.url + "/off", ["unsold"]))
             self._do("POST", paths[-1] + "/secret", {"overlap_seconds": DAY_S}, ADMIN)
@@ -327,15 +368,12 @@ class Scenario(GalaSteps):
             self._with_key(self._path(lot, "bid"), {"amount": 20}, winner)
             self._end(lot)
 
-        def waiting() -> list[dict]:
-            return self._do("GET", "/api/outbox", None, ADMIN).json["mails"]
-
         win("mailed win")
         mail.mail_to("winner@example.org")
-        wait_for(lambda: not waiting(), 30, "all mails are sent")
+        wait_for(lambda: not self._waiting_mails(), 30, "all mails are sent")
         mail.close()
         win("waiting win")
-        wait_for(waiting, 30, "the mail waits")
+        wait_for(self._waiting_mails, 30, "the mail waits")
         self.reads.append(request("GET", "/api/outbox", None, ADMIN))
 
     # ---- What is recorded ----

@@ -1,4 +1,4 @@
-"""The single requests of which a scenario consists."""
+"""The single requests of which a scenario consists. Each module has the steps of one subject."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from typing import Any, Mapping
 
 from harness.http_client import Answer
 
-from .exchange import Request, request, send
-from .installation import ADMIN, Installation
+from ..exchange import Request, request, send
+from ..installation import ADMIN, Installation
 
 DAY_S = 86_400
 
@@ -23,6 +23,8 @@ class Steps:
         self.reads: list[Request] = []  # besides those of all_reads()
         self.writes: list[Request] = []  # for later: their results depend on stored secrets
         self.passkey: dict[str, Any] | None = None
+        self.receipts: dict[str, list[dict]] = {}  # the signed files of a bidder, by lot id
+        self.unlisted_notices = 0  # the working webhook gets them, but /api/notifications does not
         self._keys = 0
 
     def has(self, path: str, method: str = "post") -> bool:
@@ -75,3 +77,11 @@ class Steps:
     def _card(self, role: str, limit: float | None = None) -> str:
         body = {"count": 1, "role": role, "limit": limit}
         return self._do("POST", "/api/accounts", body, ADMIN).json["accounts"][0]["link"]
+
+    def _guest(self, name: str, limit: float) -> tuple[int, dict[str, str]]:
+        """The number of a new bidder's account, and its cookie."""
+        path, cookie = self._sign_in(self._card("bidder", limit), name)
+        return int(path.rpartition("/")[2]), cookie
+
+    def _waiting_mails(self) -> list[dict]:
+        return self._do("GET", "/api/outbox", None, ADMIN).json["mails"]

@@ -6,9 +6,9 @@ from typing import Any
 
 from harness.invoices import FEES
 
-from .exchange import request
-from .installation import ADMIN
-from .steps import DAY_S, Steps
+from ..exchange import request
+from ..installation import ADMIN
+from . import DAY_S, Steps
 
 
 class SaleSteps(Steps):
@@ -22,6 +22,10 @@ class SaleSteps(Steps):
     def _lots_of(self, sale: str, *names: str, **fields: Any) -> None:
         for name in names:
             self._create(name, ADMIN, sale_id=sale.rpartition("/")[2], **fields)
+
+    def _item(self, sale: str, **fields: Any) -> str:
+        """Returns its path."""
+        return f"{sale}/items/" + self._with_key(sale + "/items", fields, ADMIN).json["item"]["id"]
 
     def _correct(self, lot: str, kind: str, **fields: Any) -> None:
         self._with_key(self._path(lot, "corrections"),

@@ -9,8 +9,8 @@ from harness.http_client import call
 from harness.invoices import FEES
 from harness.waiting import wait_for
 
-from .exchange import request
-from .installation import ADMIN
+from ..exchange import request
+from ..installation import ADMIN
 from .sale_steps import SaleSteps
 
 
@@ -87,11 +87,9 @@ class GalaSteps(SaleSteps):
     def _items(self) -> None:
         sale = self._sale("Dinner")
         self._lots_of(sale, "valued", value=15)
-        seats, appeal = (
-            f"{sale}/items/" + self._with_key(sale + "/items", item, ADMIN).json["item"]["id"]
-            for item in ({"name": "Seat", "price": 100, "stock": 5, "max_per_buyer": 3, "value": 60,
-                          "tax_percent": 7},
-                         {"name": "A new roof", "levels": [500, 100], "goal": 20_000}))
+        seats = self._item(sale, name="Seat", price=100, stock=5, max_per_buyer=3, value=60,
+                           tax_percent=7)
+        appeal = self._item(sale, name="A new roof", levels=[500, 100], goal=20_000)
         self._with_key(sale + "/open", None, ADMIN)
         self._bids("valued", ann=40)
         self._end("valued")
