@@ -117,6 +117,22 @@ class Creates(SystemTest):
                 gavel.restart()
             gavel.stop()
 
+    def test_new_accounts_have_a_warning_for_each_field_that_is_not_in_the_description(self):
+        gavel = self.platform()
+        [operator] = people(gavel, 1, "operator")
+
+        def warning(body):
+            answer = gavel.call("POST", "/api/accounts", body, operator.headers)
+            self.assert_answer(answer, 201)
+            return answer.headers.get("gavel-warning")
+
+        schemas = gavel.call("GET", "/openapi.json").json["components"]["schemas"]
+        *fields, last = schemas["NewAccounts"]["properties"]
+        self.assertEqual(warning({"limt": 500}),
+                         f"an unknown field is ignored: use {', '.join(fields)} or {last}")
+        self.assertIsNone(warning({"count": 1, "role": "bidder", "limit": None, "paddle": "7"}))
+        self.assertIsNone(warning({"paddles": ["8"], "expires_at": time.time() + 60}))
+
     def test_a_page_of_another_site_can_read_the_warning(self):
         origin = "https://shop.example"
         gavel = self.platform(environment={"CORS_ORIGINS": origin})

@@ -491,7 +491,12 @@ void AccountsAPI::create_accounts(const JSONRequest& request, const Responder& r
         secret = new_secret(parts_.host);
         body["links"].push_back(sha256_text(secret));
     }
-    const auto finish = [this, secrets](const json& created, const Responder& answer) {
+    // A misspelled `limit` would silently create accounts that can spend any amount.
+    const bool has_unknown_field =
+        members(object, {"count", "role", "limit", "expires_at", "paddle", "paddles"}).size() <
+        object.size();
+    const auto finish = [this, secrets, has_unknown_field](const json& created,
+                                                           const Responder& answer) {
         const json& accounts = created.at("accounts");
         std::vector<json> cards;
         for (std::size_t i = 0; i < secrets.size(); ++i) {
@@ -500,6 +505,11 @@ void AccountsAPI::create_accounts(const JSONRequest& request, const Responder& r
         }
         Response response = answer_with_qr_codes(parts_.host.loop(), "accounts", std::move(cards));
         response.status = 201;
+        if (has_unknown_field) {
+            response.headers.set("Gavel-Warning",
+                                 "an unknown field is ignored: use count, role, limit, expires_at, "
+                                 "paddle or paddles");
+        }
         answer(std::move(response));
     };
     parts_.writes.send(following(request, "POST", "/accounts", json_text(body)),
