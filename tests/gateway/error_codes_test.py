@@ -10,9 +10,10 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 
-# The general code of each status, and where a code stands beside a status or in the header.
+# The general code of each status, and where a code stands beside a status, in the header or in a
+# constant.
 GENERAL = re.compile(r'(?:case \d{3}|default): return "([a-z_]+)";')
-SPECIFIC = re.compile(r'\b[45]\d\d,\s*"([a-z_]+)"|\berror_header,\s*"([a-z_]+)"')
+SPECIFIC = re.compile(r'\b[45]\d\d,\s*"([a-z_]+)"|(?:\berror_header,|_code =)\s*"([a-z_]+)"')
 
 
 def used_codes() -> set[str]:
