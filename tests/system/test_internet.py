@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import shutil
 import socket
 import ssl
@@ -140,6 +141,15 @@ class Secret(SystemTest):
         gavel.one.start()
         wait_for(lambda: "gateway.invalid has a public address or name" in gavel.one.log(), 10,
                  "the log has the warning")
+
+
+class CaddyConfigurations(SystemTest):
+    def test_publish_and_compose_use_the_transport_that_the_benchmark_measures(self):
+        measured, *others = (
+            re.findall(r"transport http \{[^}]*\}", (ROOT / "services/runner" / file).read_text())
+            for file in ("deploy/Caddyfile", "deploy/internet/Caddyfile", "package/publish.cpp"))
+        self.assertEqual(len(measured), 1)
+        self.assertEqual(others, [measured, measured])
 
 
 class ComposeProfile(SystemTest):
