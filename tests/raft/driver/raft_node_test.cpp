@@ -428,7 +428,7 @@ TEST_CASE("an invalid change of members is refused and changes nothing") {
     for (const auto* body : {"{}", R"({"id":4,"url":"http://node-4:9001"})"}) {
         const auto answer = cluster.ask(leader, "POST", "/raft/members", body);
         CHECK(answer->status() == 400);
-        CHECK(contains(answer->body(), "JOIN="));
+        CHECK(contains(answer->body(), "start it with JOIN"));
     }
     const auto join = [&](const std::string& url) {
         const JoinRequest request{"a disk", "", url, 9001, "http://node-1:9001"};
