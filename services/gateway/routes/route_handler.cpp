@@ -79,6 +79,7 @@ void RouteHandler::answer(const Route& row, const JSONRequest& request,
         work(caller, named);
     };
     lookup_.find(request, respond, lifetime_.guard(std::move(check)));
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 }
 
 void RouteHandler::require_credential(const JSONRequest& request) const {
