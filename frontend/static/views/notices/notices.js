@@ -107,7 +107,8 @@ export class Notice {
     });
     link.addEventListener('click', () => this.close());
     this.root = element('div', { className: 'notice' },
-      element('p', {}, element('strong', { textContent: `${TITLES[kind]}: ` }), link),
+      element('p', {}, ...texts.notices.heading(
+        { kind: element('strong', { textContent: TITLES[kind] }), lot: link })),
       element('p', { textContent: words }), dismiss);
     this.root.dataset.kind = kind;
     if (kind !== 'outbid') this.root.setAttribute('aria-live', 'polite');
