@@ -155,6 +155,27 @@ scenario('no page chooses a forgotten rehearsal, in any state of the real sale',
     await eventually(async () => assert.equal(await chosen.inputValue(), ids[1]));
   }, { launch: () => GavelProcess.launch({ environment: { ACCESS: 'accounts' } }) });
 
+scenario('a guest whose bid is voided is not told that she was outbid', async (dashboard) => {
+  const guest = await joinAsGuest(dashboard);
+  const { id } = await operator.createAuction({ name: 'Hamper', starting_bid: 10 });
+  const { accounts: [rival] } = await post('accounts', {});
+  const bidByRival = (amount) => post(`auctions/${id}/bid`, { bidder: `#${rival.number}`, amount });
+  await bidByRival(20);
+  await dashboard.go(`#/auctions/${id}`);
+  await dashboard.typeBid('150');
+  await expectText(dashboard.price, '$150.00');
+  await post(`auctions/${id}/corrections`,
+    { kind: 'void_bid', reason: 'typing_error', bidder: guest });
+  await expectText(dashboard.price, '$20.00');
+  await expectText(dashboard.standing, 'The house has voided your bid.');
+  assert.doesNotMatch(await dashboard.page.locator('main').innerText(), /Your bid of \$150/);
+
+  await dashboard.typeBid('30');
+  await expectText(dashboard.price, '$30.00');
+  await bidByRival(40);
+  await expectText(dashboard.standing, /^Outbid/);
+});
+
 scenario('a lot shows each correction, and its bidder gets a notice', async (dashboard) => {
   const { page } = dashboard;
   const guest = await joinAsGuest(dashboard);

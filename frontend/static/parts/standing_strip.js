@@ -27,9 +27,9 @@ export class StandingStrip {
     this.root.hidden = standing === null || isAfterHammer(auction);
     if (standing === null) return;
     setData(this.root, 'standing', standing);
-    const isAlone = standing === 'outbid' && auction.highest_bidder === '';
+    const hasNoBidLeft = standing === 'outbid' && (auction.highest_bidder === '' || most === null);
     setText(this.root,
-      isVoided && isAlone ? texts.lot.ownVoided : sentenceFor(standing, auction, most, fees));
+      isVoided && hasNoBidLeft ? texts.lot.ownVoided : sentenceFor(standing, auction, most, fees));
   }
 }
 

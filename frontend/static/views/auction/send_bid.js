@@ -22,13 +22,16 @@ const NOT_OF_PRICE = [
 // Returns { accepted, isTemporary, resultFor(auction) }; resultFor() returns { words, outcome }.
 // isTemporary: the server could not be reached. A refusal can also have isTooLow.
 export async function sendBid(auctionId, bid, identity, current, onRetry) {
-  const standing = highestOffer(auctionId, bid.bidder, voidedAt(current(), identity));
+  const lastVoid = voidedAt(current(), identity);
+  const standing = highestOffer(auctionId, bid.bidder, lastVoid);
   try {
     await withTerms(current(), identity, () => placeBid(auctionId, bid, onRetry));
     const describe = identity.is(bid.bidder) ? ownResult : guestResult;
     return {
       accepted: true, isTemporary: false,
-      resultFor: (auction) => describe(auction, bid, standing),
+      // A bid that the house has voided since was not beaten.
+      resultFor: (auction) => (voidedAt(auction, identity) > lastVoid
+        ? { words: '', outcome: 'none' } : describe(auction, bid, standing)),
     };
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
