@@ -88,6 +88,7 @@ void MemberSearch::search() {
             if (!url.empty() && url != other.logged.url) urls.insert(url);
         }
     }
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
     for (const std::string& url : urls) {
         send(url, [this, url](const ServiceResult& result) { searched(url, result); });
     }
