@@ -295,7 +295,7 @@ class Server(MailsTest):
         self.assertRegex(self.send_test_mail(self.machine())["result"], "^550 ")
 
     def test_the_login_uses_a_mechanism_that_can_work(self):
-        self.allow_fault("takes no mails: no login fits", "the first offer has none")
+        self.allow_fault("takes no mails: none of the server", "the first offer has none")
         gavel = self.machine({"MAIL_URL": self.server.url.replace("//", "//house:secret@")})
         self.server.set_rules(mechanisms="GSSAPI XOAUTH2")
         self.assertEqual(self.send_test_mail(gavel)["result"],
