@@ -530,6 +530,7 @@ TEST_CASE("no callback is called after the client was destroyed, not even at the
         request.timeout_ms = 1;
         client->send(request, [&](const ServiceResult&) { ++called; });
         thread.loop().post([&called, moved = std::shared_ptr(std::move(client))]() mutable {
+            called = 0;  // on a busy machine, the first deadline passes while the client exists
             moved->send(get("/2"), [&called](const ServiceResult&) { ++called; });
             moved = nullptr;
         });
