@@ -100,8 +100,8 @@ Mail Letterhead::linked_mail(std::string subject, const std::string& text, const
                             words + "\n\n" + url + '\n', unsubscribe_key);
 }
 
-// A loopback address counts as reachable: the reader is then someone who is trying Gavel out on
-// this machine.
+// Returns false for a loopback address. Only a trial uses such an address, and its recipients open
+// their mails on this machine, where the links work.
 bool Letterhead::is_out_of_reach() const {
     std::string_view host = public_url;
     host.remove_prefix(std::min(host.find("//") + 2, host.size()));
