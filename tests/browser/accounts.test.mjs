@@ -545,14 +545,14 @@ scenario('the audit log can be filtered and read page by page', async (dashboard
   for (const { number } of await operator.makeCards(60)) {
     await operator.request('PATCH', `/api/accounts/${number}`, { limit: 5 });
   }
-  await eventually(async () => { // the log is written with a delay
-    const { rows } = await operator.request('GET', `/api/audit?account=${ann.number}`);
-    assert.ok(rows.some(({ status }) => status === 403));
+  const ada = (await joinAs(dashboard, 'auditor', 'Ada')).slice(1);
+  await eventually(async () => { // the log is written with a delay, and in order
+    const { rows } = await operator.request('GET', `/api/audit?account=${ada}`);
+    assert.ok(rows.some(({ target }) => target === '/api/sign_in'));
   });
-  await joinAs(dashboard, 'auditor', 'Ada');
   await page.getByRole('link', { name: 'Audit log' }).click();
   const rows = page.getByRole('table', { name: 'Audit log' }).locator('tbody tr');
-  await expectText(rows.first(), /\w+ #\d+/);
+  await expectText(rows.first(), new RegExp(`Ada #${ada}`));
   await expectCount(rows, 50);
   await button(page, 'Older').click();
   await eventually(async () => assert.ok(await rows.count() > 60));
