@@ -11,6 +11,7 @@
 #include "services/auction/attachments/image_library.h"
 #include "services/auction/proofs/proof_check.h"
 #include "tests/auction/ruled_commands.h"
+#include "tests/auction/sale_commands.h"
 #include "tests/auction/service.h"
 #include "tests/support/temporary_directory.h"
 
@@ -152,6 +153,25 @@ TEST_CASE("an auction comes back as it was, can be settled, and leaves again") {
     REQUIRE(again.size() == 2);
     CHECK(read_auction(again[1].state).settlement->paid_us != 0);
     CHECK(b.book.accounts().committed_units(1) == money(80).units);
+}
+
+TEST_CASE("a lot without a sale counts while it is in the book, also when another one leaves") {
+    SaleBook b;
+    const SaleId sale = b.sale({.name = "Evening", .currency = currency_named("GBP")});
+    b.done(lot_of(sale));
+    CHECK_FALSE(b.book.has_lots_without_sale());
+    won_auction(b);
+    CHECK(AuctionBook::deserialize(b.book.serialize()).has_lots_without_sale());
+    const auto left = wait(b, 8 * day_us).left;
+    REQUIRE(left.size() == 1);
+    b.done(steer(sale, SaleStep::close));
+    CHECK_FALSE(b.book.has_lots_without_sale());
+
+    // The sale's lot leaves as the other one returns, so the number of lots stays the same.
+    b.now_us += 8 * day_us;
+    b.done({.action = RecallAuction{left[0].state}});
+    CHECK(b.book.auctions().size() == 1);
+    CHECK(b.book.has_lots_without_sale());
 }
 
 TEST_CASE("under older rules auctions stay, and the first newer command begins their week") {

@@ -134,6 +134,8 @@ class AuctionBook {
     const std::vector<std::unique_ptr<const Auction>>& auctions() const { return auctions_.all(); }
     // The number of all auctions, including those that have left the book.
     std::uint64_t created_count() const { return auctions_.created_count(); }
+    // Auctions that have left the book do not count.
+    bool has_lots_without_sale() const { return auctions_.count_without_sale() > 0; }
     // The images of auctions that have left the book.
     const std::set<Digest>& archived_images() const { return auctions_.archived_images(); }
 

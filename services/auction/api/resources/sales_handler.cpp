@@ -1,5 +1,3 @@
-#include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <utility>
 
@@ -149,20 +147,8 @@ class SalesHandler : public JSONRequestHandler {
             append_sale(body, sale, sales(), Extent::in_list, is_for_staff,
                         courier_.takes_saved_cards());
         body += R"(],"has_lots_without_sale":)";
-        return JSONResponse::rendered(200, body + (has_lots_without_sale() ? "true}" : "false}"));
-    }
-
-    // True if a lot in the book belongs to no sale. The result is cached until the number of
-    // created lots, or of lots in the book, changes.
-    bool has_lots_without_sale() {
-        const AuctionBook& book = submitter_.house().live().book();
-        const auto& lots = book.auctions();
-        if (searched_.created != book.created_count() || searched_.in_book != lots.size()) {
-            searched_ = {book.created_count(), lots.size(),
-                         std::any_of(lots.begin(), lots.end(),
-                                     [](const auto& lot) { return lot->sale_id() == 0; })};
-        }
-        return searched_.has_found;
+        body += submitter_.house().live().book().has_lots_without_sale() ? "true}" : "false}";
+        return JSONResponse::rendered(200, std::move(body));
     }
 
     Response get_sale(const JSONRequest& request) {
@@ -234,15 +220,8 @@ class SalesHandler : public JSONRequestHandler {
         return JSONResponse::rendered(status, body + '}');
     }
 
-    struct LastSearch {
-        std::uint64_t created = 0;
-        std::size_t in_book = 0;
-        bool has_found = false;
-    };
-
     Submitter& submitter_;
     const CardCourier& courier_;
-    LastSearch searched_;
 };
 
 }  // namespace

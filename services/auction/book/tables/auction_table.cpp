@@ -7,6 +7,7 @@ namespace gavel::auction {
 void AuctionTable::add(std::unique_ptr<Auction> auction) {
     if (auction->number == 0) auction->number = ++created_count_;
     by_id_.emplace(auction->id, auction.get());
+    if (auction->sale_id() == 0) ++count_without_sale_;
     const auto later = std::partition_point(
         auctions_.begin(), auctions_.end(),
         [&auction](const auto& other) { return other->number < auction->number; });
@@ -47,6 +48,7 @@ void AuctionTable::archive(const Auction& auction) {
     }
     resting_.erase({auction.resting_since_us, auction.id});
     by_id_.erase(auction.id);
+    if (auction.sale_id() == 0) --count_without_sale_;
     last_used_ = nullptr;
 }
 

@@ -45,6 +45,8 @@ class AuctionTable {
     void add(std::unique_ptr<Auction> auction);
     // Including those that have left the book.
     std::uint64_t created_count() const { return created_count_; }
+    // The number of auctions in the book that belong to no sale.
+    std::size_t count_without_sale() const { return count_without_sale_; }
 
     // The watched auctions by Auction::due_us(), which must not change while they are watched.
     const ByTime& due() const { return due_; }
@@ -77,6 +79,7 @@ class AuctionTable {
     std::unordered_map<AuctionId, const Auction*> by_id_;
     const Auction* last_used_ = nullptr;  // cached, since most look-ups repeat the last one
     std::uint64_t created_count_ = 0;
+    std::size_t count_without_sale_ = 0;
     ByTime due_;
     ByTime resting_;
     std::set<Digest> archived_images_;
