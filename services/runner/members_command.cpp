@@ -72,12 +72,13 @@ std::string run_members_command(const MembersOptions& options) {
     const CommandClient node = first_running_node(
         settings, options.url.empty() ? settings.backup_source().auction_urls
                                       : std::vector{ServiceURL::parse(options.url)});
+    // The status is read before the change, because the node may be the one that is removed, which
+    // then exits.
+    nlohmann::json status = node.call({"GET", "/raft/status"});
     const nlohmann::json changed = change ? node.call(*change) : nlohmann::json::object();
-    // Send no further request, because the node that was called may be the removed one, which is
-    // now exiting.
-    if (options.remove) return member_lines(changed.at("members"), nullptr);
-    const nlohmann::json status = options.lead ? changed : node.call({"GET", "/raft/status"});
-    const nlohmann::json listed = options.add ? changed : node.call({"GET", members_route});
+    if (options.lead) status = changed;
+    const nlohmann::json listed =
+        options.add || options.remove ? changed : node.call({"GET", members_route});
     return member_lines(listed.at("members"), status.value("leader_id", nlohmann::json()));
 }
 

@@ -36,8 +36,7 @@ class MembersCommand(RaftTest):
         self.assertIn(f"\n4 learner {fourth.url}\n",
                       members(second.url, "--add", f"4={fourth.url}").stdout)
         wait_for(lambda: fourth.ask("/readyz"), 20, "the fourth node is ready")
-        self.assertEqual(members(fourth.url, "--remove", "4").stdout,
-                         listed.replace("leader", "voter"))
+        self.assertEqual(members(fourth.url, "--remove", "4").stdout, listed)
         self.assertEqual(fourth.process.wait(20), 0)
 
     def test_mistakes_are_explained(self):
