@@ -248,6 +248,7 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
 }
 
 void DeliveryHandler::read_lots(const std::shared_ptr<Draft>& draft) {
+    if (draft->amounts.empty()) return send(draft);
     const auto open = std::make_shared<std::size_t>(draft->amounts.size());
     for (const auto& [id, amount] : draft->amounts) {
         parts_.directory.ask("GET", "/auctions/" + std::to_string(id) + "?level=linearizable",

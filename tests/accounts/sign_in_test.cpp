@@ -99,6 +99,19 @@ TEST_CASE("an account gets an address once its link was used, but never that of 
     CHECK(email_of("42").is_null());
 }
 
+TEST_CASE("a mail without notices is skipped, whatever its kind") {
+    ServedAccounts s;
+    s.ask(202, "POST", "/sign_in/mail", {{"email", "ann@example.org"}, {"account", 42}});
+    s.ask(200, "POST", "/sign_in", s.link_proof(s.secret_of_mail(1)));
+    using Kind = Notice::Kind;
+    for (const Kind kind :
+         {Kind::won, Kind::outbid, Kind::invoice_issued, Kind::gift_receipt, Kind::invitation}) {
+        const json mail{{"id", "m"}, {"account", 42}, {"kind", kind}, {"notices", json::array()}};
+        CHECK(s.ask(200, "POST", "/mails", mail)["result"] == "skipped");
+    }
+    CHECK(s.mails.size() == 1);
+}
+
 TEST_CASE("links to a former address of an account let nobody in") {
     ServedAccounts s;
     std::size_t mails = 0;
