@@ -96,7 +96,8 @@ class InstalledPackage(unittest.TestCase):
         self.shell("rm -rf /var/lib/caddy/.local /var/lib/caddy/.config "
                    "/etc/hosts /etc/resolv.conf")
         self.run_in("systemctl", "mask", "systemd-networkd-wait-online")  # there is only loopback
-        self.write("/etc/hosts", f"127.0.0.1 localhost {NAME} other.example.org\n")
+        self.write("/etc/hosts", f"127.0.0.1 localhost {NAME} other.example.org\n"
+                                 "127.0.0.1 second.example.org\n")
         self.write(SETTINGS[1], OTHER_SITE, ">>")
         before = self.run_in("cat", *SETTINGS)
 
@@ -111,10 +112,17 @@ class InstalledPackage(unittest.TestCase):
         self.assertIn("port 80 is taken by python3", publish(NAME))
         self.run_in("systemctl", "stop", "web")
         self.start_pebble()
-        # Nothing listens on the port of this authority.
-        self.assertIn("did not obtain a certificate",
-                      publish(NAME, "--wait", "1", "--acme-url", "https://localhost:14001/dir"))
-        self.assertEqual(self.run_in("cat", *SETTINGS), before)
+
+        def assert_failure_changes_nothing(name: str, root: str) -> None:
+            show_files = f"tail -v -n +1 {SETTINGS[0]} /etc/caddy/*"
+            files = self.shell(show_files)
+            # Nothing listens on the port of this authority.
+            self.assertIn("did not obtain a certificate",
+                          publish(name, "--wait", "1", "--acme-url", "https://localhost:14001/dir",
+                                  "--acme-root", root))
+            self.assertEqual(self.shell(show_files), files)
+
+        assert_failure_changes_nothing(NAME, "/root/pebble.pem")
 
         site = f"https://{NAME}"
         printed = publish(NAME, *AUTHORITY)
@@ -144,6 +152,7 @@ class InstalledPackage(unittest.TestCase):
         self.assertEqual(self.change(site, BACKUP_DIR="/var/backups/gavel")["address"]["kind"],
                          "internet")
 
+        assert_failure_changes_nothing("second.example.org", "/root/issuer.pem")
         self.assertIn("no longer on the Internet", publish("--undo"))
         self.assertEqual(self.run_in("cat", *SETTINGS), before)
         self.assertEqual(self.run_in("curl", "-s", "http://other.example.org"), "the other site")

@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstring>
 #include <memory>
+#include <optional>
 #include <ostream>
 #include <stdexcept>
 #include <thread>
@@ -182,6 +183,16 @@ class ServiceFile {
     std::string present_;
 };
 
+// Removes the file if there is no certificate.
+void set_acme_root(const std::optional<std::string>& certificate) {
+    if (certificate == read_file(acme_root_path)) return;
+    if (certificate) {
+        replace_system_file(acme_root_path, *certificate);
+    } else {
+        remove_file(acme_root_path);
+    }
+}
+
 void wait_for_certificate(const std::string& name, const std::string& addresses, int seconds) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
     while (!serves_here_over_tls(name, "/readyz")) {
@@ -212,15 +223,16 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
         require_program(
             {"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "--yes", "caddy"});
     }
-    if (!options.acme_root.empty()) {
-        const auto root = read_file(options.acme_root);
-        if (!root) throw std::runtime_error("the file " + options.acme_root + " does not exist");
-        replace_system_file(acme_root_path, *root);
+    const auto root_before = read_file(acme_root_path);
+    const auto root = options.acme_root.empty() ? root_before : read_file(options.acme_root);
+    if (!root && !options.acme_root.empty()) {
+        throw std::runtime_error("the file " + options.acme_root + " does not exist");
     }
 
     ServiceFile gavel(Environment::settings_file(), "gavel", "restart");
     ServiceFile caddy(caddyfile_path, "caddy", "reload-or-restart");
     try {
+        set_acme_root(root);
         caddy.write_own_lines(site);
         require_program({"caddy", "adapt", "--config", caddyfile_path});
         // Make Gavel require accounts before Caddy exposes it to the Internet.
@@ -231,6 +243,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
         progress << "Waiting for the certificate of " << name << '\n' << std::flush;
         wait_for_certificate(name, addresses, options.wait_seconds);
     } catch (const std::runtime_error& error) {
+        set_acme_root(root_before);
         caddy.revert();
         gavel.revert();
         throw std::runtime_error(std::string(error.what()) + "\nThe settings are as they were.");
