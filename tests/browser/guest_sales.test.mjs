@@ -168,6 +168,7 @@ scenario('a guest whose bid is voided is not told that she was outbid', async (d
     { kind: 'void_bid', reason: 'typing_error', bidder: guest });
   await expectText(dashboard.price, '$20.00');
   await expectText(dashboard.standing, 'The house has voided your bid.');
+  assert.equal(await dashboard.standing.getAttribute('data-standing'), 'voided'); // not red
   assert.doesNotMatch(await dashboard.page.locator('main').innerText(), /Your bid of \$150/);
 
   await dashboard.typeBid('30');

@@ -26,10 +26,11 @@ export class StandingStrip {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null || isAfterHammer(auction);
     if (standing === null) return;
-    setData(this.root, 'standing', standing);
     const hasNoBidLeft = standing === 'outbid' && (auction.highest_bidder === '' || most === null);
+    const showsVoid = isVoided && hasNoBidLeft;
+    setData(this.root, 'standing', showsVoid ? 'voided' : standing);
     setText(this.root,
-      isVoided && hasNoBidLeft ? texts.lot.ownVoided : sentenceFor(standing, auction, most, fees));
+      showsVoid ? texts.lot.ownVoided : sentenceFor(standing, auction, most, fees));
   }
 }
 
