@@ -20,6 +20,8 @@ from harness.program import main
 from harness.raft_test import RaftTest
 from harness.waiting import wait_for
 
+NEEDED_FIELDS = {"auction": {"starting_bid": 1}, "sale": {"currency": "EUR"}}
+
 
 def upgrade(process):
     assert process.stop() == 0, process.last_log_lines()
@@ -33,20 +35,24 @@ def post_as_house(node, path, body, headers=()):
                      {"Gavel-Cluster-Token": token, "Gavel-Caller": "house", **dict(headers)})
 
 
-def create(node, name, fields, headers=()):
-    return post_as_house(node, "/auctions", {"name": name, "starting_bid": 1, **fields}, headers)
-
-
 class Upgrade:
-    """A subclass names the `release`, and the `new_fields` of a lot that it does not know."""
+    """A subclass names the `release`, and the `new_fields` that it does not know. They belong to
+    the `resource`, which is an auction or a sale."""
 
     needs_log_file = True
+    resource = "auction"
     is_in_sale = False
 
     @classmethod
     def setUpClass(cls):
         cls.previous = previous_executable(cls.release)
         super().setUpClass()
+
+    def body(self, name, fields):
+        return {"name": name, **NEEDED_FIELDS[self.resource], **fields}
+
+    def create_at(self, node, name, fields, headers=()):
+        return post_as_house(node, f"/{self.resource}s", self.body(name, fields), headers)
 
     def place_of_lot(self, post):
         """The fields that a lot needs beside the new ones."""
@@ -67,7 +73,7 @@ class Upgrade:
 
     def assert_waits_for_the_upgrade(self, node, fields):
         def is_refused():
-            answer = create(node, "too early", fields)
+            answer = self.create_at(node, "too early", fields)
             self.assert_answer(answer, 503)  # during an election with another text
             return "until all nodes of the cluster are upgraded" in answer.text
 
@@ -111,24 +117,25 @@ class Upgrade:
         load.wait_progress()
 
         def created():
-            answer = create(first, "donated", place | self.new_fields,
-                            {"Idempotency-Key": "donated"})
+            answer = self.create_at(first, "donated", place | self.new_fields,
+                                    {"Idempotency-Key": "donated"})
             return answer.status != 503 and answer
 
         answer = wait_for(created, 10, "all nodes know the new fields")
         self.assert_answer(answer, 201)
-        lot = answer.json["auction"]["id"]
-        ledger.note_created(lot, "donated")
+        new_id = answer.json[self.resource]["id"]
+        if self.resource == "auction":
+            ledger.note_created(new_id, "donated")
         load.wait_progress(120)
         self.check_cluster(cluster, ledger, load)
 
         cluster.kill()
         self.check_cluster(cluster.start(), ledger)
         for node in cluster.nodes.values():
-            auctions = {auction["name"]: auction for auction in node.ask("/auctions")["auctions"]}
-            self.assertNotIn("too early", auctions)
-            self.assertEqual({name: auctions["donated"][name] for name in self.new_fields},
-                             self.new_fields)
+            listed = node.ask(f"/{self.resource}s")[f"{self.resource}s"]
+            self.assertNotIn("too early", [one["name"] for one in listed])
+            stored = node.ask(f"/{self.resource}s/{new_id}")[self.resource]
+            self.assertEqual({name: stored[name] for name in self.new_fields}, self.new_fields)
 
     def test_the_previous_release_restores_its_backup_after_this_one_has_continued_it(self):
         self.go_back(self.unstarted_platform(), self.unstarted_platform())
@@ -157,7 +164,8 @@ class Upgrade:
         gavel.wait_ready()
         place = self.place_of_lot(
             lambda path, body: gavel.call("POST", "/api" + path, body, OPERATOR))
-        gavel.create(headers=OPERATOR, **place, **self.new_fields)
+        self.assert_answer(gavel.call("POST", f"/api/{self.resource}s",
+                                      self.body("donated", place | self.new_fields), OPERATOR), 201)
         self.assert_answer(gavel.call("DELETE", f"/api/images/{picture}", None, OPERATOR), 204)
         self.assertIn("saved/before-upgrade-1", run(gavel, "backup", "saved"))
         self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
@@ -209,6 +217,12 @@ class From03(Upgrade, RaftTest):
     release = "0.3"
     new_fields = {"value": 40}
     is_in_sale = True
+
+
+class From04(Upgrade, RaftTest):
+    release = "0.4"
+    resource = "sale"
+    new_fields = {"description": "An evening for the new roof", "place": "Town hall"}
 
 
 class PeopleOfMachines(MachinesTest):
