@@ -121,6 +121,8 @@ inline constexpr std::size_t archived_in_memory = 100;
 // Rendered auctions that are over, but in the book. The oldest is dropped, and rendered again when
 // it is read.
 inline constexpr std::size_t ended_in_memory = 100;
+// When a large sale closes, each later log entry frees this many of its rendered lots.
+inline constexpr std::size_t documents_freed_at_once = 256;
 // An auction keeps the text of so many bids after a read in pieces, and renders later ones again.
 inline constexpr std::size_t quickly_rendered_bids = 10'000;
 

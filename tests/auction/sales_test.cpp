@@ -1,8 +1,10 @@
 #include <doctest/doctest.h>
 
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "services/auction/house/live_book.h"
 #include "services/auction/rules/catalogue.h"
 #include "tests/auction/sale_commands.h"
 
@@ -336,6 +338,31 @@ TEST_CASE("sales: before format 20 each new lot moves the others") {
     for (std::size_t added = 1; added <= 60; ++added) {
         CHECK(apply_older(lot_of(sale, std::to_string(100 - added))).events.size() == added);
     }
+}
+
+TEST_CASE("sales: a lot looks the same after a large sale has closed it as after a small one") {
+    const auto first_lot_after_closing = [](std::size_t lots) {
+        LiveBook live;
+        const auto apply = [&live](Command command, std::int64_t seconds) {
+            command.time_us = start_us + seconds * second_us;
+            return live.apply(command);
+        };
+        const SaleId sale = apply({.action = CreateSale{evening()}}, 0).sale_id;
+        const AuctionId first = apply(lot_of(sale), 1).auction_id;
+        for (std::size_t i = 1; i < lots; ++i) apply(lot_of(sale), 2);
+        apply(steer(sale, SaleStep::open), 10);
+        apply(bid(first, "ann", 60), 11);
+        const std::weak_ptr<const AuctionDocument> while_open = live.document(first);
+        apply(steer(sale, SaleStep::close), 12);
+        std::string text;
+        live.document(first)->append_json(text, live.document(first)->current());
+        apply(expire(first), 13);
+        CHECK(while_open.expired() == (lots > limits::ended_in_memory));
+        return text;
+    };
+    const std::string in_small_sale = first_lot_after_closing(2);
+    CHECK(in_small_sale.find(R"("winner":"ann")") != std::string::npos);
+    CHECK(first_lot_after_closing(limits::ended_in_memory + 1) == in_small_sale);
 }
 
 }  // namespace gavel::auction

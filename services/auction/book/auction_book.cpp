@@ -12,6 +12,7 @@
 #include "services/auction/book/invariants/invariants.h"
 #include "services/auction/book/ledger/changes.h"
 #include "services/auction/book/live_engine.h"
+#include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
@@ -111,6 +112,7 @@ Applied AuctionBook::take_effect(const Command& command) {
     applied.events = std::exchange(events_, {});
     if (tracks_changes()) {
         for (const auto& event : applied.events) {
+            prefetch_lots_after(event, applied.events, &BookEvent::auction_id, *this);
             Auction& auction = *auctions_.find_mutable(event.auction_id);
             auction.changed_index = last_index_;
             if (has_archive()) begin_rest(auction);

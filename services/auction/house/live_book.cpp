@@ -8,6 +8,7 @@
 #include "common/base/bytes.h"
 #include "common/base/crypto.h"
 #include "common/base/json_text.h"
+#include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/json/live_json.h"
 #include "services/auction/json/public_auction.h"
@@ -353,6 +354,12 @@ void LiveBook::update_document(const Event& event, std::uint64_t lot) {
     spellings_.erase(event.auction_id);
 }
 
+// Freeing thousands of documents takes so long that later entries share this work.
+void LiveBook::drop_document(AuctionId id) {
+    if (auto entry = documents_.extract(id)) dropped_.push_back(std::move(entry.mapped()));
+    spellings_.erase(id);
+}
+
 void LiveBook::keep_archived(std::string state) {
     Auction auction = read_auction(state);
     AuctionDocument document = render(auction, book_.public_clock());
@@ -386,12 +393,22 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
     const std::uint64_t index = book_.last_index();
     if (applied.receipt) receipts_.push_back(*applied.receipt);
     if (receipts_.size() > limits::receipts_kept) receipts_.pop_front();
+    dropped_.resize(dropped_.size() - std::min(dropped_.size(), limits::documents_freed_at_once));
+    // Only a few documents of ended lots stay in memory. So when a large sale closes, its documents
+    // are dropped without an update, and each is rendered again when it is read.
+    const bool drops_ended = applied.events.size() > limits::ended_in_memory;
     for (const BookEvent& decided : applied.events) {
+        prefetch_lots_after(decided, applied.events, &BookEvent::auction_id, book_);
         const Auction& auction = *book_.find(decided.auction_id);
         Event event = event_of(decided, auction, index);
         complete(event, auction, book_.public_clock());
         if (is_over(auction.status)) settlements_.update(auction);
-        update_document(event, auction.number);
+        if (drops_ended &&
+            (event.type == Event::Type::closed || event.type == Event::Type::ended)) {
+            drop_document(auction.id);
+        } else {
+            update_document(event, auction.number);
+        }
         if (events != nullptr) append_json(events->next_event(index), event);
         recent_bids_.add(std::move(event));
     }

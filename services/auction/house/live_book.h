@@ -99,6 +99,7 @@ class LiveBook {
 
   private:
     void update_document(const Event& event, std::uint64_t lot);
+    void drop_document(AuctionId id);
     void keep_ended(std::shared_ptr<const AuctionDocument> document) const;
     void forget_ended(AuctionId id);
 
@@ -106,6 +107,7 @@ class LiveBook {
     // Of auctions that are open, and of the others the newest ones.
     std::unordered_map<AuctionId, std::shared_ptr<AuctionDocument>> documents_;
     mutable std::deque<std::shared_ptr<const AuctionDocument>> ended_;
+    std::vector<std::shared_ptr<AuctionDocument>> dropped_;  // unused, and waiting to be freed
     std::deque<std::shared_ptr<const ArchivedAuction>> archived_;
     std::deque<Receipt> receipts_;  // by index
     SettlementIndex settlements_;

@@ -6,6 +6,7 @@
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/ledger/changes.h"
 #include "services/auction/book/live_engine.h"
+#include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/rules/catalogue.h"
 
@@ -184,6 +185,7 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     const std::string by = command.caller.value_or("");
     std::size_t ends_before = 0;
     for (const Sale::Lot& lot : sale.lots) {
+        prefetch_lots_after(lot, sale.lots, &Sale::Lot::id, *this);
         const std::int64_t end_us = end_in_sale(*this, sale, ends_before);
         ends_before += lot.is_skipped ? 0 : 1;
         Auction* const auction = auctions_.find_mutable(lot.id);
@@ -272,6 +274,7 @@ void AuctionBook::schedule(const Sale& sale, std::size_t first, std::size_t end,
     std::size_t ends_before = sale.ends_before(first);
     for (std::size_t position = first; position < end; ++position) {
         const Sale::Lot& lot = sale.lots[position];
+        prefetch_lots_after(lot, sale.lots, &Sale::Lot::id, *this);
         if (lot.is_skipped) continue;
         SteerLot act{lot.id, SaleStep::move_end, end_in_sale(*this, sale, ends_before++)};
         Auction* const auction = auctions_.find_mutable(lot.id);
