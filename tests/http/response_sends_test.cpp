@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/http/server/http_connection.h"
+#include "common/limits.h"
 #include "tests/http/loop_thread.h"
 #include "tests/http/raw_socket.h"
 #include "tests/http/test_handler.h"
@@ -112,6 +113,23 @@ TEST_CASE("a connection ends only after the response that the thread has") {
     });
     crowd.check_responses(Crowd::body_bytes);
     for (auto& client : crowd.clients) CHECK(client.ended());
+}
+
+TEST_CASE("each client of a crowd gets 408 if all requests time out in one turn") {
+    Crowd crowd;
+    // The response to the first request shows that the start of the second one has been read.
+    for (auto& client : crowd.clients) {
+        client.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\nGET /hel");
+        REQUIRE(client.read_message().status() == 200);
+    }
+    crowd.thread.on_loop([&crowd] {
+        const auto late_us = crowd.thread.loop().now_us() + limits::request_read_timeout_ms * 1000;
+        for (const auto& connection : crowd.connections) connection->check_deadline(late_us);
+    });
+    for (auto& client : crowd.clients) {
+        CHECK(client.read_message().status() == 408);
+        CHECK(client.ended());
+    }
 }
 
 TEST_CASE("the thread sends nothing after the connection was closed") {

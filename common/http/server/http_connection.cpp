@@ -422,6 +422,7 @@ void HTTPConnection::after_send(OutputQueue::Progress progress, std::size_t befo
 // response (RFC 9112, section 9.6). So this closes only the sending side, and reads until the end.
 void HTTPConnection::linger() {
     if (state_ == State::closed) return;
+    take_back();
     if (!output_.empty()) {
         state_ = State::flushing;
         watch();
