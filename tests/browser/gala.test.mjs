@@ -7,6 +7,7 @@ import { launchBrowser } from './dashboard_page.mjs';
 import { eventually, expectCount, SLOWNESS } from './expect.mjs';
 import { startFakeStripe } from './fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
+import { chosenLanguages, testOnce } from './language_choice.mjs';
 
 const ENTRIES = 'ol.order-rows';
 const timeout = 120_000 * SLOWNESS;
@@ -278,7 +279,7 @@ async function readPapers(room, { ann, otto }) {
   assert.doesNotMatch(await otto.part('main').innerText(), /\/api\/sales/);
 }
 
-for (const locale of ['en-GB', 'de-DE']) {
+for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
   test(`a gala runs from its forms to its receipts (${locale})`, { timeout }, async (t) => {
     const stripe = await startFakeStripe();
     t.after(() => stripe.close());
@@ -296,7 +297,7 @@ for (const locale of ['en-GB', 'de-DE']) {
   });
 }
 
-test('paddles that are typed ahead of lost answers count once each', { timeout }, async (t) => {
+testOnce('paddles that are typed ahead of lost answers count once each', { timeout }, async (t) => {
   const room = await GalaRoom.open(t, browser, 'en-GB');
   await room.api('POST', 'items', { name: 'Roof' });
   const paddles = Array.from({ length: 25 }, (_, i) => String(100 + i));

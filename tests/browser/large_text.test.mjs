@@ -9,6 +9,7 @@ import { STAFF_PAGES } from '../../frontend/static/views/frame/staff_pages.js';
 import { Account } from './account.mjs';
 import { eventually, expectCount } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
+import { chosenLanguages } from './language_choice.mjs';
 import { layoutFaultsOn, setTextSize } from './layout.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -79,7 +80,7 @@ function watchRequests(page) {
   });
 }
 
-for (const locale of ['en-GB', 'de-DE']) {
+for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
   scenario(`no page has cut text or a small control (${locale})`, async (dashboard, gavel) => {
     const { page, origin } = dashboard;
     const signedIn = await page.request.post(`${origin}/api/sign_in`, {

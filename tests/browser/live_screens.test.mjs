@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { faultsOn } from './axe.mjs';
 import { eventually, expectText } from './expect.mjs';
 import { openImport } from './import_page.mjs';
+import { chosenLanguages, testOnce } from './language_choice.mjs';
 import { LateProxy } from './late_proxy.mjs';
 import { LAPTOP, launchHouse, LiveRoom, PHONE, withParts } from './live_room.mjs';
 import { scenarios } from './scenarios.mjs';
@@ -23,7 +24,7 @@ async function look(dashboard, name) {
   await dashboard.expectToFit();
 }
 
-for (const locale of ['en-GB', 'de-DE']) {
+for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
   test(`each screen follows the block and is accessible in ${locale}`, async (t) => {
     const { token } = await server().operator.request('POST', '/api/tokens', {});
     const { hash } = await (await fetch(`${server().gatewayUrl}/api/images`, {
@@ -84,7 +85,7 @@ for (const locale of ['en-GB', 'de-DE']) {
   });
 }
 
-test('a phone ignores a tap on a new amount, and notices silence', async (t) => {
+testOnce('a phone ignores a tap on a new amount, and notices silence', async (t) => {
   const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock' }]);
   const proxy = await LateProxy.to(server().dashboardUrl);
   t.after(() => proxy.close());
@@ -117,7 +118,7 @@ test('a phone ignores a tap on a new amount, and notices silence', async (t) => 
 });
 
 for (const isLive of [true, false]) {
-  test(`forms, import, export and rehearsal know live lots, with the default ${isLive}`,
+  testOnce(`forms, import, export and rehearsal know live lots, with the default ${isLive}`,
     async (t) => {
       const room = await LiveRoom.open(t, browser(), server(), []);
       const otto = await room.visit('Otto', 'operator', '#/operators/sales/new');
@@ -179,7 +180,7 @@ for (const isLive of [true, false]) {
     });
 }
 
-test('Bid entry leaves a maximum on a coming lot, and leaves the block to the console',
+testOnce('Bid entry leaves a maximum on a coming lot, and leaves the block to the console',
   async (t) => {
     const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Clock' }]);
     const rita = await room.seat('Rita', '501');

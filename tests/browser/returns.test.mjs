@@ -7,6 +7,7 @@ import { after, before, test } from 'node:test';
 import { launchBrowser } from './dashboard_page.mjs';
 import { expectCount, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
+import { chosenLanguages, testOnce } from './language_choice.mjs';
 
 const timeout = 90_000 * SLOWNESS;
 
@@ -14,7 +15,7 @@ let browser;
 before(async () => { browser = await launchBrowser(); });
 after(() => browser?.close());
 
-for (const locale of ['en-GB', 'de-DE']) {
+for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
   test(`the desk takes seats back, and all papers follow (${locale})`, { timeout }, async (t) => {
     const room = await GalaRoom.open(t, browser, locale);
     const { texts } = room;
@@ -71,7 +72,7 @@ for (const locale of ['en-GB', 'de-DE']) {
   });
 }
 
-test('an offer states the amount for all units, and asks first', { timeout }, async (t) => {
+testOnce('an offer states the amount for all units, and asks first', { timeout }, async (t) => {
   const room = await GalaRoom.open(t, browser, 'en-GB');
   const { texts, operator } = room;
   const ann = await room.visit('Ann Lee', 'bidder', '', 1_000);
@@ -102,7 +103,7 @@ test('an offer states the amount for all units, and asks first', { timeout }, as
   assert.deepEqual(room.problems, []);
 });
 
-test('the form offers a consignor neither a value nor the hammer', { timeout }, async (t) => {
+testOnce('the form offers a consignor neither a value nor the hammer', { timeout }, async (t) => {
   const room = await GalaRoom.open(t, browser, 'en-GB');
   const sam = await room.visit('Sam', 'seller', `#/sell?sale=${room.sale.id}`);
   await sam.createForm.waitFor();

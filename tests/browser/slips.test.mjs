@@ -9,6 +9,7 @@ import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
 import { GavelProcess, send } from './gavel_process.mjs';
+import { chosenLanguages } from './language_choice.mjs';
 import { MailServer } from './mail_server.mjs';
 import { scenarios } from './scenarios.mjs';
 import { textsOf } from './texts.mjs';
@@ -321,9 +322,9 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
 
 const { scenario } = scenarios({ launch });
 
-for (const [language, viewport, options] of [
-  ['en', { width: 1100, height: 800 }, {}], ['de', { width: 390, height: 760 }, { launch }],
-]) {
+for (const [language, viewport] of chosenLanguages([
+  ['en', { width: 1100, height: 800 }], ['de', { width: 390, height: 760 }],
+])) {
   scenario(`an evening with every slip ends without open balances (${language})`, async (
     dashboard, gavel) => {
     const evening = await prepare(gavel, language);
@@ -343,5 +344,5 @@ for (const [language, viewport, options] of [
     if (!PICTURES) return;
     await writeFile(desk.fileOf('mails.txt'), ['ann', 'bob', 'cy'].flatMap((name) => (
       gavel.mails.texts(`${name}@example.org`).slice(1).map((text) => `==== ${name}\n${text}\n`))));
-  }, { live: false, timeout: 120_000, contextOptions: { locale: language, viewport }, ...options });
+  }, { live: false, timeout: 120_000, contextOptions: { locale: language, viewport } });
 }

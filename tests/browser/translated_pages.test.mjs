@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { Account } from './account.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
+import { chosenLanguages, IS_DEFAULT_RUN } from './language_choice.mjs';
 import { layoutFaultsOn } from './layout.mjs';
 import { scenarios } from './scenarios.mjs';
 import { textsOf } from './texts.mjs';
@@ -85,7 +86,7 @@ async function signIn({ page, origin }, account) {
   await page.reload();
 }
 
-for (const [locale, premiumLine] of Object.entries(PREMIUM_LINES)) {
+for (const [locale, premiumLine] of chosenLanguages(Object.entries(PREMIUM_LINES))) {
   const language = locale.slice(0, 2);
   const texts = textsOf(language);
 
@@ -124,16 +125,18 @@ for (const [locale, premiumLine] of Object.entries(PREMIUM_LINES)) {
   }, { live: false, viewport: PHONE, media: { reducedMotion: 'reduce' }, contextOptions: { locale } });
 }
 
-scenario("the staff's pages fall back to English, but not what they show to guests",
-  async (dashboard) => {
-    const { page } = dashboard;
-    await signIn(dashboard, operator);
-    await dashboard.go('#/operators/poster');
-    await page.getByRole('button', { name: 'Make a poster' }).click();
-    await expectText(page.locator('.poster strong'), 'Scannez pour enchérir');
-    if (PICTURES) await page.screenshot({ path: `${PICTURES}/staff-poster.png` });
-    await dashboard.go('#/screen');
-    await expectText(page.getByRole('main'), /Enchère demandée/);
-    await expectCount(page.getByText('Plein écran'), 1);
-    if (PICTURES) await page.screenshot({ path: `${PICTURES}/staff-screen.png` });
-  }, { live: false, contextOptions: { locale: 'fr-FR' } });
+if (IS_DEFAULT_RUN) {
+  scenario("the staff's pages fall back to English, but not what they show to guests",
+    async (dashboard) => {
+      const { page } = dashboard;
+      await signIn(dashboard, operator);
+      await dashboard.go('#/operators/poster');
+      await page.getByRole('button', { name: 'Make a poster' }).click();
+      await expectText(page.locator('.poster strong'), 'Scannez pour enchérir');
+      if (PICTURES) await page.screenshot({ path: `${PICTURES}/staff-poster.png` });
+      await dashboard.go('#/screen');
+      await expectText(page.getByRole('main'), /Enchère demandée/);
+      await expectCount(page.getByText('Plein écran'), 1);
+      if (PICTURES) await page.screenshot({ path: `${PICTURES}/staff-screen.png` });
+    }, { live: false, contextOptions: { locale: 'fr-FR' } });
+}
