@@ -10,6 +10,7 @@ import json
 import socket
 
 from harness.gavel_process import OPERATOR
+from harness.http_client import host_of
 from harness.images import image_file
 from harness.program import main
 from harness.system_test import SystemTest
@@ -25,7 +26,7 @@ def slow_phone(port: int) -> socket.socket:
     phone.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
     phone.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
     phone.settimeout(20)
-    phone.connect(("127.0.0.1", port))
+    phone.connect((host_of(port), port))
     return phone
 
 

@@ -15,7 +15,7 @@ from urllib.parse import urlencode
 
 from harness.accounts import people, with_token
 from harness.gavel_process import ROOT, free_port
-from harness.http_client import HOST, call
+from harness.http_client import HOST, call, host_of
 from harness.program import main
 from harness.raft_test import RaftTest
 from harness.sse import StreamReader
@@ -55,7 +55,8 @@ class Prometheus:
         for default, ports in targets.items():
             line = re.compile(rf"^( *- )localhost:{default}\b.*$", re.MULTILINE)
             config, found_lines = line.subn(
-                lambda found: "\n".join(f"{found[1]}{HOST}:{port}" for port in ports), config)
+                lambda found: "\n".join(f"{found[1]}{host_of(port)}:{port}" for port in ports),
+                config)
             assert found_lines == 1, default
         (folder / "prometheus.yml").write_text(config.replace("15s", f"{SCRAPE_S}s"))
         self.output = folder / "log"

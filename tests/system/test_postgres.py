@@ -124,6 +124,7 @@ class TwoServicesTest(PostgresTest):
         self.services = {
             port: self.gavel.add_process(f"auctions_{number}", {
                 "SERVICE": "auction_service", "AUCTION_SERVICE_PORT": str(port),
+                "BIND_ADDRESS": HOST,
                 "DATA_DIR": str(self.gavel.folder / f"auctions_{number}"),
                 "RAFT_SNAPSHOT_ENTRIES": "500"})
             for number, port in enumerate(ports, 1)}

@@ -6,8 +6,8 @@ from __future__ import annotations
 import unittest
 
 from harness.command import run_gavel
-from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, OPERATOR
-from harness.http_client import HOST, call
+from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, OPERATOR, SERVICES_HOST
+from harness.http_client import call
 from harness.machines import files_with
 from harness.network import NamespaceNetwork
 from harness.program import main
@@ -150,7 +150,7 @@ class SeparateServices(RemoteMachinesTest):
         gavel = self.unstarted_platform(separate=True, coordinators=2, environment=require,
                                         auctions=self.all.start().urls)
         for process in gavel.processes.values():  # they call each other as other machines
-            process.environment = {name: value.replace(HOST, NamespaceNetwork.HUB_ADDRESS)
+            process.environment = {name: value.replace(SERVICES_HOST, NamespaceNetwork.HUB_ADDRESS)
                                    for name, value in process.environment.items()}
         gavel.start()
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import json
 import subprocess
+import sys
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Mapping
 
-from .gavel_process import EXECUTABLE, clean_environment
+from .gavel_process import EXECUTABLE, ROOT, clean_environment
 from .waiting import limit_s
 
 
@@ -26,6 +27,16 @@ def run_gavel(*arguments: str, environment: Mapping[str, str] | None = None,
                           cwd=cwd, input=stdin, capture_output=True, text=True,
                           errors="replace", timeout=limit_s(seconds), check=False)
     return Ended(done.returncode, done.stdout, done.stderr)
+
+
+def run_benchmark(*arguments: str, environment: Mapping[str, str] | None = None,
+                  status: int = 0) -> str:
+    """The output of evaluation/benchmark.py, which must end with this status."""
+    done = subprocess.run([sys.executable, ROOT / "evaluation/benchmark.py", *arguments],
+                          env={**clean_environment(), **(environment or {})}, capture_output=True,
+                          text=True, timeout=limit_s(90), check=False)
+    assert done.returncode == status, done
+    return done.stdout
 
 
 def verified(proof: str) -> str:

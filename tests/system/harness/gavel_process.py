@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Callable, Mapping, Sequence
 
 from .faults import watch
-from .http_client import HOST, Answer, Client, call
+from .http_client import HOST, HOSTS, Answer, Client, call, url_of
 from .log_reader import LogReader
 from .waiting import limit_s, wait_for
 
@@ -24,6 +24,8 @@ STOP_WITHIN_S = 5.0  # the promise for SIGTERM and SIGINT
 # A stop waits for threads of low priority, which get little time beside other tests.
 HANGS_AFTER_S = 30.0
 PR_SET_PDEATHSIG = 1
+# Separate services listen here, because calls to 127.0.0.1 skip TLS.
+SERVICES_HOST = "127.0.2.1"
 
 PORT_VARIABLES = {
     "gateway": "GATEWAY_PORT",
@@ -60,14 +62,17 @@ def die_with_the_test() -> None:
     _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
-def free_port() -> int:
+def free_port(host: str = HOST) -> int:
     """A port that no other process gets, because its bound socket stays open. The server can
-    bind it, too: the socket does not listen, and both set SO_REUSEADDR."""
+    bind it, too: the socket does not listen, and both set SO_REUSEADDR. The harness's clients
+    call the port at `host`."""
     held = socket.socket(socket.AF_INET, socket.SOCK_STREAM)
     held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     held.bind((HOST, 0))
     _held_ports.append(held)
-    return held.getsockname()[1]
+    port = held.getsockname()[1]
+    HOSTS[port] = host
+    return port
 
 
 def clean_environment() -> dict[str, str]:
@@ -169,15 +174,16 @@ class Platform:
         self.folder = Path(tempfile.mkdtemp(prefix="gavel-test-"))
         self.data_dir = Path(data_dir) if data_dir else self.folder / "data"
         names = SERVICES + (("go_gateway",) if go_port else ())
-        self.ports = {name: free_port() for name in names}
+        host = SERVICES_HOST if separate else HOST
+        self.ports = {name: free_port(HOST if name == "frontend" else host) for name in names}
         self.environment = {PORT_VARIABLES[name]: str(port) for name, port in self.ports.items()}
-        self.environment |= {variable: f"http://{HOST}:{self.ports[name]}"
+        self.environment |= {variable: url_of(self.ports[name])
                              for name, variable in URL_VARIABLES.items()}
-        self.environment |= {"DATA_DIR": str(self.data_dir), "BIND_ADDRESS": HOST,
+        self.environment |= {"DATA_DIR": str(self.data_dir), "BIND_ADDRESS": host,
                              "CLUSTER_TOKEN": CLUSTER_TOKEN}
         if auctions:
             self.environment["AUCTION_SERVICE_URL"] = ",".join(auctions)
-        self.coordinators = {f"coordinator_{number}": free_port()
+        self.coordinators = {f"coordinator_{number}": free_port(host)
                              for number in range(1, coordinators + 1)}
         if coordinators:
             self.environment["COORDINATOR_URL"] = self.coordinator_urls
@@ -187,6 +193,8 @@ class Platform:
         for name in (SERVICES if separate else ("gavel",)):
             if name != "auction_service" or not auctions:
                 self.add_process(name, {} if name == "gavel" else {"SERVICE": name})
+        if self.environment["BIND_ADDRESS"] == SERVICES_HOST:
+            self.processes["frontend"].environment["BIND_ADDRESS"] = HOST
         for name, port in self.coordinators.items():
             self.add_process(name, {"SERVICE": "two_phase_coordinator", "COORDINATOR_NAME": name,
                                     "COORDINATOR_PORT": str(port),
@@ -194,7 +202,7 @@ class Platform:
 
     @property
     def coordinator_urls(self) -> str:
-        return ",".join(f"http://{HOST}:{port}" for port in self.coordinators.values())
+        return ",".join(map(url_of, self.coordinators.values()))
 
     def _participants(self, auctions: Sequence[str]) -> str:
         urls = {name: self.environment[URL_VARIABLES[name]]

@@ -13,6 +13,15 @@ from .waiting import limit_s
 
 HOST = "127.0.0.1"
 DEFAULT_TIMEOUT_S = 40.0
+HOSTS: dict[int, str] = {}  # the address of each port's server; free_port() fills it
+
+
+def host_of(port: int) -> str:
+    return HOSTS.get(port, HOST)
+
+
+def url_of(port: int) -> str:
+    return f"http://{host_of(port)}:{port}"
 
 
 @dataclass
@@ -59,11 +68,11 @@ def _answer_of(response: http.client.HTTPResponse) -> Answer:
 class Client:
     """One connection that is kept alive, opened when first needed. Not for several threads."""
 
-    def __init__(self, port: int, timeout_s: float = DEFAULT_TIMEOUT_S, host: str = HOST,
+    def __init__(self, port: int, timeout_s: float = DEFAULT_TIMEOUT_S, host: str | None = None,
                  source: str | None = None, tls: ssl.SSLContext | None = None):
         """`source`: the address that the server sees, 127.0.0.2 for another client, say."""
         self.port = port
-        self.host = host
+        self.host = host or host_of(port)
         self._source = (source, 0) if source else None
         self._tls = tls
         self._timeout_s = limit_s(timeout_s)
@@ -113,7 +122,7 @@ class Client:
 
 def call(port: int, method: str, path: str, body: Any = None,
          headers: Mapping[str, str] | None = None, timeout_s: float = DEFAULT_TIMEOUT_S,
-         host: str = HOST) -> Answer:
+         host: str | None = None) -> Answer:
     """Sends one request on a new connection."""
     with Client(port, timeout_s, host) as client:
         return client.request(method, path, body, headers)
@@ -127,7 +136,7 @@ def open_socket(port: int, timeout_s: float = DEFAULT_TIMEOUT_S,
         if receive_buffer_bytes is not None:
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_buffer_bytes)
         connection.settimeout(limit_s(timeout_s))
-        connection.connect((HOST, port))
+        connection.connect((host_of(port), port))
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     except BaseException:
         connection.close()

@@ -13,7 +13,7 @@ import zlib
 from dataclasses import dataclass, field
 from typing import Any, Callable, Mapping
 
-from .http_client import HOST
+from .http_client import host_of
 from .waiting import limit_s
 
 
@@ -79,13 +79,14 @@ class StreamReader:
     """Reads one stream in its own thread, until close() or until the server ends it."""
 
     def __init__(self, port: int, path: str = "/api/updates/stream",
-                 headers: Mapping[str, str] | None = None, host: str = HOST,
+                 headers: Mapping[str, str] | None = None, host: str | None = None,
                  tls: ssl.SSLContext | None = None):
         self.events: list[Event] = []
         self.ended = False
         self.parser = SSEParser()
         self._changed = threading.Condition()
         timeout_s = limit_s(120)
+        host = host or host_of(port)
         connection = (http.client.HTTPConnection(host, port, timeout_s) if tls is None else
                       http.client.HTTPSConnection(host, port, timeout=timeout_s, context=tls))
         connection.request("GET", path, None, {"Accept": "text/event-stream", **(headers or {})})
