@@ -108,7 +108,7 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
     bool restarts = false;
     {
         ClusterTLS tls({settings.tls_mode, settings.secrets.cluster, settings.secrets.other_cluster,
-                        service_logger("tls")});
+                        service_logger("tls"), settings.on_other_secret});
         LinuxHost host(tls);
         std::optional<Process> process;
         const Signals signals(host.event_loop(), [&] {

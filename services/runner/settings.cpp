@@ -273,6 +273,30 @@ TLSMode read_tls_mode(const Environment& environment) {
     throw ConfigError("CLUSTER_TLS must be off, prefer or require, not \"" + mode + "\"");
 }
 
+// A process that takes part in Raft or two-phase commit never falls back. Neither do backups and
+// commands, which have a ClusterTLS of their own.
+OtherSecret read_other_secret_rule(const Environment& environment, const Settings& settings) {
+    if (settings.access == AccessMode::accounts || environment.find("CLUSTER_TLS") ||
+        environment.find("CLUSTER_TOKEN")) {
+        return OtherSecret::is_error;
+    }
+    switch (settings.service) {
+        case Service::all:
+        case Service::raft_node:
+        case Service::two_phase_coordinator: return OtherSecret::is_error;
+        case Service::auction: return OtherSecret::is_expected;
+        case Service::gateway:
+            if (!settings.coordinator_urls.empty()) return OtherSecret::is_expected;
+            break;
+        case Service::bidding:
+        case Service::history:
+        case Service::notifier:
+        case Service::accounts:
+        case Service::frontend: break;
+    }
+    return OtherSecret::falls_back;
+}
+
 std::optional<RateLimiter::Options> read_rate_limits(const Environment& environment,
                                                      AccessMode access) {
     const bool has_accounts = access == AccessMode::accounts;
@@ -805,6 +829,7 @@ Settings Settings::read(const Environment& environment) {
     }
     settings.webhook_allow_private = environment.flag("WEBHOOK_ALLOW_PRIVATE");
     read_access(environment, settings);
+    settings.on_other_secret = read_other_secret_rule(environment, settings);
     settings.stripe = read_stripe(environment, settings.public_url);
     settings.mail_server = read_mail_server(environment, settings.guard.public_host);
     settings.push_contact = read_push_contact(environment, settings);

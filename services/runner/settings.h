@@ -148,6 +148,7 @@ struct Settings {
 
     Middleware::Secrets secrets;
     TLSMode tls_mode = TLSMode::prefer;
+    OtherSecret on_other_secret = OtherSecret::is_error;
     std::string bidder_token_key;  // "": free names need no token
     std::string public_url;        // of the dashboard for browsers, without a slash at its end
     std::string path_prefix;       // the path of public_url: "/gavel", or ""

@@ -31,8 +31,9 @@ struct TLSServer {
 
 // A client with its own event loop.
 struct TLSCaller {
-    TLSCaller(TLSMode mode, std::uint16_t port, const char* host = other_machine)
-        : tls({mode, secret}) {
+    TLSCaller(TLSMode mode, std::uint16_t port, const char* host = other_machine,
+              OtherSecret rule = OtherSecret::is_error)
+        : tls({.mode = mode, .secret = secret, .on_other_secret = rule}) {
         thread.on_loop([&] {
             client = std::make_unique<HTTPServiceClient>(thread.loop(), resolver,
                                                          ServiceURL{host, port}, &tls);
@@ -181,6 +182,32 @@ TEST_CASE("prefer does not fall back to plain after any other failed handshake")
     CHECK(socket.read_to_end().empty());
     caller.thread.on_loop([] {});  // the turn of the failure has ended
     CHECK_FALSE(server.pending());
+}
+
+TEST_CASE("no request after a fallback has the secret or names its caller") {
+    RawServer server(other_machine);
+    TLSCaller caller(TLSMode::prefer, server.port(), other_machine, OtherSecret::falls_back);
+    ServiceRequest request{"POST", "/echo", "a bid"};
+    request.headers.set(cluster_token_header, secret);
+    request.caller.is_house = true;
+    auto result = caller.send(request);
+    RawSocket refused = server.accept();
+    const ClusterTLS other({.secret = "another secret"});
+    const auto session = other.server_session();
+    session->decrypt(read_hello(refused));
+    refused.send(session->take_output());
+
+    RawSocket plain = server.accept();
+    for (const bool is_reused : {false, true}) {
+        if (is_reused) result = caller.send(request);
+        const auto message = plain.read_message();
+        CHECK(message.body == "a bid");
+        CHECK(message.head.find(secret) == std::string::npos);
+        CHECK(message.head.find(caller_header) == std::string::npos);
+        plain.send("HTTP/1.1 201 Created\r\nContent-Length: 0\r\n\r\n");
+        CHECK(result.get().response.status == 201);
+    }
+    CHECK(caller.plain_peers().size() == 1);
 }
 
 TEST_CASE("the notice after a member's failed handshake has neither its secret nor its body") {

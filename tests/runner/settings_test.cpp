@@ -427,6 +427,27 @@ TEST_CASE("CLUSTER_TLS has three modes, and prefers TLS by default") {
           "CLUSTER_TLS must be off, prefer or require, not \"on\"");
 }
 
+TEST_CASE("only a service without accounts, consensus and settings for TLS falls back") {
+    const auto falls_back = [](const Variables& variables) {
+        return read(variables).on_other_secret == OtherSecret::falls_back;
+    };
+    const Variables stricter{{"ACCESS", "accounts"},
+                             {"PUBLIC_URL", "https://example.org"},
+                             {"CLUSTER_TLS", "prefer"},
+                             {"CLUSTER_TOKEN", "the secret of the cluster"}};
+    for (const char* service : {"frontend", "gateway", "bidding_service", "history_service"}) {
+        CHECK(falls_back({{"SERVICE", service}}));
+        for (const auto& setting : stricter)
+            CHECK_FALSE(falls_back({{"SERVICE", service}, setting}));
+    }
+    CHECK_FALSE(falls_back({}));
+    CHECK_FALSE(falls_back({{"SERVICE", "auction_service"}}));
+    CHECK_FALSE(falls_back({{"SERVICE", "raft_node"}, {"JOIN", "http://first:9001"}}));
+    CHECK_FALSE(falls_back({{"SERVICE", "gateway"}, {"COORDINATOR_URL", "http://one:9100"}}));
+    CHECK_FALSE(falls_back({{"SERVICE", "two_phase_coordinator"},
+                            {"PARTICIPANTS", "auction_service=http://auctions:8001"}}));
+}
+
 TEST_CASE("the contact for push services is never an http URL") {
     Variables variables;
     CHECK(read(variables).push_contact == "");

@@ -27,6 +27,12 @@ Response response_for(TLSSession::State failure) {
     return JSONResponse::unavailable(reason);
 }
 
+ServiceRequest without_secret(ServiceRequest request) {
+    request.headers.set(cluster_token_header, "");
+    request.caller = {};
+    return request;
+}
+
 std::optional<ServiceRequest> plain_notice_for(const ServiceRequest& request) {
     constexpr const char* cluster_id_header = "Gavel-Cluster";  // only Raft nodes send it
     const auto cluster_id = request.headers.find(cluster_id_header);

@@ -14,6 +14,10 @@ const char* reason_of_failure(TLSSession::State failure);
 // server has another secret, as without TLS, and else 503, because the request had no effect.
 Response response_for(TLSSession::State failure);
 
+// The request as it is sent to a server with another secret. The header of the secret stays, but
+// empty: without it, a gateway would take a frontend for an unknown proxy, and refuse its requests.
+ServiceRequest without_secret(ServiceRequest request);
+
 // The plain request that follows the failed handshake of this one, if it needs one.
 //
 // A first machine on an empty folder has a new secret, and learns only from the calls of the other

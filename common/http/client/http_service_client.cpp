@@ -72,6 +72,14 @@ void ClientConnection::connect(const ResolvedAddress& address, ClusterTLS* tls, 
     open_socket();
 }
 
+void ClientConnection::connect_as_stranger(const ClientConnection& failed) {
+    address_ = failed.address_;
+    peer_ = failed.peer_;
+    tls_ = failed.tls_;
+    is_stranger_ = true;
+    open_socket();
+}
+
 void ClientConnection::open_socket() {
     socket_ = FileDescriptor(
         ::socket(address_.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
@@ -415,11 +423,7 @@ void HTTPServiceClient::start_waiting() {
                 resolve();
                 return;
             }
-            connection = std::make_shared<ClientConnection>(
-                loop_, lifetime_.guard([this](const auto& freed, bool reusable) {
-                    released(freed, reusable);
-                }));
-            pool_.insert(connection);
+            connection = add_connection();
             connection->connect(*address_, tls_, url_.authority());
         }
         const CallPointer call = std::move(waiting_.front());
@@ -428,12 +432,24 @@ void HTTPServiceClient::start_waiting() {
     }
 }
 
+std::shared_ptr<ClientConnection> HTTPServiceClient::add_connection() {
+    auto connection = std::make_shared<ClientConnection>(
+        loop_,
+        lifetime_.guard([this](const auto& freed, bool reusable) { released(freed, reusable); }));
+    pool_.insert(connection);
+    return connection;
+}
+
 void HTTPServiceClient::send_over(const CallPointer& call,
                                   const std::shared_ptr<ClientConnection>& connection,
                                   bool is_reused) {
     call->connection = connection;
     std::string text;
-    append_request(text, call->request, url_.authority(), call->retried);
+    if (connection->is_stranger()) {
+        append_request(text, without_secret(call->request), url_.authority(), call->retried);
+    } else {
+        append_request(text, call->request, url_.authority(), call->retried);
+    }
     connection->exchange(
         std::move(text), call->request.method == "HEAD", call->request.takes_stream,
         lifetime_.guard([this, call, is_reused](ClientConnection::Exchange exchange) {
@@ -485,6 +501,11 @@ void HTTPServiceClient::answered(const CallPointer& call, ClientConnection::Exch
         finish(call, std::move(exchange));
         return;
     }
+    if (exchange.handshake_failure == TLSSession::State::other_key &&
+        tls_->on_other_secret() == OtherSecret::falls_back) {
+        repeat_as_stranger(call, *connection);
+        return;
+    }
     if (exchange.handshake_failure) {
         report_failed_handshake(call, *exchange.handshake_failure);
         return;
@@ -501,6 +522,15 @@ void HTTPServiceClient::answered(const CallPointer& call, ClientConnection::Exch
         return;
     }
     finish(call, {exchange.failure, {}});
+}
+
+// The new connection takes the place in the pool that the failed one has just left.
+void HTTPServiceClient::repeat_as_stranger(const CallPointer& call,
+                                           const ClientConnection& failed) {
+    tls_->warn_of_fallback(url_.authority());
+    const auto connection = add_connection();
+    connection->connect_as_stranger(failed);
+    send_over(call, connection, false);
 }
 
 void HTTPServiceClient::report_failed_handshake(const CallPointer& call,

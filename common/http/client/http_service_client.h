@@ -48,6 +48,10 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     // Starts to connect. exchange() may be called immediately. `tls` is borrowed; null: the
     // connection is plain. `peer` is the name for ClusterTLS::note_plain().
     void connect(const ResolvedAddress& address, ClusterTLS* tls = nullptr, std::string peer = {});
+    // Starts to connect without TLS to the peer that has refused the key of `failed`.
+    void connect_as_stranger(const ClientConnection& failed);
+    // True after connect_as_stranger(). No request on this connection may contain the secret.
+    bool is_stranger() const { return is_stranger_; }
     // Sends a request. Releases the connection and calls `answered`, once. `takes_stream`: see
     // ServiceRequest.
     void exchange(std::string bytes, bool head_request, bool takes_stream, Answered answered);
@@ -98,6 +102,7 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     std::string peer_;
     std::unique_ptr<TLSSession> session_;  // null: the connection is plain
     std::shared_ptr<void> plain_note_;
+    bool is_stranger_ = false;
 
     std::string request_;  // until the connection is ready for it
     OutputQueue output_;
@@ -121,7 +126,8 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
 //
 // With `tls`, which is borrowed, each new connection to another machine begins with a handshake,
 // unless the mode is `off`. The mode `prefer` connects again without TLS if the server has none.
-// After any other failed handshake the caller gets a response from failed_handshake.h.
+// OtherSecret::falls_back also does so if the server has another key, but then withholds the
+// secret. After any other failed handshake the caller gets a response from failed_handshake.h.
 class HTTPServiceClient : public ServiceClient {
   public:
     HTTPServiceClient(EventLoop& loop, Executor& resolver, ServiceURL url,
@@ -150,12 +156,14 @@ class HTTPServiceClient : public ServiceClient {
 
     void time_out(const CallPointer& call);
     void start_waiting();
+    std::shared_ptr<ClientConnection> add_connection();
     void send_over(const CallPointer& call, const std::shared_ptr<ClientConnection>& connection,
                    bool is_reused);
     void resolve();
     void resolved(std::shared_ptr<const ResolvedAddress> address);
     void released(const std::shared_ptr<ClientConnection>& connection, bool reusable);
     void answered(const CallPointer& call, ClientConnection::Exchange exchange, bool is_reused);
+    void repeat_as_stranger(const CallPointer& call, const ClientConnection& failed);
     void report_failed_handshake(const CallPointer& call, TLSSession::State failure);
     void send_notice(const ServiceRequest& notice);
     void leave_pool(const std::shared_ptr<ClientConnection>& connection);

@@ -162,8 +162,12 @@ void HTTPConnection::take_records(std::string_view bytes) {
     if (!session_->has_failed()) {
         if (!data.empty()) take_input(data);
     } else if (was_handshaking) {
-        tls_->warn_of_failure(peer_, "the caller does not have the secret of this cluster",
-                              loop_.now_us());
+        if (tls_->on_other_secret() == OtherSecret::is_error) {
+            tls_->warn_of_failure(peer_, "the caller does not have the secret of this cluster",
+                                  loop_.now_us());
+        } else {
+            tls_->warn_of_fallback(peer_);
+        }
         linger();  // so that the client receives the alert
     } else {
         close_now();

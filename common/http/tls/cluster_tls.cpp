@@ -127,6 +127,7 @@ class ClusterTLS::Context {
 
 ClusterTLS::ClusterTLS(const Options& options)
     : mode_(options.mode),
+      on_other_secret_(options.on_other_secret),
       logger_(options.logger),
       context_(mode_ == TLSMode::off ? nullptr : std::make_unique<Context>(options)) {}
 
@@ -153,6 +154,16 @@ void ClusterTLS::warn_of_failure(std::string_view peer, std::string_view reason,
     if (warned_us_ && now_us - *warned_us_ < limits::handshake_warning_interval_ms * 1000) return;
     warned_us_ = now_us;
     logger_->warn("the TLS handshake with {} has failed: {}", peer, reason);
+}
+
+void ClusterTLS::warn_of_fallback(std::string_view peer) {
+    if (logger_ == nullptr || has_warned_of_fallback_) return;
+    has_warned_of_fallback_ = true;
+    logger_->warn(
+        "{} has another secret than this process. Services with different secrets call each other "
+        "in plain HTTP, with the rights of any client; give all of them the same CLUSTER_TOKEN to "
+        "encrypt their calls",
+        peer);
 }
 
 std::shared_ptr<void> ClusterTLS::note_plain(const std::string& peer) {

@@ -37,6 +37,7 @@ class ClusterTLS {
         std::string secret;
         std::string other_secret = {};   // a server accepts it, too; "": none
         const Logger* logger = nullptr;  // for failed handshakes; null: they are not logged
+        OtherSecret on_other_secret = OtherSecret::is_error;
     };
 
     // Throws std::runtime_error if OpenSSL lacks an algorithm.
@@ -46,6 +47,7 @@ class ClusterTLS {
     ClusterTLS& operator=(const ClusterTLS&) = delete;
 
     TLSMode mode() const { return mode_; }
+    OtherSecret on_other_secret() const { return on_other_secret_; }
 
     // REQUIRES: the mode is not `off`
     std::unique_ptr<TLSSession> client_session() const;
@@ -53,6 +55,8 @@ class ClusterTLS {
 
     // Logs a warning, unless another one was logged shortly before. `now_us`: a steady time.
     void warn_of_failure(std::string_view peer, std::string_view reason, std::int64_t now_us);
+    // Logs, once for the whole process, that services with different secrets use plain HTTP.
+    void warn_of_fallback(std::string_view peer);
 
     // Lists the peer in plain_peers() as long as the result exists.
     [[nodiscard]] std::shared_ptr<void> note_plain(const std::string& peer);
@@ -63,10 +67,12 @@ class ClusterTLS {
     class Context;
 
     const TLSMode mode_;
+    const OtherSecret on_other_secret_;
     const Logger* const logger_;
     const std::unique_ptr<Context> context_;                // null in the mode `off`
     std::map<std::string, std::size_t> plain_connections_;  // by peer
     std::optional<std::int64_t> warned_us_;
+    bool has_warned_of_fallback_ = false;
 };
 
 }  // namespace gavel

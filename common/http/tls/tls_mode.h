@@ -14,4 +14,12 @@ enum class TLSMode : std::uint8_t {
 // The code of the 403 for a request that needs TLS.
 inline constexpr const char* tls_required_code = "tls_required";
 
+// How a process treats a peer whose secret differs from its own. Services that run with only the
+// Python platform's settings each generate their own secret, and must still work together.
+enum class OtherSecret : std::uint8_t {
+    is_error,     // calls fail, and the warning is repeated
+    is_expected,  // of callers, which cause one warning; this process's own calls fail
+    falls_back,   // also, its own calls are repeated in plain HTTP, without the secret
+};
+
 }  // namespace gavel

@@ -84,22 +84,24 @@ void OperatorLink::end_start(const std::string& for_operator, const std::string&
 }
 
 void OperatorLink::ask(ServiceRequest request, std::function<void(const json&)> then) {
-    options_.auctions.send(
-        std::move(request),
-        lifetime_.guard([this, then = std::move(then)](const ServiceResult& result) {
-            if (!result.ok() || result.response.status >= 500) {
-                options_.host.loop().call_after_ms(search_again_ms,
-                                                   lifetime_.guard([this] { offer(); }));
-                return;
-            }
-            try {
-                then(parse_json(result.response.body));
-            } catch (const json::exception&) {
-                service_logger("gavel")->error(
-                    "no link for an operator, since the auction service answers {}",
-                    result.response.status);
-            }
-        }));
+    options_.auctions.send(std::move(request), lifetime_.guard([this, then = std::move(then)](
+                                                                   const ServiceResult& result) {
+        if (!result.ok() || result.response.status >= 500) {
+            options_.host.loop().call_after_ms(search_again_ms,
+                                               lifetime_.guard([this] { offer(); }));
+            return;
+        }
+        if (result.response.status == 401) {
+            return end_start("cannot sign in until all services have the same CLUSTER_TOKEN", "");
+        }
+        try {
+            then(parse_json(result.response.body));
+        } catch (const json::exception&) {
+            service_logger("gavel")->error(
+                "no link for an operator, since the auction service answers {}",
+                result.response.status);
+        }
+    }));
 }
 
 void OperatorLink::note_used(std::string_view secret) const {
