@@ -12,7 +12,10 @@ nodes=(1 2 3 4 5)
 first_node_port=${RAFT_NODE_PORT:-9001}
 coordinators=(1 2)
 first_coordinator_port=${COORDINATOR_PORT:-9100}
+# In the order of their start. They stop in the opposite order, each before those that it calls.
+services=(accounts_service history_service notifier_service bidding_service gateway frontend)
 logs=$DATA_DIR/logs
+command_settings=$DATA_DIR/cluster.conf  # for commands such as `gavel backup`
 ready_within_s=60
 poll_s=0.2
 launcher=()  # the command that starts a process
@@ -67,15 +70,31 @@ run_node() {
     exec "${launcher[@]}" "$build/gavel"
 }
 
+# Prints the settings with which services and commands find the services, one a line.
+service_urls() {
+    echo "AUCTION_SERVICE_URL=$(node_urls)"
+    echo "COORDINATOR_URL=$(coordinator_urls)"
+    echo "BIDDING_SERVICE_URL=http://127.0.0.1:${BIDDING_SERVICE_PORT:-8002}"
+    echo "HISTORY_SERVICE_URL=http://127.0.0.1:${HISTORY_SERVICE_PORT:-8003}"
+    echo "NOTIFIER_SERVICE_URL=http://127.0.0.1:${NOTIFIER_SERVICE_PORT:-8004}"
+    echo "ACCOUNTS_SERVICE_URL=http://127.0.0.1:${ACCOUNTS_SERVICE_PORT:-8005}"
+    echo "GATEWAY_URL=http://$local_address:${GATEWAY_PORT:-8000}"
+}
+
+# A frontend stores nothing, so a command with its settings uses the URLs of all other services.
+write_command_settings() {
+    {
+        echo SERVICE=frontend
+        echo "SECRETS_DIR=\"$(realpath "$SECRETS_DIR")\""
+        service_urls
+    } >"$command_settings"
+}
+
 # Replaces this shell with the service.
 run_service() {
-    AUCTION_SERVICE_URL=$(node_urls)
-    COORDINATOR_URL=$(coordinator_urls)
-    export AUCTION_SERVICE_URL COORDINATOR_URL SERVICE=$1
-    export BIDDING_SERVICE_URL=http://127.0.0.1:${BIDDING_SERVICE_PORT:-8002}
-    export HISTORY_SERVICE_URL=http://127.0.0.1:${HISTORY_SERVICE_PORT:-8003}
-    export NOTIFIER_SERVICE_URL=http://127.0.0.1:${NOTIFIER_SERVICE_PORT:-8004}
-    export GATEWAY_URL=http://$local_address:${GATEWAY_PORT:-8000}
+    local urls
+    mapfile -t urls < <(service_urls)
+    export "${urls[@]}" SERVICE="$1"
     # data/history.db belongs to `scripts/run` without --cluster.
     export DATA_DIR=$DATA_DIR/history
     [[ $1 != gateway && $1 != frontend ]] || export BIND_ADDRESS=$public_address
@@ -107,8 +126,11 @@ stop() {
 stop_cluster() {
     trap '' INT TERM HUP
     echo "stopping"
-    stop frontend gateway "${coordinators[@]/#/coordinator-}"
-    stop bidding_service notifier_service history_service
+    local place
+    for ((place = ${#services[@]} - 1; place >= 0; place--)); do
+        stop "${services[place]}"
+        [[ ${services[place]} != gateway ]] || stop "${coordinators[@]/#/coordinator-}"
+    done
     stop "${nodes[@]/#/node-}"
     trap - EXIT
     echo "stopped"
@@ -129,10 +151,18 @@ any_ended() {
     return 1
 }
 
+# The gateway is ready without some of the other processes, so each is asked.
+is_ready() {
+    local url
+    for url in "$dashboard_url" $(service_urls | cut --delimiter = --fields 2 | tr , ' '); do
+        "$build/gavel" probe "$url/readyz" 2>/dev/null || return
+    done
+}
+
 # Fails if a process ends.
 wait_until_ready() {
     local deadline=$((SECONDS + ready_within_s)) ended
-    until "$build/gavel" probe "$dashboard_url/readyz" 2>/dev/null; do
+    until is_ready; do
         ! any_ended || return 1
         if [[ $SECONDS -gt $deadline ]]; then
             echo "the cluster was not ready within $ready_within_s s; its logs are in $logs"
@@ -151,6 +181,7 @@ print_places() {
             "${pid_of[node-$node]}, data in $DATA_DIR/node-$node"
     done
     echo "logs       $logs"
+    printf 'backup     SETTINGS_FILE=%q %q backup FOLDER\n' "$command_settings" "$build/gavel"
     echo "You can kill any two nodes. Ctrl-C stops everything."
 }
 
@@ -158,12 +189,13 @@ print_places() {
 run_cluster() {
     local node number service ended
     (umask 077 && mkdir -p "$logs")
+    write_command_settings
     trap stop_cluster EXIT
     trap 'exit 0' INT TERM HUP
     for node in "${nodes[@]}"; do
         start "node-$node" run_node "$node"
     done
-    for service in history_service notifier_service bidding_service gateway frontend; do
+    for service in "${services[@]}"; do
         start "$service" run_service "$service"
     done
     for number in "${coordinators[@]}"; do

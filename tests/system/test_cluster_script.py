@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""The cluster of `scripts/run --cluster`, with the executable under test."""
+
+import contextlib
+import os
+import re
+import signal
+import socket
+import subprocess
+from collections import Counter
+from pathlib import Path
+
+from harness.command import run_benchmark, run_gavel
+from harness.gavel_process import (EXECUTABLE, PORT_VARIABLES, ROOT, SERVICES, clean_environment,
+                                   free_port)
+from harness.http_client import HOST, call, url_of
+from harness.program import main
+from harness.raft_cluster import DEFAULTS
+from harness.system_test import SystemTest
+from harness.waiting import limit_s, wait_for
+
+# What scripts/run does after it has compiled.
+SCRIPT = 'set -euo pipefail; build=$1; . "$2"; run_cluster'
+
+
+def services_of_compose():
+    """How many containers run each SERVICE, without a profile."""
+    text = (ROOT / "docker-compose.yml").read_text()
+    shared, containers = text.split("\nvolumes:\n")[0].split("\nservices:\n")
+    anchors = dict(re.findall(r"^x-[\w-]+: &(\w+)\n((?:  .*\n)+)", shared, re.MULTILINE))
+    found = Counter()
+    for block in re.split(r"^  \w+:\n", containers, flags=re.MULTILINE)[1:]:
+        if "profiles:" not in block:
+            inherited = anchors[re.search(r"<<: \*(\w+)", block)[1]]
+            found[re.search(r"\{SERVICE: (\w+)\}", block + inherited)[1]] += 1
+    return found
+
+
+class ClusterScript(SystemTest):
+    def consecutive_ports(self, count):
+        for _ in range(100):
+            first = free_port()
+            with contextlib.suppress(OSError, OverflowError):
+                for port in range(first + 1, first + count):
+                    held = self.enterContext(socket.socket())
+                    held.bind((HOST, port))  # fails if another test holds it
+                    held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                return first
+        self.fail(f"no {count} consecutive ports are free")
+
+    def setUp(self):
+        self.data, self.output = self.folder / "the data", self.folder / "output"
+        ports = {PORT_VARIABLES[name]: free_port() for name in SERVICES}
+        ports |= {"RAFT_NODE_PORT": self.consecutive_ports(5),
+                  "COORDINATOR_PORT": self.consecutive_ports(2)}
+        self.gateway = ports["GATEWAY_PORT"]
+        with open(self.output, "wb") as output:
+            self.script = subprocess.Popen(
+                ["bash", "-c", SCRIPT, "run", Path(EXECUTABLE).parent,
+                 ROOT / "scripts/cluster.bash"], stdout=output, stderr=output,
+                env={**clean_environment(), **DEFAULTS, "DATA_DIR": str(self.data),
+                     **{name: str(port) for name, port in ports.items()}})
+        self.addCleanup(self.script.wait, limit_s(60))
+        self.addCleanup(self.script.terminate)
+        wait_for(lambda: "Ctrl-C" in self.output.read_text() or self.script.poll() is not None, 60,
+                 "the script has started all processes")
+        self.assertIsNone(self.script.poll(), self.output.read_text())
+
+    def command(self, *arguments):
+        ended = run_gavel(*arguments, cwd=self.folder,
+                          environment={"SETTINGS_FILE": str(self.data / "cluster.conf")})
+        self.assertEqual(ended.status, 0, ended)
+        return ended.stdout
+
+    def running_services(self):
+        found = Counter()
+        for file in Path("/proc").glob("[0-9]*/environ"):
+            with contextlib.suppress(OSError):
+                settings = file.read_text(errors="replace").split("\0")
+                if f"SECRETS_DIR={self.data}" in settings:
+                    found.update(one.removeprefix("SERVICE=") for one in settings
+                                 if one.startswith("SERVICE="))
+        return found
+
+    def test_the_runner_the_script_compose_and_the_status_page_have_the_same_services(self):
+        refusal = run_gavel(environment={"SERVICE": "none"}, cwd=self.folder).stderr
+        known = set(re.search("must be (.*), or unset", refusal)[1].split(", "))
+        running = self.running_services()
+        self.assertEqual(running, services_of_compose())
+        self.assertEqual(set(running), known - {"auction_service"})  # the nodes replace it
+        # The page has other panels for nodes and transactions.
+        self.assertEqual(set(SERVICES), known - {"raft_node", "two_phase_coordinator"})
+        shown = call(self.gateway, "GET", "/api/status").json["services"]
+        self.assertEqual({one["name"].replace(" ", "_") for one in shown},
+                         set(SERVICES) - {"gateway", "frontend"})  # these two serve the page
+        self.script.terminate()
+        self.assertEqual(self.script.wait(limit_s(60)), 0)
+        self.assertEqual(self.running_services(), {})
+
+    def test_it_keeps_names_passes_the_benchmark_and_is_backed_up_without_its_first_node(self):
+        link = next(word for word in self.command("link").split() if "/#/in/" in word)
+        signed_in = call(self.gateway, "POST", "/api/sign_in", {"link": link, "name": "Ann"})
+        cookie = {"Cookie": signed_in.headers["set-cookie"].split(";")[0]}
+        self.assertEqual(call(self.gateway, "GET", "/api/me", None, cookie).json["account"]["name"],
+                         "Ann")
+        run_benchmark(environment={"BASE_URL": url_of(self.gateway)})
+        os.kill(int(re.search(r"node 1 .* process (\d+)", self.output.read_text())[1]),
+                signal.SIGKILL)
+        self.command("backup", "saved")
+        self.command("backup", "saved", "--verify")
+
+
+if __name__ == "__main__":
+    main()
