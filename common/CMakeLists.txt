@@ -7,7 +7,7 @@ gavel_library(gavel_metrics NORMAL FOLDER metrics LINKS PkgConfig::prometheus)
 gavel_library(gavel_storage NORMAL FOLDER storage
   LINKS gavel_base gavel_logging SQLite::SQLite3 PkgConfig::zstd)
 gavel_library(gavel_http FULL FOLDER http http/routing
-  LINKS gavel_base gavel_logging gavel_metrics gavel_runtime ZLIB::ZLIB)
+  LINKS gavel_base gavel_logging gavel_metrics gavel_runtime ZLIB::ZLIB PkgConfig::libdeflate)
 gavel_library(gavel_texts LIGHT FOLDER texts LINKS gavel_http PkgConfig::icu)
 gavel_library(gavel_http_tls NORMAL FOLDER http/tls LINKS gavel_base gavel_logging OpenSSL::SSL)
 gavel_library(gavel_http_client NORMAL FOLDER http/client LINKS gavel_http gavel_http_tls)

@@ -36,12 +36,7 @@ std::optional<double> weight_of(const Headers& headers, std::string_view coding)
 }
 
 int level_of(Effort effort) {
-    switch (effort) {
-        case Effort::none: return Z_NO_COMPRESSION;
-        case Effort::fast: return Z_BEST_SPEED;
-        case Effort::best: break;
-    }
-    return Z_BEST_COMPRESSION;
+    return effort == Effort::none ? Z_NO_COMPRESSION : Z_BEST_SPEED;
 }
 
 constexpr int gzip_format = MAX_WBITS + 16;

@@ -22,7 +22,6 @@ bool accepts_gzip(const Headers& request_headers);
 enum class Effort : std::uint8_t {
     none,  // not compressed, but in the same format
     fast,  // about 150 MB a second
-    best,
 };
 
 // Writes one gzip stream (RFC 1952). Used by one thread at a time.

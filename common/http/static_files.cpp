@@ -1,8 +1,12 @@
 #include "common/http/static_files.h"
 
+#include <libdeflate.h>
+
 #include <array>
 #include <fstream>
 #include <iterator>
+#include <memory>
+#include <new>
 #include <stdexcept>
 #include <utility>
 
@@ -40,6 +44,20 @@ std::string content_type_of(const fs::path& file) {
 // `form` distinguishes the compressed file from the plain one.
 std::string etag_of(std::string_view bytes, const char* form = "") {
     return '"' + std::to_string(fnv1a(bytes)) + form + '"';
+}
+
+// For the files that the server generates. libdeflate cannot write a stream, but compresses a whole
+// file several times as fast as zlib does.
+std::string gzip_of(std::string_view bytes) {
+    constexpr int level = 6;
+    const std::unique_ptr<libdeflate_compressor, decltype(&::libdeflate_free_compressor)> library(
+        ::libdeflate_alloc_compressor(level), &::libdeflate_free_compressor);
+    if (library == nullptr) throw std::bad_alloc();
+    std::string out(::libdeflate_gzip_compress_bound(library.get(), bytes.size()), '\0');
+    out.resize(::libdeflate_gzip_compress(library.get(), bytes.data(), bytes.size(), out.data(),
+                                          out.size()));
+    out.shrink_to_fit();
+    return out;
 }
 
 std::string read_bytes(const fs::path& file) {
@@ -87,17 +105,24 @@ StaticFiles::StaticFiles(const fs::path& directory, std::size_t max_bytes) {
 }
 
 StaticFiles::StaticFiles(const EmbeddedFiles& files) {
-    for (const auto& [path, bytes] : files) add(path, std::string(bytes));
+    constexpr std::string_view ending = ".gz";
+    const std::map<std::string_view, std::string_view> by_name(files.begin(), files.end());
+    for (const auto& [path, bytes] : files) {
+        if (path.ends_with(ending) && by_name.contains(path.substr(0, path.rfind(ending))))
+            continue;
+        const auto gzipped = by_name.find(std::string(path).append(ending));
+        add(path, std::string(bytes), gzipped == by_name.end() ? "" : std::string(gzipped->second));
+    }
 }
 
-StaticFile StaticFile::of(fs::path name, std::string bytes) {
+StaticFile StaticFile::of(fs::path name, std::string bytes, std::string gzipped) {
     StaticFile file;
     if (name.extension() == ".gz") {
         name.replace_extension();
         file.gzipped.etag = etag_of(bytes);
         file.gzipped.bytes = std::move(bytes);
     } else {
-        std::string gzipped = GzipWriter(Effort::best).finish(bytes);
+        if (gzipped.empty()) gzipped = gzip_of(bytes);
         if (gzipped.size() < bytes.size()) {
             file.gzipped = {std::move(gzipped), etag_of(bytes, "-gzip")};
         }
@@ -108,8 +133,8 @@ StaticFile StaticFile::of(fs::path name, std::string bytes) {
     return file;
 }
 
-void StaticFiles::add(fs::path relative, std::string bytes) {
-    StaticFile file = StaticFile::of(relative, std::move(bytes));
+void StaticFiles::add(fs::path relative, std::string bytes, std::string gzipped) {
+    StaticFile file = StaticFile::of(relative, std::move(bytes), std::move(gzipped));
     if (relative.extension() == ".gz") relative.replace_extension();
     files_.emplace(url_path_of(relative), std::move(file));
 }

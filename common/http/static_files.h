@@ -14,8 +14,9 @@
 namespace gavel {
 
 struct StaticFile {
-    // The ending of `name` gives the content type.
-    static StaticFile of(std::filesystem::path name, std::string bytes);
+    // The ending of `name` gives the content type. Compresses the bytes, unless `gzipped` has them
+    // in that form.
+    static StaticFile of(std::filesystem::path name, std::string bytes, std::string gzipped = {});
 
     struct Form {
         std::string bytes;
@@ -36,6 +37,7 @@ class StaticFiles {
     // than `max_bytes`.
     explicit StaticFiles(const std::filesystem::path& directory,
                          std::size_t max_bytes = limits::max_static_bytes);
+    // If there are both NAME and NAME.gz, they are the two forms of one file.
     explicit StaticFiles(const EmbeddedFiles& files);
 
     // `path` is that of a request, percent-encoded; "/" is index.html. Null when there is no such
@@ -45,7 +47,7 @@ class StaticFiles {
     const std::map<std::string, StaticFile, std::less<>>& by_path() const { return files_; }
 
   private:
-    void add(std::filesystem::path relative, std::string bytes);
+    void add(std::filesystem::path relative, std::string bytes, std::string gzipped = {});
 
     std::map<std::string, StaticFile, std::less<>> files_;  // by percent-encoded path
 };

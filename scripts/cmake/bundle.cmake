@@ -20,7 +20,7 @@ execute_process(
           --sourcemap --external:*.woff2 --entry-names=[name]-[hash] --chunk-names=shared-[hash]
           --outdir=${BUNDLE}/assets --log-level=warning
   WORKING_DIRECTORY ${SOURCES} COMMAND_ERROR_IS_FATAL ANY)
-# Only developers load the maps, so the server need not compress them at each start.
+# Only developers load the maps, so the executable has only their compressed form.
 file(GLOB maps ${BUNDLE}/assets/*.map)
 execute_process(COMMAND gzip --no-name --best ${maps} COMMAND_ERROR_IS_FATAL ANY)
 foreach(path IN LISTS copied)
@@ -62,6 +62,10 @@ endforeach()
 string(REGEX REPLACE "[ \n]" "" names "${names}")
 string(REPLACE "id=\"files\">{}" "id=\"files\">${names}" page "${page}")
 file(WRITE ${BUNDLE}/index.html "${page}")
+
+# The server would otherwise compress these files at each start.
+file(GLOB_RECURSE plain ${BUNDLE}/*.js ${BUNDLE}/*.css ${BUNDLE}/*.json)
+execute_process(COMMAND gzip --keep --no-name --best ${plain} COMMAND_ERROR_IS_FATAL ANY)
 
 file(GLOB_RECURSE paths RELATIVE ${BUNDLE} ${BUNDLE}/*)
 gavel_write_embedding(${EMBEDDING} gavel::frontend ${BUNDLE} ${paths})

@@ -50,7 +50,7 @@ TEST_CASE("streams can share their parts, and each part can be read when it arri
     std::string stream(gzip_head);
     std::string text;
     for (const auto& part : {std::string("retry: 1\n"), long_text, std::string("data: 1\n")}) {
-        for (const Effort effort : {Effort::none, Effort::fast, Effort::best}) {
+        for (const Effort effort : {Effort::none, Effort::fast}) {
             stream += gzip_part(part, effort);
             text += part;
             CHECK(gunzip(stream) == text);

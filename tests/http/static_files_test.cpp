@@ -89,6 +89,13 @@ TEST_CASE("a file that is compressed already is sent compressed, under its plain
     CHECK(response.headers.find("Content-Encoding") == "gzip");
 }
 
+TEST_CASE("a file that the build has compressed is not compressed again") {
+    const StaticFiles files(EmbeddedFiles{{"a.js.gz", "short"}, {"a.js", "the plain form"}});
+    CHECK(files.by_path().size() == 1);
+    CHECK(files.find("/a.js")->plain.bytes == "the plain form");
+    CHECK(files.find("/a.js")->gzipped.bytes == "short");
+}
+
 TEST_CASE("a directory without a dashboard is refused with the reason") {
     const testing::TemporaryDirectory directory;
     const auto missing = directory.path() / "missing";
