@@ -46,10 +46,11 @@ class SavedCardHandler : public JSONRequestHandler {
                         "only a guest can manage a saved card: sign in with the guest's account");
     }
 
-    Response own_card(const CallingAccount& caller) const {
+    Response own_card(const CallingAccount& caller, bool is_result_unknown = false) const {
         std::string body = "{";
         JSONMembers members(body);
         add_own_card(members, book(), caller, people_);
+        if (is_result_unknown) members.flag("result_unknown", true);
         return JSONResponse::rendered(200, body + '}');
     }
 
@@ -72,20 +73,23 @@ class SavedCardHandler : public JSONRequestHandler {
     }
 
     // Called when the guest returns from a Stripe page, where she has saved a card or paid for her
-    // held order. Responds after both have been checked with Stripe.
+    // held order. Responds after both have been checked with Stripe, or at the deadline.
     void check(const JSONRequest& request, const Responder& respond) {
         const CallingAccount caller = account_in(request);
         Fields(request.object()).allow_only({});
         const Checkout* const held =
             book().billing().cards().held_order_of(caller.number, book().accounts());
         const auto open = std::make_shared<int>(held == nullptr ? 1 : 2);
+        const std::int64_t deadline_us = courier_.deadline();
         const auto answer = lifetime_.guard([=, this](const std::string&) {
-            if (--*open == 0) respond(own_card(caller));
+            if (--*open > 0) return;
+            const bool is_result_unknown = house_.scheduler().now_us() >= deadline_us;
+            respond(own_card(caller, is_result_unknown));
         });
         if (held != nullptr) {
-            courier_.attend(held->start.sale_id, caller.name(), false, courier_.deadline(), answer);
+            courier_.attend(held->start.sale_id, caller.name(), false, deadline_us, answer);
         }
-        courier_.attend(0, caller.name(), false, courier_.deadline(), answer);
+        courier_.attend(0, caller.name(), false, deadline_us, answer);
     }
 
     void remove(const JSONRequest& request, const Responder& respond) {
