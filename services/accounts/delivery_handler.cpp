@@ -64,6 +64,37 @@ MailedLot::Standing standing_in(const json& auction, const Holder& bidder) {
     return Standing::leads;
 }
 
+// A person can turn off news about lots and sales, but not mails about what she owes or has paid.
+bool can_be_turned_off(Notice::Kind kind) {
+    using Kind = Notice::Kind;
+    switch (kind) {
+        case Kind::won:
+        case Kind::outbid:
+        case Kind::lost:
+        case Kind::unsold:
+        case Kind::extended:
+        case Kind::prolonged:
+        case Kind::offered:
+        case Kind::corrected:
+        case Kind::invitation: break;
+        case Kind::unpaid:
+        case Kind::invoice_issued:
+        case Kind::invoice_paid:
+        case Kind::gift_receipt:
+        case Kind::order_placed:
+        case Kind::order_voided:
+        case Kind::order_paid:
+        case Kind::charge_succeeded:
+        case Kind::charge_failed: return false;
+    }
+    return true;
+}
+
+// Returns "" if the holder gets no mails of this kind.
+std::string address_for(Notice::Kind kind, const Holder& holder) {
+    return can_be_turned_off(kind) ? holder.address_for_messages() : holder.text("email");
+}
+
 }  // namespace
 
 std::string read_email(const json& object) {
@@ -94,14 +125,13 @@ struct DeliveryHandler::Draft {
     std::vector<json> papers = {};         // invoices, gift receipts, or an entry of a guest list
     std::set<std::uint64_t> sales = {};    // whose documents are not read yet
     std::set<std::uint64_t> numbers = {};  // of these documents; see Notice::number
-    std::map<std::string, std::vector<std::uint64_t>> won_in_sales =
-        {};                             // lots whose cost is not read yet, by sale
+    using LotsBySale = std::map<std::string, std::vector<std::uint64_t>>;
+    LotsBySale open_in_sales = {};      // lots whose time zone is not read yet
+    LotsBySale won_in_sales = {};       // lots whose cost is not read yet
     std::vector<MailedLot> debts = {};  // debts that belong to no lot
     Money card_amount = {};
 
-    std::string address() const {
-        return Notice::is_about_card(kind) ? holder.text("email") : holder.address_for_messages();
-    }
+    std::string address() const { return address_for(kind, holder); }
 
     // Adds the lot, unless the notice is outdated.
     void add(std::uint64_t auction_id, const json& auction) {
@@ -129,6 +159,9 @@ struct DeliveryHandler::Draft {
             won_in_sales[text_member(auction, "sale_id")].push_back(auction_id);
         }
         const json end = auction.value("closing_time", json());
+        if (is_about_bidding && end.is_number() && auction.contains("sale_id")) {
+            open_in_sales[text_member(auction, "sale_id")].push_back(auction_id);
+        }
         lots[auction_id] = {
             auction_id,
             auction.at("name"),
@@ -255,9 +288,21 @@ void DeliveryHandler::read_lots(const std::shared_ptr<Draft>& draft) {
                              nullptr, draft->respond,
                              [this, draft, open, auction_id = id](const json& answer) {
                                  draft->add(auction_id, answer.at("auction"));
-                                 if (--*open == 0) read_costs(draft);
+                                 if (--*open == 0) read_time_zones(draft);
                              });
     }
+}
+
+void DeliveryHandler::read_time_zones(const std::shared_ptr<Draft>& draft) {
+    if (draft->open_in_sales.empty()) return read_costs(draft);
+    const auto sale = draft->open_in_sales.extract(draft->open_in_sales.begin());
+    const auto note = [this, draft, ids = sale.mapped()](const json& answer) {
+        const std::string zone = text_member(answer.at("sale"), "time_zone");
+        for (const std::uint64_t id : ids) draft->lots[id].time_zone = zone;
+        read_time_zones(draft);
+    };
+    const std::string target = "/sales/" + sale.key() + "?level=linearizable";
+    parts_.directory.ask("GET", target, nullptr, draft->respond, note);
 }
 
 // Tax is rounded once for all lots won in a sale, so their total cost is assigned to the first of
@@ -410,13 +455,14 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
         const Letterhead head(parts_.public_url, profile, holder.text("language"),
                               holder.text("region"), house.logo);
         const std::string secret = link.secret(parts_.links);
+        const std::string key = can_be_turned_off(draft->kind) ? holder.text("key") : "";
         const auto papers_mail = draft->kind == Notice::Kind::gift_receipt ? &gift_receipts_mail
                                  : draft->kind == Notice::Kind::invitation ? &invitation_mail
                                                                            : &invoices_mail;
         Mail mail = Notice::is_about_card(draft->kind)
                         ? card_mail(head, draft->kind, draft->papers.front(), secret)
-                    : lots.empty() ? papers_mail(head, draft->papers, secret, holder.text("key"))
-                                   : lots_mail(head, draft->kind, lots, secret, holder.text("key"));
+                    : lots.empty() ? papers_mail(head, draft->papers, secret, key)
+                                   : lots_mail(head, draft->kind, lots, secret, key);
         mail.to = draft->address();
         mail.id = draft->id;
         mailer().send(std::move(mail), lifetime_.guard([this, draft](const MailOutcome& outcome) {
@@ -458,7 +504,7 @@ void DeliveryHandler::queue_reminders(const std::vector<AccountNumber>& accounts
             std::vector<AccountNumber> reached;
             for (const AccountNumber account : accounts) {
                 const Holder holder{account, people.value(std::to_string(account), json::object())};
-                if (!holder.address_for_messages().empty()) reached.push_back(account);
+                if (!address_for(Notice::Kind::unpaid, holder).empty()) reached.push_back(account);
             }
             const auto answer = [reached, respond](const json&) {
                 respond(JSONResponse(200, {{"reminded", reached}}));

@@ -45,6 +45,7 @@ class DeliveryHandler : public JSONRequestHandler {
     void deliver_push(const JSONRequest& request, const Responder& respond);
     void deliver(const JSONRequest& request, const Responder& respond, bool is_push);
     void read_lots(const std::shared_ptr<Draft>& draft);
+    void read_time_zones(const std::shared_ptr<Draft>& draft);
     void read_costs(const std::shared_ptr<Draft>& draft);
     void read_invoices(const std::shared_ptr<Draft>& draft);
     void read_gift_receipts(const std::shared_ptr<Draft>& draft);

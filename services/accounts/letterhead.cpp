@@ -26,8 +26,12 @@ Mail mail_of(const Letterhead& head, const MailContent& content, const std::stri
     return mail;
 }
 
-Mail with_unsubscribe(const Letterhead& head, MailContent content, const std::string& plain_text,
+Mail with_unsubscribe(const Letterhead& head, MailContent content, std::string plain_text,
                       const std::string& key) {
+    if (key.empty()) {
+        if (plain_text.ends_with('\n')) plain_text.pop_back();
+        return mail_of(head, content, plain_text);
+    }
     content.unsubscribe_url = head.public_url + "/#/unsubscribe/" + key;
     Mail mail = mail_of(
         head, content,

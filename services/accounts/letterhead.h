@@ -36,7 +36,7 @@ struct Letterhead {
     Mail signed_mail(std::string subject, const std::string& text) const;
     Mail button_mail(std::string subject, const MailButton& button,
                      const std::string& last_words = "") const;
-    // Ends with the button, and a link and headers to unsubscribe (RFC 8058).
+    // Ends with the button, and a link and headers to unsubscribe (RFC 8058) unless the key is "".
     Mail linked_mail(std::string subject, const std::string& text, const MailButton& button,
                      const std::string& unsubscribe_key) const;
 

@@ -48,7 +48,8 @@ bool has_fees(const std::vector<MailedLot>& lots) {
 
 // The zone's rules are those of the machine, which are newer than ICU's.
 std::string time_text(const Letterhead& head, const char* key, std::int64_t unix_s,
-                      const std::string& zone) {
+                      const std::string& sale_zone) {
+    const std::string& zone = sale_zone.empty() ? head.time_zone : sale_zone;
     const auto local = [&](const char* format) { return local_time_text(unix_s, zone, format); };
     return head.say(key, {{"day", format_day(head.locale, local("%Y-%m-%d"))},
                           {"time", format_time(head.locale, local("%H:%M"))},
@@ -58,7 +59,7 @@ std::string time_text(const Letterhead& head, const char* key, std::int64_t unix
 // With a blank before it.
 std::string end_text(const Letterhead& head, const MailedLot& lot) {
     if (lot.closing_time == 0) return "";
-    return ' ' + time_text(head, "lot.end", lot.closing_time, head.time_zone);
+    return ' ' + time_text(head, "lot.end", lot.closing_time, lot.time_zone);
 }
 
 // Without line breaks, so that sellers cannot add paragraphs to the mail.
@@ -179,9 +180,8 @@ Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& 
     const std::string table = text_member(guest, "table");
     std::string text = head.say("invitation.text", {{"house", head.house}, {"sale", sale}});
     if (const auto start = event.value("starts_at", nlohmann::json()); start.is_number()) {
-        const std::string zone = text_member(event, "time_zone");
         text += '\n' + time_text(head, "invitation.start", start.get<std::int64_t>(),
-                                 zone.empty() ? head.time_zone : zone);
+                                 text_member(event, "time_zone"));
     }
     if (!place.empty()) text += '\n' + head.say("invitation.place", {{"place", place}});
     if (!paddle.empty()) text += '\n' + head.say("invitation.paddle", {{"paddle", paddle}});

@@ -39,10 +39,11 @@ struct MailedLot {
     // Why the highest bidder has lost the lot.
     enum class Loss : std::uint8_t { withdrawn, below_reserve, no_hammer };
     Loss loss = Loss::withdrawn;
+    std::string time_zone = {};  // of the lot's sale; "": the house's
 };
 
 // One mail for notices of one kind about one or more lots. It has a link that signs the reader in
-// and opens the lots, and a link and headers to unsubscribe (RFC 8058).
+// and opens the lots. Unless the key is empty, it has a link and headers to unsubscribe (RFC 8058).
 // REQUIRES: there are lots
 Mail lots_mail(const Letterhead& head, Notice::Kind kind, const std::vector<MailedLot>& lots,
                const std::string& link_secret, const std::string& unsubscribe_key);

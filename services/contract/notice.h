@@ -86,7 +86,6 @@ struct Notice {
     std::int64_t closing_time_us = 0;  // extended: the new end, Unix time
 
     bool is_about_invoice() const { return kind >= Kind::invoice_issued; }
-    // Notices about card payments are mailed even to a person who has turned off mails about lots.
     static constexpr bool is_about_card(Kind of_kind) {
         return of_kind == Kind::charge_succeeded || of_kind == Kind::charge_failed ||
                of_kind == Kind::order_paid;

@@ -61,6 +61,19 @@ class Receipts(ReceiptsTest):
                          ["Ann", "Bea", "Bea"])
         self.assert_has(self.ask("GET", "/invoice_numbers"), last_issued=0, last_gift_receipt=3)
 
+    def test_an_unsubscribed_guest_still_gets_her_invoice_and_her_receipt(self) -> None:
+        self.ask("PATCH", f"/accounts/{self.ann.number}", {"messages": False}, 204,
+                 self.ann.headers)
+        self.order(self.seat, bidder=self.ann.name)
+        self.issue(self.anns)
+        invoice = self.server.mail_to("ann@example.org", 2)
+        self.pay(self.anns, 100)
+        receipt = self.server.mail_to("ann@example.org", 3)
+        for mail, line in (invoice, "Total: £100.00"), (receipt, "Your gift: £40.00"):
+            self.assertIn(line, text_of(mail))
+            self.assertNotIn("unsubscribe", text_of(mail))
+            self.assertNotIn("List-Unsubscribe", mail)
+
     def test_a_refund_mails_a_correction_that_names_the_receipt(self) -> None:
         self.give(1000)
         [first] = self.mailed(1)

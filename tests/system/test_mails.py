@@ -418,6 +418,31 @@ class Zones(MailsTest):
         self.lot(gavel, "Vase", self.guest(gavel, ANN), self.guest(gavel, BOB))
         self.assertIn("IST", text_of(self.about(ANN, "Outbid: Vase")))
 
+    def test_each_lot_ends_in_the_zone_of_its_sale_or_else_of_the_house(self):
+        gavel = self.machine()
+        self.assert_answer(gavel.call("PUT", "/api/house", {"time_zone": "Asia/Tokyo"}, OPERATOR),
+                           200)
+        ann, [rival] = self.guest(gavel, ANN), people(gavel, 1)
+        end = (int(time.time()) // 86400 + 2) * 86400  # midnight in UTC
+        ends = {"America/Regina": "(18:00|6:00.PM) CST", "Asia/Kolkata": "5:30(.AM)? IST",
+                None: "9:00(.AM)? JST"}
+        self.hold_mails()  # so that the lots share a mail
+        for zone in ends:
+            fields = {"name": "Gala", "currency": "USD", "time_zone": zone, "closes_at": end}
+            sale = gavel.call("POST", "/api/sales", fields, OPERATOR).json["sale"]["id"]
+            lot = gavel.call("POST", "/api/auctions",
+                             {"sale_id": sale, "name": str(zone), "starting_bid": 1},
+                             OPERATOR).json["auction"]["id"]
+            self.assert_answer(gavel.call("POST", f"/api/sales/{sale}/open", {}, OPERATOR), 200)
+            self.act(gavel, lot, "bid", ann, amount=60)
+            self.act(gavel, lot, "bid", rival, amount=70)
+        self.wait_outbox(gavel, waiting=3, trouble=SLOW_DOWN)
+        self.server.set_rules()
+        self.wait_outbox(gavel, waiting=0)
+        text = "".join(text_of(mail) for mail in self.server.mails_to(ANN))
+        for zone, local in ends.items():
+            self.assertRegex(text, f'"{zone}".* Bidding ends on .*{local}')
+
 
 class Content(MailsTest):
     def setUp(self) -> None:
@@ -511,7 +536,7 @@ class Content(MailsTest):
             self.assertEqual(len(links), buttons, "a notice also has the link that unsubscribes")
             self.assertEqual([link for link in links if link not in text_of(mail)], [])
 
-    def test_reminders_count_the_mails_and_name_the_unreachable(self):
+    def test_reminders_also_reach_the_unsubscribed_and_name_the_unreachable(self):
         gavel = self.gavel
         ann, bob, [card] = self.guest(gavel, ANN), self.guest(gavel, BOB), people(gavel, 1)
         self.assert_answer(gavel.call("PATCH", f"/api/accounts/{bob.number}", {"messages": False},
@@ -519,11 +544,12 @@ class Content(MailsTest):
         for person in (ann, ann, bob, card):
             self.sell(gavel, "Vase", person)
         self.assert_answer(gavel.call("POST", "/api/settlement/reminders", {}, OPERATOR), 202,
-                           {"reminded": 1, "unreachable": [bob.name, card.name]})
+                           {"reminded": 2, "unreachable": [card.name]})
         self.about(ANN, "Please pay $120.00")
+        self.assertNotIn("List-Unsubscribe", self.about(BOB, "Please pay $60.00"))
         self.wait_outbox(gavel, waiting=0, failed=0)
         self.assertEqual(self.subjects(ANN).count("Please pay $120.00"), 1)
-        self.assertEqual(self.subjects(BOB), [])
+        self.assertEqual(self.subjects(BOB), ["Please pay $60.00"])
 
 
 if __name__ == "__main__":
