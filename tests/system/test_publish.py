@@ -20,6 +20,7 @@ from harness.waiting import limit_s, wait_for
 NAME = "auctions.example.org"
 LOCAL = "http://localhost:8080"
 SETTINGS = ("/etc/gavel/gavel.conf", "/etc/caddy/Caddyfile")
+DROP_INS = "/etc/systemd/system/caddy.service.d"
 OTHER_SITE = 'http://other.example.org {\n\trespond "the other site"\n}\n'
 AUTHORITY = ("--acme-url", "https://localhost:14000/dir", "--acme-root", "/root/pebble.pem")
 PEBBLE = {"pebble": {"listenAddress": "127.0.0.1:14000",
@@ -44,8 +45,10 @@ class InstalledPackage(unittest.TestCase):
     def setUp(self) -> None:
         self.run_in = BootedSystem(self, self.folder).run
         self.shell(f"cd {SHARED} && sha256sum --check {self.package}.sha256")
-        told = self.run_in("dpkg", "--no-triggers", "--install", str(SHARED / self.package))
-        self.assertIn("sudo gavel link --setup", told)
+        self.assertIn("sudo gavel link --setup", self.install())
+
+    def install(self) -> str:
+        return self.run_in("dpkg", "--no-triggers", "--install", str(SHARED / self.package))
 
     def shell(self, text: str, check: bool = True) -> str:
         return self.run_in("bash", "-ec", text, check=check)
@@ -90,7 +93,7 @@ class InstalledPackage(unittest.TestCase):
             "tee /root/issuer.pem"),
             20, "pebble has its root")
 
-    def test_publish_explains_failures_gets_a_certificate_and_can_be_undone(self):
+    def prepare_caddy(self) -> None:
         if not (shutil.which("caddy") and shutil.which("pebble")):
             self.skipTest("the packages caddy and pebble are not installed")
         self.shell("rm -rf /var/lib/caddy/.local /var/lib/caddy/.config "
@@ -99,6 +102,38 @@ class InstalledPackage(unittest.TestCase):
         self.write("/etc/hosts", f"127.0.0.1 localhost {NAME} other.example.org\n"
                                  "127.0.0.1 second.example.org\n")
         self.write(SETTINGS[1], OTHER_SITE, ">>")
+
+    def caddy_property(self, name: str) -> str:
+        return self.run_in("systemctl", "show", "--value", "--property", name, "caddy").strip()
+
+    def assert_site_returns_after(self, signal: str) -> None:
+        before = self.caddy_property("MainPID")
+        self.run_in("systemctl", "kill", "--signal", signal, "caddy")
+        wait_for(lambda: self.caddy_property("MainPID") not in ("0", before), 10, "Caddy restarts")
+        wait_for(lambda: self.call("ann", "GET", f"https://{NAME}/api/auctions"), 20,
+                 "the site answers")
+
+    def assert_caddy_has_debians_unit(self) -> None:
+        self.run_in("test", "!", "-e", DROP_INS)
+        self.assertEqual(self.caddy_property("DropInPaths"), "")
+
+    def test_an_upgrade_makes_a_published_caddy_restart_and_a_purge_unpublishes(self):
+        self.prepare_caddy()
+        self.start_pebble()
+        show_files = "tail -v -n +1 /etc/caddy/*"
+        before = self.shell(show_files)
+        self.run_in("gavel", "publish", NAME, *AUTHORITY)
+        self.shell(f"rm -rf {DROP_INS} && systemctl daemon-reload")  # as release 0.5 published it
+        self.install()
+        self.assert_site_returns_after("TERM")
+        self.run_in("dpkg", "--no-triggers", "--purge", "gavel")
+        self.assert_caddy_has_debians_unit()
+        self.assertEqual(self.shell(show_files), before)
+        self.assertEqual(self.run_in("curl", "-s", "http://other.example.org"), "the other site")
+        wait_for(lambda: not self.run_in("ss", "-Hltn", "sport = :443"), 20, "the site is gone")
+
+    def test_publish_explains_failures_gets_a_certificate_and_can_be_undone(self):
+        self.prepare_caddy()
         before = self.run_in("cat", *SETTINGS)
 
         def publish(*arguments: str) -> str:
@@ -123,6 +158,7 @@ class InstalledPackage(unittest.TestCase):
             self.assertEqual(self.shell(show_files), files)
 
         assert_failure_changes_nothing(NAME, "/root/pebble.pem")
+        self.assert_caddy_has_debians_unit()
 
         site = f"https://{NAME}"
         printed = publish(NAME, *AUTHORITY)
@@ -153,7 +189,9 @@ class InstalledPackage(unittest.TestCase):
                          "internet")
 
         assert_failure_changes_nothing("second.example.org", "/root/issuer.pem")
+        self.assert_site_returns_after("KILL")
         self.assertIn("no longer on the Internet", publish("--undo"))
+        self.assert_caddy_has_debians_unit()
         self.assertEqual(self.run_in("cat", *SETTINGS), before)
         self.assertEqual(self.run_in("curl", "-s", "http://other.example.org"), "the other site")
         self.assertEqual(self.call("ann", "GET", f"{site}/api/auctions"), {})

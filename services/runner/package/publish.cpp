@@ -3,6 +3,7 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
@@ -29,6 +30,10 @@ namespace {
 
 constexpr const char* caddyfile_path = "/etc/caddy/Caddyfile";
 constexpr const char* acme_root_path = "/etc/caddy/gavel-acme-root.pem";
+// The package's postinst and postrm scripts use these paths too.
+constexpr const char* packaged_drop_in_path = "/usr/share/gavel/caddy-restart.conf";
+constexpr const char* drop_in_folder = "/etc/systemd/system/caddy.service.d";
+constexpr const char* drop_in_path = "/etc/systemd/system/caddy.service.d/gavel.conf";
 
 // Returns the host name in lower case. Also accepts a URL such as "https://Auctions.example.org/".
 std::string published_name(std::string name) {
@@ -193,6 +198,17 @@ void set_acme_root(const std::optional<std::string>& certificate) {
     }
 }
 
+// Adds or removes the systemd drop-in that restarts Caddy. It also applies to a running Caddy.
+void set_caddy_restarts(bool restarts) {
+    if (restarts) {
+        require_program({"install", "-D", "--mode=644", packaged_drop_in_path, drop_in_path});
+    } else {
+        remove_file(drop_in_path);
+        ::rmdir(drop_in_folder);  // fails if it contains the administrator's drop-ins
+    }
+    require_program({"systemctl", "daemon-reload"});
+}
+
 void wait_for_certificate(const std::string& name, const std::string& addresses, int seconds) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
     while (!serves_here_over_tls(name, "/readyz")) {
@@ -231,6 +247,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
 
     ServiceFile gavel(Environment::settings_file(), "gavel", "restart");
     ServiceFile caddy(caddyfile_path, "caddy", "reload-or-restart");
+    const bool had_drop_in = read_file(drop_in_path).has_value();
     try {
         set_acme_root(root);
         caddy.write_own_lines(site);
@@ -239,6 +256,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
         if (gavel.write_own_lines(published_settings(name, environment))) gavel.apply();
         require_program({"systemctl", "start", "gavel"});
         caddy.apply();
+        set_caddy_restarts(true);
         require_program({"systemctl", "enable", "caddy"});
         progress << "Waiting for the certificate of " << name << '\n' << std::flush;
         wait_for_certificate(name, addresses, options.wait_seconds);
@@ -246,6 +264,7 @@ std::string publish(const PublishOptions& options, std::ostream& progress) {
         set_acme_root(root_before);
         caddy.revert();
         gavel.revert();
+        if (!had_drop_in) set_caddy_restarts(false);
         throw std::runtime_error(std::string(error.what()) + "\nThe settings are as they were.");
     }
     return "https://" + name;
@@ -260,6 +279,7 @@ void unpublish(std::ostream& progress) {
     const bool had_settings = gavel.write_own_lines("");
     if (had_settings) gavel.apply();
     if (had_site) remove_file(acme_root_path);
+    set_caddy_restarts(false);
     progress << (had_site || had_settings
                      ? "Gavel is no longer on the Internet, and has its earlier settings.\n"
                      : "Gavel was not published; nothing was changed.\n");

@@ -19,7 +19,7 @@ struct PublishOptions {
 // Returns the dashboard's URL once it answers there. After a failure both files of settings are as
 // they were before.
 std::string publish(const PublishOptions& options, std::ostream& progress);
-// Removes what publish() has added to these files.
+// Removes what publish() has added to these files and to Caddy's systemd unit.
 void unpublish(std::ostream& progress);
 
 }  // namespace gavel
