@@ -7,10 +7,11 @@ const AXE = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.
 // some rules, which takes less time.
 export async function faultsOn(page, only = null) {
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(AXE);
-  const { violations } = await page.evaluate((rules) => window.axe.run(document, {
+  // The whole result is large, and Playwright is slow to copy it out of the page.
+  const violations = await page.evaluate((rules) => window.axe.run(document, {
     runOnly: rules ?? ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
     resultTypes: ['violations'], // collects no details of elements without one
-  }), only);
+  }).then((result) => result.violations), only);
   return violations.filter(({ impact }) => ['serious', 'critical'].includes(impact))
     .map(({ id, help, nodes }) => `${id}: ${help}: ${nodes.map(({ html }) => html).join('\n')}`);
 }

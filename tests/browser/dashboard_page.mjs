@@ -4,11 +4,14 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chromium } from 'playwright-core';
 
 import { eventually, expectText, SLOWNESS } from './expect.mjs';
+
+// Playwright loads faster with require() than with import.
+const { chromium } = createRequire(import.meta.url)('playwright-core');
 
 // The headless shell needs half the processor time.
 const BROWSERS = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
