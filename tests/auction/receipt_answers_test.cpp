@@ -61,6 +61,11 @@ TEST_CASE("salts: only the response to a secret amount has one, and so has its r
               "the receipt opens 1 secret amount, with which the rules give the same prices") == 1);
 }
 
+TEST_CASE("signed receipts: an id that is not a number is not found") {
+    SigningHouse s;
+    CHECK(s.receipt("/auctions/x", s.ann)->status() == 404);
+}
+
 TEST_CASE("salts: a list of bids gets one item for each accepted bid, up to a limit") {
     SigningHouse s;
     const std::string path = s.lot(R"("proxy":true,"increments":1)");

@@ -103,8 +103,8 @@ class ReceiptsHandler : public JSONRequestHandler {
         const CallingAccount caller =
             find_account(request.caller(), book().accounts(), house_.clock().now_us());
         std::vector<std::string> names = names_of(caller, request);
-        const Responder respond = naming_account(caller, unnamed);
         const AuctionId id = auction_id_of(request);
+        const Responder respond = naming_account(caller, unnamed);
         const Auction* const auction = house_.live().find(id);
         if (auction == nullptr) return respond(JSONResponse::error(404, "auction not found"));
         if (!auction->journal.is_kept()) {
