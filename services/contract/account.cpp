@@ -77,15 +77,15 @@ std::string account_numbers_text(const std::vector<AccountNumber>& accounts) {
 }
 
 std::string read_account_name(const nlohmann::json& object) {
-    std::string name = normalize_name(text_member(object, "name"));
+    std::string name = normalize_input(text_member(object, "name"));
     if (name.empty()) throw bad_request("name is required");
-    // Pages show the number after the name, and "Olga #1" would look like another account.
-    if (comparable_name(name).find('#') != std::string::npos) {
-        throw bad_request("name must not contain #");
-    }
     if (name.size() > limits::max_bidder_bytes) {
         throw bad_request("name is longer than " + std::to_string(limits::max_bidder_bytes) +
                           " bytes");
+    }
+    // Pages show the number after the name, and "Olga #1" would look like another account.
+    if (comparable_name(name).find('#') != std::string::npos) {
+        throw bad_request("name must not contain #");
     }
     return name;
 }

@@ -40,6 +40,9 @@ inline constexpr std::size_t max_images = 8;                         // more ima
 inline constexpr std::size_t max_bulk_auctions = 200;                // more lots in a request: 400
 inline constexpr std::size_t max_bulk_bids = 1'000;                  // more bids in a request: 400
 inline constexpr std::int64_t max_duration_seconds = 3'155'760'000;  // above 100 years: 400
+// The limit of a line, such as a name or a paddle, applies to its normalised form. A line that is
+// longer than this before it is normalised: 400.
+inline constexpr std::size_t max_raw_line_bytes = 4 * 1024;
 // The answer to a bulk request contains the auction after each bid, so its size grows with the
 // square of the bids. Above the limit the answer leaves out the field `bids` of the auctions and
 // has the header Gavel-Truncated.

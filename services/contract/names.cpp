@@ -3,8 +3,10 @@
 #include <utf8proc.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <memory>
+#include <utility>
+#include <vector>
+
+#include "services/contract/limits.h"
 
 namespace gavel {
 namespace {
@@ -20,25 +22,72 @@ constexpr char lower(char c) {
 constexpr auto are_blanks = [](char a, char b) { return a == ' ' && b == ' '; };
 
 // RFC 8266, section 2.1, rule 2: each blank of Unicode becomes a space.
-utf8proc_int32_t with_plain_blank(utf8proc_int32_t code_point, void*) {
+utf8proc_int32_t with_plain_blank(utf8proc_int32_t code_point) {
     const auto category = utf8proc_category(code_point);
     const bool is_blank = category == UTF8PROC_CATEGORY_ZS || category == UTF8PROC_CATEGORY_ZL ||
                           category == UTF8PROC_CATEGORY_ZP;
     return is_blank ? ' ' : code_point;
 }
 
-// "" if the text is not UTF-8.
-std::string mapped(std::string_view text, int options) {
-    utf8proc_uint8_t* bytes = nullptr;
-    const utf8proc_ssize_t size =
-        utf8proc_map_custom(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
-                            static_cast<utf8proc_ssize_t>(text.size()), &bytes,
-                            static_cast<utf8proc_option_t>(options | UTF8PROC_STABLE |
-                                                           UTF8PROC_COMPOSE | UTF8PROC_IGNORE),
-                            with_plain_blank, nullptr);
-    const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(bytes, &std::free);
+using CodePoints = std::vector<utf8proc_int32_t>;
+
+// Empty if the text is not UTF-8.
+CodePoints decomposed(std::string_view text, utf8proc_option_t options) {
+    CodePoints points(text.size() + 1);
+    utf8proc_ssize_t count = 0;
+    while (!text.empty()) {
+        utf8proc_int32_t point = 0;
+        const auto bytes = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
+                                            std::ssize(text), &point);
+        if (bytes <= 0) return {};
+        const auto room = std::ssize(points) - count;
+        const auto needed = utf8proc_decompose_char(with_plain_blank(point), points.data() + count,
+                                                    room, options, nullptr);
+        if (needed < 0) return {};
+        if (needed > room) {
+            points.resize(2 * static_cast<std::size_t>(count + needed));
+            continue;
+        }
+        count += needed;
+        text.remove_prefix(static_cast<std::size_t>(bytes));
+    }
+    points.resize(static_cast<std::size_t>(count));
+    return points;
+}
+
+// The Canonical Ordering Algorithm (Unicode, section 3.11): a stable sort of each run of combining
+// marks by their class.
+void order_marks(CodePoints& points) {
+    using Mark = std::pair<int, utf8proc_int32_t>;  // its class and its code point
+    const auto by_class = [](const Mark& a, const Mark& b) { return a.first < b.first; };
+    std::vector<Mark> run;
+    for (auto at = points.begin();; ++at) {
+        const int mark_class = at == points.end() ? 0 : utf8proc_get_property(*at)->combining_class;
+        if (mark_class != 0) {
+            run.emplace_back(mark_class, *at);
+            continue;
+        }
+        if (!std::is_sorted(run.begin(), run.end(), by_class)) {
+            std::stable_sort(run.begin(), run.end(), by_class);
+            std::transform(run.begin(), run.end(), at - std::ssize(run),
+                           [](const Mark& mark) { return mark.second; });
+        }
+        if (at == points.end()) return;
+        run.clear();
+    }
+}
+
+// Has the steps and the result of utf8proc_map_custom(), which orders marks in quadratic time: it
+// needs 3 s for 64 kB of them. "" if the text is not UTF-8.
+std::string mapped(std::string_view text, int further_options) {
+    const auto options = static_cast<utf8proc_option_t>(further_options | UTF8PROC_STABLE |
+                                                        UTF8PROC_COMPOSE | UTF8PROC_IGNORE);
+    CodePoints points = decomposed(text, options);
+    order_marks(points);
+    points.push_back(0);  // utf8proc_reencode() writes the UTF-8 in place, and a NUL after it
+    const auto size = utf8proc_reencode(points.data(), std::ssize(points) - 1, options);
     if (size <= 0) return {};
-    return {reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)};
+    return {reinterpret_cast<const char*>(points.data()), static_cast<std::size_t>(size)};
 }
 
 }  // namespace
@@ -51,6 +100,11 @@ std::string normalize_name(std::string name) {
     if (name.starts_with(' ')) name.erase(0, 1);
     if (name.ends_with(' ')) name.pop_back();
     return name;
+}
+
+std::string normalize_input(std::string line) {
+    if (line.size() > limits::max_raw_line_bytes) return line;
+    return normalize_name(std::move(line));
 }
 
 std::string comparable_name(std::string_view name) {

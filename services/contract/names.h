@@ -17,6 +17,10 @@ inline constexpr std::string_view room_bidder = "#room";
 // longer than the argument.
 std::string normalize_name(std::string name);
 
+// normalize_name() for a field of a request whose length is checked afterwards. A text above
+// limits::max_raw_line_bytes is returned unchanged, so that this check refuses it at little cost.
+std::string normalize_input(std::string line);
+
 // A text that is equal for all spellings of a name, such as "Ann" and "ANN". Only for comparisons.
 // REQUIRES: the name is normalised.
 std::string comparable_name(std::string_view name);

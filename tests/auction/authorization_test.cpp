@@ -261,6 +261,10 @@ TEST_CASE("a free name gets the spelling that the auction has for the same perso
     }
     const auto& auction = *s.service.house().live().book().find(std::stoull(id));
     CHECK(auction.rule_state->sealed.size() == 2);
+    s.post("/auctions/" + id + "/bids/bulk", R"({"bids":[)" + bid_of("BOB", "70") + ',' +
+                                                 bid_of("Cy", "70") + ',' +
+                                                 bid_of("\\uff21nn", "70") + "]}");
+    CHECK(auction.rule_state->sealed.size() == 3);
 }
 
 TEST_CASE("a repeated request keeps its key, although the auction has another spelling by then") {

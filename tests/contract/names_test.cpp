@@ -1,8 +1,15 @@
 #include "services/contract/names.h"
 
 #include <doctest/doctest.h>
+#include <utf8proc.h>
 
+#include <array>
+#include <cstdlib>
+#include <random>
+#include <sstream>
 #include <string>
+
+#include "services/contract/limits.h"
 
 namespace gavel {
 namespace {
@@ -55,6 +62,77 @@ TEST_CASE("names are compared without case and width") {
         CHECK((comparable_name(row.a) == comparable_name(row.b)) == row.is_equal);
         CHECK(is_same_name(row.a, row.b) == row.is_equal);
     }
+}
+
+std::string utf8_of(char32_t point) {
+    std::array<utf8proc_uint8_t, 4> bytes{};
+    const auto size = utf8proc_encode_char(static_cast<utf8proc_int32_t>(point), bytes.data());
+    return {bytes.begin(), bytes.begin() + size};
+}
+
+// The call with which releases up to 0.5 have computed the names that they stored.
+std::string mapped_by_library(const std::string& text, int options) {
+    const auto plain_blank = [](utf8proc_int32_t point, void*) -> utf8proc_int32_t {
+        return *utf8proc_category_string(point) == 'Z' ? ' ' : point;
+    };
+    options |= UTF8PROC_STABLE | UTF8PROC_COMPOSE | UTF8PROC_IGNORE;
+    utf8proc_uint8_t* bytes = nullptr;
+    const auto size = utf8proc_map_custom(
+        reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &bytes,
+        static_cast<utf8proc_option_t>(options), plain_blank, nullptr);
+    std::string result = size > 0 ? std::string(bytes, bytes + size) : "";
+    std::free(bytes);
+    return result;
+}
+
+void require_results_of_library(const std::string& text) {
+    std::istringstream words(mapped_by_library(text, UTF8PROC_STRIPCC));
+    std::string name;
+    for (std::string word; words >> word;) name += (name.empty() ? "" : " ") + word;
+    REQUIRE(normalize_name(text) == name);
+    const int folded = UTF8PROC_COMPAT | UTF8PROC_CASEFOLD;
+    REQUIRE(comparable_name(text) == mapped_by_library(text, folded));
+    REQUIRE(searchable_text(text) ==
+            mapped_by_library(text, folded | UTF8PROC_STRIPMARK | UTF8PROC_STRIPCC));
+}
+
+TEST_CASE("random texts are normalised exactly as the library does it") {
+    // Characters that compose, expand, become marks or vanish between marks.
+    const std::u32string awkward =
+        std::u32string(
+            U"aAsu <\t\r\n\x7f\x85\u00a0\u00ad\u00df\u0130\u034f\u03b1\u09c7\u09be\u0f73\u1100"
+            U"\u1161\u11a7\u11a8\u1e69\u1f82\u200d\u2028\u212b\uac00\ufdfa\uff76\uff9e\U0001d160") +
+        U'\0';
+    for (unsigned seed = 1; seed <= 5'000; ++seed) {
+        CAPTURE(seed);
+        std::minstd_rand random(seed);
+        const auto below = [&random](std::size_t n) { return static_cast<char32_t>(random() % n); };
+        const auto percent_of_marks = below(101);
+        std::string text;
+        for (auto left = below(seed % 10 == 0 ? 200 : 12); left > 0; --left) {
+            text += utf8_of(below(100) < percent_of_marks ? 0x300 + below(0x70)
+                            : below(3) == 0               ? below(0x20000)
+                                                          : awkward[below(awkward.size())]);
+        }
+        if (below(20) == 0) text.erase(below(text.size() + 1), 1);  // mostly not UTF-8 then
+        require_results_of_library(text);
+    }
+}
+
+TEST_CASE("a run of marks as long as a request is ordered by their classes") {
+    std::string mixed, below, above;
+    while (mixed.size() < limits::max_body_bytes) {
+        mixed += "\u0301\u0316";
+        above += "\u0301";
+        below += "\u0316";
+    }
+    CHECK((normalize_name("x" + mixed) == "x" + below + above));
+}
+
+TEST_CASE("an input that is far too long for a line is not normalised") {
+    const std::string longest = std::string(limits::max_raw_line_bytes - 3, ' ') + "Ann";
+    CHECK(normalize_input(longest) == "Ann");
+    CHECK(normalize_input(' ' + longest) == ' ' + longest);
 }
 
 }  // namespace

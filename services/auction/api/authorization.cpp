@@ -1,10 +1,12 @@
 #include "services/auction/api/authorization.h"
 
 #include <algorithm>
+#include <bit>
 #include <iterator>
 #include <unordered_map>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/house/live_book.h"
@@ -41,9 +43,12 @@ HTTPError refusal_of(Access access, Right right, const CallingAccount& caller) {
 }
 
 // Characters such as a wide # would make a free name look like an account.
+// REQUIRES: the name is normalised and not empty, so its first character is visible
 bool is_reserved(const std::string& name) {
     const bool is_ascii = static_cast<signed char>(name.front()) >= 0;
-    return is_ascii ? name.front() == '#' : comparable_name(name).starts_with('#');
+    if (is_ascii) return name.front() == '#';
+    const auto first_bytes = std::countl_one(static_cast<unsigned char>(name.front()));
+    return comparable_name(name.substr(0, static_cast<std::size_t>(first_bytes))).starts_with('#');
 }
 
 class Authorization {
@@ -334,7 +339,7 @@ class Authorization {
     }
     // Normalises the name. `field` is for error texts.
     Relation relation_to(std::string& name, const char* field) const {
-        name = normalize_name(std::move(name));
+        name = normalize_input(std::move(name));
         if (name.empty()) throw bad_request(std::string(field) + " is required");
         if (name.size() > limits::max_bidder_bytes) {
             throw bad_request(std::string(field) + " is longer than " +
@@ -356,38 +361,54 @@ class Authorization {
     const Auction* const auction_;
 };
 
-// Replaces the name if the auction has another spelling of it.
-void respell(std::string& name, const Auction& auction) {
-    if (name.starts_with('#')) return;
-    const auto use = [&name](const std::string& known) {
-        if (!is_same_name(known, name)) return false;
-        name = known;
-        return true;
-    };
-    if (!auction.bids.empty() && use(auction.bids.back().bidder)) return;
-    const bool has_offers = auction.settlement && !auction.settlement->offers.empty();
-    if (has_offers && use(auction.settlement->offers.back().bidder)) return;
-    if (auction.rule_state == nullptr || use(auction.rule_state->rules.seller)) return;
-    if (auction.rule_state->sealed_of.contains(name)) return;
-    const auto search = [&use](const auto& bids) {
-        const auto count = std::min(bids.size(), limits::max_compared_names);
-        return std::any_of(bids.rbegin(),
-                           std::next(bids.rbegin(), static_cast<std::ptrdiff_t>(count)),
-                           [&use](const auto& bid) { return use(bid.bidder); });
-    };
-    if (!search(auction.rule_state->sealed)) search(auction.rule_state->offers);
-}
+// The spellings of an auction's leader, seller and latest bidders, during one request. It keeps a
+// hash of each, so that a list of bids does not normalise all of them again for each bid.
+class LatestSpellings {
+  public:
+    explicit LatestSpellings(const Auction& auction) : auction_(auction) {}
+
+    // Replaces the name if the auction has another spelling of it.
+    // REQUIRES: comparable == comparable_name(name)
+    void respell(std::string& name, const std::string& comparable) {
+        const std::hash<std::string> hash_of;
+        const std::size_t hash = hash_of(comparable);
+        std::size_t position = 0;
+        const auto use = [&](const std::string& known) {
+            if (position == hashes_.size()) hashes_.push_back(hash_of(comparable_name(known)));
+            if (hashes_[position++] != hash || comparable_name(known) != comparable) return false;
+            name = known;
+            return true;
+        };
+        if (!auction_.bids.empty() && use(auction_.bids.back().bidder)) return;
+        const bool has_offers = auction_.settlement && !auction_.settlement->offers.empty();
+        if (has_offers && use(auction_.settlement->offers.back().bidder)) return;
+        if (auction_.rule_state == nullptr || use(auction_.rule_state->rules.seller)) return;
+        if (auction_.rule_state->sealed_of.contains(name)) return;
+        const auto search = [&use](const auto& bids) {
+            const auto count = std::min(bids.size(), limits::max_compared_names);
+            return std::any_of(bids.rbegin(),
+                               std::next(bids.rbegin(), static_cast<std::ptrdiff_t>(count)),
+                               [&use](const auto& bid) { return use(bid.bidder); });
+        };
+        if (!search(auction_.rule_state->sealed)) search(auction_.rule_state->offers);
+    }
+
+  private:
+    const Auction& auction_;
+    std::vector<std::size_t> hashes_;  // in the order in which respell() visits the names
+};
 
 // A correction can name any earlier bidder.
 void respell_earlier(std::string& name, const Auction& auction) {
     if (name.empty() || name.starts_with('#')) return;
+    const std::string comparable = comparable_name(name);
     for (std::size_t number = auction.bids.size(); number > 0; --number) {
         const Bid bid = auction.bids[number - 1];
-        if (!is_same_name(bid.bidder, name)) continue;
+        if (comparable_name(bid.bidder) != comparable) continue;
         name = bid.bidder;
         return;
     }
-    respell(name, auction);
+    LatestSpellings(auction).respell(name, comparable);
 }
 
 }  // namespace
@@ -450,10 +471,11 @@ void authorize(Action& action, const CallingAccount& caller, AccessMode mode,
 }
 
 void use_known_spelling(Action& action, const Auction& auction, const LiveBook& live) {
-    const auto respell_bidder = [&](std::string& name) {
+    LatestSpellings latest(auction);
+    const auto respell_bidder = [&](std::string& name, const std::string& comparable) {
         if (name.starts_with('#')) return;
-        if (auto first = live.first_spelling(name, auction)) name = std::move(*first);
-        respell(name, auction);
+        if (auto first = live.first_spelling(comparable, auction)) name = std::move(*first);
+        latest.respell(name, comparable);
     };
     const auto replace = [&]<class T>(T& known) {
         if constexpr (std::is_same_v<T, PlaceBids>) {
@@ -461,7 +483,7 @@ void use_known_spelling(Action& action, const Auction& auction, const LiveBook& 
             for (auto& offer : known.offers) {
                 const auto [entry, is_new] =
                     in_list.try_emplace(comparable_name(offer.bidder), offer.bidder);
-                if (is_new) respell_bidder(entry->second);
+                if (is_new) respell_bidder(entry->second, entry->first);
                 offer.bidder = entry->second;
             }
         } else if constexpr (std::is_same_v<T, CorrectAuction> || std::is_same_v<T, CopyLot>) {
@@ -469,7 +491,7 @@ void use_known_spelling(Action& action, const Auction& auction, const LiveBook& 
         } else if constexpr (std::is_same_v<T, ActLive>) {
             respell_earlier(known.move.bidder, auction);
         } else if constexpr (requires { known.bidder; }) {
-            respell_bidder(known.bidder);
+            respell_bidder(known.bidder, comparable_name(known.bidder));
         }
     };
     std::visit(replace, action);

@@ -323,10 +323,10 @@ const SearchText& LiveBook::search_text(const Auction& auction) const {
     return search_texts_.emplace(auction.id, SearchText(auction)).first->second;
 }
 
-std::optional<std::string> LiveBook::first_spelling(const std::string& name,
+std::optional<std::string> LiveBook::first_spelling(const std::string& comparable,
                                                     const Auction& auction) const {
     if (is_over(auction.status) || auction.bids.empty()) return std::nullopt;
-    return spellings_[auction.id].first_of(name, auction.bids);
+    return spellings_[auction.id].first_of(comparable, auction.bids);
 }
 
 void LiveBook::keep_ended(std::shared_ptr<const AuctionDocument> document) const {

@@ -86,7 +86,7 @@ class LiveBook {
     // the book.
     const SearchText& search_text(const Auction& auction) const;
     // See Spellings. Nothing if the auction is over.
-    std::optional<std::string> first_spelling(const std::string& name,
+    std::optional<std::string> first_spelling(const std::string& comparable,
                                               const Auction& auction) const;
     const SettlementIndex& settlements() const { return settlements_; }
     const RecentBids& recent_bids() const { return recent_bids_; }

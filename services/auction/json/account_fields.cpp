@@ -27,7 +27,7 @@ std::string read_paddle(const json& value) {
     if (value.is_null()) return "";
     std::string paddle = value.is_number_unsigned()
                              ? std::to_string(value.get<std::uint64_t>())
-                             : normalize_name(value.is_string() ? value.get<std::string>() : "");
+                             : normalize_input(value.is_string() ? value.get<std::string>() : "");
     if (paddle.empty() || paddle.size() > limits::max_paddle_bytes ||
         comparable_name(paddle).find('#') != std::string::npos) {
         throw bad_request("paddle must be null, or a text of 1 to " +

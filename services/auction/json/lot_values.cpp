@@ -58,7 +58,7 @@ DutchFall read_dutch(const Field& field) {
 }
 
 std::string read_line(const Field& field, std::size_t max_bytes) {
-    const nlohmann::json line = normalize_name(field.text());
+    const nlohmann::json line = normalize_input(field.text());
     return Field{line, field.name}.text(max_bytes);
 }
 
@@ -100,7 +100,7 @@ Currency read_currency(const Field& field) {
 
 std::string read_lot_number(const Field& field) {
     std::string number =
-        field.value.is_number_unsigned() ? json_text(field.value) : normalize_name(field.text());
+        field.value.is_number_unsigned() ? json_text(field.value) : normalize_input(field.text());
     if (number.empty() || number.size() > limits::max_lot_number_bytes) {
         throw bad_request("lot_number must be a text of 1 to " +
                           std::to_string(limits::max_lot_number_bytes) + " bytes");

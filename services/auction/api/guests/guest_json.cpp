@@ -20,7 +20,7 @@ using nlohmann::json;
 std::string read_table(const json& value) {
     if (value.is_null()) return "";
     const json line = value.is_number_unsigned() ? json_text(value)
-                                                 : normalize_name(Field{value, "table"}.text());
+                                                 : normalize_input(Field{value, "table"}.text());
     return Field{line, "table"}.text(limits::max_table_bytes);
 }
 

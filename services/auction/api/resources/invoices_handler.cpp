@@ -45,7 +45,7 @@ constexpr Paper giver_paper{
 std::string read_invoice_text(const Fields& fields, const char* name) {
     const auto field = fields.find(name);
     if (!field) return "";
-    const nlohmann::json line = normalize_name(field->text());
+    const nlohmann::json line = normalize_input(field->text());
     return Field{line, name}.text(limits::max_invoice_text_bytes);
 }
 
