@@ -8,10 +8,6 @@ json parse_json(std::string_view text) {
     return json::parse(text);
 }
 
-json parse_json(std::string_view text, const json::parser_callback_t& check) {
-    return json::parse(text, check);
-}
-
 json try_parse_json(std::string_view text) {
     return json::parse(text, nullptr, false);
 }

@@ -12,8 +12,6 @@ namespace gavel {
 
 // Throws nlohmann::json::parse_error if the text is not JSON.
 nlohmann::json parse_json(std::string_view text);
-// The parser calls `check` at each value, and at both ends of each object and array.
-nlohmann::json parse_json(std::string_view text, const nlohmann::json::parser_callback_t& check);
 // Returns a value for which is_discarded() is true if the text is not JSON.
 nlohmann::json try_parse_json(std::string_view text);
 // Without spaces. Invalid UTF-8 becomes U+FFFD.

@@ -1,6 +1,7 @@
 #include "common/http/json_request.h"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <string>
 
@@ -17,25 +18,65 @@ constexpr std::size_t request_id_digits = 15;  // fits a std::string without an 
 constexpr std::uint64_t request_id_step = 0x9e3779b97f4a7c15ULL;
 std::atomic<std::uint64_t> next_request_id = 0;
 
-// Objects and arrays nest to limits::max_json_depth: code that walks a document is recursive.
-bool check_depth(int depth, nlohmann::json::parse_event_t event, nlohmann::json&) {
-    const bool starts = event == nlohmann::json::parse_event_t::object_start ||
-                        event == nlohmann::json::parse_event_t::array_start;
-    if (starts && depth >= limits::max_json_depth) throw bad_request("JSON is nested too deeply");
-    return true;
+// Limits for the bodies of clients, in addition to limits::max_json_values; more: 400. The longest
+// guest list has about 7,000 values.
+constexpr std::size_t max_usual_json_values = 15'000;
+constexpr std::size_t max_json_members = 1'000;  // of one object
+
+struct Extent {
+    std::size_t values = SIZE_MAX;  // members and list items; an empty object or list adds one
+    std::size_t members = SIZE_MAX;
+};
+
+// Counts the punctuation outside strings. A callback of the parser could check the limits too, but
+// then the parser searches a whole list after each object in it. The depth has a limit because code
+// that walks a document is recursive.
+void check_extent(std::string_view text, Extent most) {
+    std::array<std::size_t, limits::max_json_depth + 1> members{};  // of the open objects
+    std::size_t depth = 0;
+    std::size_t values = 0;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        switch (text[i]) {
+            case '"':
+                for (++i; i < text.size() && text[i] != '"'; ++i) {
+                    if (text[i] == '\\') ++i;
+                }
+                break;
+            case '[':
+            case '{':
+                if (++depth == members.size()) throw bad_request("JSON is nested too deeply");
+                members[depth] = 0;
+                [[fallthrough]];
+            case ',':
+                if (++values <= most.values) break;
+                throw bad_request("JSON has more than " + std::to_string(most.values) + " values");
+            case ':':
+                if (++members[depth] <= most.members) break;
+                throw bad_request("a JSON object has more than " + std::to_string(most.members) +
+                                  " members");
+            case ']':
+            case '}':
+                if (depth > 0) --depth;
+                break;
+            default: break;
+        }
+    }
 }
 
-nlohmann::json parse_object(const std::string& body) {
+// Whether the parser would read an object or a list, which a byte order mark may precede.
+bool begins_structure(std::string_view body) {
+    const auto first = body.find_first_not_of(" \t\r\n\xef\xbb\xbf");
+    return first != std::string_view::npos && (body[first] == '{' || body[first] == '[');
+}
+
+nlohmann::json parse_object(const std::string& body, Extent most) {
     if (body.find_first_not_of(" \t\r\n") == std::string::npos) return nlohmann::json::object();
     // The parser would take a NUL for the end of the text.
     if (body.find('\0') != std::string::npos) throw bad_request("request body is not valid JSON");
+    if (begins_structure(body)) check_extent(body, most);
     nlohmann::json parsed;
-    // Few brackets cannot nest deeply. Counting them costs less than a callback for each value.
-    const auto brackets =
-        std::count_if(body.begin(), body.end(), [](char c) { return c == '[' || c == '{'; });
     try {
-        parsed =
-            brackets <= limits::max_json_depth ? parse_json(body) : parse_json(body, check_depth);
+        parsed = parse_json(body);
     } catch (const nlohmann::json::exception&) {
         throw bad_request("request body is not valid JSON");
     }
@@ -122,8 +163,19 @@ std::optional<std::uint64_t> JSONRequest::query_number(std::string_view name,
 }
 
 const nlohmann::json& JSONRequest::object() const {
-    if (!object_) object_ = std::make_shared<const nlohmann::json>(parse_object(body_));
+    if (!object_) {
+        const Extent most =
+            is_from_service_ ? Extent() : Extent{limits::max_json_values, max_json_members};
+        object_ = std::make_shared<const nlohmann::json>(parse_object(body_, most));
+    }
     return *object_;
+}
+
+void limit_json_values(const JSONRequest& request) {
+    const std::string& body = request.body();
+    if (body.size() > max_json_members && begins_structure(body)) {
+        check_extent(body, {max_usual_json_values, max_json_members});
+    }
 }
 
 void require_from_service(const JSONRequest& request) {

@@ -131,6 +131,10 @@ class JSONRequest {
     std::shared_ptr<const ParsedBody> parsed_body_;
 };
 
+// Throws HTTPError 400 if the body is JSON with more than limits::max_json_values. object() does
+// not apply that limit to services, so a service calls this before it passes on a client's body.
+void limit_json_values(const JSONRequest& request);
+
 // Throws HTTPError 401 unless the request is_from_service().
 void require_from_service(const JSONRequest& request);
 

@@ -61,7 +61,7 @@ void AuctionsAPI::create(const JSONRequest& request, const Responder& respond) {
 }
 
 void AuctionsAPI::create_many(const JSONRequest& request, const Responder& respond) {
-    create_auctions(writes_, lifetime_, request, respond);
+    create_auctions(loop_, writes_, lifetime_, request, respond);
 }
 
 void AuctionsAPI::edit(const JSONRequest& request, const Responder& respond) {

@@ -17,14 +17,30 @@
 namespace gavel::gateway {
 namespace {
 
+// The lots of a larger body are sent in groups, and the event loop serves bids before each group.
+constexpr std::size_t large_body_bytes = std::size_t{128} * 1024;
+constexpr std::size_t lots_in_group = 25;
+constexpr std::int64_t pause_before_group_ms = 1;
+
+const nlohmann::json& read_lots(const nlohmann::json& object) {
+    const auto items = object.find("auctions");
+    if (items == object.end() || !items->is_array() || items->empty() ||
+        items->size() > limits::max_bulk_auctions) {
+        throw bad_request("auctions must be a list of 1 to " +
+                          std::to_string(limits::max_bulk_auctions) + " lots");
+    }
+    return *items;
+}
+
 class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
   public:
-    BulkCreate(WritePath& writes, const Lifetime& lifetime, const JSONRequest& request,
-               Responder respond)
-        : writes_(writes),
+    BulkCreate(Scheduler& loop, WritePath& writes, const Lifetime& lifetime,
+               const JSONRequest& request, Responder respond)
+        : loop_(loop),
+          writes_(writes),
           lifetime_(lifetime),
-          request_(request.method(), request.target(), {}, request.headers()),
-          items_(request.object().at("auctions")),
+          request_(request.method(), request.target(), request.body(), request.headers()),
+          items_(read_lots(request_.object())),
           key_(read_write_key(request).value_or("")),
           results_(items_.size()),
           respond_(std::move(respond)) {
@@ -38,6 +54,7 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
         if (std::exchange(is_sending_, true)) return;
         while (sent_ < items_.size() &&
                (sent_ == answered_ || items_[sent_].contains("lot_number"))) {
+            if (sent_ == end_of_group_ && request_.body().size() > large_body_bytes) return pause();
             send(sent_++);
         }
         is_sending_ = false;
@@ -45,6 +62,16 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
     }
 
   private:
+    // is_sending_ stays set meanwhile, so that the responses to earlier lots do not end the pause.
+    void pause() {
+        end_of_group_ += lots_in_group;
+        const auto resume = [self = shared_from_this()] {
+            self->is_sending_ = false;
+            self->send_next();
+        };
+        loop_.call_after_ms(pause_before_group_ms, lifetime_.guard(resume));
+    }
+
     void send(std::size_t number) {
         const auto take = [self = shared_from_this(), number](Response result) {
             self->is_unavailable_ |= result.status >= 500;
@@ -94,14 +121,16 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
         return response;
     }
 
+    Scheduler& loop_;
     WritePath& writes_;
     const Lifetime& lifetime_;
-    JSONRequest request_;
-    const nlohmann::json items_;
+    JSONRequest request_;  // never is_from_service(), so limits::max_json_values applies
+    const nlohmann::json& items_;
     const std::string key_;
     std::vector<Response> results_;
     const Responder respond_;
     std::size_t sent_ = 0;
+    std::size_t end_of_group_ = 0;
     std::size_t answered_ = 0;
     bool is_sending_ = false;
     bool is_unavailable_ = false;
@@ -109,15 +138,9 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
 
 }  // namespace
 
-void create_auctions(WritePath& writes, const Lifetime& lifetime, const JSONRequest& request,
-                     const Responder& respond) {
-    const auto items = request.object().find("auctions");
-    if (items == request.object().end() || !items->is_array() || items->empty() ||
-        items->size() > limits::max_bulk_auctions) {
-        throw bad_request("auctions must be a list of 1 to " +
-                          std::to_string(limits::max_bulk_auctions) + " lots");
-    }
-    std::make_shared<BulkCreate>(writes, lifetime, request, respond)->send_next();
+void create_auctions(Scheduler& loop, WritePath& writes, const Lifetime& lifetime,
+                     const JSONRequest& request, const Responder& respond) {
+    std::make_shared<BulkCreate>(loop, writes, lifetime, request, respond)->send_next();
 }
 
 }  // namespace gavel::gateway

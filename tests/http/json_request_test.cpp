@@ -100,9 +100,34 @@ TEST_CASE("64 levels are accepted and 65 refused") {
     CHECK(outcome(nested(limit, "{}")) == too_deep);
     CHECK(outcome(repeated(R"({"a":)", limit) + "1" + repeated("}", limit)).front() == '{');
     CHECK(outcome(repeated(R"({"a":)", limit + 1) + "1" + repeated("}", limit + 1)) == too_deep);
-    // Refused while parsing, so the rest may be missing.
+    // Refused before parsing, so the rest may be missing.
     CHECK(outcome("{\"a\":" + repeated("[", 500'000)) == too_deep);
     CHECK(outcome(repeated("[", 500'000)) == too_deep);
+}
+
+TEST_CASE("an escape in a text neither hides nesting nor invents it") {
+    const std::string deep = nested(limits::max_json_depth, "1");
+    CHECK(outcome(R"({"\\":)" + deep + "}") == "400 JSON is nested too deeply");
+    CHECK(outcome("\xef\xbb\xbf {\"a\":" + deep + "}") == "400 JSON is nested too deeply");
+    const std::string in_text = R"({"a":"\")" + repeated("[", 100) + R"("})";
+    CHECK(outcome(in_text) == in_text);
+}
+
+TEST_CASE("only a service may send more than 50,000 values") {
+    const auto with = [](int values) { return R"({"a":[0)" + repeated(",0", values - 2) + "]}"; };
+    CHECK(outcome(with(50'000)).front() == '{');
+    CHECK(outcome(with(50'001)) == "400 JSON has more than 50000 values");
+    JSONRequest of_service("POST", "/x", with(50'001));
+    of_service.set_from_service(true);
+    CHECK(of_service.object().at("a").size() == 50'000);
+    CHECK_THROWS_AS(limit_json_values(of_service), HTTPError);
+    CHECK_NOTHROW(limit_json_values(JSONRequest("POST", "/picture", "RIFF" + with(50'001))));
+}
+
+TEST_CASE("each object of a client may have 1,000 members") {
+    const std::string members = R"("a":{"b":0})" + repeated(R"(,"a":{"b":0})", 999);
+    CHECK(outcome('{' + members + '}').front() == '{');
+    CHECK(outcome('{' + members + R"(,"c":0})") == "400 a JSON object has more than 1000 members");
 }
 
 TEST_CASE("many brackets are accepted if they do not nest") {

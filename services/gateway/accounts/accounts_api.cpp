@@ -356,6 +356,10 @@ void AccountsAPI::return_from_provider(const JSONRequest& request, const Respond
 
 void AccountsAPI::take_form_of_provider(const JSONRequest& request, const Responder& respond) {
     constexpr std::size_t longest_query_bytes = 4'000;
+    constexpr std::size_t longest_form_bytes = 64'000;  // it can also contain tokens
+    if (request.body().size() > longest_form_bytes) {
+        throw bad_request("the provider's form is too long");
+    }
     const JSONRequest form("GET", "/?" + std::string(request.body()));
     std::string query;
     for (const char* name : {"code", "state", "error", "error_description"}) {
@@ -475,8 +479,9 @@ void AccountsAPI::find_accounts(const JSONRequest& request,
 
 void AccountsAPI::create_accounts(const JSONRequest& request, const Responder& respond) {
     const json& object = request.object();
-    const json paddles = object.value("paddles", json());
-    const json count = object.value("count", json(paddles.is_array() ? paddles.size() : 1U));
+    const auto paddles = object.find("paddles");
+    const bool has_list = paddles != object.end() && paddles->is_array();
+    const json count = object.value("count", json(has_list ? paddles->size() : 1U));
     if (!count.is_number_unsigned() || count < 1U || count > limits::max_new_accounts) {
         throw bad_request("count must be a number from 1 to " +
                           std::to_string(limits::max_new_accounts));
@@ -523,13 +528,14 @@ AfterCheck AccountsAPI::change_account(const JSONRequest& request) {
         object.contains("language")) {
         return change_own_sign_in(request, number);
     }
-    const json rights = members(object, {"role", "state", "limit", "paddle"});
+    json rights = members(object, {"role", "state", "limit", "paddle"});
     const std::string name = object.contains("name") ? read_account_name(object) : "";
     if (rights.empty() && name.empty()) throw bad_request("name, role, state or limit is required");
-    if (rights.value("state", json()) == to_string(AccountState::deleted)) {
+    if (text_member(rights, "state") == to_string(AccountState::deleted)) {
         throw bad_request("use DELETE, which also erases the name");
     }
-    auto work = [this, request, number, rights, name](const auto& caller, const Responder& answer) {
+    auto work = [this, request, number, rights = std::move(rights), name](const auto& caller,
+                                                                          const Responder& answer) {
         if (!caller->is_at_desk()) require_own_or_operator(*caller, number);
         const auto then_name = [this, request, name, by = *caller](const json& account,
                                                                    const Responder& next) {

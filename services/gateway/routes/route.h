@@ -104,6 +104,9 @@ struct Route {
     Callers callers;
     RoutePolicy policy;
     RouteAction action;
+    // With `by_action`, the action applies a higher limit than limit_json_values() by itself.
+    enum class ValueLimit { usual, by_action };
+    ValueLimit value_limit = ValueLimit::usual;
 };
 
 }  // namespace gavel::gateway

@@ -69,6 +69,7 @@ RouteHandler::RouteHandler(std::vector<Route> routes, APIs apis, const AccountLo
 void RouteHandler::answer(const Route& row, const JSONRequest& request,
                           const Responder& respond) const {
     if (row.callers.needs_credential_first) require_credential(request);
+    if (row.value_limit == Route::ValueLimit::usual) limit_json_values(request);
     const bool needs_no_check =
         row.callers.guests == Guests::always || row.callers.is_checked_by_auction_service;
     if (needs_no_check && row.action.answer) return row.action.answer(apis_, request, respond);

@@ -109,8 +109,8 @@ std::vector<Route> rest_routes() {
     return {
         // Writes to auctions
         {"POST", "/api/auctions", first(by_log(sellers)), unaudited, &AuctionsAPI::create},
-        {"POST", "/api/auctions/bulk", first(by_log(sellers)), unaudited,
-         &AuctionsAPI::create_many},
+        {"POST", "/api/auctions/bulk", first(by_log(sellers)), unaudited, &AuctionsAPI::create_many,
+         Route::ValueLimit::by_action},
         {"PATCH", "/api/auctions/<auction_id>", first(by_log(sellers)),
          audited_with_credential(of_lot), &AuctionsAPI::edit},
         {"POST", "/api/auctions/<auction_id>/bid", first(by_log(bidders)), audited_for_others,

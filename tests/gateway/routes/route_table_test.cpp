@@ -54,6 +54,30 @@ TEST_CASE("route table: in open mode, each route admits exactly the callers of i
     check_each_route(AccessMode::open);
 }
 
+TEST_CASE("route table: a body with too many values is refused before it is passed on") {
+    Rehearsal site(AccessMode::open);
+    for (const auto& [path, most] :
+         {std::pair("/api/sales", 15'000U), std::pair("/api/auctions/bulk", 50'000U)}) {
+        const std::string body = json_text(json{{"name", std::vector<int>(most)}});
+        CHECK(site.platform.send("gateway", "POST", path, body, as_house)->body() ==
+              R"({"error":"JSON has more than )" + std::to_string(most) + R"( values"})");
+    }
+}
+
+TEST_CASE("route table: the longest list of lots with the most increments is accepted") {
+    Rehearsal site(AccessMode::open);
+    json lot{{"name", "Lamp"}, {"starting_bid", 5}};
+    for (int row = 1; row < 50; ++row) lot["increments"].push_back({{"below", row}, {"step", 1}});
+    lot["increments"].push_back({{"step", 1}});
+    const json list{{"auctions", std::vector<json>(200, lot)}};
+    const auto answer = testing::ask(site.platform.handler("gateway"), "POST", "/api/auctions/bulk",
+                                     json_text(list), as_house);
+    for (int turn = 0; turn < 20'000 && !answer->arrived; ++turn) {
+        site.platform.scheduler.advance_with_threads_ms(1);  // ends the pauses between its groups
+    }
+    CHECK(parse_json(answer->body())["created"] == 200);
+}
+
 TEST_CASE("route table: each command of the Go dialect admits the callers of its REST route") {
     for (const AccessMode mode : {AccessMode::open, AccessMode::accounts}) {
         Rehearsal site(mode);
