@@ -65,6 +65,8 @@ export class BidForm {
   #isSending = false;
   // The amount of the main button with its fees. It belongs beside that button.
   cost = element('p', { className: 'bid-cost' });
+  // The same for the buttons with higher amounts, which also bid with one press.
+  #choiceCosts = element('p', { className: 'choice-costs' });
 
   constructor(auctionId, model) {
     this.#auctionId = auctionId;
@@ -90,7 +92,7 @@ export class BidForm {
     this.root = element('div', { className: 'bid-box' },
       element('div', { className: 'bid-choices' },
         ...this.#next.slice(1).map(({ root }) => root), this.#other),
-      this.#form, this.#typedCost, this.#hint, this.#status);
+      this.#choiceCosts, this.#form, this.#typedCost, this.#hint, this.#status);
     this.#listen();
   }
 
@@ -200,6 +202,8 @@ export class BidForm {
     const next = this.#leads ? price : this.#nextAmounts()[0] ?? price;
     const hasButton = isOpen(auction) && !isLive(auction);
     setText(this.cost, hasButton ? this.#costOf(next, currency) ?? '' : '');
+    setText(this.#choiceCosts, this.#next.slice(1).flatMap(({ amount }) => (
+      amount === null ? [] : this.#costOf(amount, currency) ?? [])).join('\n'));
     setText(this.#typedCost, this.#costOf(typed, currency) ?? '');
   }
 

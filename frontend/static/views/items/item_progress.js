@@ -4,6 +4,7 @@ import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { AMOUNT_DECIMALS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
+import { costOf as costWithFees } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
 
 const GIVERS_SHOWN = 6;
@@ -20,6 +21,17 @@ export function isAppeal({ price }) {
  */
 export function costOf({ price = 0 }, quantity) {
   return Number((price * quantity).toFixed(AMOUNT_DECIMALS));
+}
+
+/**
+ * What a guest pays for an order of this amount, with the item's tax.
+ * @param {Api.Item} item
+ * @param {number} amount
+ * @param {string} currency
+ */
+export function totalWords({ tax_percent: rate }, amount, currency) {
+  const { total } = costWithFees(amount, { hammer_tax_percent: rate }, currency);
+  return formatMoneyBriefly(total, currency);
 }
 
 /**
@@ -63,8 +75,10 @@ export class ItemProgress {
     const { price, total, goal, count } = item;
     const money = (/** @type {number} */ amount) => formatMoneyBriefly(amount, currency);
     const ofGoal = goal && texts.items.ofGoal({ amount: money(goal) });
+    const withTax = price && item.tax_percent
+      && texts.items.withTax({ amount: totalWords(item, price, currency) });
     const facts = isAppeal(item) ? [ofGoal, texts.items.gifts({ count })]
-      : [ofGoal && `${money(total)} ${ofGoal}`];
+      : [withTax, ofGoal && `${money(total)} ${ofGoal}`];
     setText(this.#sum, money(price ?? total));
     setText(this.#facts, [...facts, stockWords(item)].filter(Boolean).join(' · '));
     this.#bar.hidden = goal === undefined;

@@ -2,7 +2,7 @@
 
 import { ItemWatch } from '../../connection/items.js';
 import { updateIdentity, updateIdentitySoon } from '../../connection/session.js';
-import { formatMoneyBriefly, formatPercent, formatWhole } from '../../format/locale.js';
+import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { APPROVAL_POLL_MS, ITEMS_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { CardLink } from '../../parts/card_words.js';
@@ -13,7 +13,7 @@ import { Picture } from '../../parts/picture.js';
 import { itemsTabOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
 import { goToPayOrder, HeldOrder } from './held_order.js';
-import { isAppeal, ItemProgress, levelTextOf, thanksWords } from './item_progress.js';
+import { isAppeal, ItemProgress, levelTextOf, thanksWords, totalWords } from './item_progress.js';
 import { askToOrder } from './order_dialog.js';
 
 export class ItemsPage {
@@ -177,7 +177,7 @@ class ItemCard {
    */
   draw(sale, item) {
     this.#shown = { sale, item };
-    const { levels = [], value, max_per_buyer: most, tax_percent: tax } = item;
+    const { levels = [], value, max_per_buyer: most } = item;
     const money = (/** @type {number} */ amount) => formatMoneyBriefly(amount, sale.currency);
     setText(this.#name, item.name);
     this.#picture.draw(item.image);
@@ -186,7 +186,7 @@ class ItemCard {
     setText(this.#facts, [
       value && texts.lot.value({ amount: money(value) }),
       most && texts.items.most({ count: formatWhole(most) }),
-      tax && texts.items.plusTax({ rate: formatPercent(tax) }), thanksWords(item, sale.id),
+      thanksWords(item, sale.id),
       sale.state === 'PREVIEW' && !isAvailable(sale, item) && texts.items.later,
     ].filter(Boolean).join(' · '));
     const canOrder = isAvailable(sale, item) && item.left !== 0 && this.#identity.mayBid
@@ -226,7 +226,7 @@ class ItemCard {
       return;
     }
     const { amount, quantity } = placed.answer.order;
-    const sum = formatMoneyBriefly(amount, sale.currency);
+    const sum = totalWords(item, amount, sale.currency);
     const effect = levelTextOf(item, amount);
     showStatus(this.#status, [
       isAppeal(item) ? texts.items.given({ amount: sum })

@@ -1,4 +1,4 @@
-// Asks a guest to confirm a gift or an order, and sends it. The button names the amount.
+// Asks a guest to confirm a gift or an order, and sends it. The button names the total with tax.
 
 import { itemsPath } from '../../connection/items.js';
 import { RequestError } from '../../connection/requests.js';
@@ -15,12 +15,12 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { hashOf } from '../../parts/router.js';
 import { texts } from '../../texts/texts.js';
 import { identifyBidder } from '../auction/ask_name.js';
-import { costOf, isAppeal } from './item_progress.js';
+import { costOf, isAppeal, totalWords } from './item_progress.js';
 
 /**
  * @typedef {object} Choice
  * @property {HTMLElement[]} nodes
- * @property {() => string} action the words of the button
+ * @property {() => number} amount without tax; 0 while the entry is not valid
  * @property {(paysNow: boolean) => Api.NewOrder | null} read returns null after showing a problem
  */
 
@@ -61,25 +61,29 @@ export async function askToOrder(identity, { id, currency, takes_cards: takesCar
   level) {
   const bidder = await identifyBidder(identity);
   if (bidder === null) return null;
-  const choice = isAppeal(item) ? giftChoice(currency, level) : unitsChoice(currency, item);
-  choice.nodes[0].addEventListener('input', () => {
-    const submit = choice.nodes[0].closest('form')?.querySelector('[type="submit"]');
-    if (submit) setText(submit, choice.action());
-  });
-  const tax = item.tax_percent ? [texts.items.plusTax({ rate: formatPercent(item.tax_percent) })]
-    : [];
+  const choice = isAppeal(item) ? giftChoice(currency, level) : unitsChoice(item);
   const mayPayNow = Boolean(takesCards) && identity.account !== null;
   const mustPayNow = mayPayNow && identity.awaitsApproval(id);
   const paysNow = element('input', { type: 'checkbox', name: 'pay_now', checked: mustPayNow });
   const note = element('p', { className: 'data' });
-  const drawNote = () => setText(note,
-    [...tax, paysNow.checked ? texts.card.payNowHint : texts.items.onBill].join(' '));
-  paysNow.addEventListener('change', drawNote);
-  drawNote();
+  const action = () => actionWords(item, choice.amount(), currency);
+  const draw = () => {
+    const tax = item.tax_percent && choice.amount() && texts.items.plusTax({
+      price: formatMoneyBriefly(choice.amount(), currency), rate: formatPercent(item.tax_percent),
+      total: totalWords(item, choice.amount(), currency),
+    });
+    setText(note, [tax, paysNow.checked ? texts.card.payNowHint : texts.items.onBill]
+      .filter(Boolean).join(' '));
+    const submit = note.closest('form')?.querySelector('[type="submit"]');
+    if (submit) setText(submit, action());
+  };
+  choice.nodes[0].addEventListener('input', draw);
+  paysNow.addEventListener('change', draw);
+  draw();
   const option = mayPayNow && !mustPayNow
     ? [element('label', { className: 'check' }, paysNow, texts.card.payNow)] : [];
   return askAndSend({
-    title: item.name, action: choice.action(), read: () => choice.read(paysNow.checked),
+    title: item.name, action: action(), read: () => choice.read(paysNow.checked),
     content: [...choice.nodes, ...option, note],
     send: async (order, onRetry) => {
       const path = itemsPath(id, item.id, 'orders');
@@ -95,6 +99,17 @@ export async function askToOrder(identity, { id, currency, takes_cards: takesCar
       }
     },
   });
+}
+
+/**
+ * @param {Api.Item} item
+ * @param {number} amount without tax, or 0
+ * @param {string} currency
+ */
+function actionWords(item, amount, currency) {
+  if (amount === 0) return isAppeal(item) ? texts.items.give : texts.items.buy;
+  const words = isAppeal(item) ? texts.items.giveSum : texts.items.buyFor;
+  return words({ amount: totalWords(item, amount, currency) });
 }
 
 /**
@@ -123,11 +138,7 @@ function giftChoice(currency, level) {
     { type: 'checkbox', name: 'show_name', autofocus: level !== undefined });
   return {
     nodes: [field.root, element('label', { className: 'check' }, consent, texts.items.showName)],
-    action: () => {
-      const amount = field.peek({ currency });
-      return amount ? texts.items.giveSum({ amount: formatMoneyBriefly(amount, currency) })
-        : texts.items.give;
-    },
+    amount: () => field.peek({ currency }),
     read: () => {
       const amount = field.read({ currency });
       return amount === undefined ? null : { amount, show_name: consent.checked };
@@ -136,17 +147,15 @@ function giftChoice(currency, level) {
 }
 
 /**
- * @param {string} currency
  * @param {Api.Item} item
  * @returns {Choice}
  */
-function unitsChoice(currency, item) {
+function unitsChoice(item) {
   const field = new QuantityField();
   field.control.addEventListener('focus', () => field.control.select());
   return {
     nodes: [field.root],
-    action: () => (field.peek() === 0 ? texts.items.buy
-      : texts.items.buyFor({ amount: formatMoneyBriefly(costOf(item, field.peek()), currency) })),
+    amount: () => costOf(item, field.peek()),
     read: (paysNow) => field.read(item, paysNow ? HELD_UNITS : ITEM_UNITS),
   };
 }
