@@ -26,6 +26,14 @@ function guestOf(entry) {
 }
 
 /**
+ * True if the guest cannot bid because nobody has decided her limit. A 0 on the list is a decision.
+ * @param {Guest} guest
+ */
+export function lacksLimit({ role, state, limit, has_sale_limit: isDecided }) {
+  return role === 'bidder' && state === 'active' && limit === 0 && !isDecided;
+}
+
+/**
  * Reads one page of the guest list.
  * @param {string} saleId
  * @param {Record<string, string | number>} parameters

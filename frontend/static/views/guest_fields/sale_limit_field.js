@@ -21,6 +21,8 @@ export class SaleLimitField extends LimitField {
   /** @type {Price[]} the levels and prices of the sale's items */
   #ofItems = [];
   #isTyped = false;
+  /** @type {number | null | undefined} shown instead of the sale's limit */
+  #present;
   #warning = element('span', { className: 'field-warning data', role: 'status' });
 
   /** @param {Model} model */
@@ -47,20 +49,21 @@ export class SaleLimitField extends LimitField {
     if (!this.#isTyped && document.activeElement !== this.control) {
       const limit = sale?.guest_limit === undefined ? proposedLimit(this.#highest)
         : sale.guest_limit;
-      this.control.value = textOf(limit);
+      this.control.value = textOf(this.#present === undefined ? limit : this.#present);
     }
     this.#warn();
   }
 
   /**
-   * Shows this limit instead of the sale's.
-   * @param {number | null} limit
+   * Shows a guest's present limit instead of the sale's, unless the user has typed one.
+   * @param {number | null | undefined} limit undefined: proposes the sale's again
    */
-  enter(limit) {
-    this.#isTyped = true;
-    this.control.value = textOf(limit);
-    this.#warn();
+  showPresent(limit) {
+    this.#present = limit;
+    this.follow(this.#sale);
   }
+
+  get isTyped() { return this.#isTyped; }
 
   /**
    * Stores the limit with the sale, unless that has one already.

@@ -1,9 +1,10 @@
 // What the desk can do with many guests at once.
 
-import { changeGuests, readGuests, removeGuest } from '../../connection/guests.js';
+import { changeGuests, lacksLimit, readGuests, removeGuest } from '../../connection/guests.js';
 import { editSale } from '../../connection/staff_requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { select, textInput } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -29,10 +30,14 @@ export function askToChange(model, sale, guests) {
   const first = new Field(texts.operators.firstPaddle,
     textInput('paddle', { inputMode: 'numeric' }),
     texts.guests.numberHint);
+  const waiting = guests.filter(lacksLimit).length;
+  const question = element('p', { textContent: texts.guests.limitOfWaiting({ count: waiting }) });
   const show = () => {
     for (const [name, { root }] of Object.entries({ limit, table, paddle: first })) {
       root.hidden = what.value !== name;
     }
+    question.hidden = what.value !== 'here' || waiting === 0;
+    limit.root.hidden &&= question.hidden;
   };
   what.control.addEventListener('change', show);
   show();
@@ -45,17 +50,24 @@ export function askToChange(model, sale, guests) {
     table: () => (checkTable(table) ? { table: table.value.trim() || null } : null),
     paddle: () => (first.showProblem(/^\d{1,9}$/.test(first.value.trim()) ? null
       : texts.operators.firstPaddleWanted) ? { paddle: first.value.trim() } : null),
-    here: () => ({ checked_in: true }),
+    here: () => {
+      const amount = waiting === 0 ? 0 : limit.read();
+      if (amount === undefined) return null;
+      return { checked_in: true, ...amount !== 0 && { limit: amount } };
+    },
     away: () => ({ checked_in: false }),
   };
   return askAndSend({
     title: texts.guests.changeTitle({ count: guests.length }), action: texts.account.save,
-    content: [what.root, limit.root, table.root, first.root],
+    content: [what.root, question, limit.root, table.root, first.root],
     read: () => readers[what.value](),
     send: async (fields, onRetry) => {
       const changes = typeof fields.paddle === 'string'
         ? await numbered(sale, guests, fields.paddle)
-        : guests.map(({ number }) => ({ account: number, ...fields }));
+        : guests.map((guest) => ({
+          account: guest.number,
+          ...fields.checked_in && !lacksLimit(guest) ? { checked_in: true } : fields,
+        }));
       await changeGuests(sale.id, changes, onRetry);
       if (typeof fields.limit !== 'string' && fields.limit !== undefined) {
         await limit.keep(fields.limit, onRetry);

@@ -1,6 +1,8 @@
-// Adds a guest who walks in, and changes one entry of the guest list.
+// Adds a guest who walks in, and changes one entry of the guest list. It saves only what the user
+// has decided: a limit on the list overrides a saved card, and another desk may change the entry
+// while the dialog is open.
 
-import { changeGuests, findGuests, readGuestPage } from '../../connection/guests.js';
+import { changeGuests, findGuests, lacksLimit, readGuestPage } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
 import { bytesOf } from '../../format/text.js';
 import { BIDDER_BYTES, TABLE_BYTES } from '../../limits.js';
@@ -28,6 +30,7 @@ import { nameKey } from '../sheets/people.js';
  * @property {string} email '': none, or no change
  * @property {string} paddle
  * @property {number | null} limit
+ * @property {boolean} isLimitTyped
  * @property {string} table
  * @property {boolean} isHere
  */
@@ -48,9 +51,10 @@ export function checkTable(field) {
  * @param {Model} model
  * @param {Sale} sale
  * @param {Guest | null} guest null for one who walks in
+ * @param {boolean} checksIn
  * @returns {Promise<{name: string, card?: GuestCard} | null>}
  */
-export function askForGuest(model, sale, guest) {
+export function askForGuest(model, sale, guest, checksIn) {
   const listedPaddle = sale.has_paddles ? guest?.paddle ?? '' : '';
   const name = new Field(texts.operators.name,
     textInput('name', { maxLength: BIDDER_BYTES, value: guest?.name ?? '' }));
@@ -60,14 +64,21 @@ export function askForGuest(model, sale, guest) {
     sale.has_paddles ? '' : texts.guests.firstPaddleHint);
   const limit = new SaleLimitField(model);
   limit.follow(sale);
-  if (guest?.listed || guest?.has_bid) limit.enter(guest.limit ?? null);
   const table = tableField(guest?.table ?? '');
-  const here = check('checked_in', texts.guests.checkedIn, guest?.checked_in ?? true);
+  const here = check('checked_in', texts.guests.checkedIn, checksIn || (guest?.checked_in ?? true));
+  here.root.hidden = checksIn;
+  const proposesLimit = () => guest === null || getsUsualLimit(sale, guest, here.control.checked);
+  const drawLimit = () => limit.showPresent(proposesLimit() ? undefined : guest?.limit);
+  here.control.addEventListener('change', drawLimit);
+  drawLimit();
+  const question = !checksIn || guest?.limit !== 0 ? []
+    : [lacksLimit(guest) ? texts.guests.whichLimit : texts.desk.limitWanted];
+  const action = guest?.listed ? texts.account.save : texts.guests.add;
   const saver = new Saver(sale, guest);
   return askAndSend({
     title: guest?.listed ? guestWords(guest) : texts.guests.add,
-    action: guest?.listed ? texts.account.save : texts.guests.add,
-    content: [name.root, email.root, paddle.root, limit.root, table.root, here.root],
+    action: checksIn ? texts.guests.checkIn : action,
+    content: [name.root, email.root, paddle.root, ...question, limit.root, table.root, here.root],
     read: () => {
       const amount = limit.read();
       const needsName = guest === null || Boolean(guest.name) || name.value.trim() !== '';
@@ -78,15 +89,31 @@ export function askForGuest(model, sale, guest) {
       ].every(Boolean);
       return !areRight || amount === undefined ? null : {
         name: name.value.trim(), email: email.value.trim(), paddle: paddle.value.trim(),
-        limit: amount, table: table.value.trim(), isHere: here.control.checked,
+        limit: amount, isLimitTyped: limit.isTyped, table: table.value.trim(),
+        isHere: here.control.checked,
       };
     },
     send: async (entries, onRetry) => {
       const saved = await saver.save(entries, listedPaddle, onRetry);
-      if (saved !== null && guest === null) await limit.keep(entries.limit, onRetry);
+      if (saved !== null && proposesLimit() && entries.limit !== 0) {
+        await limit.keep(entries.limit, onRetry);
+      }
       return saved;
     },
   });
+}
+
+/**
+ * The sale's usual limit is for a guest without one who arrives or joins the list. It also raises
+ * the limit that a guest who joins the list has kept from an earlier year.
+ * @param {Sale} sale
+ * @param {Guest} guest
+ * @param {boolean} isHere
+ */
+function getsUsualLimit({ guest_limit: usual = 0 }, guest, isHere) {
+  if (lacksLimit(guest)) return !guest.listed || (isHere && !guest.checked_in);
+  return !guest.listed && !guest.has_bid && !guest.limit_by_card
+    && (guest.limit ?? Infinity) < (usual ?? Infinity);
 }
 
 /**
@@ -108,6 +135,10 @@ class Saver {
   /** @type {Api.Cards['accounts'][number] | undefined} */
   #card;
   #isNew = false;
+  /** @type {Guest | null} the entry of an account that existed before */
+  #before;
+  /** @type {{table: string, isHere: boolean}} as the dialog began, or was last saved */
+  #saved;
 
   /**
    * @param {Sale} sale
@@ -116,6 +147,8 @@ class Saver {
   constructor(sale, guest) {
     this.#sale = sale;
     this.#guest = guest && { ...guest };
+    this.#before = guest;
+    this.#saved = { table: guest?.table ?? '', isHere: guest?.checked_in ?? false };
   }
 
   /**
@@ -135,14 +168,27 @@ class Saver {
     if (name !== (guest.name ?? '')) await write('PATCH', path, { name }, onRetry);
     guest.name = name;
     setAccountName(guest.number, name);
+    const setsLimit = this.#setsLimit(entries);
     await changeGuests(this.#sale.id, [...others, {
-      account: guest.number, limit, table: table || null, checked_in: isHere,
+      account: guest.number,
+      ...setsLimit && { limit },
+      ...table !== this.#saved.table && { table: table || null },
+      ...isHere !== this.#saved.isHere && { checked_in: isHere },
       ...isOtherPaddle && { paddle: paddle || null },
     }], onRetry);
+    this.#saved = { table, isHere };
+    if (setsLimit) this.#before &&= { ...this.#before, limit };
     if (paddle !== '') setPaddle(this.#sale.id, guest.number, paddle);
     if (email !== '' && !guest.email) await write('PUT', `${path}/email`, { email }, onRetry);
     const shown = paddle || (this.#sale.has_paddles ? null : this.#card?.paddle ?? null);
     return { name, card: this.#card && { ...this.#card, name, limit, paddle: shown } };
+  }
+
+  /** @param {Entries} entries */
+  #setsLimit({ limit, isLimitTyped, isHere }) {
+    const guest = this.#before;
+    if (guest === null) return true;
+    return limit !== guest.limit && (isLimitTyped || getsUsualLimit(this.#sale, guest, isHere));
   }
 
   /**
@@ -157,7 +203,10 @@ class Saver {
       texts.guests.knownTitle, texts.guests.known(
         { guest: [guestWords(known), known.email].filter(Boolean).join(', ') }),
       texts.guests.samePerson);
-    if (isSame) this.#guest = known;
+    if (isSame) {
+      this.#guest = known;
+      this.#before = known;
+    }
     this.#isNew = !isSame;
   }
 

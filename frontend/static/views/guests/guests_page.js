@@ -1,8 +1,8 @@
 // The guest list of a sale. The server searches it, so that the page holds only what it shows.
 
-import { changeGuests, readGuestPage, readGuests } from '../../connection/guests.js';
+import { changeGuests, lacksLimit, readGuestPage, readGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
-import { formatWhole } from '../../format/locale.js';
+import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { GUEST_HINT_DELAY_MS, GUESTS_SHOWN, PEOPLE_UPDATE_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
@@ -203,10 +203,10 @@ export class GuestsPage {
   }
 
   /** @param {Guest | null} guest */
-  async #edit(guest) {
+  async #edit(guest, checksIn = false) {
     const { sale } = this.#sale;
     if (sale === null) return;
-    const saved = await askForGuest(this.#model, sale, guest);
+    const saved = await askForGuest(this.#model, sale, guest, checksIn);
     await this.#refresh();
     if (guest !== null) this.#table.focus(guest);
     if (saved === null) return;
@@ -215,30 +215,36 @@ export class GuestsPage {
   }
 
   /**
-   * If the guest lacks a name, a limit or a paddle, opens the dialog so that the desk can add them
-   * while checking her in.
+   * A guest without a limit gets the sale's. If she would still lack a name, a limit or a paddle,
+   * opens the dialog so that the desk can add them while checking her in.
    * @param {Guest} guest
    */
   #checkIn(guest) {
     const { sale } = this.#sale;
     if (sale === null) return;
-    if (!guest.name || guest.limit === 0 || (sale.has_paddles && !guest.paddle)) {
-      this.#edit({ ...guest, checked_in: true });
+    const { guest_limit: usual = 0 } = sale;
+    const limit = lacksLimit(guest) ? usual : guest.limit;
+    if (!guest.name || limit === 0 || (sale.has_paddles && !guest.paddle)) {
+      this.#edit(guest, true);
       return;
     }
+    const approves = limit !== guest.limit;
     this.#status.follow(async (onRetry) => {
-      await changeGuests(sale.id, [{ account: guest.number, checked_in: true }], onRetry);
-      await this.#read();
+      await changeGuests(sale.id,
+        [{ account: guest.number, checked_in: true, ...approves && { limit } }], onRetry);
+      await (approves ? this.#refresh() : this.#read());
       this.#search.control.select();
       if (this.#search.value === '') this.#table.focus(guest);
       else this.#search.control.focus();
     }, () => [texts.guests.hasArrived({ guest: guestWords(guest) }),
-      guest.table ? `${texts.guests.table} ${guest.table}` : ''].join(' '));
+      approves && texts.guests.gotLimit(
+        { limit: limit ? formatMoneyBriefly(limit, sale.currency) : texts.account.noLimit }),
+      guest.table && `${texts.guests.table} ${guest.table}`].filter(Boolean).join(' '));
   }
 
   #refresh() {
     this.#model.openWork?.refresh();
-    return Promise.all([this.#model.sales.refresh(), this.#read()]);
+    return Promise.all([this.#model.sales.refresh(), this.#waiting.refresh(0), this.#read()]);
   }
 }
 

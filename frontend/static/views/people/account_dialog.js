@@ -31,7 +31,9 @@ class AccountDialog {
   #isMerged;
   #state;
   #limit;
+  #savedLimit;
   #role;
+  #savedRole;
   #status;
   #link = element('div', { className: 'new-link', hidden: true });
   #suspend = button('');
@@ -55,6 +57,8 @@ class AccountDialog {
     this.#limit = new LimitField(limit === null ? '' : formatForField(limit));
     this.#limit.setHint(`${texts.operators.limitHint} ${texts.guests.replacesOwn}`);
     this.#role = new RoleField(role);
+    this.#savedLimit = limit;
+    this.#savedRole = role;
     this.#limit.root.hidden = this.#isMerged;
     this.#role.root.hidden = !identity.isOperator || this.#isMerged;
     const title = element('h2', {
@@ -105,7 +109,7 @@ class AccountDialog {
     });
   }
 
-  // The name is sent only after a change, since its owner may have written it meanwhile.
+  // A field is sent only after a change, since somebody else may have written it meanwhile.
   #save() {
     const name = this.#name.value;
     const isRenamed = name !== this.#savedName;
@@ -113,11 +117,18 @@ class AccountDialog {
     const isName = this.#name.showProblem(isRenamed ? nameProblem(name) : null);
     const paddle = this.#paddle.value.trim();
     if (!this.#paddle.showProblem(paddleProblem(paddle)) || !isName || limit === undefined) return;
-    const fields = this.#isMerged ? {} : { limit };
+    const fields = limit === this.#savedLimit || this.#isMerged ? {} : { limit };
     if (paddle !== this.#savedPaddle || this.#isMerged) fields.paddle = paddle || null;
     if (isRenamed) fields.name = name;
-    if (this.#identity.isOperator && !this.#isMerged) fields.role = this.#role.value;
+    const role = this.#role.value;
+    if (role !== this.#savedRole) fields.role = role;
+    if (Object.keys(fields).length === 0) {
+      this.#status.show(texts.account.saved, 'done');
+      return;
+    }
     this.#change(fields, () => {
+      this.#savedLimit = limit;
+      this.#savedRole = role;
       this.#savedName = name;
       this.#savedPaddle = paddle;
       return isRenamed ? this.#namesakeNote(name) : '';
