@@ -241,7 +241,7 @@ scenario('five keyboard actions take a payment, hand over the lots and print', a
   await expectUsable(dashboard, 'checkout');
   for (const key of ['Tab', 'ArrowDown', 'Enter']) await keyboard.press(key);
   await expectText(status(dashboard),
-    `€1,601.33 taken from Ann Lee #${ann.number} (Payment card).`);
+    `Recorded that Ann Lee #${ann.number} has paid €1,601.33 at your card terminal.`);
   await expectFocus(dashboard, 'party');
   await expectPrinted(dashboard, new RegExp('^Hill & Vale 1 Mill Lane Hilltown Tax number DE 123 '
     + 'Ann Lee 2 High Street <b>Valeton</b> Date .* Invoice 1 .* 2\\. Clock 0% €1,250\\.00 '

@@ -1,8 +1,7 @@
-// The saved card on a buyer's bill at the desk: the button that charges it, and its results.
+// The saved card on a buyer's bill at the desk: how it is charged, and the results.
 
 import { chargeCard, giveUpCharges } from '../../connection/charges.js';
 import { RequestError } from '../../connection/requests.js';
-import { button } from '../../parts/button.js';
 import { cardWords } from '../../parts/card_words.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -55,7 +54,7 @@ export function askToGiveUpCharges(saleId, account) {
  * @param {boolean} isOperator
  * @returns {(Node | string)[]}
  */
-export function savedCardOffer(panel, invoice, isOperator) {
+export function savedCardNotes(panel, invoice, isOperator) {
   const { saved_card: card, charges = [], charge_by: chargeBy, account, balance } = invoice;
   const last = charges.filter(({ status }) => status !== 'skipped').at(-1);
   const note = (/** @type {string} */ textContent) => (
@@ -71,32 +70,31 @@ export function savedCardOffer(panel, invoice, isOperator) {
   const obstacle = chargeBy === 'operator' && !isOperator ? texts.charging.needsOperator
     : invoice.charge_obstacle && reasonWords(invoice.charge_obstacle);
   if (obstacle) return [note(`${cardWords(card)}: ${obstacle}`)];
-  return chargeBy === undefined ? [] : [chargeButton(panel, invoice, account, card), failure];
+  return failure === '' ? [] : [failure];
 }
 
 /**
- * @param {import('./party_panel.js').PartyPanel<Invoice>} panel
+ * Returns null unless this user can charge the balance to a saved card now.
  * @param {Invoice} invoice
- * @param {number} account
- * @param {Api.SavedCard} card
+ * @param {boolean} isOperator
+ * @returns {import('./party_panel.js').Charge | null}
  */
-function chargeButton(panel, { sale_id: saleId, balance, currency }, account, card) {
-  const [amount, name] = [moneyOf(balance, currency), cardWords(card)];
-  const words = texts.charging.charge({ amount, card: name });
-  const node = button(words, () => panel.settleBy(words, async (onRetry) => {
-    const charge = await chargeCard(saleId, { account, amount: balance }, onRetry)
-      .catch((/** @type {unknown} */ error) => { throw inWords(error); });
-    if (charge?.status === 'succeeded') return texts.charging.charged({ amount, card: name });
-    const trouble = charge?.status === 'pending' ? texts.charging.wait
-      : `${texts.charging.notCharged} ${charge ? resultWords(charge) : ''}`;
-    throw new RequestError(trouble.trim(), 409);
-  }), 'button button-primary');
-  node.name = 'charge-card';
-  // Clerks settle bills with Enter, and pressing it once too often must not charge a guest's card.
-  node.addEventListener('keydown', (event) => {
-    if (event.key === 'Enter') event.preventDefault();
-  });
-  return node;
+export function savedCardCharge(invoice, isOperator) {
+  const { sale_id: saleId, saved_card: card, charge_by: chargeBy, account, balance } = invoice;
+  const mayCharge = chargeBy === 'desk' || (chargeBy === 'operator' && isOperator);
+  if (!mayCharge || card === undefined || account === null) return null;
+  const [amount, name] = [moneyOf(balance, invoice.currency), cardWords(card)];
+  return {
+    action: texts.charging.charge({ amount, card: name }),
+    send: async (onRetry) => {
+      const charge = await chargeCard(saleId, { account, amount: balance }, onRetry)
+        .catch((/** @type {unknown} */ error) => { throw inWords(error); });
+      if (charge?.status === 'succeeded') return texts.charging.charged({ amount, card: name });
+      const trouble = charge?.status === 'pending' ? texts.charging.wait
+        : `${texts.charging.notCharged} ${charge ? resultWords(charge) : ''}`;
+      throw new RequestError(trouble.trim(), 409);
+    },
+  };
 }
 
 /** @param {unknown} error */

@@ -10,16 +10,16 @@ import { paperPath } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { confirm } from '../../parts/confirmation.js';
-import { button, select } from '../../parts/controls.js';
+import { button } from '../../parts/controls.js';
 import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
-import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { texts } from '../../texts/staff_texts.js';
 import { askForAddress } from '../settlement/address_dialog.js';
-import { METHODS, moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
+import { moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
 import { printPapers, textBlock } from '../settlement/papers.js';
 import { GuestWork, readGuestWork } from './guest_work.js';
 import { askToIssue, askToReplace, documentNotes, isDue } from './issuing.js';
+import { MethodField } from './method_field.js';
 import { balanceWords } from './party_notes.js';
 import { askToUndo, paymentWords } from './payment_dialogs.js';
 import { askForSecondBill } from './second_bill.js';
@@ -36,6 +36,11 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * bills that it paid.
  * @template Whole
  * @typedef {State<Whole> & {recorded?: string, others?: {path: string, paper: Whole}[]}} FormState
+ */
+/**
+ * @typedef {object} Charge of the whole balance to a saved card
+ * @property {string} action the words of the button
+ * @property {(onRetry: OnRetry) => Promise<string>} send resolves with words once it has succeeded
  */
 /**
  * @typedef {object} Listener
@@ -60,7 +65,8 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * @property {(paper: Whole) => ('donation' | 'second')[]} usesOfExcess of money above the balance
  * @property {(paid: {paper: Whole, path: string}[], onRetry: OnRetry) => Promise<void>} finish
  *   runs after paying
- * @property {(paper: Whole) => (Node | string)[]} [otherWays] to settle, which call settleBy()
+ * @property {(paper: Whole) => (Node | string)[]} [cardNotes] about the saved card
+ * @property {(paper: Whole) => Charge | null} [charge]
  * @property {(paper: Whole) => HTMLElement[]} pages for printing
  * @property {(paper: Whole, path: string) => (Node | string)[]} details
  * @property {(paper: Whole, path: string) => (Node | string)[]} actions
@@ -84,11 +90,11 @@ export class PartyPanel {
   #name = element('h3', { className: 'data' });
   #balance = element('p', { className: 'bill-balance' });
   #amount = new AmountField(texts.invoice.amount, { name: 'amount' });
-  #method = new Field(texts.checkout.method, select('method', METHODS));
+  #method = new MethodField();
   #fields = element('div', { className: 'payment-fields' }, this.#amount.root, this.#method.root);
   #submit = element('button', { className: 'button button-primary' });
   #form;
-  #otherWays = element('div', { className: 'saved-card-offer' });
+  #cardNotes = element('div', { className: 'saved-card-offer' });
   #notes = element('ul', { className: 'party-notes data' });
   #details = element('div', { className: 'party-details' });
   #work;
@@ -109,21 +115,35 @@ export class PartyPanel {
     this.#work = new GuestWork(model, (lot) => this.#finishLot(lot));
     this.root = element('section', { className: 'panel party-panel', hidden: true },
       this.#name, this.#work.root, this.#notes,
-      element('div', { className: 'party-payment' }, this.#balance, this.#otherWays, this.#form),
+      element('div', { className: 'party-payment' }, this.#balance, this.#cardNotes, this.#form),
       statusLine(), this.#details);
     this.#status = new FormStatus(this.root);
     this.#form.addEventListener('input', () => this.#drawButton());
-    this.#form.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
-      if (event.key !== 'Enter' || event.isComposing) return;
-      // Ignore repeats, since the Enter that opened the panel may still be held down.
-      if (!event.repeat && event.target !== this.#method.control) return;
-      event.preventDefault();
-      if (!event.repeat) this.#submit.click();
-    });
+    this.#form.addEventListener('keydown', (event) => this.#onKey(event));
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
       this.#settle();
     });
+  }
+
+  /** @param {KeyboardEvent} event */
+  #onKey(event) {
+    const { key, target, repeat } = event;
+    // The next guest's name goes to the search, since a space in it would press the button.
+    if (target === this.#submit && /^\S$/u.test(key) && !event.ctrlKey && !event.metaKey) {
+      this.#listener.finished();
+    }
+    if (key !== 'Enter' || event.isComposing) return;
+    event.preventDefault();
+    // Ignore repeats, since the Enter that opened the panel may still be held down.
+    if (repeat || this.#status.busy) return;
+    if (this.#method.isSavedCard) {
+      // Clerks settle bills with Enter, and pressing it once too often must not charge a card.
+      this.#status.show(texts.charging.notByEnter, 'refused');
+      this.#submit.focus();
+    } else {
+      (target instanceof HTMLButtonElement ? target : this.#submit).click();
+    }
   }
 
   /**
@@ -133,13 +153,15 @@ export class PartyPanel {
    */
   async open(saleId, party) {
     this.#path = paperPath(saleId, this.#kind.list, party);
+    this.#method.forgetChoice();
     if (!await this.#read(true)) return;
     this.#status.show('');
     this.#goToForm();
   }
 
   #goToForm() {
-    const first = this.#fields.hidden ? this.#submit : this.#amount.control;
+    const first = this.#fields.hidden || this.#method.isSavedCard ? this.#submit
+      : this.#amount.control;
     if (this.#form.hidden) this.#listener.finished();
     else first.focus();
     if (first instanceof HTMLInputElement) first.select();
@@ -310,22 +332,47 @@ export class PartyPanel {
 
   /** @param {FormState<Whole>} state */
   #fillForm(state) {
-    const { balance, currency } = state.paper;
+    const { balance } = state.paper;
     this.#inForm = state;
     this.#form.hidden = !this.#kind.mayPay() || isBlank(state.paper);
     this.#fields.hidden = balance === 0;
+    const hasCard = 'saved_card' in state.paper && balance > 0;
+    const card = this.#kind.charge?.(state.paper) ? 'chargeable' : 'blocked';
+    this.#method.offer(hasCard ? card : 'none');
+    this.#fillAmount(state.paper);
+    this.#drawButton();
+  }
+
+  /** @param {Whole} paper */
+  #fillAmount({ balance, currency }) {
     this.#amount.control.value = formatForField(Math.abs(balance), currency);
     this.#amount.clear();
-    this.#drawButton();
+  }
+
+  /** The charge that the form would send; null if another method is chosen. */
+  get #charge() {
+    if (this.#inForm === null || !this.#method.isSavedCard) return null;
+    return this.#kind.charge?.(this.#inForm.paper) ?? null;
   }
 
   #drawButton() {
     if (this.#inForm === null) return;
-    const { balance, currency } = this.#inForm.paper;
-    const amount = this.#amount.peek({ currency });
-    const words = (balance > 0) === this.#isBuyer ? texts.checkout.take : texts.checkout.payOut;
-    const none = balance === 0 ? texts.checkout.finish : texts.checkout.record;
-    setText(this.#submit, amount === 0 ? none : words({ amount: moneyOf(amount, currency) }));
+    const { paper } = this.#inForm;
+    const charge = this.#charge;
+    this.#amount.root.hidden = charge !== null;
+    if (charge !== null) this.#fillAmount(paper);
+    setText(this.#submit, charge?.action ?? this.#recordWords(paper));
+  }
+
+  /** @param {Whole} paper */
+  #recordWords({ balance, currency }) {
+    const typed = this.#amount.peek({ currency });
+    if (typed === 0) return balance === 0 ? texts.checkout.finish : texts.checkout.record;
+    const amount = moneyOf(typed, currency);
+    if ((balance > 0) !== this.#isBuyer) return texts.checkout.payOut({ amount });
+    const method = this.#method.value;
+    return method === 'cash' ? texts.checkout.take({ amount })
+      : texts.checkout.recordAs({ amount, method });
   }
 
   #drawDetails() {
@@ -339,7 +386,7 @@ export class PartyPanel {
       || (notes.length > 0 ? texts.checkout.nothingDue : done));
     this.#notes.replaceChildren(
       ...[...notes, ...documentNotes(paper)].map((note) => element('li', {}, note)));
-    replaceKeepingFocus(this.#otherWays, ...this.#kind.otherWays?.(paper) ?? []);
+    replaceKeepingFocus(this.#cardNotes, ...this.#kind.cardNotes?.(paper) ?? []);
     const due = paper.documents.length > 0 ? texts.checkout.issueFurther : texts.checkout.notIssued;
     replaceKeepingFocus(this.#details,
       ...(isBlank(paper) ? []
@@ -367,19 +414,18 @@ export class PartyPanel {
   }
 
   /**
-   * Settles the shown bill without the form, and finishes only if that has paid it.
-   * @param {string} action the words of the button
-   * @param {(onRetry: OnRetry) => Promise<string>} pay resolves with words, or rejects
+   * Charges the saved card, and finishes only if that has paid the bill.
+   * @param {State<Whole>} state
+   * @param {Charge} charge
    */
-  async settleBy(action, pay) {
-    const state = this.#shown;
-    if (state === null || this.#status.busy) return;
-    if (this.#work.isUnbilled && !await this.#work.confirm(state.paper, action)) return;
+  async #settleByCard({ paper, path }, { action, send }) {
+    if (this.#work.isUnbilled && !await this.#work.confirm(paper, action)) return;
     this.change(async (onRetry) => {
-      const words = await pay(onRetry);
-      /** @type {{answer: {invoice: Whole}}} */
-      const { answer: { invoice: paper } } = await readTagged(state.path);
-      return this.#finish([{ paper, path: state.path }], words, true, onRetry);
+      const words = await send(onRetry);
+      /** @type {Promise<{answer: {invoice: Whole}}>} */
+      const reading = readTagged(path);
+      const { answer } = await reading.catch((error) => { throw afterPaying(words, error); });
+      return this.#finish([{ paper: answer.invoice, path }], words, true, onRetry);
     });
   }
 
@@ -394,7 +440,10 @@ export class PartyPanel {
     }
     this.#isAsking = true;
     try {
-      await this.#settleWith(state, amount, this.#method.value);
+      const [charge, method] = [this.#charge, this.#method.recorded];
+      if (charge !== null) await this.#settleByCard(state, charge);
+      else if (method !== null) await this.#settleWith(state, amount, method);
+      else this.#method.showProblem(texts.checkout.methodWanted);
     } finally {
       this.#isAsking = false;
     }
@@ -527,9 +576,7 @@ export class PartyPanel {
       await this.#kind.finish(paid, onRetry);
       return words;
     } catch (error) {
-      if (!(error instanceof RequestError) || !hasMoney) throw error;
-      throw new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`,
-        409);
+      throw hasMoney ? afterPaying(words, error) : error;
     }
   }
 
@@ -568,6 +615,16 @@ export class PartyPanel {
     return new RequestError(texts.checkout.outdated({ balance: moneyOf(balance, paper.currency) }),
       412);
   }
+}
+
+/**
+ * The error of a step that follows a payment. It says first that the bill was paid.
+ * @param {string} words about the payment
+ * @param {unknown} error
+ */
+function afterPaying(words, error) {
+  if (!(error instanceof RequestError)) return error;
+  return new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`, 409);
 }
 
 /**

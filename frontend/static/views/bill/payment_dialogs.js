@@ -10,8 +10,9 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { METHODS, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
+import { DESK_METHODS, MethodField } from './method_field.js';
 import { ReducedLineFields } from './reduced_line.js';
 
 /**
@@ -151,11 +152,10 @@ export function askToUndo(paper, pay) {
  */
 export function paymentWords(paper, { amount, method }) {
   const isIncome = (amount > 0) === (paper.payouts === undefined);
+  const [sum, name] = [moneyOf(Math.abs(amount), paper.currency), partyWords(paper)];
+  if (isIncome && method === 'card') return texts.checkout.recordedTerminal({ amount: sum, name });
   const words = isIncome ? texts.checkout.taken : texts.checkout.paidOut;
-  return words({
-    amount: moneyOf(Math.abs(amount), paper.currency), name: partyWords(paper),
-    method: METHODS[method],
-  });
+  return words({ amount: sum, name, method: DESK_METHODS[method] });
 }
 
 /**
@@ -167,7 +167,7 @@ export function paymentWords(paper, { amount, method }) {
  */
 function askForAmount(paper, pay, title, more, paymentOf,
   amount = new AmountField(texts.invoice.amount, { name: 'amount' })) {
-  const method = new Field(texts.checkout.method, select('method', METHODS));
+  const method = new MethodField();
   return askAndSend({
     title, action: texts.checkout.record,
     content: [partyWords(paper), amount.root, method.root, ...more],
@@ -175,6 +175,6 @@ function askForAmount(paper, pay, title, more, paymentOf,
       const given = amount.read({ currency: paper.currency });
       return given === undefined ? null : paymentOf(given);
     },
-    send: (payment, onRetry) => pay({ ...payment, method: method.value }, onRetry),
+    send: (payment, onRetry) => pay({ ...payment, method: method.recorded ?? 'cash' }, onRetry),
   });
 }

@@ -11,7 +11,8 @@ import { textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { billTable, METHODS, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { DESK_METHODS } from './method_field.js';
 import { paymentWords } from './payment_dialogs.js';
 import { amountLess } from './unusual_amount.js';
 
@@ -38,7 +39,7 @@ export async function askForSecondBill(first, { amount, method }, find) {
   return askAndSend({
     title: `${action}?`, action,
     content: [
-      billTable(texts.invoice.payments, [texts.checkout.buyer, METHODS[method]], [
+      billTable(texts.invoice.payments, [texts.checkout.buyer, DESK_METHODS[method]], [
         [partyWords(first), money(first.balance)], [partyWords(paper), money(payment.amount)],
       ], [[texts.invoice.total, taken]]),
       ...changeWords,

@@ -1,5 +1,6 @@
 // The checkout for buyers. Typing a paddle and pressing Enter twice records the balance as paid,
-// marks the lots as collected, and issues and prints the invoice.
+// marks the lots as collected, and issues and prints the invoice. If the guest has a saved card,
+// the form proposes to charge that instead.
 
 import { changePaper, markLots } from '../../connection/staff_requests.js';
 import { opened } from '../../parts/confirmation.js';
@@ -10,7 +11,7 @@ import { chargesTable, partyWords, paymentsTable } from '../settlement/bill_tabl
 import { giftReceiptsOf, showGiftReceipts } from '../settlement/gift_receipt.js';
 import { invoicePage, invoicePages, letter, printPapers } from '../settlement/papers.js';
 import { codeFigure, readPaymentCodes } from '../settlement/payment_codes.js';
-import { savedCardOffer } from '../bill/card_charge.js';
+import { savedCardCharge, savedCardNotes } from '../bill/card_charge.js';
 import { cardButtons } from '../bill/card_dialogs.js';
 import { askToReplaceReceipts, issueDue } from '../bill/issuing.js';
 import { askForExemption, askForLine, removeButton } from '../bill/line_dialogs.js';
@@ -49,7 +50,8 @@ export class BuyersPage extends PartyPage {
         }
         if (pages.length > 0) await printPapers(pages);
       },
-      otherWays: (invoice) => savedCardOffer(this.panel, invoice, model.identity.isOperator),
+      charge: (invoice) => savedCardCharge(invoice, model.identity.isOperator),
+      cardNotes: (invoice) => savedCardNotes(this.panel, invoice, model.identity.isOperator),
       pages: (invoice) => pagesOf(invoice, model),
       details: (invoice, path) => this.#details(invoice, path),
       actions: (invoice, path) => this.#actions(invoice, path),
