@@ -150,12 +150,12 @@ scenario('the form of the house keeps what it does not change', async (dashboard
   await joinAs(dashboard, 'operator', 'Oskar');
   await dashboard.go('#/operators/house');
   await page.getByRole('textbox', { name: 'Name', exact: true }).fill('Hall');
-  await save(['Hall', undefined, undefined, undefined, undefined]);
-  await page.getByLabel('Time zone').selectOption('Europe/Vienna (this device)');
+  await save(['Hall', 'Europe/Vienna', undefined, undefined, undefined]);
+  await page.getByLabel('Time zone').selectOption('Europe/Paris');
   await page.getByLabel('Language of e-mails').selectOption('Deutsch');
   await page.getByLabel('Bidders see').selectOption('Numbers only');
   await page.getByLabel('The staff signs in').selectOption('With passkeys');
-  await save(['Hall', 'Europe/Vienna', 'de', 'hidden', 'passkey']);
+  await save(['Hall', 'Europe/Paris', 'de', 'hidden', 'passkey']);
   await expectUsable(dashboard, 'house');
 
   // Another operator chooses a zone that browsers do not list.

@@ -26,8 +26,10 @@ export class HouseChoices {
   /** @param {Record<string, string | null>} profile */
   show(profile) {
     this.#profile = profile;
+    /** @type {Record<string, string>} for a new house, which has no name yet */
+    const proposed = profile.name ? {} : { time_zone: ownZone() };
     for (const { control } of this.#fields) {
-      const value = profile[control.name] ?? control.options[0].value;
+      const value = profile[control.name] ?? proposed[control.name] ?? control.options[0].value;
       control.value = value;
       // Servers know time zones under more names than browsers do.
       if (control.value !== value) control.append(new Option(value, value, false, true));
@@ -57,9 +59,13 @@ function choice(name, label, hint, options) {
     ...Object.entries(options).map(([value, words]) => new Option(words, value))), hint);
 }
 
+function ownZone() {
+  return Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
 /** @returns {Record<string, string>} UTC, the browser's zone, and then all others */
 export function timeZones() {
-  const own = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const own = ownZone();
   return Object.fromEntries(['UTC', own, ...Intl.supportedValuesOf?.('timeZone') ?? []].map(
     (zone) => [zone, zone === own ? texts.room.ownZone({ zone }) : zone]));
 }
