@@ -306,5 +306,7 @@ export const PADDLES_AT_ONCE = 1_000;
 export const HELD_UNITS = 10; // of an order that is paid at once
 export const CHARGES_AT_ONCE = 1_000; // in a request
 export const CHARGES_SHOWN = 300;
+export const CARD_CHECKS = 20; // after a return from the provider, while the result is unknown
+export const CARD_CHECK_PAUSE_MS = 2_000;
 export const CHARGE_POLL_MS = 1_000;
 export const CHARGE_WAIT_MS = 20_000; // at the checkout; then the bill shows the charge as pending

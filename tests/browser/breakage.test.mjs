@@ -394,7 +394,7 @@ scenario('an HTML answer gives an error message', async (dashboard, gavel) => {
   await dashboard.page.route('**/bid', (route) => route.fulfill(html));
   const card = dashboard.card('Proxied');
   await dashboard.bid(card, 'al', '5');
-  await expectText(dashboard.bidStatus, 'The server’s answer cannot be read (status 200).');
+  await expectText(dashboard.bidStatus, /The result of this attempt is not known\.$/);
   await dashboard.page.route('**/api/history*', (route) => route.fulfill(html));
   await dashboard.go('#/history');
   await expectText(dashboard.page.locator('.table-status'),

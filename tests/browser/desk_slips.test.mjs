@@ -227,7 +227,7 @@ scenario('unconfirmed pledges survive a reload and count once', async (room, { o
   await expectRaised(room, 100);
   await desk.page.route('**/orders', (route) => route.abort());
   await desk.page.reload();
-  await desk.shows(ENTRIES, '73', 'Not undone');
+  await desk.shows(ENTRIES, '73', orders.undoUnsent);
   await desk.page.unrouteAll({ behavior: 'ignoreErrors' });
   await desk.page.reload();
   await desk.shows(ENTRIES, 'Guest 73', orders.undone);

@@ -1,7 +1,7 @@
 // The staff's requests about the charges of saved cards.
 
 import { CHARGE_POLL_MS, CHARGE_WAIT_MS, CHARGES_AT_ONCE } from '../limits.js';
-import { read } from './requests.js';
+import { read, RequestError } from './requests.js';
 import { salePath, write } from './writes.js';
 
 /** @typedef {{account: number, amount: number}} Wanted */
@@ -25,7 +25,8 @@ export async function chargeCards(saleId, wanted, onRetry) {
 }
 
 /**
- * Resolves with the charge, which is still pending only if Stripe takes very long.
+ * Resolves with the charge, which is still pending only if Stripe takes very long or the server
+ * cannot be reached.
  * @param {string} saleId
  * @param {Wanted} wanted
  * @param {OnRetry} onRetry
@@ -38,7 +39,11 @@ export async function chargeCard(saleId, wanted, onRetry) {
   let { charges } = answer;
   while (charges[0]?.status === 'pending' && performance.now() < until) {
     await new Promise((resolve) => { setTimeout(resolve, CHARGE_POLL_MS); });
-    ({ charges } = await read(`${chargesPath(saleId)}?batch=${answer.batch}`));
+    try {
+      ({ charges } = await read(`${chargesPath(saleId)}?batch=${answer.batch}`));
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error; // the charge goes on
+    }
   }
   return charges[0];
 }

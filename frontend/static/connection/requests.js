@@ -17,9 +17,15 @@ export class RequestError extends Error {
     this.answer = answer;
   }
 
-  // True if there was no answer, or one of a server or proxy that is not ready. The same request
-  // may succeed later.
-  get isTemporary() { return [0, 502, 503, 504].includes(this.status); }
+  // True if the server has not refused the request: there was no answer, a success that cannot be
+  // read, or a failure. A write may have taken effect, and the same request may succeed later.
+  get isTemporary() { return this.status < 300 || isFailure(this.status); }
+}
+
+// An error of a proxy, or of a server that fails, starts, stops or elects a leader. 501 (not
+// implemented) and 507 (no room) are refusals.
+export function isFailure(status) {
+  return status >= 500 && status !== 501 && status !== 507;
 }
 
 export async function request(path, options) {

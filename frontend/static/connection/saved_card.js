@@ -1,10 +1,11 @@
 // A guest's requests about her saved card, her consents to charges, and an order that is held until
 // she pays.
 
+import { CARD_CHECK_PAUSE_MS, CARD_CHECKS } from '../limits.js';
 import { itemsPath } from './items.js';
 import { RequestError } from './requests.js';
 import { updateIdentity } from './session.js';
-import { salePath, write } from './writes.js';
+import { pause, salePath, write } from './writes.js';
 
 /** @typedef {Model['identity']} Identity */
 
@@ -41,17 +42,26 @@ export async function goToSaveCard(hash, onRetry) {
 }
 
 /**
- * Asks the server to check the result after the guest returns from the provider. A failed request
- * is ignored, since the server also asks the provider by itself.
+ * Asks the server for the result after the guest returns from the provider, and again while it is
+ * unknown. Resolves with true once the identity has the result, and with false after giving up.
  * @param {Identity} identity
+ * @param {() => void} onUnknown is called after each attempt without a result
  */
-export async function checkOwnPages(identity) {
-  try {
-    await write('POST', 'api/me/card/check', {});
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
+export async function checkOwnPages(identity, onUnknown) {
+  for (let attempt = 0; attempt < CARD_CHECKS; attempt += 1) {
+    let isKnown = false;
+    try {
+      /** @type {{answer: Api.OwnCard}} */
+      const { answer } = await write('POST', 'api/me/card/check', {});
+      isKnown = !answer.result_unknown;
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+    }
+    if (await updateIdentity(identity) && (isKnown || identity.account === null)) return true;
+    onUnknown();
+    await pause(CARD_CHECK_PAUSE_MS);
   }
-  await updateIdentity(identity);
+  return false;
 }
 
 /**

@@ -9,17 +9,19 @@ import { onIdentityDoubted, write } from './writes.js';
 let asked = 0;
 let answered = 0; // the newest request with an answer
 
-// After an error the identity stays as it is.
+// After an error the identity stays as it is, and the result is false.
 export async function updateIdentity(identity) {
   asked += 1;
   const question = asked;
   try {
     const me = await read('api/me');
-    if (question < answered) return; // a newer request was faster
+    if (question < answered) return true; // a newer request was faster
     answered = question;
     identity.update(me);
+    return true;
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
+    return false;
   }
 }
 

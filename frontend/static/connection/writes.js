@@ -10,7 +10,7 @@ import { keepReceipt } from '../state/receipts.js';
 import { refusalText } from '../texts/refusals.js';
 import { texts } from '../texts/texts.js';
 import {
-  errorOf, jsonOf, reasonIn, request, RequestError, tagOf, timeoutSignal,
+  errorOf, isFailure, jsonOf, reasonIn, request, RequestError, tagOf, timeoutSignal,
 } from './requests.js';
 
 // key: an idempotency key, if the caller may repeat the request later.
@@ -110,10 +110,9 @@ export async function write(method, path, fields, onRetry = () => {}, ownKey = n
   const key = ownKey ?? unansweredKeys.get(name) ?? newIdempotencyKey();
   rememberUnanswered(name, key);
 
-  const response = await sendUntilAnswered(
+  const { response, answer } = await sendUntilAnswered(
     method, path, body, { ...headers, 'Idempotency-Key': key }, onRetry);
-  const answer = response.status === NO_CONTENT ? {} : await jsonOf(response);
-  // Without a readable answer it is unknown whether the request took effect, so its key is kept.
+  // A proxy's refusal says nothing about an earlier attempt, so the key is kept.
   if (answer === null) throw errorOf(response, null);
   unansweredKeys.delete(name);
   await written({ method, path, response, answer });
@@ -130,6 +129,7 @@ export async function write(method, path, fields, onRetry = () => {}, ownKey = n
 const NO_CONTENT = 204;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
+const TOO_OFTEN = 429;
 
 // The key must be unique, not secret.
 export function newIdempotencyKey() {
@@ -145,18 +145,21 @@ function rememberUnanswered(name, key) {
   }
 }
 
-// onRetry(message) is called before each further attempt.
+// Returns { response, answer }. onRetry(message) is called before each further attempt.
 async function sendUntilAnswered(method, path, body, headers, onRetry) {
   let delay = REQUEST_RETRY_FIRST_MS;
   let lost = 0;
   for (let attempt = 1; ; attempt += 1) {
-    const response = await send(method, path, body, headers);
-    if (response !== null && !isTemporary(response.status)) return response;
+    const reply = await send(method, path, body, headers);
+    const response = reply?.response;
+    // A rate limit that stops a repetition does not tell what became of the lost attempt.
+    const isPutOff = lost > 0 && response?.status === TOO_OFTEN;
+    if (reply !== null && !isFailure(response.status) && !isPutOff) return reply;
 
-    if (response === null) lost += 1;
+    if (reply === null) lost += 1;
     if (lost === LOST_ATTEMPTS || attempt === UNAVAILABLE_ATTEMPTS) {
-      throw new RequestError(
-        response === null ? texts.errors.unanswered : texts.errors.unavailable);
+      const cause = lost > 0 ? texts.errors.unanswered : texts.errors.unavailable;
+      throw new RequestError(`${cause} ${texts.errors.unknownResult}`);
     }
     onRetry(texts.errors.retrying);
     const asked = Number(response?.headers.get('Retry-After')) * 1_000 || 0;
@@ -166,24 +169,20 @@ async function sendUntilAnswered(method, path, body, headers, onRetry) {
   }
 }
 
-// Returns null if there is no answer.
+// Returns null if there is no answer, or a success whose body breaks off or is not JSON.
 async function send(method, path, body, headers) {
   try {
-    return await request(path, {
+    const response = await request(path, {
       method,
       headers: { 'Content-Type': 'application/json', Prefer: 'return=minimal', ...headers },
       body,
       signal: timeoutSignal(REQUEST_TIMEOUT_MS),
     });
+    const answer = response.status === NO_CONTENT ? {} : await jsonOf(response);
+    return response.ok && answer === null ? null : { response, answer };
   } catch {
     return null;
   }
-}
-
-// Errors of a proxy, or of a server that starts, stops or elects a leader. The same request may
-// succeed later.
-function isTemporary(status) {
-  return status === 502 || status === 503 || status === 504;
 }
 
 export function pause(milliseconds) {

@@ -92,7 +92,7 @@ declare module '*/server_clock.js' {
 
 declare module '*/session.js' {
   function updateIdentitySoon(identity: Model['identity']): void;
-  function updateIdentity(identity: Model['identity']): Promise<void>;
+  function updateIdentity(identity: Model['identity']): Promise<boolean>;
 }
 
 declare module '*/stream.js' {

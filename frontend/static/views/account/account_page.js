@@ -72,7 +72,7 @@ export class AccountPage {
   }
 
   open({ query }) {
-    this.#card.open(query);
+    this.#card.open(query, () => this.draw());
     this.#name.control.value = this.#identity.account.name;
     this.#signIn.update();
     this.#sessions.update();

@@ -112,6 +112,7 @@ export class CardPage {
   /** @param {Api.Sale | undefined} sale */
   #leadFor(sale) {
     const { identity, sales } = this.#model;
+    if (this.#panel.isUnknown) return texts.card.saveUnknown;
     if (this.#isChecking || !sales.loaded) return texts.shell.loading;
     if (sale === undefined) return texts.sales.missing;
     if (!sale.takes_cards) return sale.rehearsal ? texts.paying.rehearsal : texts.paying.noCards;
@@ -157,7 +158,7 @@ export class CardPage {
   async #checkReturn() {
     const query = this.#query;
     this.#isChecking = query.has('card');
-    await this.#panel.open(query);
+    await this.#panel.open(query, () => this.draw());
     if (query !== this.#query) return;
     this.#isChecking = false;
     if (query.has('card') && !query.has('up_to')) this.#leaveIfAgreed();

@@ -15,7 +15,9 @@ import { texts } from '../../texts/texts.js';
 export class SavedCardPanel {
   #model;
   #drawn = '';
+  #isUnknown = false;
   #card = element('p', { className: 'saved-card' });
+  #unknown = element('p', { textContent: texts.card.saveUnknown });
   #testMode = element('p', { className: 'note', textContent: texts.paying.testMode });
   #consents = element('ul', { className: 'card-consents' });
   /** @type {HTMLElement} */
@@ -34,15 +36,26 @@ export class SavedCardPanel {
         (/** @type {OnRetry} */ onRetry) => goToSaveCard(returnHash(), onRetry), () => '')),
       button(texts.card.remove, () => this.#remove()));
     this.root = element('section', { className: 'panel', hidden: true },
-      element('h3', { textContent: texts.card.yours }), this.#card, this.#testMode, this.#consents,
-      this.#actions, statusLine());
+      element('h3', { textContent: texts.card.yours }), this.#unknown, this.#card, this.#testMode,
+      this.#consents, this.#actions, statusLine());
     this.#status = new FormStatus(this.root);
   }
 
-  /** @param {URLSearchParams} query of the page; it has `card` after a return from the provider */
-  async open(query) {
+  /** True while the provider has not told whether the guest has saved a card. */
+  get isUnknown() { return this.#isUnknown; }
+
+  /**
+   * @param {URLSearchParams} query of the page; it has `card` after a return from the provider
+   * @param {() => void} onChange of isUnknown
+   */
+  async open(query, onChange) {
+    const show = (/** @type {boolean} */ isUnknown) => {
+      this.#isUnknown = isUnknown;
+      onChange();
+    };
     this.#status.show('');
-    if (query.has('card')) await checkOwnPages(this.#model.identity);
+    this.#isUnknown = false;
+    if (query.has('card')) show(!await checkOwnPages(this.#model.identity, () => show(true)));
   }
 
   /** @param {boolean} withSales also lists what she has agreed to, and offers the present sale */
@@ -53,6 +66,8 @@ export class SavedCardPanel {
       || (sale === sales.current && sale.takes_cards && sale.state !== 'CLOSED')) : [];
     this.root.hidden = card === null && (listed.length === 0 || identity.isAtDesk);
     this.#actions.hidden = card === null;
+    this.#unknown.hidden = !this.#isUnknown || !withSales;
+    this.#card.hidden = this.#isUnknown && card === null;
     this.#testMode.hidden = !card?.test;
     setText(this.#card, card === null ? texts.card.none : texts.card.valid(
       { card: cardWords(card), expiry: card.expires.split('-').reverse().join('/') }));

@@ -52,9 +52,10 @@ export class HeldOrder {
     if (!loadText(AWAITED) || identity.account === null) return;
     this.#isChecking = true;
     this.#status.show(texts.card.checking, 'waiting');
-    await checkOwnPages(identity);
+    const isKnown = await checkOwnPages(identity,
+      () => this.#status.show(texts.card.paymentUnknown, 'waiting'));
     this.#isChecking = false;
-    this.#status.show('');
+    if (isKnown) this.#status.show('');
     this.#onChange();
     this.draw(this.#items);
   }

@@ -24,7 +24,8 @@ import { loadEntries, storeEntries } from './stored_entries.js';
  * @property {string} who as typed, and then the guest's label
  * @property {With<Api.NewOrder, 'amount'>} fields
  * @property {'waiting' | 'counted' | 'kept' | 'passed' | 'duplicate' | 'refused' | 'unsent'
- *   | 'undone'} state passed: kept for somebody who may enter it
+ *   | 'unknown' | 'undone'} state passed: kept for somebody who may enter it. unknown: it has no
+ *   answer, and is not sent again
  * @property {string} note
  * @property {{bidders: string[], paddle: string}} [guest] once it is known
  * @property {boolean} [wasSent] the server may have it
@@ -77,7 +78,7 @@ export class OrderQueue {
     this.entries = [...this.entries, ...left];
     for (const entry of left.reverse()) {
       if (isUnsaved(entry) && Date.now() - entry.typedAt > ORDER_REPEAT_MS) {
-        Object.assign(entry, { state: 'refused', note: texts.orders.tooOld, undoing: undefined });
+        Object.assign(entry, { state: 'unknown', note: texts.orders.tooOld, undoing: undefined });
       }
       this.#repeat(entry);
     }
@@ -92,7 +93,8 @@ export class OrderQueue {
       item: { id: item.id, isAppeal: isAppeal(item) }, state: 'waiting', note: '',
     };
     this.entries = [entry, ...this.entries].filter((one, i) => (
-      i < (one.state === 'refused' ? ORDERS_AHEAD : DESK_ENTRIES_SHOWN) || isUnfinished(one)));
+      i < (['refused', 'unknown'].includes(one.state) ? ORDERS_AHEAD : DESK_ENTRIES_SHOWN)
+      || isUnfinished(one)));
     this.#then(() => this.#send(entry));
   }
 
@@ -113,7 +115,7 @@ export class OrderQueue {
   /** Takes back the newest entry that is not undone. For a duplicate, the first gift stays. */
   undo() {
     const entry = this.entries.find((one) => one.state !== 'undone' && one.undoing !== 'queued');
-    if (entry === undefined) return;
+    if (entry === undefined || entry.state === 'unknown') return;
     entry.undoing = 'queued';
     this.#then(() => this.#takeBack(entry));
   }
@@ -159,7 +161,8 @@ export class OrderQueue {
       Object.assign(entry, { state: 'undone', note: '' });
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      entry.note = texts.orders.notUndone({ reason: error.message });
+      entry.note = error.isTemporary ? texts.orders.undoUnsent
+        : texts.orders.notUndone({ reason: error.message });
       if (error.status === 404) Object.assign(entry, { state: 'undone', note: '' });
       if (mayPass(error)) entry.undoing = 'stalled';
     }

@@ -25,7 +25,7 @@ import { OrderQueue } from './order_queue.js';
 const STATES = {
   waiting: texts.shell.sending, counted: '', kept: texts.orders.kept,
   duplicate: texts.orders.duplicate, refused: texts.orders.refused, unsent: texts.orders.unsent,
-  undone: texts.orders.undone, passed: texts.orders.keptForOthers,
+  undone: texts.orders.undone, passed: texts.orders.keptForOthers, unknown: '',
 };
 
 export class OrdersPage {

@@ -134,6 +134,7 @@ export class OwnPapers {
       balanceWords(balance, currency, texts.settlement.allPaid),
       ...textBlock(pendingRefundWords(invoice)),
       ...textBlock(balance > 0 ? chargeWords(invoice) : ''),
+      ...textBlock(balance > 0 && invoice.card_page_open ? texts.card.paymentUnknown : ''),
       ...(balance > 0 ? this.#waysToPay(invoice) : []),
       giftReceiptsOf(invoice).length === 0 ? '' : Object.assign(
         button(texts.items.receipt, () => showGiftReceipts(invoice, model)),
