@@ -102,9 +102,11 @@ static_assert(behind_cluster_timeout_ms < response_timeout_ms);
 inline constexpr int max_json_depth = 64;                      // deeper nesting: 400
 inline constexpr std::size_t max_idempotency_key_bytes = 255;  // a longer Idempotency-Key: 400
 inline constexpr std::size_t max_request_id_bytes = 128;       // a longer one is replaced
-// Members and list items in a client's body, at all levels; more: 400. The largest list of lots,
-// with all pictures and increments, has about 43,000.
+// Members and list items in a client's body, at all levels; more: 400. The gateway allows the
+// higher number only for a list of lots, which can need about 43,000. A guest list needs 7,000.
+inline constexpr std::size_t max_usual_json_values = 15'000;
 inline constexpr std::size_t max_json_values = 50'000;
+inline constexpr std::size_t max_json_members = 1'000;  // of one object in it; more: 400
 // 100 thousand million, in ten-thousandths; a higher amount: 400. Up to here every multiple of
 // 1/10,000 has its own double (doubles near 1e11 are 1.5e-5 apart), so a JSON number is exact.
 inline constexpr std::int64_t max_money_units = 1'000'000'000'000'000;

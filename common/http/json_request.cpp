@@ -18,11 +18,6 @@ constexpr std::size_t request_id_digits = 15;  // fits a std::string without an 
 constexpr std::uint64_t request_id_step = 0x9e3779b97f4a7c15ULL;
 std::atomic<std::uint64_t> next_request_id = 0;
 
-// Limits for the bodies of clients, in addition to limits::max_json_values; more: 400. The longest
-// guest list has about 7,000 values.
-constexpr std::size_t max_usual_json_values = 15'000;
-constexpr std::size_t max_json_members = 1'000;  // of one object
-
 struct Extent {
     std::size_t values = SIZE_MAX;  // members and list items; an empty object or list adds one
     std::size_t members = SIZE_MAX;
@@ -165,7 +160,7 @@ std::optional<std::uint64_t> JSONRequest::query_number(std::string_view name,
 const nlohmann::json& JSONRequest::object() const {
     if (!object_) {
         const Extent most =
-            is_from_service_ ? Extent() : Extent{limits::max_json_values, max_json_members};
+            is_from_service_ ? Extent() : Extent{limits::max_json_values, limits::max_json_members};
         object_ = std::make_shared<const nlohmann::json>(parse_object(body_, most));
     }
     return *object_;
@@ -173,8 +168,8 @@ const nlohmann::json& JSONRequest::object() const {
 
 void limit_json_values(const JSONRequest& request) {
     const std::string& body = request.body();
-    if (body.size() > max_json_members && begins_structure(body)) {
-        check_extent(body, {max_usual_json_values, max_json_members});
+    if (body.size() > limits::max_json_members && begins_structure(body)) {
+        check_extent(body, {limits::max_usual_json_values, limits::max_json_members});
     }
 }
 

@@ -131,8 +131,8 @@ class JSONRequest {
     std::shared_ptr<const ParsedBody> parsed_body_;
 };
 
-// Throws HTTPError 400 if the body is JSON with more than limits::max_json_values. object() does
-// not apply that limit to services, so a service calls this before it passes on a client's body.
+// Throws HTTPError 400 if the body is JSON above limits::max_usual_json_values or max_json_members.
+// object() accepts any number from a service, so the gateway calls this before it passes a body on.
 void limit_json_values(const JSONRequest& request);
 
 // Throws HTTPError 401 unless the request is_from_service().
