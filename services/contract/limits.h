@@ -43,6 +43,7 @@ inline constexpr std::int64_t max_duration_seconds = 3'155'760'000;  // above 10
 // The limit of a line, such as a name or a paddle, applies to its normalised form. A line that is
 // longer than this before it is normalised: 400.
 inline constexpr std::size_t max_raw_line_bytes = 4 * 1024;
+inline constexpr std::size_t cached_spellings = 100'000;  // then spelling_hash() forgets them all
 // The answer to a bulk request contains the auction after each bid, so its size grows with the
 // square of the bids. Above the limit the answer leaves out the field `bids` of the auctions and
 // has the header Gavel-Truncated.

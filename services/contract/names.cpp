@@ -3,6 +3,7 @@
 #include <utf8proc.h>
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -124,6 +125,16 @@ bool is_same_name(std::string_view a, std::string_view b) {
     if (!is_ascii(a) || !is_ascii(b)) return comparable_name(a) == comparable_name(b);
     return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                       [](char x, char y) { return lower(x) == lower(y); });
+}
+
+std::size_t spelling_hash(std::string_view name) {
+    const std::hash<std::string_view> hash_of;
+    if (is_ascii(name)) return hash_of(comparable_name(name));
+    thread_local std::unordered_map<std::size_t, std::size_t> cached;  // by the hash of the name
+    if (cached.size() >= limits::cached_spellings) cached.clear();
+    const auto [entry, is_new] = cached.try_emplace(hash_of(name));
+    if (is_new) entry->second = hash_of(comparable_name(name));
+    return entry->second;
 }
 
 }  // namespace gavel

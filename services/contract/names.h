@@ -25,6 +25,10 @@ std::string normalize_input(std::string line);
 // REQUIRES: the name is normalised.
 std::string comparable_name(std::string_view name);
 
+// The std::hash of comparable_name(), for a stored name with which many bids are compared. Each
+// thread caches the results, since ligatures can make a comparable name eleven times as long.
+std::size_t spelling_hash(std::string_view name);
+
 // comparable_name(a) == comparable_name(b)
 bool is_same_name(std::string_view a, std::string_view b);
 

@@ -129,6 +129,12 @@ TEST_CASE("a run of marks as long as a request is ordered by their classes") {
     CHECK((normalize_name("x" + mixed) == "x" + below + above));
 }
 
+TEST_CASE("the hash of a spelling is that of the comparable name, also from the cache") {
+    for (const char* name : {"Ann", "Zoë", "ZOË", "Zoé", "Zoë", "ﬁn"}) {
+        CHECK(spelling_hash(name) == std::hash<std::string>()(comparable_name(name)));
+    }
+}
+
 TEST_CASE("an input that is far too long for a line is not normalised") {
     const std::string longest = std::string(limits::max_raw_line_bytes - 3, ' ') + "Ann";
     CHECK(normalize_input(longest) == "Ann");

@@ -370,11 +370,10 @@ class LatestSpellings {
     // Replaces the name if the auction has another spelling of it.
     // REQUIRES: comparable == comparable_name(name)
     void respell(std::string& name, const std::string& comparable) {
-        const std::hash<std::string> hash_of;
-        const std::size_t hash = hash_of(comparable);
+        const std::size_t hash = std::hash<std::string>()(comparable);
         std::size_t position = 0;
         const auto use = [&](const std::string& known) {
-            if (position == hashes_.size()) hashes_.push_back(hash_of(comparable_name(known)));
+            if (position == hashes_.size()) hashes_.push_back(spelling_hash(known));
             if (hashes_[position++] != hash || comparable_name(known) != comparable) return false;
             name = known;
             return true;
@@ -402,9 +401,11 @@ class LatestSpellings {
 void respell_earlier(std::string& name, const Auction& auction) {
     if (name.empty() || name.starts_with('#')) return;
     const std::string comparable = comparable_name(name);
+    const std::size_t hash = spelling_hash(name);
     for (std::size_t number = auction.bids.size(); number > 0; --number) {
         const Bid bid = auction.bids[number - 1];
-        if (comparable_name(bid.bidder) != comparable) continue;
+        if (spelling_hash(bid.bidder) != hash || comparable_name(bid.bidder) != comparable)
+            continue;
         name = bid.bidder;
         return;
     }
