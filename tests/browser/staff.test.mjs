@@ -121,7 +121,7 @@ scenario('operators can turn the mails about lots on again', async (dashboard) =
   await operator.request('PATCH', '/api/outbox', { status: 'off' });
   await joinAs(dashboard, 'operator', 'Oskar');
   await dashboard.go('#/operators/mails');
-  await expectText(headline(dashboard), 'Mails about lots are turned off.');
+  await expectText(headline(dashboard), 'Mails about lots and bills are turned off.');
   await button(dashboard.page, 'Turn them on').click();
   await expectText(headline(dashboard), 'No trouble with the mail server is known.');
 });
