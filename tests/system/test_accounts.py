@@ -8,7 +8,7 @@ from typing import Any, Mapping
 from harness.accounts import (ACCOUNTS, cards, change, internal_ports, people, public_ports,
                               sign_in, with_token, write)
 from harness.command import verified
-from harness.gavel_process import OPERATOR, PORT_VARIABLES, Platform, free_port
+from harness.gavel_process import OPERATOR, PORT_VARIABLES, SERVICES_HOST, Platform, free_port
 from harness.http_client import Answer, call, is_ready
 from harness.program import main
 from harness.system_test import SystemTest
@@ -171,7 +171,7 @@ class InSeparateProcesses(Attacks, AccountsTest):
 
     def other_gateway(self) -> int:
         """The port of a second gateway."""
-        port = free_port()
+        port = free_port(SERVICES_HOST)
         process = self.gavel.add_process(
             f"gateway_{port}", {"SERVICE": "gateway", PORT_VARIABLES["gateway"]: str(port),
                                 PORT_VARIABLES["go_gateway"]: ""})

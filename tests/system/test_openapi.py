@@ -36,6 +36,8 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "Passkey", "Status.bidder_tokens", "HistoryEvent.id", "SettlementPage.winners.email",
               "Cluster.public_peers", "Cluster.plain_peers", "Cluster.without_stripe_key"}
+# Stripe always answers in time here; paying.test.mjs has a slow one.
+UNANSWERED |= {"OwnCard.result_unknown"}
 # The notifier is never down here.
 UNANSWERED |= {"OpenWork.incomplete"}
 # test_setup.py has an outage, and test_publish.py an address in a Wi-Fi.

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import count
 
 from harness.figures import note_figure
-from harness.gavel_process import PORT_VARIABLES, free_port
+from harness.gavel_process import PORT_VARIABLES, SERVICES_HOST, free_port
 from harness.http_client import call, is_ready
 from harness.program import main
 from harness.sse import StreamReader
@@ -134,7 +134,7 @@ class ServicesDown(SystemTest):
 
     def test_two_gateways_send_the_same_events_with_the_same_ids(self):
         gavel = self.platform(separate=True)
-        port = free_port()
+        port = free_port(SERVICES_HOST)
         gavel.create()
         gavel.add_process("second gateway",
                           {"SERVICE": "gateway", PORT_VARIABLES["gateway"]: str(port)}).start()
