@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Builds the executables of earlier releases from the history, and prints their paths.
 
-GAVEL_PREVIOUS_BUILD is the folder of the builds, which is kept; an executable gavel-0.3 in it is
-used as it is. CXX is the compiler."""
+All clones share the executables, which are kept by commit in ~/.cache/gavel/releases, or in the
+folder GAVEL_PREVIOUS_BUILD. CXX is the compiler."""
 
 from __future__ import annotations
 
@@ -10,13 +10,12 @@ import fcntl
 import os
 import shutil
 import subprocess
-import sys
-import unittest
 from pathlib import Path
 
 COMMITS = {"0.2": "8ec7af0c9b97bdb323e14c24ed7b0acce3bfdb94",
            "0.3": "cda562352a334ea39c4244f1d9c45e5c4ed90637",
-           "0.4": "b17866d875bff4492e953ee94e6942e8efa9da24"}
+           "0.4": "b17866d875bff4492e953ee94e6942e8efa9da24",
+           "0.5": "c0769b0502724477e31cff98e7668bafc6df2bd0"}
 ROOT = Path(__file__).resolve().parents[2]
 # These releases have spdlog in their headers. The function instantiates the formatting.
 LOGGING = """
@@ -28,21 +27,21 @@ inline void use_logging(spdlog::logger& logger) { logger.info("{}", 1); }
 
 
 def _run(reason: str, *command: str | Path) -> None:
-    """Skips the test with this reason if the command fails."""
-    try:
-        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              errors="replace", check=False)
-    except FileNotFoundError:
-        raise unittest.SkipTest(f"{reason}: {command[0]} is not installed") from None
-    if done.returncode != 0:
-        lines = done.stdout.splitlines()
-        first_error = next((line for line in lines if "error" in line.lower()), "".join(lines[-1:]))
-        raise unittest.SkipTest(f"{reason}: {first_error}")
+    """Fails with this reason if the command fails."""
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          errors="replace", check=False)
+    assert done.returncode == 0, f"{reason}:\n{done.stdout[-4000:]}"
+
+
+def _works(executable: Path) -> bool:
+    """False also if an upgrade of the system has removed a library that it needs."""
+    return executable.exists() and subprocess.run(
+        [executable, "--version"], capture_output=True, check=False).returncode == 0
 
 
 def _extract(release: str, source: Path) -> None:
     unfinished, archive = source.with_suffix(".new"), source.with_suffix(".tar")
-    _run(f"release {release} is not in the history (a shallow clone or a source archive)",
+    _run(f"release {release} is not in the history; in a shallow clone, run git fetch --unshallow",
          "git", "-C", ROOT, "archive", f"--output={archive}", COMMITS[release])
     unfinished.mkdir(exist_ok=True)
     subprocess.run(["tar", "--extract", "--no-same-owner", "--file", archive,
@@ -67,13 +66,13 @@ def _precompile(reason: str, build: Path) -> str:
 
 
 def previous_executable(release: str) -> str:
-    """Raises unittest.SkipTest with the reason if this machine cannot build it."""
-    folder = Path(os.environ.get("GAVEL_PREVIOUS_BUILD") or ROOT / "build/previous").resolve()
+    caches = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    folder = Path(os.environ.get("GAVEL_PREVIOUS_BUILD") or caches / "gavel/releases").resolve()
     folder.mkdir(parents=True, exist_ok=True)
-    source, executable = folder / COMMITS[release], folder / f"gavel-{release}"
+    source, executable = folder / COMMITS[release], folder / f"gavel-{COMMITS[release]}"
     with open(folder / "lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not executable.exists():
+        if not _works(executable):
             if not source.exists():
                 _extract(release, source)
             reason = f"release {release} does not compile on this system"
@@ -95,9 +94,5 @@ def previous_executable(release: str) -> str:
 
 if __name__ == "__main__":
     os.nice(10)  # other tests run meanwhile, and they have time limits
-    try:
-        for known in COMMITS:
-            print(previous_executable(known))
-    except unittest.SkipTest as skipped:
-        print(f"skipped: {skipped}")
-        sys.exit(77)
+    for known in COMMITS:
+        print(previous_executable(known))

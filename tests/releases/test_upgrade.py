@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import subprocess
 
@@ -11,6 +12,7 @@ import recording  # noqa: F401 (it puts the harness on the path)
 from previous_release import previous_executable
 
 from harness.accounts import sign_in
+from harness.five_services import FiveServicesTest
 from harness.gavel_process import CLUSTER, EXECUTABLE, OPERATOR, clean_environment
 from harness.images import image_file
 from harness.ledger import Ledger
@@ -27,6 +29,14 @@ def upgrade(process):
     assert process.stop() == 0, process.last_log_lines()
     process.executable = EXECUTABLE
     process.start()
+
+
+def version_of(executable):
+    return subprocess.check_output([executable, "--version"], text=True)
+
+
+def format_of(executable):
+    return int(re.search(r"format (\d+)", version_of(executable))[1])
 
 
 def post_as_house(node, path, body, headers=()):
@@ -107,7 +117,8 @@ class Upgrade:
 
         last.kill()  # it may return with the old version
         load.wait_progress(120)
-        self.assert_waits_for_the_upgrade(first, place | self.new_fields)
+        if self.new_fields:
+            self.assert_waits_for_the_upgrade(first, place | self.new_fields)
         last.start()
         wait_for(lambda: last.ask("/readyz"), 30, "the old node has caught up")
         load.wait_progress()
@@ -167,6 +178,12 @@ class Upgrade:
         self.assert_answer(gavel.call("POST", f"/api/{self.resource}s",
                                       self.body("donated", place | self.new_fields), OPERATOR), 201)
         self.assert_answer(gavel.call("DELETE", f"/api/images/{picture}", None, OPERATOR), 204)
+        if version_of(self.previous) == version_of(EXECUTABLE):
+            # Until the version is raised, the release must read everything that this build adds.
+            self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
+            run(restored, "restore", "saved")
+            self.assertEqual(restored.start().auctions(), gavel.auctions())
+            return
         self.assertIn("saved/before-upgrade-1", run(gavel, "backup", "saved"))
         self.assertNotIn("before-upgrade", run(gavel, "backup", "saved"))
 
@@ -223,6 +240,32 @@ class From04(Upgrade, RaftTest):
     release = "0.4"
     resource = "sale"
     new_fields = {"description": "An evening for the new roof", "place": "Town hall"}
+
+
+class From05(Upgrade, RaftTest):
+    release = "0.5"
+    new_fields = {}
+
+    def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
+        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > format_of(self.previous))
+
+
+class FiveServicesOf04(FiveServicesTest):
+    def upgrade_in(self, order):
+        self.start_services(previous_executable("0.4"))
+        sold = [self.check_dashboard_and_benchmark()]
+        for process in order(self.processes.values()):
+            upgrade(process)
+            self.wait_ready()
+            sold.append(self.check_dashboard_and_benchmark())
+        for lot in sold:
+            self.assertEqual(self.history_of(lot), ["created", "bid", "closed"])
+
+    def test_they_need_no_new_setting_if_the_auction_service_is_upgraded_first(self):
+        self.upgrade_in(list)
+
+    def test_they_need_no_new_setting_if_the_frontend_is_upgraded_first(self):
+        self.upgrade_in(reversed)
 
 
 class PeopleOfMachines(MachinesTest):
