@@ -163,8 +163,8 @@ class DamagedLogs(RaftTest):
         node.stop()
         sound = {path: path.read_bytes() for path in files_of(node)}
         log = node.data_dir / "raft.db"
-        if sound[log][APPLICATION_ID_AT:APPLICATION_ID_AT + 4] == b"\0\0\0\0":
-            self.skipTest("this log has no checksums")
+        self.assertNotEqual(sound[log][APPLICATION_ID_AT:APPLICATION_ID_AT + 4], b"\0\0\0\0",
+                            "a new log has checksums")
         detected = 0
         for part in range(1, 10):
             place = len(sound[log]) * part // 10

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import http.client
+import os
 import shutil
 import signal
 import tempfile
@@ -12,12 +13,13 @@ from typing import Any, Collection, Mapping
 from .gavel_process import LOG_LINES_SHOWN, GavelProcess
 from .http_client import Answer, Client, call
 from .network import LoopbackNetwork, NamespaceNetwork
-from .waiting import SLOW, wait_for
+from .waiting import wait_for
 
 NO_ANSWER = (OSError, http.client.HTTPException)
 ASK_TIMEOUT_S = 1.0
 # Short, to keep the tests fast, but above the pauses of a process on a busy machine: each of those
 # would replace the leader. With sanitizers, a node may need longer for a heartbeat.
+SLOW = float(os.environ.get("GAVEL_TEST_RAFT_SLOW") or 1)
 HEARTBEAT_MS = round(100 * SLOW)
 ELECTION_MS = (round(500 * SLOW), round(1000 * SLOW))
 DEFAULTS: Mapping[str, str] = {"RAFT_HEARTBEAT_MS": str(HEARTBEAT_MS),
