@@ -127,5 +127,15 @@ configure_build() {
     }
 }
 
+# Prints the names of the campaigns, one a line.
+campaigns() {
+    sed --quiet 's/^\[campaign \(.*\)\]$/\1/p' "$root/tests/tiers/tiers.txt"
+}
+
+require_campaign() {
+    grep --quiet --line-regexp --fixed-strings -- "$1" <(campaigns) ||
+        die "there is no campaign $1; the campaigns are: $(campaigns | xargs)"
+}
+
 # All clones of the tree share the compiler cache, whatever their folders are.
 export CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=1

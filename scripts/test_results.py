@@ -17,6 +17,9 @@ MAY_SKIP_IN_CI = {"compose"}  # it needs a Docker engine
 SKIPPED_CASES = re.compile(r"^(OK \(skipped=|(#|ℹ) skipped [1-9])", re.MULTILINE)
 REASON = re.compile(r"^skipped: (.+)|\.\.\. skipped (.+)|# SKIP (.+)", re.MULTILINE)
 SEED = re.compile(r"GAVEL_TEST_SEED=\d+")
+# The numbers of cases in the summaries of doctest, unittest and node --test.
+CASES = re.compile(r"^(?:\[doctest\] test cases: +|Ran |(?:#|ℹ) tests )(\d+)", re.MULTILINE)
+SLOWEST_LISTED = 10
 
 
 @dataclass(frozen=True)
@@ -24,6 +27,12 @@ class Result:
     name: str
     status: int  # 0, 1 or SKIPPED
     output: str
+    seconds: float
+
+    def cases(self) -> int:
+        """A program without a summary, such as a simulator, counts as one case."""
+        counts = CASES.findall(self.output)
+        return int(counts[-1]) if counts else int(self.status != SKIPPED)
 
     def reasons(self) -> list[str]:
         found = dict.fromkeys("".join(groups) for groups in REASON.findall(self.output))
@@ -40,8 +49,15 @@ def read_results(file: Path) -> list[Result]:
             # ctest also calls a test skipped whose program is missing or whose fixture failed.
             skip = case.find("skipped")
             status = SKIPPED if skip is not None and skip.get("message", "")[:5] == "SKIP_" else 1
-        results.append(Result(case.get("name", ""), status, output))
+        results.append(Result(case.get("name", ""), status, output, float(case.get("time", 0))))
     return results
+
+
+def list_slowest(file: Path) -> int:
+    print("\nThe slowest tests:")
+    for result in sorted(read_results(file), key=lambda one: -one.seconds)[:SLOWEST_LISTED]:
+        print(f"{result.seconds:6.0f} s  {result.name}")
+    return 0
 
 
 def list_skipped(file: Path, fail: bool) -> int:
@@ -64,7 +80,9 @@ def print_verdict(file: Path, command: list[str]) -> int:
     failed = [result for result in results if result.status == 1]
     skipped = sum(result.status == SKIPPED for result in results)
     passed = len(results) - len(failed) - skipped
-    print(f"\n{passed} passed, {len(failed)} failed, {skipped} skipped")
+    print(f"\nTest files and programs: {len(results)}. "
+          f"Cases in them: {sum(result.cases() for result in results):,}.")
+    print(f"{passed} passed, {len(failed)} failed, {skipped} skipped")
     if failed:
         print("To repeat a failure:")
     for result in failed:
@@ -84,6 +102,7 @@ def print_replay(files: list[Path]) -> int:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
+    commands.add_parser("slowest", help="list the slowest tests").add_argument("file", type=Path)
     skipped = commands.add_parser("skipped", help="list the skipped tests with their reasons")
     skipped.add_argument("--fail", action="store_true", help="fail if CI may not skip one of them")
     skipped.add_argument("file", type=Path)
@@ -96,6 +115,8 @@ def main() -> int:
     replay.add_argument("files", type=Path, nargs="*")
     options = parser.parse_args()
     try:
+        if options.command == "slowest":
+            return list_slowest(options.file)
         if options.command == "skipped":
             return list_skipped(options.file, options.fail)
         if options.command == "verdict":

@@ -76,3 +76,4 @@ add_subdirectory(two_phase_commit)
 add_subdirectory(node)
 add_subdirectory(runner)
 add_subdirectory(releases)
+add_subdirectory(tiers)  # must be the last

@@ -26,9 +26,9 @@ endforeach()
 # The guests' bidding again, with events that arrive after the answers to the page's writes.
 foreach(name bidding guest_sales rules)
   gavel_browser_test(browser_${name}_late ${name}.test.mjs STREAM_DELAY_MS=500)
-  set_property(TEST browser_${name}_late APPEND PROPERTY LABELS campaign)
 endforeach()
 
-# These repeat the flows of the others: under faults, under load, in German, in many tabs.
-set_property(TEST browser_breakage browser_evening browser_heavy_use browser_languages browser_tabs
-  APPEND PROPERTY LABELS campaign)
+# These files run their flows in one language, and here again in the others.
+foreach(name gala large_text live_screens returns slips translated_pages)
+  gavel_browser_test(browser_${name}_further_languages ${name}.test.mjs GAVEL_TEST_LANGUAGES=further)
+endforeach()

@@ -13,3 +13,7 @@ add_test(NAME run_benchmarks_quick
 set_tests_properties(benchmark_client load_generator response_times PROPERTIES LABELS evaluation TIMEOUT 300
   ENVIRONMENT "TOOLS=$<TARGET_FILE_DIR:load_generator>")
 set_tests_properties(run_benchmarks_quick PROPERTIES LABELS evaluation TIMEOUT 600 PROCESSORS 2)
+
+add_test(NAME large_inputs COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_large_inputs.py)
+set_tests_properties(large_inputs PROPERTIES LABELS evaluation TIMEOUT 300
+  ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>")

@@ -3,20 +3,19 @@
 function(gavel_release_test name file)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${file} ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS system TIMEOUT 600 SKIP_RETURN_CODE 77 ENVIRONMENT
-    "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_PREVIOUS_BUILD=${CMAKE_CURRENT_BINARY_DIR}/previous")
+    "GAVEL_BIN=$<TARGET_FILE:gavel>")
 endfunction()
 
-# The first run compiles the earlier releases, so it starts early.
+# The first run on a machine compiles the earlier releases.
 gavel_release_test(releases_build_previous previous_release.py)
 set_tests_properties(releases_build_previous PROPERTIES
-  FIXTURES_SETUP previous_release COST 1000 TIMEOUT 3600
+  FIXTURES_SETUP previous_release TIMEOUT 3600
   ENVIRONMENT_MODIFICATION CXX=set:${CMAKE_CXX_COMPILER})
 gavel_release_test(releases_upgrade test_upgrade.py)
+set_tests_properties(releases_upgrade PROPERTIES TIMEOUT 1200)
 gavel_release_test(releases_tls_upgrade test_tls_upgrade.py)
 set_tests_properties(releases_upgrade releases_tls_upgrade PROPERTIES
   FIXTURES_REQUIRED previous_release)
-set_property(TEST releases_build_previous releases_upgrade releases_tls_upgrade
-  APPEND PROPERTY LABELS campaign)
 
 if(GAVEL_SANITIZE)
   gavel_skipped_test(releases_recorded system "libfaketime does not work with sanitizers")
@@ -31,7 +30,4 @@ foreach(archive ${archives})
   string(MAKE_C_IDENTIFIER "releases_${folder}" name)
   string(REPLACE "releases_" "Folder_" class ${name})
   gavel_release_test(${name} test_folders.py ${class})
-  if(NOT folder MATCHES "/machine$")
-    set_property(TEST ${name} APPEND PROPERTY LABELS campaign)
-  endif()
 endforeach()

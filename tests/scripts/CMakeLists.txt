@@ -3,3 +3,9 @@ foreach(name lint outcome_codes page_types results texts)
   add_test(NAME scripts_${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(scripts_${name} PROPERTIES LABELS lint TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+
+if(is_release)  # other builds have other tests
+  add_test(NAME scripts_tiers COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_tiers.py)
+  set_tests_properties(scripts_tiers PROPERTIES
+    LABELS lint TIMEOUT 120 ENVIRONMENT GAVEL_BUILD=${CMAKE_BINARY_DIR})
+endif()

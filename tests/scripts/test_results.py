@@ -52,11 +52,25 @@ class Results(unittest.TestCase):
                                bad="false", seeded="echo 'replay with GAVEL_TEST_SEED=7'; false")
         verdict = run(RESULTS, "verdict", file, "scripts/test", "--quick", "--only")
         self.assertEqual(verdict.returncode, 1)
-        self.assertEqual(verdict.stdout.splitlines()[1:], [
+        self.assertEqual(verdict.stdout.splitlines()[2:], [
             "1 passed, 3 failed, 2 skipped", "To repeat a failure:",
             "  scripts/test --quick --only bad",
             "  GAVEL_TEST_SEED=7 scripts/test --quick --only seeded",
             "  scripts/test --quick --only absent"])
+
+    def test_the_verdict_counts_the_cases_of_each_framework(self):
+        file = self.results_of(cpp="echo '[doctest] test cases:  2000 | 2000 passed'",
+                               python="echo 'Ran 300 tests in 1.0s'", node="echo '# tests 40'",
+                               simulator="true", lacking="exit 77")
+        self.assertIn("Test files and programs: 6. Cases in them: 2,342.",
+                      run(RESULTS, "verdict", file).stdout)
+
+    def test_the_ten_slowest_tests_are_listed_with_the_slowest_first(self):
+        file = self.folder / "results.xml"
+        file.write_text("<testsuite>%s</testsuite>" % "".join(
+            f'<testcase name="t{time}" time="{time}" status="run"/>' for time in range(12)))
+        self.assertEqual(re.findall(r"(\d+) s  t\1", run(RESULTS, "slowest", file).stdout),
+                         [str(time) for time in range(11, 1, -1)])
 
     def test_the_summary_repeats_each_result(self):
         file = self.results_of(good="true", bad="false", lacking="exit 77")

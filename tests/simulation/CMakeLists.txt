@@ -5,14 +5,6 @@ function(gavel_simulation_test name program)
   set_tests_properties(${name} PROPERTIES LABELS simulation TIMEOUT 3000)
 endfunction()
 
-# One that only scripts/test --long and --label campaign run.
-function(gavel_campaign name program)
-  if(NOT GAVEL_SANITIZE)
-    gavel_simulation_test(${name} ${program} ${ARGN})
-    set_tests_properties(${name} PROPERTIES LABELS "simulation;campaign" COST 500 TIMEOUT 4800)
-  endif()
-endfunction()
-
 # The Raft core over simulated disks, network and time.
 gavel_program(simulate NORMAL
   SOURCES describe.cpp faults.cpp planted_mutant.cpp profile.cpp seed_runner.cpp sim_storage.cpp
@@ -21,8 +13,8 @@ gavel_program(simulate NORMAL
 
 # scripts/simulate runs more seeds.
 gavel_simulation_test(raft_simulation simulate --seeds 200)
-gavel_campaign(raft_campaign simulate --from 201 --seeds 1800)
 if(NOT GAVEL_SANITIZE)
+  gavel_simulation_test(raft_campaign simulate --from 201 --seeds 1800)
   gavel_simulation_test(raft_mutants simulate --mutants --seeds 10000)
 endif()
 

@@ -39,7 +39,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         postgres_settings receipts recovery restore people mails sales replacement_drill
         import invoices invoice_documents invoice_records invoice_sums payments old_keys paddles merging viewers
         guests open_work copies gift_receipts line_refunds units setup scheduled_backups publish
-        public_page members_command tls tls_machines signed_receipts
+        cluster_script five_services public_page members_command tls tls_machines signed_receipts
         raft_disks raft_elections raft_members raft_partitions returning_machines)
   set(labels system)
   if(name IN_LIST concurrent_tests)
@@ -62,8 +62,17 @@ foreach(name contract large_sales live recovery notices rules sales)
     ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_TEST_LOG=postgresql")
 endforeach()
 
-# The longest ones start first.
-set_tests_properties(system_bad_clients system_raft_crashes PROPERTIES COST 100)
+# The cases that these files mark with @extended are a second test, which is in a later tier.
+if(NOT GAVEL_SANITIZE)
+  foreach(name access backup mails raft_crashes scheduled_backups setup tls two_phase)
+    set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
+    add_test(NAME system_${name}_extended
+      COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
+    set_tests_properties(system_${name}_extended PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
+      ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_TEST_PART=extended")
+  endforeach()
+endif()
+
 set_tests_properties(system_package PROPERTIES TIMEOUT 600)  # it boots five systems
 set_tests_properties(system_replacement_drill PROPERTIES TIMEOUT 900)  # it starts 24 machines
 

@@ -12,7 +12,7 @@ from harness.accounts import ACCOUNTS, operators_link, people, sign_in
 from harness.command import run_gavel
 from harness.gavel_process import OPERATOR, Platform, free_port
 from harness.http_client import Answer, call, is_ready
-from harness.program import main
+from harness.program import extended, main
 from harness.reverse_proxy import start_nginx
 from harness.system_test import SystemTest
 from harness.waiting import wait_for
@@ -39,6 +39,7 @@ class Access(SystemTest):
                 answer = call(port, method, path, body, headers)
                 self.assertEqual(answer.status, 401, f"{method} {path} {headers}: {answer}")
 
+    @extended
     def test_neither_loopback_nor_a_proxy_gives_rights_of_an_operator(self):
         for mode in MODES:
             gavel = self.platform(environment=mode)
@@ -52,6 +53,7 @@ class Access(SystemTest):
                 self.assert_answer(call(port, "POST", f"/api/auctions/{auction}/bid",
                                         {"amount": amount}, ann.headers), 200)
 
+    @extended
     def test_x_forwarded_for_is_accepted_only_from_trusted_proxies(self):
         forwarding = "proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;"
         for mode in MODES:
@@ -154,6 +156,7 @@ class Access(SystemTest):
         metrics = gavel.call("GET", "/metrics", headers=OPERATOR, service="frontend").text
         self.assertRegex(metrics, r"gavel_rate_limited_total\S* [1-9]")
 
+    @extended
     def test_localhost_works_with_ipv4_and_ipv6(self):
         if not Path("/proc/net/if_inet6").exists() or not Path("/proc/net/if_inet6").read_text():
             self.skipTest("this machine has no IPv6")

@@ -16,7 +16,7 @@ from pathlib import Path
 from harness.command import Ended, replayed, run_gavel
 from harness.gavel_process import OPERATOR, PORT_VARIABLES, Platform, free_port
 from harness.images import image_file
-from harness.program import main
+from harness.program import extended, main
 from harness.small_disk import small_disk, why_no_mounts
 from harness.system_test import SystemTest
 from harness.waiting import wait_for
@@ -202,6 +202,7 @@ class Backups(DataFolderTest):
         self.assert_done(self.restore(data), "^restored ")
 
     @unittest.skipIf(NO_MOUNTS, NO_MOUNTS)
+    @extended
     def test_a_restore_without_enough_space_leaves_nothing(self):
         self.assert_done(self.backup(self.platform()), "^saved ")
         for kib in (16, 40, 64):

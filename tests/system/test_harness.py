@@ -14,7 +14,16 @@ from harness.program import main
 
 PROGRAM = """
 import unittest
-from harness.program import main
+from harness.program import extended, main
+
+class Mixed(unittest.TestCase):
+    def test_plain(self): print("plain")
+    @extended
+    def test_marked(self): print("marked")
+
+@extended
+class Marked(unittest.TestCase):
+    def test_plain(self): print("class")
 
 class Cases(unittest.TestCase):
     def test_passes(self): pass
@@ -106,10 +115,10 @@ faults.read(process.argv[1]);
 """
 
 
-def run(*cases, program=PROGRAM):
+def run(*cases, program=PROGRAM, **variables):
     with tempfile.TemporaryDirectory() as folder:  # a failed case keeps its files
         return subprocess.run([sys.executable, "-c", program, *cases], cwd=Path(__file__).parent,
-                              env={**os.environ, "TMPDIR": folder},
+                              env={**os.environ, "TMPDIR": folder, **variables},
                               capture_output=True, text=True, check=False)
 
 
@@ -163,6 +172,11 @@ class Harness(unittest.TestCase):
                 ended = run("Cases.test_passes", skipping)
                 self.assertEqual(ended.returncode, 77)
                 self.assertRegex(ended.stdout, "skipped: .*: no teapot")
+
+    def test_each_case_is_in_one_part_of_its_file(self):
+        self.assertEqual(run("Mixed", "Marked").stdout.split(), ["marked", "plain", "class"])
+        for part, printed in (("main", ["plain"]), ("extended", ["marked", "class"])):
+            self.assertEqual(run("Mixed", "Marked", GAVEL_TEST_PART=part).stdout.split(), printed)
 
     def test_a_skip_hides_no_failure(self):
         self.assertEqual(run("Cases.test_skips", "Cases.test_fails").returncode, 1)

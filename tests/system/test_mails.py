@@ -15,7 +15,7 @@ from harness.command import run_gavel
 from harness.gavel_process import OPERATOR, ROOT, Platform
 from harness.machines import MachinesTest, ask_node, files_with, leader_of
 from harness.mail_server import MailServer, link_in, text_of
-from harness.program import main
+from harness.program import extended, main
 from harness.token_server import TokenServer
 from harness.waiting import wait_for
 
@@ -65,6 +65,7 @@ class MailsTest(MachinesTest):
         return answer.json
 
 
+@extended
 class Delivery(MailsTest):
     def test_a_leader_hears_of_a_missed_reserve_and_of_an_award_to_another(self):
         gavel = self.machine()
@@ -194,6 +195,7 @@ class Delivery(MailsTest):
         self.assertEqual(self.subjects(ANN), [])
 
 
+@extended
 class Server(MailsTest):
     def test_a_wrong_password_is_shown_with_its_reason_and_loses_no_mail(self):
         self.allow_mails_at_least_once()
@@ -307,6 +309,7 @@ class Server(MailsTest):
             self.assertTrue(self.send_test_mail(gavel)["delivered"], offer)
 
 
+@extended
 class OAuth(MailsTest):
     def start(self, **settings: str) -> Platform:
         self.tokens = TokenServer()

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from harness.http_client import Answer
 from harness.ledger import Ledger
-from harness.program import main
+from harness.program import extended, main
 from harness.raft_cluster import NO_ANSWER, RaftNode
 from harness.raft_load import create_auction
 from harness.raft_test import RaftTest
@@ -74,6 +74,7 @@ class RaftCrashes(RaftTest):
             node.start()
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_a_paused_leader_steps_down_and_acknowledges_no_outdated_bid(self):
         cluster, ledger = self.cluster(5), Ledger()
         load = self.load(cluster, ledger)
@@ -113,6 +114,7 @@ class RaftCrashes(RaftTest):
             load.wait_progress()
         self.check_cluster(cluster, ledger, load, uncertain=uncertain)
 
+    @extended
     def test_paused_followers_do_not_delay_the_others(self):
         cluster, ledger = self.cluster(5), Ledger()
         load = self.load(cluster, ledger)
@@ -126,6 +128,7 @@ class RaftCrashes(RaftTest):
         load.wait_progress()
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_a_rolling_restart_loses_no_bid(self):
         cluster, ledger = self.cluster(5), Ledger()
         load = self.load(cluster, ledger)
@@ -137,6 +140,7 @@ class RaftCrashes(RaftTest):
             wait_for(lambda: node.ask("/readyz"), 20, "the node is ready")
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_leadership_transfers_lose_no_bid(self):
         cluster, ledger = self.cluster(5), Ledger()
         load = self.load(cluster, ledger)
@@ -148,6 +152,7 @@ class RaftCrashes(RaftTest):
             cluster.wait_leader()
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_random_crashes_lose_no_bid(self):
         rng = self.seeded()
         cluster, ledger = self.cluster(5), Ledger()
@@ -161,6 +166,7 @@ class RaftCrashes(RaftTest):
         load.wait_progress()
         self.check_cluster(cluster, ledger, load)
 
+    @extended
     def test_a_linearizable_read_has_every_acknowledged_bid(self):
         cluster, ledger = self.cluster(3), Ledger()
         load = self.load(cluster, ledger)

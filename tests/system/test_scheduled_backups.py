@@ -18,7 +18,7 @@ from harness.gavel_process import Platform
 from harness.http_client import open_socket
 from harness.images import image_file
 from harness.mail_server import MailServer, link_in, text_of
-from harness.program import main
+from harness.program import extended, main
 from harness.setup import change_settings, read_setup, setup_session
 from harness.small_disk import fill, small_disk, unmount, why_no_mounts
 from harness.system_test import SystemTest
@@ -101,6 +101,7 @@ class Schedule(BackupTest):
         self.wait_for_backup(gavel, owner, folder)
         self.assertEqual(len(mails.mails()), 2)
 
+    @extended
     def test_a_full_drive_and_one_that_is_not_mounted_are_failures(self):
         if NO_MOUNTS:
             self.skipTest(NO_MOUNTS)

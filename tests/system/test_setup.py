@@ -24,7 +24,7 @@ from harness.gavel_process import OPERATOR, Platform, die_with_the_test, free_po
 from harness.http_client import HOST, Client
 from harness.mail_server import MailServer, text_of
 from harness.openapi import Description
-from harness.program import main
+from harness.program import extended, main
 from harness.setup import change_settings, read_setup, setup_link, setup_session, wait_for_restart
 from harness.system_test import SystemTest
 from harness.waiting import wait_for, wait_until
@@ -231,6 +231,7 @@ class Changes(SetupTest):
         self.assertEqual({setting["source"] for setting in setup["settings"].values()}, {"default"})
         self.assertIsNone(change_settings(gavel, owner, ACCESS="accounts")["failure"])
 
+    @extended
     def test_a_kill_during_a_change_leaves_a_server_that_starts(self):
         gavel, rng = self.platform(), self.seeded()
         owner, url = setup_session(gavel), None
@@ -249,6 +250,7 @@ class Changes(SetupTest):
             self.assertIn(found, [wanted] if is_saved else [wanted, url])
             url = found
 
+    @extended
     def test_settings_with_which_the_server_keeps_dying_are_given_up(self):
         gavel = self.platform()
         owner = setup_session(gavel)
@@ -332,6 +334,7 @@ class Changes(SetupTest):
             self.assertNotIn(secret.encode(), b"".join(seen))
 
 
+@extended
 class Tests(SetupTest):
     def cause_of(self, gavel: Platform, owner: Person, part: str, email: str = "desk@example.org",
                  **settings: str) -> str | None:
@@ -381,6 +384,7 @@ class Tests(SetupTest):
                          "no_connection")
 
 
+@extended
 class Consequences(SetupTest):
     def test_in_a_wifi_a_winners_mail_has_the_instructions_instead_of_a_link(self):
         mails = self.mail_server()

@@ -14,7 +14,7 @@ from harness.command import Ended, run_gavel
 from harness.gavel_process import CLUSTER_TOKEN, OPERATOR, Platform
 from harness.http_client import HOST, call
 from harness.postgres import PostgresServer
-from harness.program import main
+from harness.program import extended, main
 from harness.system_test import SystemTest
 from harness.waiting import limit_s, wait_for
 
@@ -129,6 +129,7 @@ class Handshake(TLSTest):
             self.assertNotIn(WEAK_WARNING, self.machine(address, **settings).one.log())
 
 
+@extended
 class Standbys(TLSTest):
     def test_a_standby_on_postgresql_forwards_bids_and_takes_over_with_require(self):
         if not PostgresServer.is_installed():

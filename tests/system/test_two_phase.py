@@ -10,7 +10,7 @@ import time
 
 from harness.figures import note_figure
 from harness.gavel_process import OPERATOR, Platform
-from harness.program import main
+from harness.program import extended, main
 from harness.raft_test import RaftTest
 from harness.waiting import limit_s, wait_for
 
@@ -174,6 +174,7 @@ class TwoPhase(TwoPhaseTest):
         self.assertEqual(self.assert_agreement(gavel, other), "CLOSED")
 
 
+@extended
 class Faults(TwoPhaseTest):
     def test_a_bid_waits_three_seconds_for_a_lock_which_ends_at_its_deadline(self):
         gavel = self.platform()

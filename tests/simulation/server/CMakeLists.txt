@@ -9,14 +9,17 @@ gavel_program(simulate_server LIGHT
   LINKS gavel_runner ${GAVEL_MALLOC})
 
 # scripts/simulate --server runs more seeds. With sanitizers two are enough to run all code.
-set(seeds 20)
+set(seeds 6)
 if(GAVEL_SANITIZE)
   set(seeds 2)
 endif()
 gavel_simulation_test(server_simulation simulate_server --seeds ${seeds})
-set_tests_properties(server_simulation PROPERTIES LABELS "simulation;server_simulation" COST 80)
+set_tests_properties(server_simulation PROPERTIES LABELS "simulation;server_simulation")
 
-# The seeds 21 to 400, in two processes.
-gavel_campaign(server_campaign_1 simulate_server --from 21 --seeds 190 --step 2)
-gavel_campaign(server_campaign_2 simulate_server --from 22 --seeds 190 --step 2)
-gavel_campaign(server_mutants simulate_server --mutants --seeds 1000)
+if(NOT GAVEL_SANITIZE)
+  gavel_simulation_test(server_simulation_extended simulate_server --from 7 --seeds 54)
+  # The seeds 61 to 400, in two processes.
+  gavel_simulation_test(server_campaign_1 simulate_server --from 61 --seeds 170 --step 2)
+  gavel_simulation_test(server_campaign_2 simulate_server --from 62 --seeds 170 --step 2)
+  gavel_simulation_test(server_mutants simulate_server --mutants --seeds 1000)
+endif()

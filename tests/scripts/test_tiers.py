@@ -1,0 +1,63 @@
+#!/usr/bin/env python3
+"""Every test file runs in a tier, and the documents list all campaigns and test files."""
+
+import json
+import os
+import re
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILD = Path(os.environ.get("GAVEL_BUILD") or ROOT / "build/release")
+TABLE = (ROOT / "tests/tiers/tiers.txt").read_text()
+
+
+def test_files(folder):
+    return sorted(path for pattern in ("test_*.py", "*_test.py", "*.test.mjs")
+                  for path in folder.rglob(pattern)
+                  if not {"node_modules", "harness"} & set(path.relative_to(ROOT).parts))
+
+
+class Tiers(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        # In the build folder itself, a second ctest would replace the log of the running one.
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "CTestTestfile.cmake").write_text(f'subdirs("{BUILD}")')
+            listed = subprocess.check_output(["ctest", "--show-only=json-v1"], cwd=folder)
+        cls.tests = [test | {one["name"]: one["value"] for one in test["properties"]}
+                     for test in json.loads(listed)["tests"]]
+
+    def test_each_test_is_in_exactly_one_tier(self):
+        self.assertEqual([test["name"] for test in self.tests
+                          if len({"basic", "full", "campaign"} & set(test.get("LABELS", []))) != 1],
+                         [], "add these to tests/tiers/tiers.txt")
+
+    def test_the_table_lists_each_test_once_and_nothing_else(self):
+        self.assertCountEqual(re.findall(r"^\w+", TABLE, re.MULTILINE),
+                              [test["name"] for test in self.tests])
+
+    def test_each_test_file_belongs_to_a_test(self):
+        run = {Path(test["WORKING_DIRECTORY"], argument).resolve()
+               for test in self.tests for argument in test.get("command", [])}
+        self.assertEqual([path for path in test_files(ROOT / "tests") if path not in run], [])
+
+    def test_the_manual_says_when_to_run_each_campaign(self):
+        manual = (ROOT / "docs/development.md").read_text()
+        section = manual.split("### Campaigns\n")[1].split("\n#")[0]
+        self.assertCountEqual(re.findall(r"^\| `(\w+)` \|", section, re.MULTILINE),
+                              re.findall(r"^\[campaign (\w+)\]", TABLE, re.MULTILINE))
+
+    def test_the_maps_name_each_system_and_browser_test(self):
+        for folder in (ROOT / "tests/system", ROOT / "tests/browser"):
+            named = re.findall(r"`(test_\w+\.py|\w+\.test\.mjs)`",
+                               (folder / "README.md").read_text())
+            self.assertEqual(set(named), {path.name for path in test_files(folder)})
+
+
+if __name__ == "__main__":
+    unittest.main()

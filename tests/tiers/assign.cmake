@@ -1,0 +1,11 @@
+# Gives each test of tiers.txt the labels of its section, and its duration as its cost.
+file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/tiers.txt lines REGEX "^[^#]")
+foreach(line IN LISTS lines)
+  if(line MATCHES "^\\[(basic|full|campaign [a-z]+)\\]$")
+    string(REPLACE " " ";" labels ${CMAKE_MATCH_1})
+  elseif(line MATCHES "^([a-z0-9_]+) +([0-9]+)$")
+    set_tests_properties(${CMAKE_MATCH_1} PROPERTIES LABELS "${labels}" COST ${CMAKE_MATCH_2})
+  else()
+    message(FATAL_ERROR "tiers.txt: neither a section, nor a test with its seconds: ${line}")
+  endif()
+endforeach()
