@@ -30,6 +30,9 @@ test('the desk', async (t) => {
     await desk.shows(STATUS, 'Enter does not charge a card');
     assert.deepEqual(await methods(), []);
     await expectCount(desk.part('.party-payment button'), 1);
+    await desk.part('.payment-form select').selectOption('card');
+    await expectCount(desk.part(STATUS).filter({ hasText: 'Enter does not charge' }), 0);
+    await desk.part('.payment-form select').selectOption('saved_card');
     await desk.type(' ');
     await desk.shows(STATUS, '€395.00 was charged to Visa');
     assert.deepEqual(await methods(), ['card']);

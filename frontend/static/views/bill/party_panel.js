@@ -113,12 +113,16 @@ export class PartyPanel {
     this.#form = element('form', { className: 'payment-form', noValidate: true },
       this.#fields, ...kind.options.map(({ root }) => root), this.#submit);
     this.#work = new GuestWork(model, (lot) => this.#finishLot(lot));
+    const line = statusLine();
     this.root = element('section', { className: 'panel party-panel', hidden: true },
       this.#name, this.#work.root, this.#notes,
       element('div', { className: 'party-payment' }, this.#balance, this.#cardNotes, this.#form),
-      statusLine(), this.#details);
+      line, this.#details);
     this.#status = new FormStatus(this.root);
-    this.#form.addEventListener('input', () => this.#drawButton());
+    this.#form.addEventListener('input', () => {
+      if (line.textContent === texts.charging.notByEnter) this.#status.show('');
+      this.#drawButton();
+    });
     this.#form.addEventListener('keydown', (event) => this.#onKey(event));
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();

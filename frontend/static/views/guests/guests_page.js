@@ -210,7 +210,8 @@ export class GuestsPage {
     await this.#refresh();
     if (guest !== null) this.#table.focus(guest);
     if (saved === null) return;
-    this.#status.show(texts.guests.saved({ name: saved.name }), 'done');
+    const name = saved.name || (guest === null ? '' : guestWords(guest));
+    this.#status.show(texts.guests.saved({ name }), 'done');
     if (saved.card) this.#showSlips([saved.card, ...this.#cards]);
   }
 
