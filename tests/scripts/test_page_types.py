@@ -22,7 +22,7 @@ MISSPELLINGS = (
     (PANEL, "checkout.take", "checkout.tak", "party_panel.js.*'tak' does not exist"),
     (PANEL, "this.#model = model;", "this.#model = model; model.identty.listen(() => {});",
      "party_panel.js.*'identty' does not exist"),
-    (PANEL, "submit.click()", "submit.klick()", "party_panel.js.*'klick' does not exist"),
+    (PANEL, "submit.focus()", "submit.fokus()", "party_panel.js.*'fokus' does not exist"),
 )
 RENAMED = (
     (API, '"premium_tax_percent"', '"tax"', "fees.js.*'premium_tax_percent' does not exist"),

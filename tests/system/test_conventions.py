@@ -21,7 +21,7 @@ GZIP = {"Accept-Encoding": "gzip"}
 PROBLEM = {"Accept": "application/problem+json"}
 
 
-def metrics(port: int, host: str = HOST) -> dict[str, float]:
+def metrics(port: int, host: str | None = None) -> dict[str, float]:
     """The values of /metrics by name and labels."""
     answer = call(port, "GET", "/metrics", headers=OPERATOR, host=host)
     assert answer.status == 200, str(answer)
