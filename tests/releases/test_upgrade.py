@@ -252,6 +252,7 @@ class From05(Upgrade, RaftTest):
 
 class FiveServicesOf04(FiveServicesTest):
     def upgrade_in(self, order):
+        self.allow_fault("no link for an operator", "the gateway of 0.4 logs this as an error")
         self.start_services(previous_executable("0.4"))
         sold = [self.check_dashboard_and_benchmark()]
         for process in order(self.processes.values()):
