@@ -3,6 +3,7 @@
 #include <utf8proc.h>
 
 #include <algorithm>
+#include <array>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -32,28 +33,58 @@ utf8proc_int32_t with_plain_blank(utf8proc_int32_t code_point) {
 
 using CodePoints = std::vector<utf8proc_int32_t>;
 
-// Empty if the text is not UTF-8.
-CodePoints decomposed(std::string_view text, utf8proc_option_t options) {
+// Below the Hangul letters, only marks are reordered or combine with an earlier character.
+bool stands_alone(utf8proc_int32_t point) {
+    constexpr utf8proc_int32_t first_hangul_letter = 0x1100;
+    const auto category = utf8proc_category(point);
+    return point < first_hangul_letter && category != UTF8PROC_CATEGORY_MN &&
+           category != UTF8PROC_CATEGORY_MC;
+}
+
+struct Decomposed {
+    CodePoints points;  // empty if the text is not UTF-8
+    bool may_combine = false;
+};
+
+// One ligature can stand for 18 letters, so those of a repeated character are copied.
+Decomposed decomposed(std::string_view text, utf8proc_option_t options) {
+    struct Earlier {
+        utf8proc_int32_t point = -1;
+        utf8proc_ssize_t begin = 0;
+        utf8proc_ssize_t size = 0;
+    };
+    std::array<Earlier, 16> by_last_bits;
     CodePoints points(text.size() + 1);
+    bool may_combine = false;
     utf8proc_ssize_t count = 0;
     while (!text.empty()) {
         utf8proc_int32_t point = 0;
         const auto bytes = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
                                             std::ssize(text), &point);
         if (bytes <= 0) return {};
+        Earlier& earlier = by_last_bits[static_cast<std::size_t>(point) % by_last_bits.size()];
+        auto* const end = points.data() + count;
         const auto room = std::ssize(points) - count;
-        const auto needed = utf8proc_decompose_char(with_plain_blank(point), points.data() + count,
-                                                    room, options, nullptr);
+        const auto needed =
+            earlier.point == point
+                ? earlier.size
+                : utf8proc_decompose_char(with_plain_blank(point), end, room, options, nullptr);
         if (needed < 0) return {};
         if (needed > room) {
             points.resize(2 * static_cast<std::size_t>(count + needed));
             continue;
         }
+        if (earlier.point == point) {
+            std::copy_n(points.data() + earlier.begin, needed, end);
+        } else {
+            earlier = {point, count, needed};
+            may_combine = may_combine || !std::all_of(end, end + needed, stands_alone);
+        }
         count += needed;
         text.remove_prefix(static_cast<std::size_t>(bytes));
     }
     points.resize(static_cast<std::size_t>(count));
-    return points;
+    return {std::move(points), may_combine};
 }
 
 // The Canonical Ordering Algorithm (Unicode, section 3.11): a stable sort of each run of combining
@@ -83,10 +114,11 @@ void order_marks(CodePoints& points) {
 std::string mapped(std::string_view text, int further_options) {
     const auto options = static_cast<utf8proc_option_t>(further_options | UTF8PROC_STABLE |
                                                         UTF8PROC_COMPOSE | UTF8PROC_IGNORE);
-    CodePoints points = decomposed(text, options);
-    order_marks(points);
+    auto [points, may_combine] = decomposed(text, options);
+    if (may_combine) order_marks(points);
+    const auto last_steps = may_combine ? options : static_cast<utf8proc_option_t>(further_options);
     points.push_back(0);  // utf8proc_reencode() writes the UTF-8 in place, and a NUL after it
-    const auto size = utf8proc_reencode(points.data(), std::ssize(points) - 1, options);
+    const auto size = utf8proc_reencode(points.data(), std::ssize(points) - 1, last_steps);
     if (size <= 0) return {};
     return {reinterpret_cast<const char*>(points.data()), static_cast<std::size_t>(size)};
 }

@@ -15,11 +15,12 @@ using nlohmann::json;
 
 // Parses the body under the same limits as a request. It may not have been checked yet, because a
 // route that ignores its body accepts any body.
-json audited_object(const std::string& body) {
+const json& audited_object(const JSONRequest& request) {
+    static const json empty = json::object();
     try {
-        return JSONRequest("POST", "/", body).object();
+        return request.object();
     } catch (const HTTPError&) {
-        return json::object();
+        return empty;
     }
 }
 
@@ -54,7 +55,8 @@ std::set<std::string> bidders_of_list(const json& object) {
 }  // namespace
 
 std::string change_in(const std::string& body, std::string_view shown) {
-    const json object = audited_object(body);
+    const JSONRequest request("POST", "/", body);
+    const json& object = audited_object(request);
     json change = json::object();
     for (const auto& [name, value] : object.items()) {
         if (!is_plain_name(name)) continue;
@@ -84,7 +86,8 @@ bool names_other_bidder(const std::string& body, std::optional<AccountNumber> ca
         return !name.empty() && (!caller || parse_account_name(name) != caller);
     };
     if (const auto bid = read_usual_bid(body, {})) return is_other(bid->bidder);
-    const json object = audited_object(body);
+    const JSONRequest request("POST", "/", body);
+    const json& object = audited_object(request);
     const std::set<std::string> listed = bidders_of_list(object);
     return is_other(text_member(object, "bidder")) ||
            std::any_of(listed.begin(), listed.end(), is_other);
