@@ -109,14 +109,19 @@ void order_marks(CodePoints& points) {
     }
 }
 
+utf8proc_option_t options_of(int flags) {
+    // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): the options are flags
+    return static_cast<utf8proc_option_t>(flags);
+}
+
 // Has the steps and the result of utf8proc_map_custom(), which orders marks in quadratic time: it
 // needs 3 s for 64 kB of them. "" if the text is not UTF-8.
 std::string mapped(std::string_view text, int further_options) {
-    const auto options = static_cast<utf8proc_option_t>(further_options | UTF8PROC_STABLE |
-                                                        UTF8PROC_COMPOSE | UTF8PROC_IGNORE);
+    const auto options =
+        options_of(further_options | UTF8PROC_STABLE | UTF8PROC_COMPOSE | UTF8PROC_IGNORE);
     auto [points, may_combine] = decomposed(text, options);
     if (may_combine) order_marks(points);
-    const auto last_steps = may_combine ? options : static_cast<utf8proc_option_t>(further_options);
+    const auto last_steps = may_combine ? options : options_of(further_options);
     points.push_back(0);  // utf8proc_reencode() writes the UTF-8 in place, and a NUL after it
     const auto size = utf8proc_reencode(points.data(), std::ssize(points) - 1, last_steps);
     if (size <= 0) return {};

@@ -79,6 +79,7 @@ std::string mapped_by_library(const std::string& text, int options) {
     utf8proc_uint8_t* bytes = nullptr;
     const auto size = utf8proc_map_custom(
         reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &bytes,
+        // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): the options are flags
         static_cast<utf8proc_option_t>(options), plain_blank, nullptr);
     std::string result = size > 0 ? std::string(bytes, bytes + size) : "";
     std::free(bytes);
