@@ -7,9 +7,11 @@ block()
   set(sources_in_a_unit 7)  # the book changes often, and its sources are the slowest to compile
   gavel_compile_alone(auction/book/format/record.cpp)
   gavel_library(gavel_auction_book NORMAL
-    FOLDER auction/book auction/book/decisions auction/book/format auction/book/items auction/book/keys
-           auction/book/ledger auction/book/cards auction/book/merging auction/book/tables
-           auction/book/invariants auction/book/guests
+    FOLDER auction/book auction/book/sale auction/book/sums auction/book/format auction/book/tables
+           auction/book/keys auction/book/guests auction/book/journal auction/book/billing
+           auction/book/billing/orders auction/book/billing/gift_receipts
+           auction/book/billing/invoices auction/book/billing/cards auction/book/decisions
+           auction/book/merging auction/book/snapshot auction/book/invariants
     LINKS gavel_auction_rules gavel_contract)
 endblock()
 gavel_library(gavel_auction_json NORMAL FOLDER auction/json LINKS gavel_auction_book)

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "services/auction/book/invariants/card_invariants.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe.h"
 #include "tests/auction/sale_commands.h"
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/book/items/gifts.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/gifts.h"
+#include "services/auction/book/sums/positions.h"
 #include "tests/auction/sale_commands.h"
 
 namespace gavel::auction {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "tests/auction/sale_commands.h"
 
 namespace gavel::auction {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "tests/auction/live_commands.h"
 
 // Where live lots meet undos, accounts and corrections. Each rule is tested together with the

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/base/json.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/proofs/proof.h"
 
 namespace gavel::auction {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/merging/name_on_lot.h"
+#include "services/auction/book/sums/positions.h"
 #include "tests/auction/sale_commands.h"
 
 namespace gavel::auction {

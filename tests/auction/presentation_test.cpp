@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/book/items/tickets.h"
+#include "services/auction/book/guests/tickets.h"
 #include "tests/auction/gala_book.h"
 
 namespace gavel::auction {

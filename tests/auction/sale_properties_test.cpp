@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/house/live_book.h"
 #include "tests/auction/rules/reference_auction.h"
 #include "tests/auction/sale_commands.h"

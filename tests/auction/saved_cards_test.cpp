@@ -7,7 +7,7 @@
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/invariants/card_invariants.h"
 #include "services/auction/book/invariants/invariants.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "tests/auction/sale_commands.h"
 
 namespace gavel::auction {

@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/proofs/bid_receipt.h"
 #include "services/auction/proofs/proof.h"
 #include "services/auction/proofs/proof_check.h"

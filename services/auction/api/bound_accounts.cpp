@@ -8,9 +8,9 @@
 #include "common/base/json.h"
 #include "common/http/json_request.h"
 #include "services/auction/api/settlements.h"
-#include "services/auction/book/journal.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
 

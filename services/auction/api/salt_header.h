@@ -3,7 +3,7 @@
 #include <bitset>
 
 #include "common/http/response.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/book/outcome.h"
 #include "services/contract/limits.h"
 

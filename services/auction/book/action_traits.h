@@ -21,7 +21,7 @@ enum class Admission : std::uint8_t {
 // The sender to whom an idempotency key belongs if the caller has no account (api/idempotency.h).
 enum class KeyOwner : std::uint8_t { client, bidder };
 
-// The action's line in the journal of its auction (format/journal_line.cpp).
+// The action's line in the journal of its auction (journal/journal_line.cpp).
 enum class Line : std::uint8_t {
     none,
     first,      // written from the new auction

@@ -5,12 +5,12 @@
 #include <type_traits>
 
 #include "common/base/mutant.h"
+#include "services/auction/book/billing/changes.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/own_papers.h"
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/invariants/invariants.h"
-#include "services/auction/book/ledger/changes.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"

@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "services/auction/book/auction.h"
+#include "services/auction/book/billing/billing.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/heads.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/book/keys/first_outcomes.h"
-#include "services/auction/book/ledger/billing.h"
 #include "services/auction/book/public_clock.h"
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/auction_table.h"
@@ -47,7 +47,7 @@ struct LeftAuction {
     static constexpr AuctionId first_of_heads = AuctionId{3} << 62;
 };
 
-// The auction in the state of a LeftAuction. Throws MalformedBytes. See format/snapshot.cpp.
+// The auction in the state of a LeftAuction. Throws MalformedBytes. See snapshot/snapshot.cpp.
 Auction read_auction(std::string_view state);
 // Likewise for the heads of a day, and for a ledger.
 HeadsOfDay read_heads(std::string_view state);
@@ -187,7 +187,7 @@ class AuctionBook {
     std::vector<AuctionId> due_auctions(std::int64_t now_us, std::size_t max_count,
                                         std::int64_t held_us = 0) const;
 
-    // The whole book as bytes; equal books give equal bytes. Defined in format/snapshot.cpp.
+    // The whole book as bytes; equal books give equal bytes. Defined in snapshot/snapshot.cpp.
     std::string serialize() const;
     // The same bytes in short steps, between which commands may be applied: the snapshot has the
     // book as it is at begin_snapshot(). Each step writes about `step_bytes`; the last one returns
@@ -284,7 +284,7 @@ class AuctionBook {
     Outcome decide(const CardFact& fact, const Command& command) {
         return billing_.apply(sales_.find_mutable(fact.sale_id), fact, billing_context(command));
     }
-    // In cards/saved_cards.cpp and cards/charges.cpp.
+    // In tables/saved_cards.cpp and billing/cards/charges.cpp.
     Outcome decide(const SaveCard& save, const Command& command) {
         return billing_.apply(save, billing_context(command));
     }

@@ -11,13 +11,13 @@
 #include <vector>
 
 #include "common/base/crypto.h"
+#include "services/auction/book/actions/ledger_actions.h"
 #include "services/auction/book/auction.h"
-#include "services/auction/book/cards/card_table.h"
-#include "services/auction/book/cards/charges.h"
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/format/version.h"
-#include "services/auction/book/ledger/commands.h"
 #include "services/auction/book/outcome.h"
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
+#include "services/auction/book/tables/card_table.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"

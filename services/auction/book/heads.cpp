@@ -7,7 +7,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/json_writer.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 
 namespace gavel::auction {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/rules/buy_now.h"
 #include "services/auction/rules/retraction.h"

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "services/auction/book/cards/card_table.h"
+#include "services/auction/book/tables/card_table.h"
 
 namespace gavel::auction {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/book/cards/card_table.h"
+#include "services/auction/book/tables/card_table.h"
 #include "services/auction/cards/session_marks.h"
 #include "services/auction/cards/stripe_calls.h"
 

@@ -2,7 +2,7 @@
 
 #include "common/base/json.h"
 #include "common/http/url.h"
-#include "services/auction/book/cards/charges.h"
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/cards/stripe.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_objects.h"

@@ -9,7 +9,7 @@
 
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/house/live_book.h"
 
 namespace gavel::auction {

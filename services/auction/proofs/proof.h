@@ -8,7 +8,7 @@
 #include "services/auction/book/auction.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/heads.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/proofs/reached_amounts.h"
 
 namespace gavel::auction {

@@ -7,7 +7,7 @@
 #include "common/base/json.h"
 #include "common/base/json_text.h"
 #include "common/http/json_request.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/proofs/proof.h"
 #include "services/auction/proofs/proof_check.h"
 #include "services/contract/input.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 
 namespace gavel::auction {
 

@@ -8,7 +8,7 @@
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/invoices/reduced_line.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_signature.h"
 #include "services/auction/json/input_fields.h"

@@ -10,7 +10,7 @@
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/json/input_fields.h"
 
 namespace gavel::auction {

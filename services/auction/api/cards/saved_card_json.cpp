@@ -2,7 +2,7 @@
 
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_calls.h"
 #include "services/auction/json/account_fields.h"

@@ -7,7 +7,7 @@
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/items/tickets.h"
+#include "services/auction/book/guests/tickets.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/input_fields.h"
 #include "services/contract/names.h"

@@ -5,7 +5,7 @@
 
 #include "common/zones/time_zone.h"
 #include "services/auction/api/invoices/sale_object.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/json/bank_account.h"
 #include "services/contract/person.h"
 

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {
 

@@ -9,7 +9,7 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/items/gifts.h"
+#include "services/auction/book/sums/gifts.h"
 #include "services/auction/json/house_profile.h"
 #include "services/contract/person.h"
 

@@ -5,7 +5,7 @@
 #include "common/base/json.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/ledger/folded_name.h"
+#include "services/auction/book/sale/folded_name.h"
 #include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 
 namespace gavel::auction {
 

@@ -11,7 +11,7 @@
 #include "services/auction/api/invoices/item_json.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/contract/person.h"
 
 namespace gavel::auction {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "services/auction/api/invoices/invoice_context.h"
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 
 // Invoices, statements and the report as JSON objects. Each function appends one, after a comma if
 // another object comes before it.

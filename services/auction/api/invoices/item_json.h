@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 
 // Items and orders in requests and responses. The functions `read_…` throw HTTPError
 // 400, and leave the sale and the item to the caller.

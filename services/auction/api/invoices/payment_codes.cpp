@@ -8,7 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/url.h"
 #include "services/auction/api/invoices/invoice_json.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/json/bank_account.h"
 #include "services/auction/json/fees_json.h"
 

@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {
 

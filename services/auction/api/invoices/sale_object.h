@@ -9,9 +9,9 @@
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "services/auction/api/invoices/reduced_line.h"
-#include "services/auction/book/cards/card_table.h"
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 #include "services/auction/book/tables/account_table.h"
+#include "services/auction/book/tables/card_table.h"
 #include "services/auction/json/fees_json.h"
 #include "services/contract/input.h"
 

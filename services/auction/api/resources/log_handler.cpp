@@ -10,7 +10,7 @@
 #include "services/auction/api/answers.h"
 #include "services/auction/api/idempotency.h"
 #include "services/auction/api/resources/handlers.h"
-#include "services/auction/book/journal.h"
+#include "services/auction/book/journal/journal.h"
 #include "services/auction/proofs/proof.h"
 #include "services/contract/feed_parts.h"
 

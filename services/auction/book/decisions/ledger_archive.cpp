@@ -2,7 +2,7 @@
 #include <variant>
 
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/ledger/positions.h"
+#include "services/auction/book/sums/positions.h"
 
 // The part of AuctionBook that moves the ledgers of settled sales to the archive, and recalls them.
 // A ledger is archived after the last of its lots and recalled before any of them, so a decision

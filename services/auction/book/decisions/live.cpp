@@ -6,9 +6,9 @@
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/decisions/spending.h"
-#include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sums/positions.h"
 
 // The part of AuctionBook that decides the acts of a live sale's clerk. The rules for a single lot
 // are in rules/live. This file adds those that involve the sale, the accounts and the other lots.

@@ -2,9 +2,9 @@
 #include <utility>
 
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/changes.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
-#include "services/auction/book/ledger/changes.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"

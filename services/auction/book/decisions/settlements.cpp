@@ -7,9 +7,9 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/spending.h"
-#include "services/auction/book/ledger/folded_name.h"
-#include "services/auction/book/ledger/positions.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sale/folded_name.h"
+#include "services/auction/book/sums/positions.h"
 
 // The part of AuctionBook that marks lots as paid and collected, and offers them to other bidders.
 namespace gavel::auction {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "services/auction/book/cards/card_table.h"
-#include "services/auction/book/cards/charges.h"
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/format/ledger_fields.h"
+#include "services/auction/book/tables/card_table.h"
 
 // The payments of providers as bytes (codec.h).
 namespace gavel::auction {

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "services/auction/book/format/encoding.h"
-#include "services/auction/book/guests/guest_list.h"
+#include "services/auction/book/sale/guest_list.h"
 
 // The guest list and its changes as bytes (codec.h).
 namespace gavel::auction {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "services/auction/book/format/ledger_fields.h"
-#include "services/auction/book/items/item.h"
+#include "services/auction/book/sale/item.h"
 
 // Items, orders and their actions as bytes (codec.h).
 namespace gavel::auction {

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "services/auction/book/format/codec.h"
-#include "services/auction/book/ledger/ledger.h"
+#include "services/auction/book/sale/ledger.h"
 #include "services/contract/limits.h"
 
 // The fees and the ledger of a sale as bytes (codec.h). Each type that may grow ends with numbered

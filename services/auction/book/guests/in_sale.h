@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 
 // An account's limit and paddle in a sale, which follow from the guest list and the account. All
 // other code must use these functions to find them. A merged account uses its holder's limit and

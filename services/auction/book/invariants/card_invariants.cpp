@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "services/auction/book/cards/card_table.h"
+#include "services/auction/book/tables/card_table.h"
 
 namespace gavel::auction {
 

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/invariants/invariants.h"
-#include "services/auction/book/items/gifts.h"
-#include "services/auction/book/ledger/positions.h"
-#include "services/auction/book/ledger/reductions.h"
+#include "services/auction/book/sums/gifts.h"
+#include "services/auction/book/sums/positions.h"
 
 namespace gavel::auction {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "services/auction/book/auction.h"
 #include "services/auction/book/format/codec.h"
-#include "services/auction/book/format/snapshot_draft.h"
+#include "services/auction/book/tables/snapshot_draft.h"
 
 namespace gavel::auction {
 

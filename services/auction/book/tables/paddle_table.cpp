@@ -1,6 +1,6 @@
 #include "services/auction/book/tables/paddle_table.h"
 
-#include "services/auction/book/ledger/folded_name.h"
+#include "services/auction/book/sale/folded_name.h"
 
 namespace gavel::auction {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "services/auction/book/format/codec.h"
-#include "services/auction/book/sale.h"
+#include "services/auction/book/sale/sale.h"
 
 namespace gavel::auction {
 

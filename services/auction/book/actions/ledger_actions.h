@@ -1,0 +1,84 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "common/base/money.h"
+#include "services/auction/book/sale/ledger.h"
+
+// The actions on the ledger of a sale. `party` is a buyer or a consignor by the name that appears
+// on lots, like "#42".
+namespace gavel::auction {
+
+struct AddInvoiceLine {
+    SaleId sale_id = 0;
+    std::string party;
+    LineKind kind = LineKind::charge;  // of a free line
+    Money amount;                      // positive also for a discount
+    Percent tax = 0;
+    std::string text = {};
+    Side side = Side::buyer;  // a consignor gets only charges
+    // The rest is for discounts.
+    ReducedLine reduces = {};
+    bool is_in_full = false;   // ignores `amount`: the full cost of the line or returned units
+    bool has_no_rate = false;  // `tax` is not used; set by the log's owner from format 22 on
+    bool operator==(const AddInvoiceLine&) const = default;
+};
+
+struct RemoveInvoiceLine {
+    SaleId sale_id = 0;
+    std::string party;
+    std::uint64_t line = 0;  // InvoiceLine::id of a free line
+    Side side = Side::buyer;
+    bool operator==(const RemoveInvoiceLine&) const = default;
+};
+
+// Issues a document for everything that the party's earlier documents do not cover.
+struct IssueInvoices {
+    SaleId sale_id = 0;
+    std::string party;  // "": all parties
+    Side side = Side::buyer;
+    bool replaces = false;     // cancels the earlier documents of one party first
+    bool of_receipts = false;  // it replaces the party's gift receipts, and not its invoice
+    bool operator==(const IssueInvoices&) const = default;
+};
+
+struct RecordPayment {
+    SaleId sale_id = 0;
+    std::string party;
+    std::int64_t units = 0;  // not 0; negative: the money goes the other way
+    PaymentMethod method = PaymentMethod::other;
+    bool is_payout = false;        // from the house to a consignor
+    bool is_advance = false;       // a payout that may exceed the balance
+    bool reduces_price = false;    // a refund with discounts, so that it reopens no debt
+    bool is_credit = false;        // a payment that may exceed the balance
+    std::string provider_id = {};  // unique in the house; it implies is_credit
+    ReducedLine reduces = {};      // with reduces_price
+    bool operator==(const RecordPayment&) const = default;
+};
+
+// Values that are absent stay.
+struct SetPartyTerms {
+    SaleId sale_id = 0;
+    std::string party;
+    std::optional<bool> is_exempt = {};
+    std::optional<std::optional<Tiers>> commission = {};
+    std::optional<std::string> exemption = {};
+    bool operator==(const SetPartyTerms&) const = default;
+};
+
+// Later documents of all sales get numbers above `last`. After a restore, buyers may have documents
+// that the log has lost. This action overrides an earlier SkipInvoiceNumbers, so a mistyped number
+// can be corrected until the next document is issued.
+struct SkipInvoiceNumbers {
+    std::uint64_t last = 0;
+    bool operator==(const SkipInvoiceNumbers&) const = default;
+};
+
+template <class T>
+concept OnLedger = requires(T action) {
+    action.party;
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstdint>
+
+#include "services/auction/book/sale/sale.h"
+
+// How a ledger follows the changes of its sale and its lots.
+namespace gavel::auction {
+
+// Shrinks or removes the buyer's discounts, the newest first, until neither a line nor the total is
+// negative.
+void shrink_discounts(const Sale& sale, Party& buyer);
+
+// After a change of a lot that is over. `now_us` is Unix time.
+void note_result(Sale& sale, const Auction& auction, const AccountTable& accounts,
+                 std::uint64_t index, std::int64_t now_us, std::uint8_t rules_version);
+
+// Gives the sale these details. Its issued documents keep the former name and time zone.
+void change_details(Sale& sale, SaleDetails details, std::uint64_t index,
+                    std::uint8_t rules_version);
+
+}  // namespace gavel::auction

@@ -1,0 +1,249 @@
+#include "services/auction/book/billing/discounts.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "services/auction/book/sums/positions.h"
+#include "services/auction/book/tables/card_table.h"
+#include "services/auction/rules/discounts.h"
+
+namespace gavel::auction {
+namespace {
+
+bool is_named_by(const InvoiceLine& line, const ReducedLine& reduced) {
+    if (line.id != reduced.id) return false;
+    switch (reduced.of) {
+        case ReducedLine::Of::hammer: return line.kind == LineKind::hammer;
+        case ReducedLine::Of::premium: return line.kind == LineKind::premium;
+        case ReducedLine::Of::free_line:
+            return !is_of_lot(line.kind) && line.kind != LineKind::discount;
+        case ReducedLine::Of::whole_bill: break;
+    }
+    return false;
+}
+
+// Returns the buyer's position as if the buyer were not exempt from tax. Discounts use these rates,
+// since an exemption can be revoked.
+Charges taxed_position(const Sale& sale, const Party& buyer) {
+    return position_of(
+        sale, {.bidder = buyer.bidder, .bought = buyer.bought, .free_lines = buyer.free_lines});
+}
+
+// If the invoice charges exactly one free line and no lot, returns that line. Otherwise returns the
+// value that means the whole bill.
+ReducedLine only_line_of(const Party& buyer) {
+    const auto is_charged = [](const InvoiceLine& line) { return line.kind != LineKind::discount; };
+    const auto& lines = buyer.free_lines;
+    if (!buyer.bought.empty() || std::count_if(lines.begin(), lines.end(), is_charged) != 1) {
+        return {};
+    }
+    return {ReducedLine::Of::free_line, std::find_if(lines.begin(), lines.end(), is_charged)->id};
+}
+
+std::string text_of_discount(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity) {
+    if (!is_of_lot(line.kind)) {
+        return quantity == 0 ? line.text : text_of_units(ledger, line, quantity);
+    }
+    const LotLabel& label = ledger.lots.at(line.id).label;
+    return label.lot_number + ". " + label.title;
+}
+
+// Returns one discount for the whole remaining cost of the line, or of the given quantity of it.
+Discounts discount_in_full(const Sale& sale, const Party& buyer, ReducedLine reduced) {
+    const Charges position = taxed_position(sale, buyer);
+    const InvoiceLine* const line = find_reduced(position.lines, reduced);
+    if (line == nullptr) return {OutcomeCode::no_such_line};
+    Discounts discounts;
+    std::int64_t most = line->units - reduction_of(buyer, *line);
+    const Order* const order =
+        line->kind == LineKind::item ? &sale.ledger.order(line->order) : nullptr;
+    std::int64_t returnable = order == nullptr ? 0 : order->quantity;
+    for (const InvoiceLine& earlier : buyer.free_lines) {
+        if (is_named_by(*line, earlier.reduces)) returnable -= earlier.reduces.quantity;
+    }
+    if (reduced.quantity > returnable) {
+        discounts.code = OutcomeCode::above_quantity;
+        reduced.quantity = returnable;
+    }
+    if (order != nullptr && reduced.quantity != 0) {
+        most = std::min(most, order->amount / order->quantity * reduced.quantity);
+    }
+    discounts.lines.push_back({.kind = LineKind::discount,
+                               .units = -most,
+                               .tax = line->tax,
+                               .text = text_of_discount(sale.ledger, *line, reduced.quantity),
+                               .reduces = reduced});
+    return discounts;
+}
+
+bool has_no_effect(const InvoiceLine& line) {
+    return line.units == 0 && line.reduces.quantity == 0;
+}
+
+// Adds `share` to an existing discount on the whole bill with the same tax rate, or as a new line
+// if there is none.
+void add_share(Party& buyer, InvoiceLine share) {
+    for (InvoiceLine& line : buyer.free_lines) {
+        if (!is_for_bill(line) || line.tax != share.tax) continue;
+        line.units += share.units;
+        return;
+    }
+    share.id = ++buyer.last_free_line;
+    buyer.free_lines.push_back(std::move(share));
+}
+
+}  // namespace
+
+bool is_for_bill(const InvoiceLine& line) {
+    return line.kind == LineKind::discount && !line.reduces.names_line();
+}
+
+const InvoiceLine* find_reduced(const std::vector<InvoiceLine>& lines, const ReducedLine& reduced) {
+    if (!reduced.names_line()) return nullptr;
+    const auto found = std::find_if(lines.begin(), lines.end(),
+                                    [&](const auto& line) { return is_named_by(line, reduced); });
+    return found == lines.end() ? nullptr : &*found;
+}
+
+std::int64_t reduction_of(const Party& buyer, const InvoiceLine& line) {
+    std::int64_t sum = 0;
+    for (const InvoiceLine& discount : buyer.free_lines) {
+        if (is_named_by(line, discount.reduces)) sum -= discount.units;
+    }
+    return sum;
+}
+
+std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity) {
+    const std::size_t name_from = times_text(ledger.order(line.order).quantity).size();
+    return times_text(quantity) + line.text.substr(name_from);
+}
+
+Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add) {
+    const ReducedLine reduced = add.has_no_rate ? only_line_of(buyer) : add.reduces;
+    Discounts discounts;
+    if (reduced.names_line()) {
+        discounts = discount_in_full(sale, buyer, reduced);
+        if (discounts.code != OutcomeCode::accepted) return discounts;
+        InvoiceLine& line = discounts.lines.front();
+        if (add.is_in_full ? has_no_effect(line) : add.amount.units > -line.units) {
+            return {add.has_no_rate ? OutcomeCode::above_total : OutcomeCode::above_line};
+        }
+        if (!add.is_in_full) line.units = -add.amount.units;
+    } else if (add.has_no_rate) {
+        discounts.lines = divided_discount(taxed_position(sale, buyer), add.amount.units,
+                                           sale.details.currency.smallest_units());
+    } else {
+        discounts.lines.push_back({LineKind::discount, 0, -add.amount.units, add.tax});
+    }
+    Party after{.bidder = buyer.bidder,
+                .bought = buyer.bought,
+                .free_lines = buyer.free_lines,
+                .is_exempt = buyer.is_exempt};
+    for (InvoiceLine& line : discounts.lines) {
+        if (!add.text.empty() || !add.reduces.names_line()) line.text = add.text;
+        after.free_lines.push_back(line);
+    }
+    // A discount on one line is allowed even if the total becomes negative, because the discounts
+    // on the whole bill are reduced afterwards.
+    if (!add.reduces.names_line() && position_of(sale, after).total() < 0) {
+        return {OutcomeCode::above_total};
+    }
+    return discounts;
+}
+
+Discounts discounts_for_refund(const Sale& sale, const Party& buyer, std::int64_t gross,
+                               const ReducedLine& reduced) {
+    Discounts discounts = discount_in_full(sale, buyer, reduced);
+    if (discounts.lines.empty()) return discounts;
+    InvoiceLine& line = discounts.lines.front();
+    const std::int64_t step = sale.details.currency.smallest_units();
+    const Percent rate = buyer.is_exempt ? 0 : line.tax;
+    const Units net = position_of(sale, buyer).taxes.at(rate).net;
+    // A discount for the whole bill may have lowered the line's tax already.
+    const Units most = rate == 0 ? -line.units : std::clamp<Units>(net, 0, -line.units);
+    line.units = -static_cast<std::int64_t>(largest_discount(net, rate, most, gross, step));
+    // Tax is rounded once for the whole bill, so one minor unit of the refund may be left over. It
+    // becomes a separate discount without tax.
+    const Units rest = gross - saved_by(-line.units, net, rate, step);
+    const bool is_from_rounding = rest == step && rate != 0 && line.units != 0;
+    std::erase_if(discounts.lines, has_no_effect);
+    if (is_from_rounding) {
+        discounts.lines.push_back({LineKind::discount, 0, -step});
+    } else if (rest != 0 && discounts.code == OutcomeCode::accepted) {
+        discounts.code = OutcomeCode::above_line;
+    }
+    return discounts;
+}
+
+Discounts discounts_for_payment(const Sale& sale, const Party& buyer,
+                                const RecordPayment& payment) {
+    if (!payment.reduces_price) return {};
+    if (payment.reduces.names_line()) {
+        return discounts_for_refund(sale, buyer, -payment.units, payment.reduces);
+    }
+    const Charges position = position_of(sale, buyer);
+    const Units beyond_credit = -payment.units + std::min<Units>(balance_of(sale, buyer), 0);
+    const Units gross = std::min(beyond_credit, position.total());
+    const ReducedLine only = sale.ledger.issues_receipts ? only_line_of(buyer) : ReducedLine();
+    if (only.names_line() && gross > 0) {
+        Discounts of_line =
+            discounts_for_refund(sale, buyer, static_cast<std::int64_t>(gross), only);
+        if (of_line.code == OutcomeCode::accepted) return of_line;
+    }
+    return {.lines = discounts_for(position, gross, sale.details.currency.smallest_units())};
+}
+
+Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards) {
+    for (const CardCase& refund : cards.cases_of(sale.id)) {
+        if (!refund.is_pending_refund() || !refund.reduces.names_line() ||
+            buyer.payment_of_provider(refund.payment) == nullptr) {
+            continue;
+        }
+        const Discounts due = discounts_for_refund(sale, buyer, refund.units, refund.reduces);
+        buyer.free_lines.insert(buyer.free_lines.end(), due.lines.begin(), due.lines.end());
+    }
+    return buyer;
+}
+
+void fit_discounts_to_lines(const Sale& sale, Party& buyer) {
+    std::optional<Charges> position;
+    for (auto discount = buyer.free_lines.rbegin(); discount != buyer.free_lines.rend();
+         ++discount) {
+        if (!discount->reduces.names_line()) continue;
+        if (!position) position = taxed_position(sale, buyer);
+        const InvoiceLine* const line = find_reduced(position->lines, discount->reduces);
+        if (line == nullptr) {
+            *discount = {};
+            continue;
+        }
+        discount->tax = line->tax;
+        discount->units +=
+            std::clamp<std::int64_t>(reduction_of(buyer, *line) - line->units, 0, -discount->units);
+    }
+    std::erase_if(buyer.free_lines, has_no_effect);
+}
+
+void fit_discounts_to_rates(const Sale& sale, Party& buyer) {
+    for (std::size_t i = buyer.free_lines.size(); i-- > 0;) {
+        InvoiceLine& discount = buyer.free_lines[i];
+        if (!is_for_bill(discount) || discount.tax == 0) continue;
+        const Charges position = taxed_position(sale, buyer);
+        const Units excess = std::min<Units>(-position.taxes.at(discount.tax).net, -discount.units);
+        if (excess <= 0) continue;
+        discount.units += static_cast<std::int64_t>(excess);
+        Units room = 0;
+        for (const auto& [percent, sum] : position.taxes) room += std::max<Units>(sum.net, 0);
+        const std::string text = discount.text;
+        for (InvoiceLine& share :
+             divided_discount(position, static_cast<std::int64_t>(std::min(excess, room)),
+                              sale.details.currency.smallest_units())) {
+            share.text = text;
+            add_share(buyer, std::move(share));
+        }
+    }
+    std::erase_if(buyer.free_lines,
+                  [](const InvoiceLine& line) { return is_for_bill(line) && line.units == 0; });
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,141 @@
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "services/auction/book/billing/billing.h"
+#include "services/auction/book/billing/changes.h"
+#include "services/auction/book/sums/positions.h"
+
+// The part of Billing that moves a merged account's invoice and statement to its holder.
+namespace gavel::auction {
+namespace {
+
+bool is_paid_up(const Sale& sale, const Party& party, Side side) {
+    return side == Side::buyer ? balance_of(sale, party) == 0
+                               : proceeds_of(sale, party).total() == sum_of(party.payouts);
+}
+
+// Nothing is moved if the sale is closed and its documents are issued and paid. Both the house and
+// the guest have entered those documents in their accounts, so they stay in force.
+bool must_move(const Sale& sale, const Party& merged, const Party& holder, Side side) {
+    if (!not_issued(position_of(sale, merged, side), merged, side).lines.empty()) return true;
+    const bool is_past = sale.state == SaleState::closed && !merged.issued(side).empty() &&
+                         is_paid_up(sale, merged, side) && is_paid_up(sale, holder, side);
+    return merged.has_position(side) && !is_past;
+}
+
+// Maps the former id of each moved free line to its id in the holder's invoice.
+using NewIds = std::map<std::uint64_t, std::uint64_t>;
+
+// Returns 0, which is never the id of a line, if the former line had been removed.
+std::uint64_t new_id(const NewIds& ids, std::uint64_t former) {
+    return ids.contains(former) ? ids.at(former) : 0;
+}
+
+void renumber(ReducedLine& reduced, const NewIds& ids) {
+    if (reduced.of == ReducedLine::Of::free_line) reduced.id = new_id(ids, reduced.id);
+}
+
+NewIds move_lines(std::vector<InvoiceLine>& from, std::vector<InvoiceLine>& to, Party& holder) {
+    NewIds ids;
+    for (InvoiceLine& line : std::exchange(from, {})) {
+        line.id = ids[line.id] = ++holder.last_free_line;
+        renumber(line.reduces, ids);
+        to.push_back(std::move(line));
+    }
+    return ids;
+}
+
+// The moved receipts stay in force, in the name in which they were issued.
+void move_receipts(Party& merged, Party& holder, const NewIds& ids) {
+    for (GiftReceipt& receipt : std::exchange(merged.receipts, {})) {
+        for (GiftLine& line : receipt.gifts.lines) {
+            if (!is_of_lot(line.kind)) line.id = new_id(ids, line.id);
+        }
+        holder.receipts.push_back(std::move(receipt));
+    }
+    std::stable_sort(holder.receipts.begin(), holder.receipts.end(),
+                     [](const auto& a, const auto& b) { return a.number < b.number; });
+}
+
+// Updates the line ids in the merged account's card refunds, so that a pending refund still finds
+// its line when it succeeds.
+void renumber_refunds(CardTable& cards, SaleId sale, const Party& merged, const NewIds& ids) {
+    if (!cards.cases.contains(sale)) return;
+    for (CardCase& refund : cards.cases.at(sale)) {
+        if (merged.payment_of_provider(refund.payment) != nullptr) {
+            renumber(refund.reduces, ids);
+        }
+    }
+}
+
+void move_payments(std::vector<Payment>& from, std::vector<Payment>& to) {
+    for (Payment& payment : std::exchange(from, {})) to.push_back(std::move(payment));
+    std::stable_sort(to.begin(), to.end(),
+                     [](const Payment& a, const Payment& b) { return a.time_us < b.time_us; });
+}
+
+void move_purchases(Sale& sale, Party& merged, Party& holder, CardTable& cards) {
+    for (const AuctionId id : merged.bought)
+        sale.ledger.lots.at(id).buyer = PartyId::of(holder.bidder);
+    holder.bought.merge(merged.bought);
+    const NewIds ids = move_lines(merged.free_lines, holder.free_lines, holder);
+    move_receipts(merged, holder, ids);
+    renumber_refunds(cards, sale.id, merged, ids);
+    holder.own_donations += std::exchange(merged.own_donations, 0);
+    if (merged.was_open) holder.was_open = true;
+    move_payments(merged.payments, holder.payments);
+    if (std::exchange(merged.is_exempt, false)) holder.is_exempt = true;
+    if (holder.exemption.empty()) holder.exemption = merged.exemption;
+    merged.exemption.clear();
+    shrink_discounts(sale, holder);
+}
+
+void move_consignments(Sale& sale, Party& merged, Party& holder) {
+    for (const AuctionId id : merged.consigned)
+        sale.ledger.lots.at(id).consignor = PartyId::of(holder.bidder);
+    holder.consigned.merge(merged.consigned);
+    move_lines(merged.fee_lines, holder.fee_lines, holder);
+    move_payments(merged.payouts, holder.payouts);
+    if (!holder.commission) holder.commission = merged.commission;
+    merged.commission.reset();
+}
+
+}  // namespace
+
+bool Billing::has_room_to_merge(const Sale& sale, const MergeAccounts& both) {
+    if (!sale.ledger.parties.contains({both.account})) return true;
+    const auto together = [&](auto list) {
+        return (sale.ledger.party({both.account}).*list).size() +
+               (sale.ledger.party({both.into}).*list).size();
+    };
+    return std::max(together(&Party::free_lines), together(&Party::fee_lines)) <=
+               limits::max_free_lines &&
+           std::max(together(&Party::payments), together(&Party::payouts)) <=
+               limits::max_payments &&
+           std::max(together(&Party::documents), together(&Party::statements)) <
+               limits::max_documents;
+}
+
+void Billing::move_debts(Sale& sale, AccountNumber account, const Context& context) {
+    const AccountNumber into = context.accounts.holder_of(account);
+    Ledger& ledger = sale.ledger;
+    if (!ledger.parties.contains({account}) || !has_room_to_merge(sale, {account, into})) return;
+    for (const Side side : {Side::buyer, Side::consignor}) {
+        if (!must_move(sale, ledger.party({account}), ledger.party({into}), side)) continue;
+        Party& merged = ledger.change(name_of_account(account), context.index);
+        Party& holder = ledger.change(name_of_account(into), context.index);
+        if (side == Side::buyer) {
+            move_purchases(sale, merged, holder, cards_);
+        } else {
+            move_consignments(sale, merged, holder);
+            ledger.change_buyers_of(holder, context.index);
+        }
+        // The merged account's position is now empty, so replacing its documents only cancels them.
+        const Outcome cancelled =
+            decide(sale, IssueInvoices{sale.id, merged.bidder, side, true}, context);
+        if (cancelled.affected != 0) issue_due(sale, {into}, context, side);
+    }
+}
+
+}  // namespace gavel::auction

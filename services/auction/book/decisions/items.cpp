@@ -1,0 +1,110 @@
+#include <algorithm>
+#include <utility>
+
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/guests/tickets.h"
+
+// The part of AuctionBook that creates, changes and removes the items of a sale.
+namespace gavel::auction {
+namespace {
+
+// Returns the item's current text for each amount in `levels`, or "" for an amount without one.
+std::vector<std::string> texts_of_levels(const ItemDetails& details,
+                                         const std::vector<std::int64_t>& levels) {
+    std::vector<std::string> texts(levels.size());
+    for (std::size_t i = 0; i < levels.size(); ++i) {
+        for (std::size_t old = 0; old < details.level_texts.size(); ++old) {
+            if (details.levels[old] == levels[i]) texts[i] = details.level_texts[old];
+        }
+    }
+    return texts;
+}
+
+ItemDetails item_after(const SetItem& change, ItemDetails details) {
+    const auto take = [](auto& value, const auto& wanted) {
+        if (wanted) value = *wanted;
+    };
+    if (change.levels && !details.level_texts.empty()) {
+        details.level_texts = texts_of_levels(details, *change.levels);
+    }
+    take(details.name, change.name);
+    take(details.price, change.price);
+    take(details.levels, change.levels);
+    take(details.stock, change.stock);
+    take(details.max_per_buyer, change.max_per_buyer);
+    take(details.goal, change.goal);
+    take(details.value, change.value);
+    take(details.tax, change.tax);
+    take(details.description, change.description);
+    take(details.image, change.image);
+    take(details.level_texts, change.level_texts);
+    take(details.is_available_in_preview, change.is_available_in_preview);
+    take(details.admits, change.admits);
+    return details;
+}
+
+// An order counts even if all of its units were returned, since its line stays on the invoice.
+bool has_order_of(const Ledger& ledger, ItemId id) {
+    return std::any_of(ledger.orders.begin(), ledger.orders.end(),
+                       [id](const Order& order) { return order.item == id && !order.is_void; });
+}
+
+// Marks the buyers who have ordered the item and made a payment as changed, because the item's
+// value determines how much of their payments is a gift.
+void change_payers_of(Ledger& ledger, ItemId id, std::uint64_t index) {
+    const auto is_of_item = [&](const InvoiceLine& line) {
+        return line.order != 0 && ledger.order(line.order).item == id;
+    };
+    for (const auto& [party_id, buyer] : ledger.parties) {
+        if (!buyer.payments.empty() &&
+            std::any_of(buyer.free_lines.begin(), buyer.free_lines.end(), is_of_item)) {
+            ledger.change(buyer.bidder, index);
+        }
+    }
+}
+
+OutcomeCode check_item(const Sale& sale, const Item& item, const ItemDetails& after,
+                       const SetItem& change) {
+    std::vector<std::int64_t> amounts = after.levels;
+    amounts.insert(amounts.end(), {after.price, after.goal, after.value.value_or(0)});
+    for (const std::int64_t amount : amounts) {
+        if (!sale.details.currency.can_express({amount})) return OutcomeCode::too_fine;
+    }
+    if (!after.is_appeal() && !after.levels.empty()) return OutcomeCode::levels_with_price;
+    if (!after.level_texts.empty() && after.level_texts.size() != after.levels.size()) {
+        return OutcomeCode::unfit_level_texts;
+    }
+    const bool loses_orders = (change.removes || after.is_appeal() != item.details.is_appeal()) &&
+                              has_order_of(sale.ledger, change.item);
+    const bool lacks_units = after.stock && *after.stock < item.count + item.held;
+    return loses_orders || lacks_units ? OutcomeCode::has_orders : OutcomeCode::accepted;
+}
+
+}  // namespace
+
+Outcome AuctionBook::decide(const SetItem& change, const Command&) {
+    const auto outcome = [&change](OutcomeCode code, ItemId id = 0) {
+        return Outcome{.code = code, .sale_id = change.sale_id, .affected = id};
+    };
+    Sale* const sale = sales_.find_mutable(change.sale_id);
+    if (sale == nullptr) return outcome(OutcomeCode::no_such_sale);
+    const bool is_new = change.item == 0;
+    if (is_new && sale->items.size() >= limits::max_items) return outcome(OutcomeCode::items_full);
+    if (!is_new && !sale->items.contains(change.item)) return outcome(OutcomeCode::no_such_item);
+    const Item before = is_new ? Item() : sale->items.at(change.item);
+    ItemDetails after = item_after(change, before.details);
+    const OutcomeCode code = check_item(*sale, before, after, change);
+    if (code != OutcomeCode::accepted) return outcome(code);
+
+    const ItemId id = is_new ? ++sale->last_item : change.item;
+    if (after.value != before.details.value && sale->ledger.issues_receipts) {
+        change_payers_of(sale->ledger, id, last_index_);
+    }
+    if (after.admits && !before.details.admits) admit_buyers_of(*sale, accounts_, id);
+    sale->items[id].details = std::move(after);
+    if (change.removes) sale->items.erase(id);
+    sales_.watch(sale->id);
+    return outcome(code, id);
+}
+
+}  // namespace gavel::auction

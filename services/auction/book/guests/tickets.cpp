@@ -1,0 +1,34 @@
+#include "services/auction/book/guests/tickets.h"
+
+#include "services/auction/book/tables/account_table.h"
+
+namespace gavel::auction {
+
+void admit_buyer(Sale& sale, const AccountTable& accounts, const std::string& buyer) {
+    const AccountNumber number = accounts.holder_of(account_named(buyer));
+    const Account* const account = number == house_account ? nullptr : accounts.find(number);
+    if (account == nullptr || account->state == AccountState::deleted) return;
+    if (sale.guests.find(number) != nullptr) return;
+    if (sale.guests.entries().size() < limits::max_guests) sale.guests.apply({{.account = number}});
+}
+
+void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket) {
+    for (const Order& order : sale.ledger.orders) {
+        if (order.item == ticket && !order.is_void && !order.is_held &&
+            order.standing_quantity() > 0) {
+            admit_buyer(sale, accounts, order.bidder);
+        }
+    }
+}
+
+std::int64_t tickets_of(const Sale& sale, AccountNumber account) {
+    std::int64_t tickets = 0;
+    for (const InvoiceLine& line : sale.ledger.party({account}).free_lines) {
+        if (line.order == 0) continue;
+        const Order& order = sale.ledger.order(line.order);
+        if (sale.items.at(order.item).details.admits) tickets += order.standing_quantity();
+    }
+    return tickets;
+}
+
+}  // namespace gavel::auction

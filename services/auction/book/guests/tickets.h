@@ -1,0 +1,23 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "services/auction/book/sale/sale.h"
+
+// Items that admit their buyers to the event.
+namespace gavel::auction {
+
+class AccountTable;
+
+// Adds the buyer to the guest list, unless the list is full or has her. A buyer without an account
+// cannot be on it.
+void admit_buyer(Sale& sale, const AccountTable& accounts, const std::string& buyer);
+
+// Does so for each standing order of an item that has become a ticket.
+void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket);
+
+// The tickets on the account's bill that are neither voided nor refunded.
+std::int64_t tickets_of(const Sale& sale, AccountNumber account);
+
+}  // namespace gavel::auction

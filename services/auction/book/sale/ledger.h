@@ -1,0 +1,231 @@
+#pragma once
+
+#include <array>
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "services/auction/book/auction.h"
+#include "services/auction/book/sale/gift_receipt.h"
+#include "services/auction/book/sale/item.h"
+#include "services/auction/rules/invoice_sums.h"
+#include "services/contract/account.h"
+
+namespace gavel::auction {
+
+class AccountTable;
+
+// A buyer or consignor: an account, or a free-text name with its ASCII letters in lower case.
+// Ledger::spelling_of() matches names that differ in the case of other letters.
+struct PartyId {
+    AccountNumber account = 0;
+    std::string name = {};
+
+    static PartyId of(std::string_view bidder);
+    bool is_nobody() const { return account == 0 && name.empty(); }
+    std::strong_ordering operator<=>(const PartyId&) const = default;
+};
+
+// A party has an invoice as a buyer, and a statement as a consignor.
+enum class Side : std::uint8_t { buyer, consignor };
+
+enum class PaymentMethod : std::uint8_t { cash, card, transfer, cheque, other };
+inline constexpr std::array payment_methods = {"cash", "card", "transfer", "cheque", "other"};
+inline constexpr std::array line_kinds = {"hammer",     "premium", "donation",
+                                          "shipping",   "charge",  "discount",
+                                          "commission", "item",    "gift"};
+
+// The times of a ledger are Unix times, so a correction of the clock changes no document.
+
+struct Payment {
+    std::int64_t units = 0;  // negative: a refund
+    PaymentMethod method = PaymentMethod::other;
+    std::int64_t time_us = 0;
+    std::string by;           // the account that entered it, like "#7"
+    bool is_advance = false;  // of a payout
+    std::string provider_id = {};
+    bool operator==(const Payment&) const = default;
+};
+
+// An attempt to take a buyer's balance from her saved card (billing/cards/charges.h).
+struct CardCharge {
+    enum class Status : std::uint8_t {
+        pending,
+        succeeded,
+        failed,    // the buyer was asked to pay on a card page
+        skipped,   // her card was not tried
+        given_up,  // the desk no longer waits for the result
+    };
+
+    Status status = Status::pending;
+    std::int64_t units = 0;
+    std::uint64_t index = 0;  // of the entry with the request
+    std::int64_t time_us = 0;
+    std::string by = {};
+    std::string card = {};  // SavedCard::key
+    std::string reason = {};
+    std::string payment = {};  // its provider_id
+
+    bool is_undecided() const { return status == Status::pending || status == Status::given_up; }
+    bool operator==(const CardCharge&) const = default;
+};
+
+struct LotLabel {
+    std::string lot_number;
+    std::string title;  // at most limits::max_invoiced_title_bytes
+    bool operator==(const LotLabel&) const = default;
+};
+
+// What stands before the name of a lot or an item: "6 × ", and nothing for one unit.
+std::string times_text(std::int64_t quantity);
+
+// A lot that is over, and has a buyer or a consignor. It stays when its auction leaves the book.
+struct LedgerLot {
+    LotLabel label;
+    PartyId buyer;
+    PartyId consignor;
+    std::int64_t price_units = 0;  // 0: unsold
+    std::optional<Percent> hammer_tax = {};
+    std::int64_t ended_us = 0;
+    // The payment that the mark "paid" has recorded (MarkSettlement).
+    std::int64_t marked_units = 0;
+    std::int64_t marked_us = 0;
+    std::int64_t collected_us = 0;
+    std::optional<std::int64_t> value_units = {};  // of all its units
+    bool operator==(const LedgerLot&) const = default;
+};
+
+// An invoice, a credit note or an issued statement. It never changes.
+struct Document {
+    enum class Purpose : std::uint8_t {
+        difference,    // all that the earlier ones lack
+        cancellation,  // of all earlier ones
+        replacement,   // follows a cancellation
+    };
+
+    std::uint64_t number = 0;
+    std::int64_t time_us = 0;
+    Charges charges;
+    std::map<AuctionId, LotLabel> labels;
+    // The party's name and address are those at this version (attachments/people.h).
+    std::uint64_t people_version = 0;
+    std::uint32_t profile = 0;  // the house's, in Ledger::profiles
+    // Before format 21 these two are empty until the sale changes (change_details()).
+    std::string sale_name = {};
+    std::string time_zone = {};  // "": that of the profile
+    // The rest is empty before format 21.
+    Purpose purpose = Purpose::difference;
+    std::vector<std::uint32_t> amends = {};  // positions among the party's documents
+    std::int64_t first_supply_us = 0;
+    std::int64_t last_supply_us = 0;
+    bool is_exempt = false;
+    std::string exemption = {};
+    std::string paddle = {};
+    bool operator==(const Document&) const = default;
+};
+
+struct Party {
+    std::string bidder;  // as the lots name it
+    std::set<AuctionId> bought = {};
+    std::vector<InvoiceLine> free_lines = {};
+    std::uint64_t last_free_line = 0;
+    bool is_exempt = false;  // from tax, as a buyer
+    std::vector<Document> documents = {};
+    std::vector<Payment> payments = {};
+    std::set<AuctionId> consigned = {};
+    std::optional<Tiers> commission = {};  // no value: the sale's
+    std::vector<Payment> payouts = {};
+    std::uint64_t changed_index = 0;          // the last entry of the log that changed any of this
+    std::string exemption = {};               // the ground of is_exempt
+    std::vector<InvoiceLine> fee_lines = {};  // free lines of the statement
+    std::vector<Document> statements = {};
+    std::vector<GiftReceipt> receipts = {};
+    bool was_open = false;  // it owed money after the previous log entry; from format 22 on
+    // Charges stay with this party after a merge. They count against a consent, and a merge ends
+    // that consent.
+    std::vector<CardCharge> charges = {};
+    std::int64_t own_donations = 0;  // that the buyer has added herself, from format 25 on
+
+    bool has_pending_charge() const {
+        for (const CardCharge& charge : charges) {
+            if (charge.status == CardCharge::Status::pending) return true;
+        }
+        return false;
+    }
+    bool has_invoice() const {
+        return !bought.empty() || !free_lines.empty() || !documents.empty() || !payments.empty();
+    }
+    // Null if the buyer has no payment with this id of a provider.
+    const Payment* payment_of_provider(const std::string& id) const {
+        for (const Payment& payment : payments) {
+            if (payment.provider_id == id) return &payment;
+        }
+        return nullptr;
+    }
+    bool has_statement() const { return !consigned.empty() || has_entries_as_consignor(); }
+    bool has_entries_as_consignor() const {
+        return !payouts.empty() || !fee_lines.empty() || !statements.empty();
+    }
+    // True if the party has anything on this side besides issued documents.
+    bool has_position(Side side) const {
+        if (!lines(side).empty()) return true;
+        return side == Side::buyer
+                   ? !bought.empty() || !payments.empty() || is_exempt
+                   : !consigned.empty() || !payouts.empty() || commission.has_value();
+    }
+    const std::vector<Document>& issued(Side side) const {
+        return side == Side::buyer ? documents : statements;
+    }
+    const std::vector<InvoiceLine>& lines(Side side) const {
+        return side == Side::buyer ? free_lines : fee_lines;
+    }
+    bool operator==(const Party&) const = default;
+};
+
+// The facts from which the invoices and statements of a sale follow (positions.h). All of it is
+// private: no event or journal has any of it. Part of the book.
+struct Ledger {
+    std::map<AuctionId, LedgerLot> lots;
+    std::map<PartyId, Party> parties;
+    std::vector<std::string> profiles;        // of the house, when documents were issued
+    std::uint64_t last_rehearsal_number = 0;  // a rehearsal numbers its documents by itself
+    std::uint64_t changed_index = 0;          // the last entry of the log that changed a party
+    std::uint64_t fees_index = 0;             // the last one that changed the fees
+    std::uint64_t last_rehearsal_statement = 0;
+    // Pairs of folded_name() and PartyId::name, for the parties where the two differ. Rebuilt when
+    // the ledger is read, not stored.
+    std::set<std::pair<std::string, std::string>> spellings = {};
+    std::vector<Order> orders = {};
+    std::uint64_t last_rehearsal_receipt = 0;
+    bool issues_receipts = false;  // Billing::begin_receipts() has seen it
+
+    const Order& order(OrderId id) const { return orders.at(id - 1); }
+    // The name of the party that differs from this one only in case; without one, this name.
+    std::string spelling_of(const std::string& bidder) const;
+    void note_spelling(const PartyId& id);
+    // An empty party if there is none.
+    const Party& party(const PartyId& id) const;
+    // Adds the party if it is new, and notes that this entry changes it.
+    Party& change(const std::string& bidder, std::uint64_t index);
+    bool is_changed_by(std::uint64_t index) const {
+        return changed_index == index || fees_index == index;
+    }
+    // The last entry that may have changed the party's sums.
+    std::uint64_t last_change_of(const PartyId& id) const;
+    // Notes that this entry changes the gifts of those who have paid for the consignor's lots.
+    void change_buyers_of(const Party& consignor, std::uint64_t index);
+    // Follows the result and the title of a lot that is over.
+    void note(const Auction& auction, const AccountTable& accounts, std::uint64_t index,
+              std::int64_t now_us, std::uint8_t rules_version);
+    // True if the ledger contains orders, invoices or consignors' entries, which must not be lost.
+    bool has_entries() const;
+    bool operator==(const Ledger&) const = default;
+};
+
+}  // namespace gavel::auction

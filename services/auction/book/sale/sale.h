@@ -1,0 +1,119 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/crypto.h"
+#include "common/base/currency.h"
+#include "services/auction/book/auction.h"
+#include "services/auction/book/sale/guest_list.h"
+#include "services/auction/book/sale/ledger.h"
+#include "services/auction/book/sale/presentation.h"
+#include "services/auction/book/tables/saved_cards.h"
+
+namespace gavel::auction {
+
+// What the house chooses for a sale.
+struct SaleDetails {
+    std::string name;
+    Currency currency;
+    std::string time_zone = {};  // for pages; "": the house's
+    // Unix times, so a correction of the clock does not change them.
+    std::int64_t opens_at_us = 0;       // 0: an operator opens it
+    std::int64_t closes_at_us = 0;      // of the first lot; 0: an operator closes it
+    std::int64_t interval_seconds = 0;  // between the ends of two lots
+    bool is_listed = true;
+    bool is_rehearsal = false;
+    // A JSON object with fields of a create, which the API adds to each new lot. "": none.
+    std::string defaults = {};
+    std::string terms = {};  // "": bidders need not accept any
+    Fees fees = {};
+    std::string video_url = {};  // of a live sale; "": none
+    // The limit that the desk's forms propose for guests. No rule reads it.
+    std::optional<std::int64_t> guest_limit_units = {};
+    Announcement announcement = {};
+    ScreenChoice screen = {};
+    // The limit of a guest with a saved card and a consent; 0: the desk approves each guest.
+    std::int64_t card_limit_units = 0;
+    bool operator==(const SaleDetails&) const = default;
+};
+
+enum class SaleState : std::uint8_t { preview, open, paused, closed };
+
+// What a sale does to all of its lots.
+enum class SaleStep : std::uint8_t { open, pause, resume, close, discard, move_end };
+
+// "PREVIEW", "OPEN", "PAUSED", "CLOSED".
+const char* to_string(SaleState state);
+// The name of its route, and of its act in a journal.
+const char* to_string(SaleStep step);
+
+// An event with a catalogue. Part of the book.
+struct Sale {
+    struct Lot {
+        std::string number;
+        AuctionId id = 0;  // the auction may have left the book
+        // The lot takes no slot in the staggered ends: it is a live lot, or was withdrawn before
+        // the sale opened.
+        bool is_skipped = false;
+        bool operator==(const Lot&) const = default;
+    };
+
+    // Changes of the order in quick succession, in a preview: see AuctionBook::displace().
+    struct Burst {
+        std::int64_t ends_at_us = 0;  // Unix time
+        std::uint64_t displaced = 0;
+        bool has_old_ends = false;
+        bool operator==(const Burst&) const = default;
+    };
+
+    // What stays of a ledger that has left for the archive. `ledger` then keeps only
+    // `changed_index` and `fees_index`.
+    struct ArchivedLedger {
+        std::uint64_t left_at = 0;  // the entry of the log; 0: it is in the book
+        std::uint64_t size_bytes = 0;
+        std::vector<AccountNumber> accounts = {};  // of its parties, ascending
+        std::string recalled = {};                 // its first bytes, during a recall
+        bool operator==(const ArchivedLedger&) const = default;
+    };
+
+    SaleId id = 0;
+    SaleDetails details;
+    SaleState state = SaleState::preview;
+    std::int64_t paused_us = 0;  // log time
+    std::vector<Lot> lots = {};  // in catalogue order
+    // The SHA-256 of the terms that each bidder has accepted. Emptied when the sale closes.
+    std::map<std::string, Digest> accepted = {};
+    // Of the lots that have left the book.
+    std::uint64_t archived_units = 0;
+    std::uint32_t archived_with_bids = 0;
+    Ledger ledger = {};
+    Burst burst = {};
+    std::int64_t resting_since_us = 0;  // log time of the last use of a closed sale's ledger
+    ArchivedLedger archived_ledger = {};
+    AuctionId on_block = 0;  // the live lot that was opened last, until it is parked or over
+    std::map<ItemId, Item> items = {};  // with any, the sale does not close with its last lot
+    ItemId last_item = 0;
+    GuestList guests = {};
+    std::map<AccountNumber, CardConsent> card_consents = {};  // see agreed_units()
+
+    bool has_archived_ledger() const { return archived_ledger.left_at != 0; }
+    // The account is a buyer or consignor, wherever the ledger is.
+    bool has_party(AccountNumber account) const;
+    // The position in `lots` that a lot with this number has, or would have.
+    std::size_t position_of(std::string_view lot_number) const;
+    bool has_lot(std::string_view lot_number) const;
+    void add_lot(Lot lot);
+    // One above the highest number.
+    std::string next_lot_number() const;
+    // The number of lots before this position that are not skipped.
+    std::size_t ends_before(std::size_t position) const;
+    bool operator==(const Sale&) const = default;
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,181 @@
+#include "services/auction/book/sums/gifts.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "common/base/mutant.h"
+#include "services/auction/book/billing/discounts.h"
+#include "services/auction/book/sums/positions.h"
+
+namespace gavel::auction {
+namespace {
+
+// Returns the part of a sold lot's price that goes to its consignor. Only the commission is
+// deducted, not the tax on it, because the house does not keep that tax either.
+std::int64_t passed_on(const Sale& sale, const LedgerLot& lot) {
+    if (lot.consignor.is_nobody()) return 0;
+    const Tiers& tiers = commission_of(sale, sale.ledger.party(lot.consignor));
+    return lot.price_units - commission_on(lot.price_units, tiers, sale.details.fees,
+                                           sale.details.currency.smallest_units());
+}
+
+Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors) {
+    Gifts gifts;
+    for (const InvoiceLine& charged : position_of(sale, buyer).lines) {
+        if (is_for_bill(charged)) {
+            gifts.discount -= charged.units;
+        }
+        GiftLine line{charged.kind, charged.id, charged.text, "", charged.units, 0};
+        std::int64_t not_kept = 0;
+        if (charged.kind == LineKind::hammer) {
+            const LedgerLot& lot = sale.ledger.lots.at(charged.id);
+            line.text = lot.label.title;
+            line.lot_number = lot.label.lot_number;
+            line.value = lot.value_units;
+            line.time_us = lot.ended_us;
+            if (leaves_out_consignors) not_kept = passed_on(sale, lot);
+        } else if (charged.order != 0) {
+            const Order& order = sale.ledger.order(charged.order);
+            if (order.standing_quantity() == 0 && order.standing_amount() == 0) continue;
+            line.time_us = order.time_us;
+            if (charged.kind == LineKind::item) {
+                line.text = text_of_units(sale.ledger, charged, order.standing_quantity());
+                line.value = sale.items.at(order.item).details.value;
+            }
+            if (line.value) {
+                line.value = static_cast<std::int64_t>(
+                    std::min<Units>(Units{*line.value} * order.standing_quantity(), INT64_MAX));
+            }
+        } else if (charged.kind != LineKind::donation) {
+            continue;
+        }
+        line.units -= reduction_of(buyer, charged);
+        if (line.value) {
+            line.gift = std::max<std::int64_t>(line.units - std::max(*line.value, not_kept), 0);
+        }
+        gifts.lines.push_back(std::move(line));
+    }
+    return gifts;
+}
+
+// What the buyer has paid for the lines, without tax and premium.
+Units cost_of(const Gifts& gifts) {
+    Units cost = -gifts.discount;
+    for (const GiftLine& line : gifts.lines) cost += line.units;
+    return cost;
+}
+
+const GiftLine* find_line(const Gifts& gifts, const GiftLine& wanted) {
+    const auto found = std::find_if(gifts.lines.begin(), gifts.lines.end(),
+                                    [&](const GiftLine& one) { return one.is_same_line(wanted); });
+    return found == gifts.lines.end() ? nullptr : &*found;
+}
+
+bool has_unchanged_lines(const Gifts& certified, const Gifts& now) {
+    return std::all_of(certified.lines.begin(), certified.lines.end(), [&](const GiftLine& line) {
+        const GiftLine* const same = find_line(now, line);
+        return same != nullptr && same->units == line.units && same->value == line.value &&
+               same->gift == line.gift;
+    });
+}
+
+void add_to(Gifts& sum, const Gifts& more) {
+    sum.lines.insert(sum.lines.end(), more.lines.begin(), more.lines.end());
+    sum.discount += more.discount;
+}
+
+}  // namespace
+
+Gifts gifts_of(const Sale& sale, const Party& buyer) {
+    Gifts gifts = gifts_in(sale, buyer, true);
+    // Before format 22, a discount at a tax rate that no other line used made the tax negative.
+    // That amount counts as a further discount.
+    gifts.discount -= std::min<Units>(position_of(sale, buyer).tax(), 0);
+    return gifts;
+}
+
+std::int64_t paid_in_full_us(const Sale& sale, const Party& buyer) {
+    const Units total = position_of(sale, buyer).total();
+    std::int64_t since_us = 0;
+    Units paid = 0;
+    for (const Payment& payment : buyer.payments) {
+        paid += payment.units;
+        if (paid < total) {
+            since_us = 0;
+        } else if (since_us == 0) {
+            since_us = payment.time_us;
+        }
+    }
+    return since_us;
+}
+
+std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std::int64_t donated_us,
+                                      bool replaces_all) {
+    const Gifts now = gifts_of(sale, buyer);
+    const bool is_settled = balance_of(sale, buyer) <= 0;
+    const Units paid = sum_of(buyer.payments);
+    DueReceipt due;
+    Gifts kept;
+    Gifts replaced;
+    // The oldest receipts are kept where possible, since their givers may already have filed them.
+    for (std::size_t i = 0; i < buyer.receipts.size(); ++i) {
+        if (!buyer.receipts[i].is_in_force()) continue;
+        const Gifts& certified = buyer.receipts[i].gifts;
+        const bool is_right = has_unchanged_lines(certified, now) &&
+                              kept.discount + certified.discount <= now.discount &&
+                              kept.gift() + certified.gift() <= now.gift() &&
+                              (is_settled || cost_of(kept) + cost_of(certified) <= paid);
+        const bool stays = (is_right && !replaces_all) || mutated("receipts_are_never_corrected");
+        add_to(stays ? kept : replaced, certified);
+        if (!stays) due.replaces.push_back(i);
+    }
+
+    const std::int64_t paid_us = paid_in_full_us(sale, buyer);
+    for (GiftLine line : now.lines) {
+        const GiftLine* const earlier = find_line(replaced, line);
+        if (find_line(kept, line) != nullptr || (earlier == nullptr && !is_settled)) continue;
+        const std::int64_t made_us = line.time_us != 0 ? line.time_us : donated_us;
+        line.time_us = earlier != nullptr ? earlier->time_us : std::max(paid_us, made_us);
+        due.gifts.lines.push_back(std::move(line));
+    }
+    due.gifts.discount = now.discount - kept.discount;
+    const bool is_paid = is_settled || cost_of(kept) + cost_of(due.gifts) <= paid;
+    // When the buyer has the maximum number of receipts, no new gifts are certified, but earlier
+    // receipts can still be withdrawn.
+    if (!is_paid || due.gifts.gift() == 0 || buyer.receipts.size() >= limits::max_documents) {
+        due.gifts = {};
+    }
+    if (due.gifts.lines.empty() && due.replaces.empty()) return std::nullopt;
+    return due;
+}
+
+Units gift_of_format_21(const Sale& sale, const Party& buyer) {
+    return gifts_in(sale, buyer, false).gift();
+}
+
+bool has_prepaid_gift(const Sale& sale, const Party& buyer) {
+    const auto last = std::find_if(buyer.payments.rbegin(), buyer.payments.rend(),
+                                   [](const Payment& payment) { return payment.units > 0; });
+    if (last == buyer.payments.rend() || balance_of(sale, buyer) > 0) return false;
+    const auto is_later_gift = [&](const GiftLine& line) {
+        return line.gift != 0 && last->time_us < line.time_us;
+    };
+    const Gifts gifts = gifts_in(sale, buyer, false);
+    return gifts.gift() > 0 && std::any_of(gifts.lines.begin(), gifts.lines.end(), is_later_gift);
+}
+
+std::optional<GiftReceipt> unnumbered_receipt(const Sale& sale, const Party& buyer) {
+    if (buyer.payments.empty() || balance_of(sale, buyer) > 0) return std::nullopt;
+    GiftReceipt receipt{.time_us = paid_in_full_us(sale, buyer),
+                        .gifts = gifts_of(sale, buyer),
+                        .bidder = buyer.bidder,
+                        .people_version = INT64_MAX,
+                        .sale_name = sale.details.name,
+                        .time_zone = sale.details.time_zone};
+    if (receipt.gifts.gift() == 0) return std::nullopt;
+    for (GiftLine& line : receipt.gifts.lines) line.time_us = receipt.time_us;
+    return receipt;
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,236 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/currency.h"
+#include "services/auction/book/outcome.h"
+#include "services/auction/book/sale/ledger.h"
+#include "services/auction/book/tables/saved_cards.h"
+
+// What the book knows of payment providers (services/auction/cards/README.md). Times are Unix
+// times, and `party` is a buyer's name as it appears on lots, like "#42".
+namespace gavel::auction {
+
+class AccountTable;
+struct Sale;
+
+// The action that logs the intention to open a card page.
+struct StartCheckout {
+    SaleId sale_id = 0;
+    std::string party;
+    std::int64_t balance_units = 0;
+    std::string return_url;
+    bool is_live = false;  // the provider is not in test mode
+    bool operator==(const StartCheckout&) const = default;
+};
+
+// The action that logs the intention to send money back to a card.
+struct RefundCard {
+    SaleId sale_id = 0;
+    std::string party;
+    std::int64_t units = 0;  // positive
+    std::string payment;     // its provider_id; "": the newest one that is large enough
+    bool reduces_price = false;
+    ReducedLine reduces = {};  // with reduces_price
+    bool operator==(const RefundCard&) const = default;
+};
+
+// The action that stops the attempts at a pending refund. It is still recorded if it appears.
+struct GiveUpRefund {
+    SaleId sale_id = 0;
+    std::string party;
+    std::string refund;  // CardCase::name()
+    bool operator==(const GiveUpRefund&) const = default;
+};
+
+// A refund or dispute of a card payment, or a payment that could not be recorded (a mismatch).
+struct CardCase {
+    enum class Kind : std::uint8_t { refund, dispute, mismatch };
+    // The status only advances in this order, so a report that arrives late changes nothing. `done`
+    // means that the money has left the house.
+    enum class Status : std::uint8_t { open, done, failed };
+
+    Kind kind = Kind::refund;
+    Status status = Status::open;
+    std::string party = {};
+    std::string payment = {};
+    std::int64_t units = 0;
+    std::string key = {};  // of the intention; "": it began at the provider
+    std::string id = {};   // at the provider; "": not known
+    std::string reason = {};
+    std::string by = {};
+    bool reduces_price = false;
+    ReducedLine reduces = {};
+    std::int64_t time_us = 0;
+    std::int64_t changed_us = 0;
+    // The currency of `units`, if it differs from the sale's. Such a case is not entered in the
+    // ledger automatically.
+    std::optional<Currency> currency = {};
+    bool is_inquiry = false;   // a dispute that takes no money
+    bool is_given_up = false;  // a refund that counts as failed until the provider reports its end
+
+    const std::string& name() const { return key.empty() ? id : key; }
+    bool is_pending_refund() const { return kind == Kind::refund && status == Status::open; }
+    bool operator==(const CardCase&) const = default;
+};
+
+// The action by which the log's owner logs what the provider has reported.
+struct CardFact {
+    enum class Kind : std::uint8_t {
+        opened,
+        ended,
+        paid,
+        mismatch,
+        refund,
+        dispute,
+        // From format 22 on:
+        unknown,   // the provider's present account does not have the session
+        found,     // a session that a restore has lost; its key is its id
+        searched,  // all lost sessions were found
+        // From format 25 on:
+        saved,      // a card; with the status `failed`, the account's record has no room for it
+        deleted,    // a retired card
+        live_mode,  // the provider is no longer in test mode, so test cards are worthless
+    };
+
+    SaleId sale_id = 0;
+    Kind kind = Kind::opened;
+    std::string key = {};  // of the intention
+    std::string id = {};   // of the session, refund or dispute; "": there is none
+    std::string payment = {};
+    std::int64_t units = 0;
+    CardCase::Status status = CardCase::Status::open;  // `failed`: the card caused a charge to fail
+    std::string text = {};                             // the URL of a session, or a reason
+    // The rest is empty before format 22.
+    std::int64_t time_us = 0;               // of the charge, session, refund or dispute
+    std::optional<Currency> currency = {};  // of a found session, refund or dispute
+    std::string party = {};                 // of a found session
+    bool is_live = false;                   // likewise
+    bool is_inquiry = false;
+    bool is_charge = false;  // the found payment is a charge of a saved card
+
+    bool is_of_case() const { return kind == Kind::refund || kind == Kind::dispute; }
+    bool operator==(const CardFact&) const = default;
+};
+
+// A card page, or the charge of a saved card, until the provider reports its end. It stores all
+// parameters of the call to the provider, so that a new leader repeats the same call.
+struct Checkout {
+    enum class Purpose : std::uint8_t {
+        bill,
+        order,
+        saving,  // it has no sale and no amount
+        charge,  // it has no page; `session` is the id of the payment
+    };
+
+    StartCheckout start;
+    Currency currency;
+    std::string title;
+    std::int64_t time_us = 0;
+    std::string session = {};
+    std::string url = {};
+    std::uint64_t index = 0;  // of its entry; 0 before format 22
+    // If one of these flags is set, the checkout's page is not offered to any guest.
+    bool is_found = false;    // a restore lost it, and a search at the provider found it
+    bool is_unknown = false;  // to the provider; the house may switch back to the former API key
+    Purpose purpose = Purpose::bill;
+    OrderId order = 0;
+    std::uint64_t credential = 0;  // Purpose::saving: the credential that asked for the page
+    std::string card = {};         // of a charge: SavedCard::key
+    bool is_stopped = false;       // its order was released, or its charge must not be made
+
+    bool is_offered() const { return !is_found && !is_unknown && !is_stopped; }
+    bool is_page_of_bill(SaleId sale, const std::string& party) const {
+        return purpose == Purpose::bill && start.sale_id == sale && start.party == party;
+    }
+    bool operator==(const Checkout&) const = default;
+};
+
+struct ProviderPayment {
+    SaleId sale_id = 0;
+    std::string party;
+    std::int64_t units = 0;
+    bool is_from_checkout = false;
+    bool is_test = false;  // no real money has moved; never set before format 22
+    bool operator==(const ProviderPayment&) const = default;
+};
+
+// A card page that an account has opened, or an order that it has let lapse.
+struct CardAttempt {
+    enum class Kind : std::uint8_t { bill, order, saving, lapse };
+
+    Kind kind = Kind::bill;
+    AccountNumber account = 0;
+    std::int64_t time_us = 0;
+    bool operator==(const CardAttempt&) const = default;
+};
+
+// The point at which a restored log ended. The lost entries may have given account numbers above
+// `last_account` to other people than those who hold them now.
+struct RestorePoint {
+    std::uint64_t index = 0;  // of the entry that begins the new generation
+    std::int64_t time_us = 0;
+    AccountNumber last_account = 0;
+    bool operator==(const RestorePoint&) const = default;
+};
+
+// One table for the whole house. It stays in the book when a sale's ledger is archived.
+struct CardTable {
+    std::map<std::string, ProviderPayment> payments;  // by provider_id
+    std::map<std::string, Checkout> checkouts;        // by key, until they are paid or have ended
+    // Sale 0 has the paid sessions whose sale or buyer a restore has lost.
+    std::map<SaleId, std::vector<CardCase>> cases;
+    std::int64_t first_checkout_us = 0;  // of those that were paid
+    std::int64_t last_change_us = 0;     // of a card payment or a case
+    // The earliest restore since the last search for lost sessions.
+    std::optional<RestorePoint> unsearched = {};
+    bool awaits_desk_payments = false;       // from a restore until ConfirmRestore
+    std::vector<CardAttempt> attempts = {};  // of the last day, the oldest first
+
+    const std::vector<CardCase>& cases_of(SaleId sale) const;
+    // The index of the fact's case in cases_of(fact.sale_id), or the size of that list if the case
+    // is new.
+    std::size_t case_named_by(const CardFact& fact) const;
+    // Null unless a checkout has taken this payment.
+    const ProviderPayment* card_payment(const std::string& id) const;
+    // The paid session whose sale or buyer a restore has lost; null if `payment` is not such a
+    // session's payment.
+    const CardCase* unassigned(const std::string& payment) const;
+    // True if a card payment of this buyer could not be recorded, and the desk must resolve it.
+    bool has_mismatch(SaleId sale, const std::string& party) const;
+    // The payment, refund or dispute has moved no real money.
+    bool is_test(const std::string& id) const;
+    std::int64_t refundable_units(const std::string& payment) const;
+    // The sum of the refunds to the buyer's cards that the ledger does not have yet.
+    Units pending_refunds(SaleId sale, const Party& buyer) const;
+    // The checkout that serves this request; null if there is none.
+    const Checkout* checkout_for(const StartCheckout& start) const;
+    const Checkout* page_for(const SaveCard& save) const;
+    // The page of the order that the holder has not paid yet; null if there is none.
+    const Checkout* held_order_of(AccountNumber holder, const AccountTable& accounts) const;
+    bool has_order_or_charge_in(SaleId sale) const;
+    // Nothing if the limits allow the account a further page of this kind.
+    std::optional<OutcomeCode> refusal_of_page(CardAttempt::Kind kind, AccountNumber account,
+                                               std::int64_t now_us) const;
+    void note_attempt(CardAttempt::Kind kind, AccountNumber account, std::int64_t now_us);
+    // The provider may have payments that a restore has lost.
+    bool awaits_provider_payments() const;
+    // A restore has lost a page that the buyer may have paid, or can still pay.
+    bool may_have_lost_page(SaleId sale, const std::string& party) const;
+    // The payment is in a ledger, or waits for the desk as a mismatch.
+    bool has_seen(const std::string& payment) const;
+    // True if applying the fact would change anything. `is_dated` selects the rules of format 22
+    // and later.
+    bool is_changed_by(const CardFact& fact, bool is_dated, const SavedCards& saved) const;
+    bool operator==(const CardTable&) const = default;
+};
+
+// The buyer whose invoice takes this party's payments: the party itself, or its holder if a merge
+// of accounts has moved the invoice.
+std::string payer_of(const Sale& sale, const std::string& party, const AccountTable& accounts);
+
+}  // namespace gavel::auction
