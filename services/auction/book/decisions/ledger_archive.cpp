@@ -1,6 +1,7 @@
 #include <utility>
 #include <variant>
 
+#include "services/auction/book/action_traits.h"
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/sums/positions.h"
 
@@ -14,13 +15,11 @@ namespace {
 // the book, or 0 if there is no such sale.
 SaleId ledger_used_by(const Action& action) {
     const auto sale_of = []<class T>(const T& known) -> SaleId {
-        if constexpr (OnLedger<T> || std::is_same_v<T, SetItem> || std::is_same_v<T, EditSale> ||
-                      std::is_same_v<T, SteerSale>) {
+        static_assert(!OnLedger<T> || traits<T>.ledger == NeededLedger::of_sale,
+                      "an action on a party needs the ledger of its sale");
+        if constexpr (traits<T>.ledger == NeededLedger::of_sale) {
             return known.sale_id;
-        } else if constexpr (std::is_same_v<T, CardFact> || std::is_same_v<T, ChargeCards> ||
-                             std::is_same_v<T, GiveUpCharges>) {
-            return known.sale_id;
-        } else if constexpr (std::is_same_v<T, RecallAuction>) {
+        } else if constexpr (traits<T>.ledger == NeededLedger::of_recalled_lot) {
             return read_auction(known.state).sale_id();
         } else {
             return 0;
