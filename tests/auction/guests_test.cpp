@@ -6,8 +6,6 @@
 namespace gavel::auction {
 namespace {
 
-using GuestChange = ChangeGuests::Change;
-
 Command change_guests(SaleId sale, std::vector<GuestChange> changes) {
     return decode(encode({.action = ChangeGuests{sale, std::move(changes)}}));
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/invariants/card_invariants.h"
 #include "services/auction/book/invariants/invariants.h"

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <variant>
 
 #include "services/auction/book/command.h"
 
@@ -34,7 +33,7 @@ enum class Line : std::uint8_t {
 enum class NeededLedger : std::uint8_t {
     none,     // also for an action on a lot, since a ledger stays in the book as long as its lots
     of_sale,  // that of the action's `sale_id`
-    of_recalled_lot,  // that of the lot in the action's `state`
+    of_lot,   // that of the lot in the action's `state`
 };
 
 class ActionTraits {
@@ -112,7 +111,7 @@ GAVEL_ACTION(GiveUpCharges,      always,             nullptr,      client,      
 GAVEL_ACTION(ConfirmRestore,     always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(SetPartyTerms,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(SkipInvoiceNumbers, always,             nullptr,      client,      none,      none)
-GAVEL_ACTION(RecallAuction,      always,             nullptr,      client,      none,      of_recalled_lot)
+GAVEL_ACTION(RecallAuction,      always,             nullptr,      client,      none,      of_lot)
 GAVEL_ACTION(RecallLedger,       always,             nullptr,      client,      none,      none)
 // A prepare uses the admission and the key of the action that it prepares. action_of() in journal.h
 // determines which act a transaction adds to the journal.
@@ -144,12 +143,5 @@ ActionTraits traits_of(const Action& action);
 
 // The command can have a condition (Command::unchanged_since).
 bool takes_condition(const Action& action);
-
-// Calls `visit` with the action; for a prepare, with the action that it prepares.
-template <class Visit>
-auto visit_requested(const Action& action, Visit visit) {
-    const auto* const prepare = std::get_if<PrepareTransaction>(&action);
-    return prepare != nullptr ? std::visit(visit, prepare->action) : std::visit(visit, action);
-}
 
 }  // namespace gavel::auction

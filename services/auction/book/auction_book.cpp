@@ -5,7 +5,15 @@
 #include <type_traits>
 
 #include "common/base/mutant.h"
+#include "services/auction/book/billing/cards/card_payments.h"
+#include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/billing/cards/saving.h"
 #include "services/auction/book/billing/changes.h"
+#include "services/auction/book/billing/invoices/documents.h"
+#include "services/auction/book/billing/invoices/lines.h"
+#include "services/auction/book/billing/invoices/payments.h"
+#include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/billing/orders/orders.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/own_papers.h"
 #include "services/auction/book/decisions/refusals.h"
@@ -36,6 +44,32 @@ bool may_change_ledgers(const Command& command, const Applied& applied) {
                       std::holds_alternative<PlaceBids>(command.action);
     return !bids || std::any_of(applied.events.begin(), applied.events.end(),
                                 [](const BookEvent& event) { return is_over(event.status); });
+}
+
+// An action belongs to billing if a module in billing/ has a decide() for it, in one of three
+// forms.
+template <class T, class... Target>
+concept BilledWith = requires(Target... target, const T& action, const BillingContext& context) {
+    decide(target..., action, context);
+};
+template <class T>
+concept Billed = BilledWith<T> || BilledWith<T, Sale*> || BilledWith<T, Sale&>;
+
+template <Billed T>
+Outcome decide_in_billing(SaleTable& sales, const T& action, const BillingContext& context) {
+    if constexpr (BilledWith<T>) {
+        return decide(action, context);
+    } else if constexpr (BilledWith<T, Sale*>) {
+        return decide(sales.find_mutable(action.sale_id), action, context);
+    } else {
+        Sale* const sale = sales.find_mutable(action.sale_id);
+        if (sale == nullptr) return {.code = OutcomeCode::no_such_sale, .sale_id = action.sale_id};
+        const Debt debt = debt_of(*sale, PartyId::of(action.party), context);
+        Outcome outcome = decide(*sale, action, context);
+        note_if_cleared(*sale, debt, context);
+        outcome.sale_id = action.sale_id;
+        return outcome;
+    }
 }
 
 }  // namespace
@@ -121,12 +155,12 @@ Applied AuctionBook::take_effect(const Command& command) {
                 is_over(auction.status) ? sales_.find_mutable(auction.sale_id()) : nullptr;
             if (sale != nullptr) {
                 const auto lot = sale->ledger.lots.find(auction.id);
-                const Billing::Context context = billing_context(command);
-                const Billing::Debt debt = Billing::debt_of(
+                const BillingContext context = billing_context(command);
+                const Debt debt = debt_of(
                     *sale, lot == sale->ledger.lots.end() ? PartyId() : lot->second.buyer, context);
                 note_result(*sale, auction, accounts_, last_index_, clock_.at(time_us_),
                             command.rules_version);
-                Billing::note_if_cleared(*sale, debt, context);
+                note_if_cleared(*sale, debt, context);
             }
         }
     }
@@ -255,6 +289,8 @@ Outcome AuctionBook::decide(const Command& command) {
                 return outcome_for(*auction, code_when_locked<T>());
             }
             return decide(*auction, action, command);
+        } else if constexpr (Billed<T>) {
+            return decide_in_billing(sales_, action, billing_context(command));
         } else {
             return decide(action, command);
         }

@@ -28,6 +28,8 @@
 
 namespace gavel::auction {
 
+struct BillingContext;
+
 // An auction that has left the book, for the archive. The heads of a past day, batches of
 // idempotency keys and settled ledgers leave it in the same form, under ids that no auction has.
 struct LeftAuction {
@@ -236,7 +238,8 @@ class AuctionBook {
     std::int64_t rest_us() const;
     std::optional<Receipt> write_journal(const Command& command, const Applied& applied);
 
-    // Creating, bidding and ending are in auction_book.cpp, all other decisions in decisions/.
+    // Creating, bidding and ending are in auction_book.cpp, the other members in decisions/ and
+    // merging/. The actions of billing/ need no member.
     Outcome decide(const Command& command);
     Outcome decide(Auction& auction, const PlaceBid& bid, const Command& command);
     Outcome decide(Auction& auction, const PlaceBids& bids, const Command& command);
@@ -276,32 +279,10 @@ class AuctionBook {
     Outcome decide(const QueueMessages& queued, const Command&);
     Outcome decide(const BeginGeneration& generation, const Command&);
     Outcome decide(const AddReceiptKey& key, const Command& command);
-    Outcome decide(const OnLedger auto& action, const Command& command) {
-        return billing_.apply(sales_.find_mutable(action.sale_id), action,
-                              billing_context(command));
-    }
-    Outcome decide(const SkipInvoiceNumbers& skip, const Command&) { return billing_.apply(skip); }
-    Outcome decide(const CardFact& fact, const Command& command) {
-        return billing_.apply(sales_.find_mutable(fact.sale_id), fact, billing_context(command));
-    }
-    // In tables/saved_cards.cpp and billing/cards/charges.cpp.
-    Outcome decide(const SaveCard& save, const Command& command) {
-        return billing_.apply(save, billing_context(command));
-    }
     Outcome decide(const RemoveCard& removal, const Command&);
     Outcome decide(const ConsentToCharges& consent, const Command&);
-    Outcome decide(const ChargeCards& wanted, const Command& command) {
-        return billing_.apply(sales_.find_mutable(wanted.sale_id), wanted,
-                              billing_context(command));
-    }
-    Outcome decide(const GiveUpCharges& wish, const Command& command) {
-        return billing_.apply(sales_.find_mutable(wish.sale_id), wish, billing_context(command));
-    }
-    Outcome decide(const ConfirmRestore& confirmed, const Command&) {
-        return billing_.apply(confirmed);
-    }
     void end_consents(AccountNumber account);
-    Billing::Context billing_context(const Command& command);
+    BillingContext billing_context(const Command& command);
     template <class OnAccounts>
     requires requires(AccountTable& accounts, OnAccounts action) {
         accounts.apply(action, AccountTable::Context());
@@ -310,7 +291,7 @@ class AuctionBook {
         return accounts_.apply(
             action, {time_us_, account_named(command.caller.value_or("")), command.rules_version});
     }
-    // From format 22 on (decisions/settlements.cpp): see these functions of Billing.
+    // From format 22 on (decisions/settlements.cpp): see billing/gift_receipts/.
     void begin_receipts(const Command& command);
     void follow_ledgers(const Command& command);
     // A merged account keeps its paid documents of past sales, until a command changes their sums.
@@ -319,7 +300,8 @@ class AuctionBook {
     void void_bids_of_deleted(AccountNumber account, const Command& command);
     void void_bids_on_block(AccountNumber account, const Command& command);
     void void_all_bids(const Auction& lot, const std::string& bidder, const Command& command);
-    // The guest lists follow a merge, before the accounts do, and a deletion (guests/).
+    // The guest lists follow a merge, before the accounts do, and a deletion
+    // (decisions/guests.cpp).
     void join_guests(const MergeAccounts& both);
     void remove_guest(AccountNumber deleted);
     // The first command of Command::rules_with_people has come.

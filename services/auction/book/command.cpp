@@ -3,8 +3,6 @@
 #include <type_traits>
 #include <utility>
 
-#include "services/auction/book/action_traits.h"
-
 namespace gavel::auction {
 
 Action::Action() = default;
@@ -20,15 +18,6 @@ Action& Action::operator=(Action&& other) noexcept = default;
 
 bool Action::operator==(const Action& other) const {
     return static_cast<const ActionVariant&>(*this) == other;
-}
-
-ActionTraits traits_of(const Action& action) {
-    return std::visit([]<class T>(const T&) { return traits<T>; }, action);
-}
-
-bool takes_condition(const Action& action) {
-    return auction_of(action) != 0 ||
-           std::visit([]<class T>(const T&) { return OnLedger<T>; }, action);
 }
 
 AuctionId auction_of(const Action& action) {

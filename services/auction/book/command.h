@@ -11,13 +11,13 @@
 #include <vector>
 
 #include "common/base/crypto.h"
+#include "services/auction/book/actions/card_actions.h"
+#include "services/auction/book/actions/item_actions.h"
 #include "services/auction/book/actions/ledger_actions.h"
 #include "services/auction/book/auction.h"
-#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/format/version.h"
 #include "services/auction/book/outcome.h"
 #include "services/auction/book/sale/sale.h"
-#include "services/auction/book/tables/card_table.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"
@@ -289,6 +289,14 @@ struct CopyLot {
     bool operator==(const CopyLot&) const = default;
 };
 
+// Adds or changes entries of the guest list, all or none.
+struct ChangeGuests {
+    SaleId sale_id = 0;
+    // At most limits::max_changed_guests, one for each account.
+    std::vector<GuestChange> changes = {};
+    bool operator==(const ChangeGuests&) const = default;
+};
+
 struct AcceptTerms {
     SaleId sale_id = 0;
     std::string bidder;
@@ -552,6 +560,13 @@ struct Command {
     Action action;
     bool operator==(const Command&) const = default;
 };
+
+// Calls `visit` with the action; for a prepare, with the action that it prepares.
+template <class Visit>
+auto visit_requested(const Action& action, Visit visit) {
+    const auto* const prepare = std::get_if<PrepareTransaction>(&action);
+    return prepare != nullptr ? std::visit(visit, prepare->action) : std::visit(visit, action);
+}
 
 // The auction that the action names, or 0, which is no id.
 AuctionId auction_of(const Action& action);

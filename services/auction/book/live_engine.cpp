@@ -2,14 +2,9 @@
 
 #include <algorithm>
 
-#include "services/auction/book/rules_engine.h"
 #include "services/contract/names.h"
 
 namespace gavel::auction {
-
-Money hammer_price(const Auction& auction) {
-    return is_over(auction.status) ? current_result(auction).price : auction.current_bid();
-}
 
 std::optional<OutcomeCode> live_refusal(const Auction& auction, const LiveMove& move,
                                         Hammer::Edition edition) {

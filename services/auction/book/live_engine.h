@@ -20,9 +20,6 @@ inline LiveMove move_of(const Offer& offer) {
     return {.bidder = offer.bidder, .amount = offer.amount.units, .is_maximum = offer.is_maximum};
 }
 
-// The price for which the lot is or was sold.
-Money hammer_price(const Auction& auction);
-
 // Why the rules refuse the move in the lot's present state; nothing if they allow it. An undo can
 // make a refused move valid again.
 std::optional<OutcomeCode> live_refusal(const Auction& auction, const LiveMove& move,

@@ -4,17 +4,11 @@
 #include <cstdint>
 #include <deque>
 
+#include "services/auction/book/format/clock_offset.h"
 #include "services/auction/book/format/codec.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
-
-inline constexpr std::int64_t max_clock_offset_us = 10'000'000'000'000'000;  // three centuries
-
-void require_clock_offset(std::int64_t offset_us, const auto& codec) {
-    codec.require(offset_us >= -max_clock_offset_us && offset_us <= max_clock_offset_us,
-                  "the offset of a clock is out of range");
-}
 
 // Converts log time to Unix time. The book keeps log time, which never goes back; answers and
 // events show Unix time, which is log time plus the offset that was in force at that time. So a

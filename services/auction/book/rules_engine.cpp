@@ -295,6 +295,10 @@ auto search_ranking(const Auction& auction, auto search) {
 }  // namespace
 
 // Marks and offers are later acts of the auction.
+Money hammer_price(const Auction& auction) {
+    return is_over(auction.status) ? current_result(auction).price : auction.current_bid();
+}
+
 std::int64_t won_us(const Auction& auction) {
     if (!auction.settlement) return auction.journal.last_us;
     const LotOffer* const accepted = auction.settlement->accepted_offer();

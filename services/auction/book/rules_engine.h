@@ -104,6 +104,9 @@ AuctionResult current_result(const Auction& auction);
 // Its price for all units of the lot; 0 unless it is sold.
 std::int64_t sold_units(const Auction& auction);
 
+// The price for which a live lot is or was sold.
+Money hammer_price(const Auction& auction);
+
 // Log time at which current_result() got its winner. REQUIRES: the auction is over.
 std::int64_t won_us(const Auction& auction);
 

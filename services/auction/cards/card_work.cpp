@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "common/base/mutant.h"
 #include "common/logging/logging.h"
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/card_courier.h"
 #include "services/contract/limits.h"

@@ -1,6 +1,7 @@
 #include "services/auction/house/admission.h"
 
 #include "services/auction/book/action_traits.h"
+#include "services/auction/book/billing/orders/orders.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -114,8 +115,8 @@ std::optional<Outcome> refusal_without_limit(const T& action, const AuctionBook&
         const auto code =
             sale == nullptr
                 ? OutcomeCode::no_such_sale
-                : book.billing().refusal_of_order(
-                      *sale, action, *caller, book.accounts(),
+                : refusal_of_order(
+                      *sale, action, *caller, book.accounts(), book.billing().cards(),
                       book.public_clock().at(std::max(book.time_us(), command.time_us)));
         if (!code) return std::nullopt;
         refused.code = *code;

@@ -9,6 +9,7 @@
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/input_fields.h"

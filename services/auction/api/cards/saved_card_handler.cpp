@@ -6,6 +6,7 @@
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/billing/cards/saving.h"
 #include "services/auction/json/input_fields.h"
 
 namespace gavel::auction {
@@ -63,7 +64,7 @@ class SavedCardHandler : public JSONRequestHandler {
         // the log. Otherwise refused requests could fill the log.
         const std::int64_t now_us = book().public_clock().at(house_.clock().now_us());
         if (const auto refusal =
-                book().billing().refusal_to_save(wish, book().accounts(), now_us)) {
+                refusal_to_save(wish, book().accounts(), book().billing().cards(), now_us)) {
             return respond(answer_for({.code = *refusal}, nullptr, 200, true));
         }
         const auto find = [this, wish](const Outcome&) {

@@ -1,6 +1,7 @@
 #include "services/auction/api/cards/saved_card_json.h"
 
 #include "services/auction/attachments/people.h"
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_amounts.h"

@@ -24,7 +24,7 @@ std::string read_table(const json& value) {
     return Field{line, "table"}.text(limits::max_table_bytes);
 }
 
-ChangeGuests::Change read_guest_change(const json& entry) {
+GuestChange read_guest_change(const json& entry) {
     if (!entry.is_object()) throw bad_request("it must be an object");
     const Fields fields(entry);
     fields.allow_only({"account", "paddle", "limit", "table", "checked_in", "invite"});
@@ -32,7 +32,7 @@ ChangeGuests::Change read_guest_change(const json& entry) {
     if (!account.is_number_unsigned() || account == house_account) {
         throw bad_request("account must be the number of an account");
     }
-    ChangeGuests::Change change{account.get<AccountNumber>()};
+    GuestChange change{account.get<AccountNumber>()};
     if (entry.contains("paddle")) change.paddle = read_paddle(entry["paddle"]);
     if (entry.contains("limit")) {
         change.limit_units.emplace();
@@ -56,7 +56,7 @@ void add_entry(SaleObject& out, const Sale& sale, const AccountTable& accounts,
 
 }  // namespace
 
-std::vector<ChangeGuests::Change> read_guest_changes(const json& object) {
+std::vector<GuestChange> read_guest_changes(const json& object) {
     const Fields fields(object);
     fields.allow_only({"guests"});
     const json& list = fields.at("guests").value;
@@ -64,11 +64,11 @@ std::vector<ChangeGuests::Change> read_guest_changes(const json& object) {
         throw bad_request("guests must be a list of 1 to " +
                           std::to_string(limits::max_changed_guests) + " entries");
     }
-    std::vector<ChangeGuests::Change> changes;
+    std::vector<GuestChange> changes;
     std::set<AccountNumber> accounts;
     for (const json& entry : list) {
         try {
-            ChangeGuests::Change change = read_guest_change(entry);
+            GuestChange change = read_guest_change(entry);
             if (!accounts.insert(change.account).second) {
                 throw bad_request("an earlier entry has the same account");
             }

@@ -10,7 +10,7 @@
 namespace gavel::auction {
 
 // The body of a PATCH. Throws HTTPError 400, with the position of the wrong entry.
-std::vector<ChangeGuests::Change> read_guest_changes(const nlohmann::json& object);
+std::vector<GuestChange> read_guest_changes(const nlohmann::json& object);
 
 // Appends an object, after a comma if another one comes before it. The account need not have an
 // entry. `has_bid`: see SaleBidders.

@@ -6,6 +6,7 @@
 
 #include "services/auction/api/cards/card_json.h"
 #include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/contract/names.h"

@@ -3,7 +3,9 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
+#include "services/auction/book/actions/item_actions.h"
 #include "services/auction/book/sale/sale.h"
+#include "services/auction/book/tables/account_table.h"
 
 // Items and orders in requests and responses. The functions `read_…` throw HTTPError
 // 400, and leave the sale and the item to the caller.

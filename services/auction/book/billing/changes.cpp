@@ -2,30 +2,73 @@
 
 #include <utility>
 
+#include "common/base/mutant.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/command.h"
-#include "services/auction/book/sums/positions.h"
-#include "services/auction/rules/discounts.h"
+#include "services/auction/book/rules_engine.h"
 
 namespace gavel::auction {
+namespace {
 
-void shrink_discounts(const Sale& sale, Party& buyer) {
-    fit_discounts_to_lines(sale, buyer);
-    if (sale.ledger.issues_receipts) fit_discounts_to_rates(sale, buyer);
-    for (auto line = buyer.free_lines.rbegin(); line != buyer.free_lines.rend(); ++line) {
-        if (!is_for_bill(*line)) continue;
-        const std::int64_t given = -std::exchange(line->units, 0);
-        const Charges without = position_of(sale, buyer);
-        if (without.total() < 0) continue;
-        const Percent rate = buyer.is_exempt ? 0 : line->tax;
-        line->units = -static_cast<std::int64_t>(
-            largest_discount(without.taxes.at(rate).net, rate, given, without.total(),
-                             sale.details.currency.smallest_units()));
-        break;
-    }
-    std::erase_if(buyer.free_lines,
-                  [](const InvoiceLine& line) { return is_for_bill(line) && line.units == 0; });
+std::string invoiced_title(const std::string& name) {
+    if (name.size() <= limits::max_invoiced_title_bytes) return name;
+    const std::string dots = "…";
+    std::size_t end = limits::max_invoiced_title_bytes - dots.size();
+    while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // do not cut a UTF-8 character
+    return name.substr(0, end) + dots;
 }
+
+// Updates the ledger from the lot's current result. Payments stay with their payer, whatever
+// happens to the lot.
+void note_lot(Ledger& ledger, const Auction& auction, const AccountTable& accounts,
+              std::uint64_t index, std::int64_t now_us, std::uint8_t rules_version) {
+    AuctionResult result = current_result(auction);
+    std::string consignor = auction.rule_state->rules.seller;
+    if (rules_version >= Command::rules_with_complete_documents) {
+        result.winner = ledger.spelling_of(result.winner);
+        consignor = ledger.spelling_of(consignor);
+    }
+    const auto known = ledger.lots.find(auction.id);
+    if (known == ledger.lots.end() && result.winner.empty() && consignor.empty()) return;
+    LedgerLot& lot = ledger.lots[auction.id];
+    if (auction.is_discarded() && rules_version >= Command::rules_with_strict_live_acts) {
+        consignor.clear();
+        if (!lot.consignor.is_nobody()) {
+            ledger.change(ledger.party(lot.consignor).bidder, index).consigned.erase(auction.id);
+        }
+    }
+    // Only move_debts() moves a lot between the accounts of one person.
+    const auto party_for = [&](const std::string& name, const PartyId& present) {
+        const std::string& listed = ledger.party(present).bidder;
+        return accounts.is_one_person(name, listed) ? listed : accounts.holder_named(name);
+    };
+    result.winner = party_for(result.winner, lot.buyer);
+    consignor = party_for(consignor, lot.consignor);
+    LedgerLot now = lot;
+    now.label = {auction.place->lot_number,
+                 invoiced_title(times_text(auction.units()) + auction.name)};
+    now.buyer = PartyId::of(result.winner);
+    now.consignor = PartyId::of(consignor);
+    now.price_units = result.winner.empty() ? 0 : auction.amount_due(result.price).units;
+    if (auction.details) now.hammer_tax = auction.details->hammer_tax;
+    if (auction.details && auction.details->value) {
+        now.value_units = *auction.details->value * auction.units();
+    }
+    if (now.ended_us == 0) now.ended_us = now_us;
+    if (now == lot) return;
+    if (now.buyer != lot.buyer || now.price_units != lot.price_units) {
+        now.marked_units = now.marked_us = 0;
+    }
+    if (now.buyer != lot.buyer) now.collected_us = 0;
+    if (!lot.buyer.is_nobody() && !mutated("invoices_keep_lost_lots")) {
+        ledger.change(ledger.party(lot.buyer).bidder, index).bought.erase(auction.id);
+    }
+    if (!result.winner.empty()) ledger.change(result.winner, index).bought.insert(auction.id);
+    if (!consignor.empty()) ledger.change(consignor, index).consigned.insert(auction.id);
+    lot = std::move(now);
+}
+
+}  // namespace
 
 void note_result(Sale& sale, const Auction& auction, const AccountTable& accounts,
                  std::uint64_t index, std::int64_t now_us, std::uint8_t rules_version) {
@@ -33,7 +76,7 @@ void note_result(Sale& sale, const Auction& auction, const AccountTable& account
     const auto lot = ledger.lots.find(auction.id);
     const auto former =
         lot == ledger.lots.end() ? ledger.parties.end() : ledger.parties.find(lot->second.buyer);
-    ledger.note(auction, accounts, index, now_us, rules_version);
+    note_lot(ledger, auction, accounts, index, now_us, rules_version);
     if (rules_version >= Command::rules_with_complete_documents && former != ledger.parties.end() &&
         former->second.changed_index == index) {
         shrink_discounts(sale, former->second);

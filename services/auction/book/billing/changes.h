@@ -3,13 +3,10 @@
 #include <cstdint>
 
 #include "services/auction/book/sale/sale.h"
+#include "services/auction/book/tables/account_table.h"
 
 // How a ledger follows the changes of its sale and its lots.
 namespace gavel::auction {
-
-// Shrinks or removes the buyer's discounts, the newest first, until neither a line nor the total is
-// negative.
-void shrink_discounts(const Sale& sale, Party& buyer);
 
 // After a change of a lot that is over. `now_us` is Unix time.
 void note_result(Sale& sale, const Auction& auction, const AccountTable& accounts,

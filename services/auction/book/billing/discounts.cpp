@@ -5,23 +5,12 @@
 #include <utility>
 
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/reductions.h"
 #include "services/auction/book/tables/card_table.h"
 #include "services/auction/rules/discounts.h"
 
 namespace gavel::auction {
 namespace {
-
-bool is_named_by(const InvoiceLine& line, const ReducedLine& reduced) {
-    if (line.id != reduced.id) return false;
-    switch (reduced.of) {
-        case ReducedLine::Of::hammer: return line.kind == LineKind::hammer;
-        case ReducedLine::Of::premium: return line.kind == LineKind::premium;
-        case ReducedLine::Of::free_line:
-            return !is_of_lot(line.kind) && line.kind != LineKind::discount;
-        case ReducedLine::Of::whole_bill: break;
-    }
-    return false;
-}
 
 // Returns the buyer's position as if the buyer were not exempt from tax. Discounts use these rates,
 // since an exemption can be revoked.
@@ -93,31 +82,49 @@ void add_share(Party& buyer, InvoiceLine share) {
     buyer.free_lines.push_back(std::move(share));
 }
 
-}  // namespace
-
-bool is_for_bill(const InvoiceLine& line) {
-    return line.kind == LineKind::discount && !line.reduces.names_line();
-}
-
-const InvoiceLine* find_reduced(const std::vector<InvoiceLine>& lines, const ReducedLine& reduced) {
-    if (!reduced.names_line()) return nullptr;
-    const auto found = std::find_if(lines.begin(), lines.end(),
-                                    [&](const auto& line) { return is_named_by(line, reduced); });
-    return found == lines.end() ? nullptr : &*found;
-}
-
-std::int64_t reduction_of(const Party& buyer, const InvoiceLine& line) {
-    std::int64_t sum = 0;
-    for (const InvoiceLine& discount : buyer.free_lines) {
-        if (is_named_by(line, discount.reduces)) sum -= discount.units;
+// Adjusts the discounts after a line was removed, or its amount or tax rate changed.
+void fit_discounts_to_lines(const Sale& sale, Party& buyer) {
+    std::optional<Charges> position;
+    for (auto discount = buyer.free_lines.rbegin(); discount != buyer.free_lines.rend();
+         ++discount) {
+        if (!discount->reduces.names_line()) continue;
+        if (!position) position = taxed_position(sale, buyer);
+        const InvoiceLine* const line = find_reduced(position->lines, discount->reduces);
+        if (line == nullptr) {
+            *discount = {};
+            continue;
+        }
+        discount->tax = line->tax;
+        discount->units +=
+            std::clamp<std::int64_t>(reduction_of(buyer, *line) - line->units, 0, -discount->units);
     }
-    return sum;
+    std::erase_if(buyer.free_lines, has_no_effect);
 }
 
-std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity) {
-    const std::size_t name_from = times_text(ledger.order(line.order).quantity).size();
-    return times_text(quantity) + line.text.substr(name_from);
+// The part of a discount for the whole bill that would make a tax negative moves to other rates.
+void fit_discounts_to_rates(const Sale& sale, Party& buyer) {
+    for (std::size_t i = buyer.free_lines.size(); i-- > 0;) {
+        InvoiceLine& discount = buyer.free_lines[i];
+        if (!is_for_bill(discount) || discount.tax == 0) continue;
+        const Charges position = taxed_position(sale, buyer);
+        const Units excess = std::min<Units>(-position.taxes.at(discount.tax).net, -discount.units);
+        if (excess <= 0) continue;
+        discount.units += static_cast<std::int64_t>(excess);
+        Units room = 0;
+        for (const auto& [percent, sum] : position.taxes) room += std::max<Units>(sum.net, 0);
+        const std::string text = discount.text;
+        for (InvoiceLine& share :
+             divided_discount(position, static_cast<std::int64_t>(std::min(excess, room)),
+                              sale.details.currency.smallest_units())) {
+            share.text = text;
+            add_share(buyer, std::move(share));
+        }
+    }
+    std::erase_if(buyer.free_lines,
+                  [](const InvoiceLine& line) { return is_for_bill(line) && line.units == 0; });
 }
+
+}  // namespace
 
 Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add) {
     const ReducedLine reduced = add.has_no_rate ? only_line_of(buyer) : add.reduces;
@@ -206,41 +213,19 @@ Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards
     return buyer;
 }
 
-void fit_discounts_to_lines(const Sale& sale, Party& buyer) {
-    std::optional<Charges> position;
-    for (auto discount = buyer.free_lines.rbegin(); discount != buyer.free_lines.rend();
-         ++discount) {
-        if (!discount->reduces.names_line()) continue;
-        if (!position) position = taxed_position(sale, buyer);
-        const InvoiceLine* const line = find_reduced(position->lines, discount->reduces);
-        if (line == nullptr) {
-            *discount = {};
-            continue;
-        }
-        discount->tax = line->tax;
-        discount->units +=
-            std::clamp<std::int64_t>(reduction_of(buyer, *line) - line->units, 0, -discount->units);
-    }
-    std::erase_if(buyer.free_lines, has_no_effect);
-}
-
-void fit_discounts_to_rates(const Sale& sale, Party& buyer) {
-    for (std::size_t i = buyer.free_lines.size(); i-- > 0;) {
-        InvoiceLine& discount = buyer.free_lines[i];
-        if (!is_for_bill(discount) || discount.tax == 0) continue;
-        const Charges position = taxed_position(sale, buyer);
-        const Units excess = std::min<Units>(-position.taxes.at(discount.tax).net, -discount.units);
-        if (excess <= 0) continue;
-        discount.units += static_cast<std::int64_t>(excess);
-        Units room = 0;
-        for (const auto& [percent, sum] : position.taxes) room += std::max<Units>(sum.net, 0);
-        const std::string text = discount.text;
-        for (InvoiceLine& share :
-             divided_discount(position, static_cast<std::int64_t>(std::min(excess, room)),
-                              sale.details.currency.smallest_units())) {
-            share.text = text;
-            add_share(buyer, std::move(share));
-        }
+void shrink_discounts(const Sale& sale, Party& buyer) {
+    fit_discounts_to_lines(sale, buyer);
+    if (sale.ledger.issues_receipts) fit_discounts_to_rates(sale, buyer);
+    for (auto line = buyer.free_lines.rbegin(); line != buyer.free_lines.rend(); ++line) {
+        if (!is_for_bill(*line)) continue;
+        const std::int64_t given = -std::exchange(line->units, 0);
+        const Charges without = position_of(sale, buyer);
+        if (without.total() < 0) continue;
+        const Percent rate = buyer.is_exempt ? 0 : line->tax;
+        line->units = -static_cast<std::int64_t>(
+            largest_discount(without.taxes.at(rate).net, rate, given, without.total(),
+                             sale.details.currency.smallest_units()));
+        break;
     }
     std::erase_if(buyer.free_lines,
                   [](const InvoiceLine& line) { return is_for_bill(line) && line.units == 0; });

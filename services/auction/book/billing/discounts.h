@@ -14,15 +14,6 @@ namespace gavel::auction {
 
 struct CardTable;
 
-// True for a discount that names no line.
-bool is_for_bill(const InvoiceLine& line);
-// Null if the discount is for the whole bill, or the lines lack the one that it names.
-const InvoiceLine* find_reduced(const std::vector<InvoiceLine>& lines, const ReducedLine& reduced);
-// The sum of the buyer's discounts that name this line; positive.
-std::int64_t reduction_of(const Party& buyer, const InvoiceLine& line);
-// The text of an order's line for another quantity, like "2 × Seat".
-std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity);
-
 struct Discounts {
     OutcomeCode code = OutcomeCode::accepted;
     // The lines have no ids yet. If `code` is a refusal, they hold the part that is still possible,
@@ -43,9 +34,8 @@ Discounts discounts_for_payment(const Sale& sale, const Party& buyer, const Reco
 // The buyer with the discounts that pending refunds to cards will give on single lines.
 Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards);
 
-// These two adjust the discounts after a line was removed, or its amount or tax rate changed.
-void fit_discounts_to_lines(const Sale& sale, Party& buyer);
-// The part of a discount for the whole bill that would make a tax negative moves to other rates.
-void fit_discounts_to_rates(const Sale& sale, Party& buyer);
+// Shrinks or removes the buyer's discounts, the newest first, until neither a line nor the total is
+// negative.
+void shrink_discounts(const Sale& sale, Party& buyer);
 
 }  // namespace gavel::auction

@@ -19,7 +19,7 @@ SaleId ledger_used_by(const Action& action) {
                       "an action on a party needs the ledger of its sale");
         if constexpr (traits<T>.ledger == NeededLedger::of_sale) {
             return known.sale_id;
-        } else if constexpr (traits<T>.ledger == NeededLedger::of_recalled_lot) {
+        } else if constexpr (traits<T>.ledger == NeededLedger::of_lot) {
             return read_auction(known.state).sale_id();
         } else {
             return 0;

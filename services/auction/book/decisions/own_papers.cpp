@@ -47,11 +47,6 @@ bool favours_clerk(const AuctionBook& book, const ActLive& act, const Command& c
 
 }  // namespace
 
-bool is_clerk(const AccountTable& accounts, std::string_view name) {
-    const Account* const account = accounts.find(account_named(name));
-    return account != nullptr && account->rights.role == Role::clerk;
-}
-
 bool changes_own_papers(const AuctionBook& book, const Command& command) {
     if (command.rules_version < Command::rules_with_complete_documents || !command.caller) {
         return false;

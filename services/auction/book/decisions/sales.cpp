@@ -3,6 +3,7 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/changes.h"
+#include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/live_engine.h"
@@ -208,7 +209,7 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
             add_act(*auction, act, by);
     }
     if (step != SaleStep::discard) return sales_.watch(sale.id);
-    Billing::release_orders(sale, accounts_);
+    release_orders(sale, accounts_);
     sales_.remove(sale.id);
 }
 

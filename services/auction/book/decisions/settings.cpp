@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/cards/card_payments.h"
 
 // The part of AuctionBook that changes the whole house: its settings, its clock, and the ends of
 // all auctions.
@@ -13,7 +14,7 @@ Outcome AuctionBook::decide(const SetSetting& change, const Command&) {
 
 Outcome AuctionBook::decide(const BeginGeneration& generation, const Command& command) {
     generations_.emplace(last_index_, generation.id);
-    billing_.note_restore(billing_context(command));
+    note_restore(billing_context(command));
     return {.code = OutcomeCode::accepted};
 }
 

@@ -5,6 +5,8 @@
 
 #include "common/base/mutant.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/gift_receipts/gift_receipts.h"
+#include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/rules_engine.h"
@@ -30,7 +32,7 @@ bool has_no_bidders(const Auction& auction) {
 
 }  // namespace
 
-Billing::Context AuctionBook::billing_context(const Command& command) {
+BillingContext AuctionBook::billing_context(const Command& command) {
     return {.index = last_index_,
             .log_us = time_us_,
             .unix_us = clock_.at(time_us_),
@@ -38,6 +40,7 @@ Billing::Context AuctionBook::billing_context(const Command& command) {
             .settings = settings_,
             .accounts = accounts_,
             .messages = messages_,
+            .billing = billing_,
             .rules_version = command.rules_version};
 }
 
@@ -45,14 +48,14 @@ void AuctionBook::begin_receipts(const Command& command) {
     if (rules_version_ < Command::rules_with_gift_receipts) return;
     for (const auto& [id, sale] : sales_.all()) {
         if (sale.ledger.issues_receipts) continue;
-        Billing::begin_receipts(*sales_.find_mutable(id), billing_context(command));
+        auction::begin_receipts(*sales_.find_mutable(id), billing_context(command));
     }
 }
 
 void AuctionBook::follow_ledgers(const Command& command) {
     for (const auto& [id, sale] : sales_.all()) {
         if (!sale.ledger.issues_receipts || !sale.ledger.is_changed_by(last_index_)) continue;
-        billing_.follow_changes(*sales_.find_mutable(id), billing_context(command));
+        follow_changes(*sales_.find_mutable(id), billing_context(command));
     }
 }
 
@@ -93,7 +96,7 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
     }
     for (const auto& [sale_id, ids] : in_sales) {
         outcome.affected +=
-            Billing::mark_lots(*sales_.find_mutable(sale_id), ids, mark, billing_context(command));
+            mark_lots(*sales_.find_mutable(sale_id), ids, mark, billing_context(command));
     }
     return outcome;
 }

@@ -27,7 +27,7 @@ void fields(Is<GuestList> auto& list, Codec& codec) {
     }
 }
 
-void fields(Is<ChangeGuests::Change> auto& change, auto& codec) {
+void fields(Is<GuestChange> auto& change, auto& codec) {
     codec(change.account);
     codec.numbered(field<1, 23>(change.paddle),         //
                    field<2, 23>(change.limit_units),    //

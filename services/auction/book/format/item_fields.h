@@ -1,5 +1,6 @@
 #pragma once
 
+#include "services/auction/book/actions/item_actions.h"
 #include "services/auction/book/format/ledger_fields.h"
 #include "services/auction/book/sale/item.h"
 

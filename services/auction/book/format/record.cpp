@@ -4,9 +4,9 @@
 #include "common/base/bytes.h"
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/command.h"
+#include "services/auction/book/format/clock_offset.h"
 #include "services/auction/book/format/encoding.h"
 #include "services/auction/book/format/guest_fields.h"
-#include "services/auction/book/public_clock.h"
 
 namespace gavel::auction {
 namespace {

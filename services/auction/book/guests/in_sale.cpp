@@ -5,6 +5,14 @@
 
 namespace gavel::auction {
 
+std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, AccountNumber holder) {
+    const auto consent = sale.card_consents.find(holder);
+    const SavedCard* const card = accounts.cards().find(holder);
+    if (consent == sale.card_consents.end() || card == nullptr) return 0;
+    const std::uint64_t credential = consent->second.credential;
+    return credential == 0 || credential == card->credential ? consent->second.units : 0;
+}
+
 bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
     const Account* const account = accounts.find(number);
     if (account == nullptr || sale.details.card_limit_units <= account->rights.limit_units) {

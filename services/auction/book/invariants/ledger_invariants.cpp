@@ -5,10 +5,11 @@
 #include <utility>
 
 #include "services/auction/book/auction_book.h"
-#include "services/auction/book/billing/discounts.h"
+#include "services/auction/book/billing/invoices/moved_debts.h"
 #include "services/auction/book/invariants/invariants.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
 namespace {
@@ -131,7 +132,7 @@ void check_merged(const Sale& sale, const Party& party, const AccountTable& acco
     const AccountNumber number = account_named(party.bidder);
     if (!accounts.is_merged(number)) return;
     assert(!accounts.is_merged(accounts.holder_of(number)));
-    if (!Billing::has_room_to_merge(sale, {number, accounts.holder_of(number)})) return;
+    if (!has_room_to_merge(sale, {number, accounts.holder_of(number)})) return;
     for (const Side side : {Side::buyer, Side::consignor}) {
         assert(not_issued(position_of(sale, party, side), party, side).lines.empty());
     }

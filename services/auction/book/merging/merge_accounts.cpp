@@ -2,6 +2,7 @@
 #include <variant>
 
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/invoices/moved_debts.h"
 
 // The part of AuctionBook that merges accounts.
 namespace gavel::auction {
@@ -39,7 +40,7 @@ Outcome AuctionBook::decide(const MergeAccounts& both, const Command& command) {
     if (const auto refusal = accounts_.refusal_to_merge(both)) return {.code = *refusal};
     if (could_win_own_lot(*this, both, command)) return {.code = OutcomeCode::leads_own_lot};
     for (const auto& [id, sale] : sales_.all()) {
-        if (!Billing::has_room_to_merge(sale, both)) return {.code = OutcomeCode::invoice_full};
+        if (!has_room_to_merge(sale, both)) return {.code = OutcomeCode::invoice_full};
         if (sale.ledger.party({both.account}).has_pending_charge() ||
             sale.ledger.party({both.into}).has_pending_charge()) {
             return {.code = OutcomeCode::charge_pending};
@@ -49,9 +50,9 @@ Outcome AuctionBook::decide(const MergeAccounts& both, const Command& command) {
     end_consents(both.into);
     join_guests(both);
     accounts_.merge(both);
-    const Billing::Context context = billing_context(command);
+    const BillingContext context = billing_context(command);
     for (const auto& [id, sale] : sales_.all()) {
-        billing_.move_debts(*sales_.find_mutable(id), both.account, context);
+        move_debts(*sales_.find_mutable(id), both.account, context);
     }
     return merged;
 }
@@ -63,14 +64,14 @@ void AuctionBook::move_reopened_debts(const Command& command, const Applied& app
                                    is_over(applied.outcome.status) ||
                                    std::holds_alternative<MarkSettlement>(command.action);
     if (!may_change_ledger) return;
-    const Billing::Context context = billing_context(command);
+    const BillingContext context = billing_context(command);
     for (const auto& [id, sale] : sales_.all()) {
         const bool is_recalled = recall != nullptr && recall->sale_id == id;
         const Ledger& ledger = sale.ledger;
         if (!is_recalled && !ledger.is_changed_by(last_index_)) continue;
         for (const auto& [number, holder] : accounts_.merged_into()) {
             if (!is_recalled && ledger.last_change_of({number}) != last_index_) continue;
-            billing_.move_debts(*sales_.find_mutable(id), number, context);
+            move_debts(*sales_.find_mutable(id), number, context);
         }
     }
 }

@@ -124,4 +124,15 @@ std::string folded_name(std::string_view name) {
     return folded;
 }
 
+std::string paddle_key(std::string_view paddle) {
+    const auto is_figure = [](char c) { return c >= '0' && c <= '9'; };
+    const std::string letters = folded_name(paddle);
+    std::string key;
+    for (std::size_t i = 0; i < letters.size(); ++i) {
+        const bool begins_number = key.empty() || !is_figure(key.back());
+        if (letters[i] != '0' || !begins_number || !is_figure(letters[i + 1])) key += letters[i];
+    }
+    return key;
+}
+
 }  // namespace gavel::auction

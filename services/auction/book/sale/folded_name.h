@@ -10,4 +10,7 @@ namespace gavel::auction {
 // Bytes that are not UTF-8 stay.
 std::string folded_name(std::string_view name);
 
+// Two paddles are the same if their keys are equal. The key ignores case and leading zeros.
+std::string paddle_key(std::string_view paddle);
+
 }  // namespace gavel::auction

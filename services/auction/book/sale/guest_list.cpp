@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "services/auction/book/tables/paddle_table.h"
+#include "services/auction/book/sale/folded_name.h"
 
 namespace gavel::auction {
 
@@ -20,7 +20,7 @@ AccountNumber GuestList::with_paddle(std::string_view paddle) const {
 
 // Returns the guest's entry after the change. If the change repeats the guest's first paddle, as a
 // second import of the same file does, the further paddles from a merge are kept.
-Guest GuestList::after(const ChangeGuests::Change& change) const {
+Guest GuestList::after(const GuestChange& change) const {
     if (change.removes) return {};
     const Guest* const known = find(change.account);
     Guest guest = known == nullptr ? Guest() : *known;
@@ -35,8 +35,7 @@ Guest GuestList::after(const ChangeGuests::Change& change) const {
     return guest;
 }
 
-const ChangeGuests::Change* GuestList::first_clash(
-    const std::vector<ChangeGuests::Change>& changes) const {
+const GuestChange* GuestList::first_clash(const std::vector<GuestChange>& changes) const {
     std::set<AccountNumber> changed;
     for (const auto& change : changes) changed.insert(change.account);
     std::set<std::string> taken;
@@ -51,7 +50,7 @@ const ChangeGuests::Change* GuestList::first_clash(
 }
 
 // All old entries are removed before any new one is added, so that two guests can swap paddles.
-void GuestList::apply(const std::vector<ChangeGuests::Change>& changes) {
+void GuestList::apply(const std::vector<GuestChange>& changes) {
     std::vector<Guest> guests;
     guests.reserve(changes.size());
     for (const auto& change : changes) {

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "services/auction/book/auction.h"
 #include "services/contract/account.h"
 
 namespace gavel::auction {
@@ -24,21 +23,16 @@ struct Guest {
     bool operator==(const Guest&) const = default;
 };
 
-// Adds or changes entries, all or none. Values that are absent stay.
-struct ChangeGuests {
-    struct Change {
-        AccountNumber account = 0;
-        std::optional<std::string> paddle = {};  // "": none
-        std::optional<std::optional<std::int64_t>> limit_units = {};
-        std::optional<std::string> table = {};
-        std::optional<bool> is_checked_in = {};
-        bool invites = false;  // queues a mail, unless the sale is a rehearsal
-        bool removes = false;  // removes the entry; the other fields are ignored
-        bool operator==(const Change&) const = default;
-    };
-    SaleId sale_id = 0;
-    std::vector<Change> changes = {};  // at most limits::max_changed_guests, one for each account
-    bool operator==(const ChangeGuests&) const = default;
+// Adds or changes one entry. Values that are absent stay.
+struct GuestChange {
+    AccountNumber account = 0;
+    std::optional<std::string> paddle = {};  // "": none
+    std::optional<std::optional<std::int64_t>> limit_units = {};
+    std::optional<std::string> table = {};
+    std::optional<bool> is_checked_in = {};
+    bool invites = false;  // queues a mail, unless the sale is a rehearsal
+    bool removes = false;  // removes the entry; the other fields are ignored
+    bool operator==(const GuestChange&) const = default;
 };
 
 // The guest list of a sale. No merged or deleted account has an entry, and no two entries have the
@@ -53,9 +47,9 @@ class GuestList {
     AccountNumber with_paddle(std::string_view paddle) const;
 
     // The first change that would give the same paddle to two entries; null if there is none.
-    const ChangeGuests::Change* first_clash(const std::vector<ChangeGuests::Change>& changes) const;
+    const GuestChange* first_clash(const std::vector<GuestChange>& changes) const;
     // REQUIRES: there is no first_clash()
-    void apply(const std::vector<ChangeGuests::Change>& changes);
+    void apply(const std::vector<GuestChange>& changes);
     void remove(AccountNumber account);
     // `into` takes over the entry of `account`. If either entry has a limit, the joined one gets
     // `limit_units`.
@@ -68,7 +62,7 @@ class GuestList {
   private:
     // False if another entry has one of its paddles.
     bool add(AccountNumber account, Guest guest);
-    Guest after(const ChangeGuests::Change& change) const;
+    Guest after(const GuestChange& change) const;
 
     std::map<AccountNumber, Guest> entries_;
     std::map<std::string, AccountNumber> by_paddle_;  // by paddle_key()

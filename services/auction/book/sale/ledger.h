@@ -19,7 +19,10 @@
 
 namespace gavel::auction {
 
-class AccountTable;
+// The number in a name like "#42"; 0 for all other names.
+inline AccountNumber account_named(std::string_view name) {
+    return name.starts_with('#') ? parse_account_name(name).value_or(0) : 0;
+}
 
 // A buyer or consignor: an account, or a free-text name with its ASCII letters in lower case.
 // Ledger::spelling_of() matches names that differ in the case of other letters.
@@ -203,7 +206,7 @@ struct Ledger {
     std::set<std::pair<std::string, std::string>> spellings = {};
     std::vector<Order> orders = {};
     std::uint64_t last_rehearsal_receipt = 0;
-    bool issues_receipts = false;  // Billing::begin_receipts() has seen it
+    bool issues_receipts = false;  // begin_receipts() has seen it
 
     const Order& order(OrderId id) const { return orders.at(id - 1); }
     // The name of the party that differs from this one only in case; without one, this name.
@@ -220,9 +223,6 @@ struct Ledger {
     std::uint64_t last_change_of(const PartyId& id) const;
     // Notes that this entry changes the gifts of those who have paid for the consignor's lots.
     void change_buyers_of(const Party& consignor, std::uint64_t index);
-    // Follows the result and the title of a lot that is over.
-    void note(const Auction& auction, const AccountTable& accounts, std::uint64_t index,
-              std::int64_t now_us, std::uint8_t rules_version);
     // True if the ledger contains orders, invoices or consignors' entries, which must not be lost.
     bool has_entries() const;
     bool operator==(const Ledger&) const = default;

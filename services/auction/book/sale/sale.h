@@ -14,7 +14,6 @@
 #include "services/auction/book/sale/guest_list.h"
 #include "services/auction/book/sale/ledger.h"
 #include "services/auction/book/sale/presentation.h"
-#include "services/auction/book/tables/saved_cards.h"
 
 namespace gavel::auction {
 
@@ -52,6 +51,14 @@ enum class SaleStep : std::uint8_t { open, pause, resume, close, discard, move_e
 const char* to_string(SaleState state);
 // The name of its route, and of its act in a journal.
 const char* to_string(SaleStep step);
+
+// The most that a guest allows the house to charge to her saved card in one sale.
+struct CardConsent {
+    std::int64_t units = 0;
+    // If not 0, the consent holds only for a card that this credential has saved.
+    std::uint64_t credential = 0;
+    bool operator==(const CardConsent&) const = default;
+};
 
 // An event with a catalogue. Part of the book.
 struct Sale {

@@ -7,6 +7,7 @@
 #include "services/auction/book/format/encoding.h"
 #include "services/auction/book/format/guest_fields.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/snapshot/card_table_fields.h"
 
 // The whole book as bytes (codec.h): AuctionBook::serialize() and deserialize().
 namespace gavel::auction {

@@ -1,5 +1,6 @@
 #include "common/base/mutant.h"
 #include "services/auction/book/format/encoding.h"
+#include "services/auction/book/snapshot/card_table_fields.h"
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/transaction_table.h"
 

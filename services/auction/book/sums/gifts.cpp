@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "common/base/mutant.h"
-#include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
 namespace {

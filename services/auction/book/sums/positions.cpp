@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "services/auction/book/billing/discounts.h"
+#include "services/auction/book/sums/reductions.h"
 #include "services/auction/rules/catalogue.h"
 
 namespace gavel::auction {

@@ -447,4 +447,9 @@ void AccountTable::add_open_auction(AccountNumber owner, int sign) {
     });
 }
 
+bool is_clerk(const AccountTable& accounts, std::string_view name) {
+    const Account* const account = accounts.find(account_named(name));
+    return account != nullptr && account->rights.role == Role::clerk;
+}
+
 }  // namespace gavel::auction

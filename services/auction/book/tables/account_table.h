@@ -14,6 +14,7 @@
 #include "services/auction/book/format/codec.h"
 #include "services/auction/book/tables/commitments.h"
 #include "services/auction/book/tables/paddle_table.h"
+#include "services/auction/book/tables/saved_cards.h"
 #include "services/contract/account.h"
 
 namespace gavel::auction {
@@ -65,11 +66,6 @@ struct Cost {
     std::int64_t units = 0;
     LimitScope scope = unknown_currency;
 };
-
-// The number in a name like "#42"; 0 for all other names.
-inline AccountNumber account_named(std::string_view name) {
-    return name.starts_with('#') ? parse_account_name(name).value_or(0) : 0;
-}
 
 // The accounts, their credentials, and the sum that each has committed to pay. Part of the book.
 // Not thread-safe.
@@ -258,5 +254,8 @@ class AccountTable {
     std::map<CredentialId, UsedLink> used_links_;  // mailed ones
     std::set<std::pair<std::int64_t, CredentialId>> used_links_by_expiry_;
 };
+
+// `name` is like "#7".
+bool is_clerk(const AccountTable& accounts, std::string_view name);
 
 }  // namespace gavel::auction

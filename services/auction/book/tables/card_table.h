@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/currency.h"
+#include "services/auction/book/actions/card_actions.h"
 #include "services/auction/book/outcome.h"
 #include "services/auction/book/sale/ledger.h"
 #include "services/auction/book/tables/saved_cards.h"
@@ -17,105 +18,6 @@ namespace gavel::auction {
 
 class AccountTable;
 struct Sale;
-
-// The action that logs the intention to open a card page.
-struct StartCheckout {
-    SaleId sale_id = 0;
-    std::string party;
-    std::int64_t balance_units = 0;
-    std::string return_url;
-    bool is_live = false;  // the provider is not in test mode
-    bool operator==(const StartCheckout&) const = default;
-};
-
-// The action that logs the intention to send money back to a card.
-struct RefundCard {
-    SaleId sale_id = 0;
-    std::string party;
-    std::int64_t units = 0;  // positive
-    std::string payment;     // its provider_id; "": the newest one that is large enough
-    bool reduces_price = false;
-    ReducedLine reduces = {};  // with reduces_price
-    bool operator==(const RefundCard&) const = default;
-};
-
-// The action that stops the attempts at a pending refund. It is still recorded if it appears.
-struct GiveUpRefund {
-    SaleId sale_id = 0;
-    std::string party;
-    std::string refund;  // CardCase::name()
-    bool operator==(const GiveUpRefund&) const = default;
-};
-
-// A refund or dispute of a card payment, or a payment that could not be recorded (a mismatch).
-struct CardCase {
-    enum class Kind : std::uint8_t { refund, dispute, mismatch };
-    // The status only advances in this order, so a report that arrives late changes nothing. `done`
-    // means that the money has left the house.
-    enum class Status : std::uint8_t { open, done, failed };
-
-    Kind kind = Kind::refund;
-    Status status = Status::open;
-    std::string party = {};
-    std::string payment = {};
-    std::int64_t units = 0;
-    std::string key = {};  // of the intention; "": it began at the provider
-    std::string id = {};   // at the provider; "": not known
-    std::string reason = {};
-    std::string by = {};
-    bool reduces_price = false;
-    ReducedLine reduces = {};
-    std::int64_t time_us = 0;
-    std::int64_t changed_us = 0;
-    // The currency of `units`, if it differs from the sale's. Such a case is not entered in the
-    // ledger automatically.
-    std::optional<Currency> currency = {};
-    bool is_inquiry = false;   // a dispute that takes no money
-    bool is_given_up = false;  // a refund that counts as failed until the provider reports its end
-
-    const std::string& name() const { return key.empty() ? id : key; }
-    bool is_pending_refund() const { return kind == Kind::refund && status == Status::open; }
-    bool operator==(const CardCase&) const = default;
-};
-
-// The action by which the log's owner logs what the provider has reported.
-struct CardFact {
-    enum class Kind : std::uint8_t {
-        opened,
-        ended,
-        paid,
-        mismatch,
-        refund,
-        dispute,
-        // From format 22 on:
-        unknown,   // the provider's present account does not have the session
-        found,     // a session that a restore has lost; its key is its id
-        searched,  // all lost sessions were found
-        // From format 25 on:
-        saved,      // a card; with the status `failed`, the account's record has no room for it
-        deleted,    // a retired card
-        live_mode,  // the provider is no longer in test mode, so test cards are worthless
-    };
-
-    SaleId sale_id = 0;
-    Kind kind = Kind::opened;
-    std::string key = {};  // of the intention
-    std::string id = {};   // of the session, refund or dispute; "": there is none
-    std::string payment = {};
-    std::int64_t units = 0;
-    CardCase::Status status = CardCase::Status::open;  // `failed`: the card caused a charge to fail
-    std::string text = {};                             // the URL of a session, or a reason
-    // The rest is empty before format 22.
-    std::int64_t time_us = 0;               // of the charge, session, refund or dispute
-    std::optional<Currency> currency = {};  // of a found session, refund or dispute
-    std::string party = {};                 // of a found session
-    bool is_live = false;                   // likewise
-    bool is_inquiry = false;
-    bool is_charge = false;  // the found payment is a charge of a saved card
-
-    bool is_of_case() const { return kind == Kind::refund || kind == Kind::dispute; }
-    bool operator==(const CardFact&) const = default;
-};
 
 // A card page, or the charge of a saved card, until the provider reports its end. It stores all
 // parameters of the call to the provider, so that a new leader repeats the same call.

@@ -1,19 +1,6 @@
 #include "services/auction/book/tables/paddle_table.h"
 
-#include "services/auction/book/sale/folded_name.h"
-
 namespace gavel::auction {
-
-std::string paddle_key(std::string_view paddle) {
-    const auto is_figure = [](char c) { return c >= '0' && c <= '9'; };
-    const std::string letters = folded_name(paddle);
-    std::string key;
-    for (std::size_t i = 0; i < letters.size(); ++i) {
-        const bool begins_number = key.empty() || !is_figure(key.back());
-        if (letters[i] != '0' || !begins_number || !is_figure(letters[i + 1])) key += letters[i];
-    }
-    return key;
-}
 
 std::string PaddleTable::of(AccountNumber number) const {
     if (const auto found = chosen_.find(number); found != chosen_.end()) return found->second;

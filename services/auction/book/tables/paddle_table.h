@@ -5,12 +5,10 @@
 #include <string_view>
 
 #include "services/auction/book/format/codec.h"
+#include "services/auction/book/sale/folded_name.h"
 #include "services/contract/account.h"
 
 namespace gavel::auction {
-
-// Two paddles are the same if their keys are equal. The key ignores case and leading zeros.
-std::string paddle_key(std::string_view paddle);
 
 // The paddles that the house has chosen. Any other account has its number as a paddle, unless that
 // is a chosen one, and takes no memory here. Part of the book. Not thread-safe.

@@ -4,39 +4,11 @@
 #include <map>
 #include <string>
 
-#include "services/auction/book/auction.h"
 #include "services/contract/account.h"
 
-// The cards that guests have saved at the provider, and what the house may charge to them
-// (services/auction/cards/README.md). A `credential` is the CredentialId of a request.
+// The cards that guests have saved at the provider (services/auction/cards/README.md). A
+// `credential` is the CredentialId of a request.
 namespace gavel::auction {
-
-class AccountTable;
-struct Sale;
-
-// The action that logs the intention to open the page on which a guest saves a card.
-struct SaveCard {
-    AccountNumber account = 0;
-    std::string return_url;
-    bool is_live = false;  // the provider is not in test mode
-    std::uint64_t credential = 0;
-    bool operator==(const SaveCard&) const = default;
-};
-
-// The action that removes an account's saved card. It also ends the account's consents.
-struct RemoveCard {
-    AccountNumber account = 0;
-    bool operator==(const RemoveCard&) const = default;
-};
-
-struct ConsentToCharges {
-    SaleId sale_id = 0;
-    AccountNumber account = 0;
-    std::int64_t units = 0;  // the most that all charges of the sale may add up to; 0: none
-    std::uint64_t credential = 0;
-    bool is_proved = false;  // Credential::is_proved
-    bool operator==(const ConsentToCharges&) const = default;
-};
 
 // The card's digits and the provider's ids of the person are in the account's erasable record,
 // under `key`.
@@ -64,13 +36,6 @@ struct RetiredCard {
     bool operator==(const RetiredCard&) const = default;
 };
 
-struct CardConsent {
-    std::int64_t units = 0;
-    // If not 0, the consent holds only for a card that this credential has saved.
-    std::uint64_t credential = 0;
-    bool operator==(const CardConsent&) const = default;
-};
-
 // No merged or deleted account has a card. Part of the book.
 struct SavedCards {
     std::map<AccountNumber, SavedCard> by_account;
@@ -88,8 +53,5 @@ struct SavedCards {
     void retire_test_cards();
     bool operator==(const SavedCards&) const = default;
 };
-
-// The total that the holder has agreed to in this sale; 0 without a saved card or a consent to it.
-std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, AccountNumber holder);
 
 }  // namespace gavel::auction

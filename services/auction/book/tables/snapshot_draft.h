@@ -13,7 +13,7 @@
 
 namespace gavel::auction {
 
-// Defined in snapshot.cpp.
+// Defined in snapshot/snapshot.cpp.
 void write_auction_to(Encoder& out, const Auction& auction);
 
 // A snapshot that is written a few auctions at a time while the book keeps applying commands. It

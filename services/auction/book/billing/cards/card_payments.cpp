@@ -1,22 +1,26 @@
+#include "services/auction/book/billing/cards/card_payments.h"
+
 #include <algorithm>
 #include <utility>
 
 #include "common/base/mutant.h"
-#include "services/auction/book/billing/billing.h"
+#include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/billing/cards/saving.h"
 #include "services/auction/book/billing/discounts.h"
+#include "services/auction/book/billing/invoices/payments.h"
+#include "services/auction/book/billing/orders/held_orders.h"
 #include "services/auction/book/sums/positions.h"
 
-// The part of Billing that records the payments made through providers.
 namespace gavel::auction {
 namespace {
 
-bool has_dated_cards(const Billing::Context& context) {
+bool has_dated_cards(const BillingContext& context) {
     return context.rules_version >= Command::rules_with_dated_cards;
 }
 
 // Returns the time that the provider reports for a fact, limited so that it is neither before
 // `cause_us` nor in the future.
-std::int64_t time_of(const CardFact& fact, std::int64_t cause_us, const Billing::Context& context) {
+std::int64_t time_of(const CardFact& fact, std::int64_t cause_us, const BillingContext& context) {
     if (fact.time_us == 0) return context.unix_us;
     return std::min(std::max(fact.time_us, cause_us), context.unix_us);
 }
@@ -27,7 +31,7 @@ std::int64_t time_of_payment(const Party& buyer, const std::string& id) {
     return found == nullptr ? 0 : found->time_us;
 }
 
-void give_up(CardCase& refund, const Billing::Context& context) {
+void give_up(CardCase& refund, const BillingContext& context) {
     refund.status = CardCase::Status::failed;
     refund.is_given_up = true;
     refund.changed_us = context.unix_us;
@@ -42,204 +46,21 @@ RecordPayment by_card(const Sale& sale, const std::string& payer, std::int64_t u
             .provider_id = id};
 }
 
-}  // namespace
-
-std::optional<OutcomeCode> Billing::repeated(const RecordPayment& payment,
-                                             const Context& context) const {
-    const auto found = cards_.payments.find(payment.provider_id);
-    if (found == cards_.payments.end()) return std::nullopt;
-    const ProviderPayment& first = found->second;
-    const bool is_same = first.sale_id == payment.sale_id && first.units == payment.units &&
-                         PartyId::of(context.accounts.holder_named(first.party)) ==
-                             PartyId::of(context.accounts.holder_named(payment.party));
-    return is_same ? OutcomeCode::accepted : OutcomeCode::provider_id_taken;
+// Records the payment unless its id is already known, since the desk may have entered it by hand.
+void enter_once(Sale& sale, const RecordPayment& payment, const BillingContext& context,
+                std::int64_t moved_us) {
+    if (!context.cards().payments.contains(payment.provider_id))
+        enter_payment(sale, payment, context, moved_us);
 }
 
-void Billing::keep_provider_id(const RecordPayment& payment) {
-    if (payment.provider_id.empty()) return;
-    cards_.payments[payment.provider_id] = {payment.sale_id, payment.party, payment.units};
-    for (const SaleId sale : {payment.sale_id, SaleId{0}}) {
-        const auto cases = cards_.cases.find(sale);
-        if (cases == cards_.cases.end()) continue;
-        std::erase_if(cases->second, [&payment](const CardCase& known) {
-            return known.kind == CardCase::Kind::mismatch && known.payment == payment.provider_id;
-        });
-    }
-}
-
-void Billing::note_restore(const Context& context) {
-    if (!has_dated_cards(context)) return;
-    // Give up the pending refunds that the provider has not confirmed. In the log entries that the
-    // restore lost, the desk may have given them up and returned the money in another way.
-    for (auto& [sale, cases] : cards_.cases) {
-        for (CardCase& known : cases) {
-            if (!known.is_pending_refund() || !known.id.empty()) continue;
-            give_up(known, context);
-            known.reason = "restored";
-        }
-    }
-    // Stop the charges that the backup contains. In the lost entries, the desk may have taken cash
-    // in their place.
-    for (auto& [key, checkout] : cards_.checkouts) {
-        if (checkout.purpose == Checkout::Purpose::charge) checkout.is_stopped = true;
-    }
-    if (context.has_saved_cards()) cards_.awaits_desk_payments = true;
-    if (cards_.unsearched) return;
-    cards_.unsearched = {context.index, context.unix_us, context.accounts.last()};
-}
-
-Outcome Billing::decide(Sale& sale, const StartCheckout& start, const Context& context) {
-    const Party& buyer = sale.ledger.party(PartyId::of(start.party));
-    const Units balance = balance_of(sale, buyer);
-    if (sale.details.is_rehearsal || balance != start.balance_units || balance == 0) {
-        return {.code = OutcomeCode::changed};
-    }
-    if (buyer.has_pending_charge()) return {.code = OutcomeCode::charge_pending};
-    if (cards_.checkout_for(start) != nullptr) return {.code = OutcomeCode::accepted};
-    std::size_t own = 0;
-    std::size_t all = 0;
-    for (const auto& [key, checkout] : cards_.checkouts) {
-        if (checkout.purpose != Checkout::Purpose::bill) continue;
-        ++all;
-        if (checkout.start.party == start.party) ++own;
-    }
-    if (own >= limits::max_checkouts_of_buyer || all >= limits::max_checkouts) {
-        return {.code = OutcomeCode::too_many_checkouts};
-    }
-    if (context.has_saved_cards() && context.caller == start.party) {
-        constexpr auto kind = CardAttempt::Kind::bill;
-        const AccountNumber account = account_named(start.party);
-        const auto refusal = cards_.refusal_of_page(kind, account, context.unix_us);
-        if (refusal) return {.code = *refusal};
-        cards_.note_attempt(kind, account, context.unix_us);
-    }
-    cards_.checkouts[context.intention_key()] = {
-        .start = start,
-        .currency = sale.details.currency,
-        .title = sale.details.name,
-        .time_us = context.unix_us,
-        .index = has_dated_cards(context) ? context.index : 0};
-    return {.code = OutcomeCode::accepted};
-}
-
-Outcome Billing::decide(Sale& sale, const RefundCard& refund, const Context& context) {
-    if (!sale.details.currency.can_express({refund.units})) return {.code = OutcomeCode::too_fine};
-    const Party& buyer = sale.ledger.party(PartyId::of(refund.party));
-    const auto source =
-        std::find_if(buyer.payments.rbegin(), buyer.payments.rend(), [&](const Payment& payment) {
-            return (refund.payment.empty() || refund.payment == payment.provider_id) &&
-                   cards_.refundable_units(payment.provider_id) >= refund.units;
-        });
-    if (source == buyer.payments.rend()) return {.code = OutcomeCode::above_refundable};
-    if (refund.units > sum_of(buyer.payments) - cards_.pending_refunds(sale.id, buyer)) {
-        return {.code = OutcomeCode::above_paid};
-    }
-    if (refund.reduces.names_line()) {
-        const OutcomeCode code =
-            discounts_for_refund(sale, with_pending_refunds(sale, buyer, cards_), refund.units,
-                                 refund.reduces)
-                .code;
-        if (code != OutcomeCode::accepted) return {.code = code};
-    }
-    std::size_t earlier = 0;
-    for (const CardCase& known : cards_.cases_of(sale.id)) {
-        if (known.party == refund.party) ++earlier;
-    }
-    if (earlier >= limits::max_payments) return {.code = OutcomeCode::invoice_full};
-    cards_.cases[sale.id].push_back({.party = refund.party,
-                                     .payment = source->provider_id,
-                                     .units = refund.units,
-                                     .key = context.intention_key(),
-                                     .by = context.caller,
-                                     .reduces_price = refund.reduces_price,
-                                     .reduces = refund.reduces,
-                                     .time_us = context.unix_us,
-                                     .changed_us = context.unix_us});
-    sale.ledger.change(refund.party, context.index);
-    return {.code = OutcomeCode::accepted};
-}
-
-Outcome Billing::decide(Sale& sale, const GiveUpRefund& wish, const Context& context) {
-    const auto cases = cards_.cases.find(sale.id);
-    if (cases == cards_.cases.end()) return {.code = OutcomeCode::changed};
-    for (CardCase& known : cases->second) {
-        if (known.name() != wish.refund) continue;
-        if (payer_of(sale, known.party, context.accounts) != wish.party) continue;
-        if (known.is_given_up) return {.code = OutcomeCode::accepted};
-        if (!known.is_pending_refund()) break;
-        give_up(known, context);
-        cards_.last_change_us = context.unix_us;
-        // Drop the discount, because the cash refund that replaces this one will grant it. If the
-        // card refund arrives after all, the buyer owes that amount.
-        known.reduces_price = false;
-        known.reduces = {};
-        sale.ledger.change(wish.party, context.index);
-        return {.code = OutcomeCode::accepted};
-    }
-    return {.code = OutcomeCode::changed};
-}
-
-Outcome Billing::apply(Sale* sale, const CardFact& fact, const Context& context) {
-    if (!cards_.is_changed_by(fact, has_dated_cards(context), context.accounts.cards())) {
-        return {.code = OutcomeCode::ignored};
-    }
-    switch (fact.kind) {
-        case CardFact::Kind::opened:
-            cards_.checkouts.at(fact.key).session = fact.id;
-            cards_.checkouts.at(fact.key).url = fact.text;
-            break;
-        case CardFact::Kind::unknown: {
-            Checkout& checkout = cards_.checkouts.at(fact.key);
-            checkout.is_unknown = true;
-            if (checkout.order != 0 && !checkout.is_stopped && sale != nullptr) {
-                release_order(*sale, checkout.order, false, context);
-            }
-            break;
-        }
-        case CardFact::Kind::found:
-            cards_.checkouts[fact.key] = {
-                .start = {fact.sale_id, fact.party, fact.units, "", fact.is_live},
-                .currency = fact.currency.value_or(Currency()),
-                .title = fact.text,
-                .time_us = time_of(fact, 0, context),
-                .session = fact.id,
-                .is_found = true,
-                .purpose = fact.is_charge ? Checkout::Purpose::charge : Checkout::Purpose::bill};
-            break;
-        case CardFact::Kind::searched: cards_.unsearched.reset(); break;
-        case CardFact::Kind::deleted: context.accounts.cards().retired.erase(fact.key); break;
-        case CardFact::Kind::live_mode: context.accounts.cards().retire_test_cards(); break;
-        case CardFact::Kind::saved:
-        case CardFact::Kind::ended:
-        case CardFact::Kind::paid:
-        case CardFact::Kind::mismatch: end_checkout(sale, fact, context); break;
-        case CardFact::Kind::refund:
-        case CardFact::Kind::dispute: follow_case(sale, fact, context); break;
-    }
-    return {.code = OutcomeCode::accepted};
-}
-
-void Billing::end_checkout(Sale* sale, const CardFact& fact, const Context& context) {
-    const Checkout checkout = std::move(cards_.checkouts.extract(fact.key).mapped());
-    const bool is_paid = fact.kind == CardFact::Kind::paid && sale != nullptr &&
-                         sale->details.currency == checkout.currency;
-    Context of_payment = context;
-    if (checkout.purpose == Checkout::Purpose::saving) return end_saving(checkout, fact, context);
-    if (checkout.purpose == Checkout::Purpose::order && sale != nullptr) {
-        end_hold(*sale, checkout, is_paid, context);
-    } else if (checkout.purpose == Checkout::Purpose::charge && sale != nullptr) {
-        of_payment.caller = end_charge(*sale, checkout, fact, is_paid, context);
-    }
-    if (fact.kind != CardFact::Kind::ended) take_payment(sale, checkout, fact, of_payment);
-}
-
-void Billing::take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
-                           const Context& context) {
+void take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
+                  const BillingContext& context) {
+    CardTable& cards = context.cards();
     const bool is_dated = has_dated_cards(context);
     const std::int64_t charged_us = time_of(fact, checkout.time_us, context);
     const bool fits_sale = sale != nullptr && sale->details.currency == checkout.currency;
     if (fact.kind == CardFact::Kind::mismatch || !fits_sale) {
-        if (is_dated ? cards_.has_seen(fact.payment) : cards_.payments.contains(fact.payment)) {
+        if (is_dated ? cards.has_seen(fact.payment) : cards.payments.contains(fact.payment)) {
             return;
         }
         CardCase one{.kind = CardCase::Kind::mismatch,
@@ -253,7 +74,7 @@ void Billing::take_payment(Sale* sale, const Checkout& checkout, const CardFact&
         if (is_dated && !fits_sale) one.currency = checkout.currency;
         // The sale may be gone, because a sale with an empty ledger can be discarded while a card
         // page is open. Such cases are stored under sale 0.
-        cards_.cases[is_dated && sale == nullptr ? 0 : fact.sale_id].push_back(std::move(one));
+        cards.cases[is_dated && sale == nullptr ? 0 : fact.sale_id].push_back(std::move(one));
         return;
     }
     const std::string payer = payer_of(*sale, checkout.start.party, context.accounts);
@@ -262,37 +83,52 @@ void Billing::take_payment(Sale* sale, const Checkout& checkout, const CardFact&
         return;
     }
     const RecordPayment payment = by_card(*sale, payer, fact.units, fact.payment);
-    if (is_dated && repeated(payment, context) == OutcomeCode::provider_id_taken) {
+    if (is_dated && outcome_if_repeated(payment, context) == OutcomeCode::provider_id_taken) {
         // The desk has already recorded this id with another amount or buyer. Open a case with a
         // new id, under which the desk can record the real payment.
-        cards_.cases[sale->id].push_back({.kind = CardCase::Kind::mismatch,
-                                          .party = payer,
-                                          .payment = fact.payment + ":actual",
-                                          .units = fact.units,
-                                          .id = fact.id,
-                                          .reason = "entry",
-                                          .time_us = charged_us,
-                                          .changed_us = context.unix_us});
+        cards.cases[sale->id].push_back({.kind = CardCase::Kind::mismatch,
+                                         .party = payer,
+                                         .payment = fact.payment + ":actual",
+                                         .units = fact.units,
+                                         .id = fact.id,
+                                         .reason = "entry",
+                                         .time_us = charged_us,
+                                         .changed_us = context.unix_us});
         sale->ledger.change(payer, context.index);
         return;
     }
     enter_once(*sale, payment, context, charged_us);
-    ProviderPayment& taken = cards_.payments[fact.payment];
+    ProviderPayment& taken = cards.payments[fact.payment];
     taken.is_from_checkout = true;
     taken.is_test = is_dated && !checkout.start.is_live;
-    if (cards_.first_checkout_us == 0 || checkout.time_us < cards_.first_checkout_us) {
-        cards_.first_checkout_us = checkout.time_us;
+    if (cards.first_checkout_us == 0 || checkout.time_us < cards.first_checkout_us) {
+        cards.first_checkout_us = checkout.time_us;
     }
-    cards_.last_change_us = context.unix_us;
+    cards.last_change_us = context.unix_us;
 }
 
-void Billing::follow_case(Sale* sale, const CardFact& fact, const Context& context) {
-    const std::size_t position = cards_.case_named_by(fact);
-    std::vector<CardCase>& cases = cards_.cases[fact.sale_id];
+void end_checkout(Sale* sale, const CardFact& fact, const BillingContext& context) {
+    const Checkout checkout = std::move(context.cards().checkouts.extract(fact.key).mapped());
+    const bool is_paid = fact.kind == CardFact::Kind::paid && sale != nullptr &&
+                         sale->details.currency == checkout.currency;
+    BillingContext of_payment = context;
+    if (checkout.purpose == Checkout::Purpose::saving) return end_saving(checkout, fact, context);
+    if (checkout.purpose == Checkout::Purpose::order && sale != nullptr) {
+        end_hold(*sale, checkout, is_paid, context);
+    } else if (checkout.purpose == Checkout::Purpose::charge && sale != nullptr) {
+        of_payment.caller = end_charge(*sale, checkout, fact, is_paid, context);
+    }
+    if (fact.kind != CardFact::Kind::ended) take_payment(sale, checkout, fact, of_payment);
+}
+
+void follow_case(Sale* sale, const CardFact& fact, const BillingContext& context) {
+    CardTable& cards = context.cards();
+    const std::size_t position = cards.case_named_by(fact);
+    std::vector<CardCase>& cases = cards.cases[fact.sale_id];
     if (position == cases.size()) {
         const bool is_refund = fact.kind == CardFact::Kind::refund;
         cases.push_back({.kind = is_refund ? CardCase::Kind::refund : CardCase::Kind::dispute,
-                         .party = cards_.payments.at(fact.payment).party,
+                         .party = cards.payments.at(fact.payment).party,
                          .payment = fact.payment,
                          .time_us = time_of(fact, 0, context)});
     }
@@ -310,15 +146,15 @@ void Billing::follow_case(Sale* sale, const CardFact& fact, const Context& conte
     known.is_given_up = false;
     known.id = fact.id;
     known.reason = fact.text;
-    known.changed_us = cards_.last_change_us = context.unix_us;
+    known.changed_us = cards.last_change_us = context.unix_us;
     if (sale == nullptr) return;
 
     const std::string payer = payer_of(*sale, known.party, context.accounts);
     const Party& buyer = sale->ledger.change(payer, context.index);
     // A loss in another currency is not recorded here. The desk enters it, at its own exchange
     // rate.
-    const auto entered = cards_.payments.find(fact.id);
-    if (known.currency && (!was_done || entered == cards_.payments.end())) return;
+    const auto entered = cards.payments.find(fact.id);
+    if (known.currency && (!was_done || entered == cards.payments.end())) return;
     if (!was_done && fact.status != CardCase::Status::done) return;
     const std::string id = was_done ? fact.id + ":reversed" : fact.id;
     if (was_done) {
@@ -328,20 +164,173 @@ void Billing::follow_case(Sale* sale, const CardFact& fact, const Context& conte
         RecordPayment refund = by_card(*sale, payer, -known.units, id);
         refund.reduces_price = known.reduces_price;
         refund.reduces = known.reduces;
-        Context of_clerk = context;
+        BillingContext of_clerk = context;
         of_clerk.caller = known.by;
         const std::int64_t cause_us =
             std::max(known.time_us, time_of_payment(buyer, known.payment));
         enter_once(*sale, refund, of_clerk,
                    is_first_report ? time_of(fact, cause_us, context) : context.unix_us);
     }
-    cards_.payments[id].is_test = cards_.is_test(known.payment);
+    cards.payments[id].is_test = cards.is_test(known.payment);
 }
 
-// Records the payment unless its id is already known, since the desk may have entered it by hand.
-void Billing::enter_once(Sale& sale, const RecordPayment& payment, const Context& context,
-                         std::int64_t moved_us) {
-    if (!cards_.payments.contains(payment.provider_id)) enter(sale, payment, context, moved_us);
+}  // namespace
+
+void note_restore(const BillingContext& context) {
+    CardTable& cards = context.cards();
+    if (!has_dated_cards(context)) return;
+    // Give up the pending refunds that the provider has not confirmed. In the log entries that the
+    // restore lost, the desk may have given them up and returned the money in another way.
+    for (auto& [sale, cases] : cards.cases) {
+        for (CardCase& known : cases) {
+            if (!known.is_pending_refund() || !known.id.empty()) continue;
+            give_up(known, context);
+            known.reason = "restored";
+        }
+    }
+    // Stop the charges that the backup contains. In the lost entries, the desk may have taken cash
+    // in their place.
+    for (auto& [key, checkout] : cards.checkouts) {
+        if (checkout.purpose == Checkout::Purpose::charge) checkout.is_stopped = true;
+    }
+    if (context.has_saved_cards()) cards.awaits_desk_payments = true;
+    if (cards.unsearched) return;
+    cards.unsearched = {context.index, context.unix_us, context.accounts.last()};
+}
+
+Outcome decide(Sale& sale, const StartCheckout& start, const BillingContext& context) {
+    CardTable& cards = context.cards();
+    const Party& buyer = sale.ledger.party(PartyId::of(start.party));
+    const Units balance = balance_of(sale, buyer);
+    if (sale.details.is_rehearsal || balance != start.balance_units || balance == 0) {
+        return {.code = OutcomeCode::changed};
+    }
+    if (buyer.has_pending_charge()) return {.code = OutcomeCode::charge_pending};
+    if (cards.checkout_for(start) != nullptr) return {.code = OutcomeCode::accepted};
+    std::size_t own = 0;
+    std::size_t all = 0;
+    for (const auto& [key, checkout] : cards.checkouts) {
+        if (checkout.purpose != Checkout::Purpose::bill) continue;
+        ++all;
+        if (checkout.start.party == start.party) ++own;
+    }
+    if (own >= limits::max_checkouts_of_buyer || all >= limits::max_checkouts) {
+        return {.code = OutcomeCode::too_many_checkouts};
+    }
+    if (context.has_saved_cards() && context.caller == start.party) {
+        constexpr auto kind = CardAttempt::Kind::bill;
+        const AccountNumber account = account_named(start.party);
+        const auto refusal = cards.refusal_of_page(kind, account, context.unix_us);
+        if (refusal) return {.code = *refusal};
+        cards.note_attempt(kind, account, context.unix_us);
+    }
+    cards.checkouts[context.intention_key()] = {
+        .start = start,
+        .currency = sale.details.currency,
+        .title = sale.details.name,
+        .time_us = context.unix_us,
+        .index = has_dated_cards(context) ? context.index : 0};
+    return {.code = OutcomeCode::accepted};
+}
+
+Outcome decide(Sale& sale, const RefundCard& refund, const BillingContext& context) {
+    CardTable& cards = context.cards();
+    if (!sale.details.currency.can_express({refund.units})) return {.code = OutcomeCode::too_fine};
+    const Party& buyer = sale.ledger.party(PartyId::of(refund.party));
+    const auto source =
+        std::find_if(buyer.payments.rbegin(), buyer.payments.rend(), [&](const Payment& payment) {
+            return (refund.payment.empty() || refund.payment == payment.provider_id) &&
+                   cards.refundable_units(payment.provider_id) >= refund.units;
+        });
+    if (source == buyer.payments.rend()) return {.code = OutcomeCode::above_refundable};
+    if (refund.units > sum_of(buyer.payments) - cards.pending_refunds(sale.id, buyer)) {
+        return {.code = OutcomeCode::above_paid};
+    }
+    if (refund.reduces.names_line()) {
+        const OutcomeCode code =
+            discounts_for_refund(sale, with_pending_refunds(sale, buyer, cards), refund.units,
+                                 refund.reduces)
+                .code;
+        if (code != OutcomeCode::accepted) return {.code = code};
+    }
+    std::size_t earlier = 0;
+    for (const CardCase& known : cards.cases_of(sale.id)) {
+        if (known.party == refund.party) ++earlier;
+    }
+    if (earlier >= limits::max_payments) return {.code = OutcomeCode::invoice_full};
+    cards.cases[sale.id].push_back({.party = refund.party,
+                                    .payment = source->provider_id,
+                                    .units = refund.units,
+                                    .key = context.intention_key(),
+                                    .by = context.caller,
+                                    .reduces_price = refund.reduces_price,
+                                    .reduces = refund.reduces,
+                                    .time_us = context.unix_us,
+                                    .changed_us = context.unix_us});
+    sale.ledger.change(refund.party, context.index);
+    return {.code = OutcomeCode::accepted};
+}
+
+Outcome decide(Sale& sale, const GiveUpRefund& wish, const BillingContext& context) {
+    CardTable& cards = context.cards();
+    const auto cases = cards.cases.find(sale.id);
+    if (cases == cards.cases.end()) return {.code = OutcomeCode::changed};
+    for (CardCase& known : cases->second) {
+        if (known.name() != wish.refund) continue;
+        if (payer_of(sale, known.party, context.accounts) != wish.party) continue;
+        if (known.is_given_up) return {.code = OutcomeCode::accepted};
+        if (!known.is_pending_refund()) break;
+        give_up(known, context);
+        cards.last_change_us = context.unix_us;
+        // Drop the discount, because the cash refund that replaces this one will grant it. If the
+        // card refund arrives after all, the buyer owes that amount.
+        known.reduces_price = false;
+        known.reduces = {};
+        sale.ledger.change(wish.party, context.index);
+        return {.code = OutcomeCode::accepted};
+    }
+    return {.code = OutcomeCode::changed};
+}
+
+Outcome decide(Sale* sale, const CardFact& fact, const BillingContext& context) {
+    CardTable& cards = context.cards();
+    if (!cards.is_changed_by(fact, has_dated_cards(context), context.accounts.cards())) {
+        return {.code = OutcomeCode::ignored};
+    }
+    switch (fact.kind) {
+        case CardFact::Kind::opened:
+            cards.checkouts.at(fact.key).session = fact.id;
+            cards.checkouts.at(fact.key).url = fact.text;
+            break;
+        case CardFact::Kind::unknown: {
+            Checkout& checkout = cards.checkouts.at(fact.key);
+            checkout.is_unknown = true;
+            if (checkout.order != 0 && !checkout.is_stopped && sale != nullptr) {
+                release_order(*sale, checkout.order, false, context);
+            }
+            break;
+        }
+        case CardFact::Kind::found:
+            cards.checkouts[fact.key] = {
+                .start = {fact.sale_id, fact.party, fact.units, "", fact.is_live},
+                .currency = fact.currency.value_or(Currency()),
+                .title = fact.text,
+                .time_us = time_of(fact, 0, context),
+                .session = fact.id,
+                .is_found = true,
+                .purpose = fact.is_charge ? Checkout::Purpose::charge : Checkout::Purpose::bill};
+            break;
+        case CardFact::Kind::searched: cards.unsearched.reset(); break;
+        case CardFact::Kind::deleted: context.accounts.cards().retired.erase(fact.key); break;
+        case CardFact::Kind::live_mode: context.accounts.cards().retire_test_cards(); break;
+        case CardFact::Kind::saved:
+        case CardFact::Kind::ended:
+        case CardFact::Kind::paid:
+        case CardFact::Kind::mismatch: end_checkout(sale, fact, context); break;
+        case CardFact::Kind::refund:
+        case CardFact::Kind::dispute: follow_case(sale, fact, context); break;
+    }
+    return {.code = OutcomeCode::accepted};
 }
 
 }  // namespace gavel::auction

@@ -4,11 +4,10 @@
 #include <utility>
 
 #include "common/base/mutant.h"
-#include "services/auction/book/billing/billing.h"
-#include "services/auction/book/decisions/own_papers.h"
+#include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
 
-// The rules for charges, and the part of Billing that begins and ends them.
 namespace gavel::auction {
 namespace {
 
@@ -39,6 +38,28 @@ CardCharge& add_charge(Party& buyer, CardCharge charge) {
     std::erase_if(buyer.charges,
                   [](const CardCharge& one) { return one.status == ChargeStatus::skipped; });
     return buyer.charges.emplace_back(std::move(charge));
+}
+
+std::optional<OutcomeCode> refusal_to_charge(const Sale& sale, const ChargeCards& wanted,
+                                             const BillingContext& context) {
+    const CardTable& cards = context.cards();
+    if (sale.details.is_rehearsal) return OutcomeCode::rehearsal;
+    if (cards.awaits_desk_payments || cards.awaits_provider_payments()) {
+        return OutcomeCode::restore_unconfirmed;
+    }
+    if (cards.checkouts.size() + wanted.charges.size() > limits::max_pending_charges) {
+        return OutcomeCode::too_many_checkouts;
+    }
+    const bool is_by_clerk = is_clerk(context.accounts, context.caller);
+    for (const ChargeCards::Wanted& one : wanted.charges) {
+        if (one.account == house_account || context.accounts.find(one.account) == nullptr) {
+            return OutcomeCode::no_such_guest;
+        }
+        if (!is_by_clerk) continue;
+        if (context.caller == name_of_account(one.account)) return OutcomeCode::own_invoice;
+        if (has_lines_of_desk(sale.ledger.party({one.account}))) return OutcomeCode::needs_operator;
+    }
+    return std::nullopt;
 }
 
 }  // namespace
@@ -90,28 +111,7 @@ const CardCharge* last_charge(const Party& buyer) {
     return found == buyer.charges.rend() ? nullptr : &*found;
 }
 
-std::optional<OutcomeCode> Billing::refusal_to_charge(const Sale& sale, const ChargeCards& wanted,
-                                                      const Context& context) const {
-    if (sale.details.is_rehearsal) return OutcomeCode::rehearsal;
-    if (cards_.awaits_desk_payments || cards_.awaits_provider_payments()) {
-        return OutcomeCode::restore_unconfirmed;
-    }
-    if (cards_.checkouts.size() + wanted.charges.size() > limits::max_pending_charges) {
-        return OutcomeCode::too_many_checkouts;
-    }
-    const bool is_by_clerk = is_clerk(context.accounts, context.caller);
-    for (const ChargeCards::Wanted& one : wanted.charges) {
-        if (one.account == house_account || context.accounts.find(one.account) == nullptr) {
-            return OutcomeCode::no_such_guest;
-        }
-        if (!is_by_clerk) continue;
-        if (context.caller == name_of_account(one.account)) return OutcomeCode::own_invoice;
-        if (has_lines_of_desk(sale.ledger.party({one.account}))) return OutcomeCode::needs_operator;
-    }
-    return std::nullopt;
-}
-
-Outcome Billing::apply(Sale* sale, const ChargeCards& wanted, const Context& context) {
+Outcome decide(Sale* sale, const ChargeCards& wanted, const BillingContext& context) {
     const auto refusal =
         sale == nullptr ? OutcomeCode::no_such_sale : refusal_to_charge(*sale, wanted, context);
     if (refusal) return {.code = *refusal, .sale_id = wanted.sale_id};
@@ -119,27 +119,27 @@ Outcome Billing::apply(Sale* sale, const ChargeCards& wanted, const Context& con
     for (const ChargeCards::Wanted& one : wanted.charges) {
         const std::string party = name_of_account(one.account);
         const SavedCard* const card = context.accounts.cards().find(one.account);
-        CardCharge charge{
-            .status = ChargeStatus::skipped,
-            .units = one.units,
-            .index = context.index,
-            .time_us = context.unix_us,
-            .by = context.caller,
-            .card = card == nullptr ? "" : card->key,
-            .reason = obstacle_to_charge(*sale, context.accounts, cards_, one, wanted.is_live)};
+        CardCharge charge{.status = ChargeStatus::skipped,
+                          .units = one.units,
+                          .index = context.index,
+                          .time_us = context.unix_us,
+                          .by = context.caller,
+                          .card = card == nullptr ? "" : card->key,
+                          .reason = obstacle_to_charge(*sale, context.accounts, context.cards(),
+                                                       one, wanted.is_live)};
         if (charge.reason == charge_reason::above_consent) {
             charge.status = ChargeStatus::failed;
             asked_to_pay.push_back({party, 0, one.units});
         } else if (charge.reason.empty()) {
             charge.status = ChargeStatus::pending;
-            cards_.checkouts[context.intention_key() + '-' + std::to_string(one.account)] = {
-                .start = {sale->id, party, one.units, "", wanted.is_live},
-                .currency = sale->details.currency,
-                .title = sale->details.name,
-                .time_us = context.unix_us,
-                .index = context.index,
-                .purpose = Checkout::Purpose::charge,
-                .card = charge.card};
+            context.cards().checkouts[context.intention_key() + '-' + std::to_string(one.account)] =
+                {.start = {sale->id, party, one.units, "", wanted.is_live},
+                 .currency = sale->details.currency,
+                 .title = sale->details.name,
+                 .time_us = context.unix_us,
+                 .index = context.index,
+                 .purpose = Checkout::Purpose::charge,
+                 .card = charge.card};
         }
         add_charge(sale->ledger.change(party, context.index), std::move(charge));
     }
@@ -147,10 +147,10 @@ Outcome Billing::apply(Sale* sale, const ChargeCards& wanted, const Context& con
     return {.code = OutcomeCode::accepted, .sale_id = sale->id};
 }
 
-Outcome Billing::apply(Sale* sale, const GiveUpCharges& wish, const Context& context) {
+Outcome decide(Sale* sale, const GiveUpCharges& wish, const BillingContext& context) {
     Outcome outcome{.code = OutcomeCode::no_pending_charge, .sale_id = wish.sale_id};
     if (sale == nullptr) return {.code = OutcomeCode::no_such_sale, .sale_id = wish.sale_id};
-    for (auto& [key, checkout] : cards_.checkouts) {
+    for (auto& [key, checkout] : context.cards().checkouts) {
         const std::string& party = checkout.start.party;
         if (checkout.purpose != Checkout::Purpose::charge || checkout.start.sale_id != sale->id ||
             (wish.account != 0 && account_named(party) != wish.account) ||
@@ -169,14 +169,15 @@ Outcome Billing::apply(Sale* sale, const GiveUpCharges& wish, const Context& con
 
 // The restore cannot be confirmed until the search at the provider has ended. The search may find
 // payments without a buyer, and the operator must see those first.
-Outcome Billing::apply(const ConfirmRestore&) {
-    if (cards_.awaits_provider_payments()) return {.code = OutcomeCode::restore_unconfirmed};
-    cards_.awaits_desk_payments = false;
+Outcome decide(const ConfirmRestore&, const BillingContext& context) {
+    if (context.cards().awaits_provider_payments())
+        return {.code = OutcomeCode::restore_unconfirmed};
+    context.cards().awaits_desk_payments = false;
     return {.code = OutcomeCode::accepted};
 }
 
-std::string Billing::end_charge(Sale& sale, const Checkout& checkout, const CardFact& fact,
-                                bool is_paid, const Context& context) {
+std::string end_charge(Sale& sale, const Checkout& checkout, const CardFact& fact, bool is_paid,
+                       const BillingContext& context) {
     const auto is_its = [&](const CardCharge& one) {
         return one.index == checkout.index && one.is_undecided();
     };

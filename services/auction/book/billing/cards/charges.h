@@ -1,43 +1,21 @@
 #pragma once
 
-#include <cstdint>
 #include <string>
-#include <vector>
 
-#include "services/auction/book/sale/ledger.h"
+#include "services/auction/book/billing/context.h"
 
 // Charges of saved cards. The ledger records the result of each charge (CardCharge). While the
 // result is unknown, the CardTable also holds a Checkout for the charge.
 namespace gavel::auction {
 
-struct CardTable;
-struct Sale;
+// `sale` is the one that the action names; null if there is none.
+Outcome decide(Sale* sale, const ChargeCards& wanted, const BillingContext& context);
+Outcome decide(Sale* sale, const GiveUpCharges& wish, const BillingContext& context);
+Outcome decide(const ConfirmRestore&, const BillingContext& context);
 
-// Each charge has its own result. One that cannot be made is skipped, and the others go on.
-struct ChargeCards {
-    struct Wanted {
-        AccountNumber account = 0;
-        std::int64_t units = 0;  // the balance that the caller has seen
-        bool operator==(const Wanted&) const = default;
-    };
-    SaleId sale_id = 0;
-    std::vector<Wanted> charges = {};  // one for each account
-    bool is_live = false;              // the provider is not in test mode
-    bool operator==(const ChargeCards&) const = default;
-};
-
-// The desk stops waiting for pending charges. Their money is still recorded if it has moved.
-struct GiveUpCharges {
-    SaleId sale_id = 0;
-    AccountNumber account = 0;  // 0: all of the sale
-    bool operator==(const GiveUpCharges&) const = default;
-};
-
-// The action by which an operator confirms that the desk's payments that a restore lost have been
-// entered again.
-struct ConfirmRestore {
-    bool operator==(const ConfirmRestore&) const = default;
-};
+// Records the result of a charge. Returns the account that requested the charge.
+std::string end_charge(Sale& sale, const Checkout& checkout, const CardFact& fact, bool is_paid,
+                       const BillingContext& context);
 
 // Gavel's own values of CardCharge::reason. All others are the provider's.
 namespace charge_reason {

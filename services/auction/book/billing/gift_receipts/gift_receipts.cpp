@@ -1,12 +1,12 @@
+#include "services/auction/book/billing/gift_receipts/gift_receipts.h"
+
 #include <algorithm>
 #include <utility>
 
-#include "services/auction/book/billing/billing.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 
-// The part of Billing that acts on the new state of an invoice, whichever command has caused it.
 namespace gavel::auction {
 namespace {
 
@@ -17,9 +17,34 @@ bool has_open_balance(const Sale& sale, const Party& buyer) {
     return balance_of(sale, buyer) > 0;
 }
 
+InvoiceMessage issue_receipt(Sale& sale, Party& buyer, DueReceipt due, bool keeps_addressee,
+                             const BillingContext& context) {
+    GiftReceipt next{.number = context.billing.take_receipt_number(sale),
+                     .time_us = context.unix_us,
+                     .gifts = std::move(due.gifts),
+                     .bidder = buyer.bidder,
+                     .profile = keep_profile(sale.ledger, context.settings),
+                     .sale_name = sale.details.name,
+                     .time_zone = sale.details.time_zone};
+    for (const std::size_t replaced : due.replaces) {
+        buyer.receipts[replaced].replaced_by = next.number;
+    }
+    // The replacement keeps the addressee of the replaced receipt. Otherwise a small refund would
+    // be enough to get a receipt for the same gift in a second name.
+    if (keeps_addressee && !due.replaces.empty()) {
+        next.bidder = buyer.receipts[due.replaces.back()].bidder;
+        next.people_version = buyer.receipts[due.replaces.back()].people_version;
+    } else {
+        next.people_version = keep_name(sale, buyer, context);
+    }
+    buyer.changed_index = sale.ledger.changed_index = context.index;
+    const GiftReceipt& issued = buyer.receipts.emplace_back(std::move(next));
+    return message_about(buyer, issued.number, issued.gifts.gift());
+}
+
 }  // namespace
 
-void Billing::begin_receipts(Sale& sale, const Context& context) {
+void begin_receipts(Sale& sale, const BillingContext& context) {
     if (sale.has_archived_ledger() || std::exchange(sale.ledger.issues_receipts, true)) return;
     for (auto& [id, buyer] : sale.ledger.parties) {
         buyer.was_open = has_open_balance(sale, buyer);
@@ -37,7 +62,7 @@ void Billing::begin_receipts(Sale& sale, const Context& context) {
     }
 }
 
-void Billing::follow_changes(Sale& sale, const Context& context) {
+void follow_changes(Sale& sale, const BillingContext& context) {
     Ledger& ledger = sale.ledger;
     std::vector<InvoiceMessage> paid;
     std::vector<InvoiceMessage> receipts;
@@ -56,33 +81,7 @@ void Billing::follow_changes(Sale& sale, const Context& context) {
     queue_messages(Notice::Kind::gift_receipt, sale, std::move(receipts), context);
 }
 
-InvoiceMessage Billing::issue_receipt(Sale& sale, Party& buyer, DueReceipt due,
-                                      bool keeps_addressee, const Context& context) {
-    GiftReceipt next{
-        .number = take_number(sale, last_receipt_number_, sale.ledger.last_rehearsal_receipt),
-        .time_us = context.unix_us,
-        .gifts = std::move(due.gifts),
-        .bidder = buyer.bidder,
-        .profile = keep_profile(sale.ledger, context.settings),
-        .sale_name = sale.details.name,
-        .time_zone = sale.details.time_zone};
-    for (const std::size_t replaced : due.replaces) {
-        buyer.receipts[replaced].replaced_by = next.number;
-    }
-    // The replacement keeps the addressee of the replaced receipt. Otherwise a small refund would
-    // be enough to get a receipt for the same gift in a second name.
-    if (keeps_addressee && !due.replaces.empty()) {
-        next.bidder = buyer.receipts[due.replaces.back()].bidder;
-        next.people_version = buyer.receipts[due.replaces.back()].people_version;
-    } else {
-        next.people_version = keep_name(sale, buyer, context);
-    }
-    buyer.changed_index = sale.ledger.changed_index = context.index;
-    const GiftReceipt& issued = buyer.receipts.emplace_back(std::move(next));
-    return message_about(buyer, issued.number, issued.gifts.gift());
-}
-
-Outcome Billing::replace_receipts(Sale& sale, const std::string& buyer, const Context& context) {
+Outcome replace_receipts(Sale& sale, const std::string& buyer, const BillingContext& context) {
     const Party& known = sale.ledger.party(PartyId::of(buyer));
     if (known.receipts.size() >= limits::max_documents) return {.code = OutcomeCode::invoice_full};
     std::optional<DueReceipt> due = due_receipt(sale, known, 0, true);

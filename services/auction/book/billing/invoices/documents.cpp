@@ -1,16 +1,17 @@
+#include "services/auction/book/billing/invoices/documents.h"
+
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "common/base/mutant.h"
+#include "services/auction/book/billing/gift_receipts/gift_receipts.h"
 #include "services/auction/book/billing/issuing.h"
-#include "services/auction/book/decisions/own_papers.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 
-// The part of Billing that makes documents, numbers them, and queues the messages about invoices.
 namespace gavel::auction {
 namespace {
 
@@ -65,7 +66,7 @@ void set_supply(Document& next, const Ledger& ledger, const std::vector<Document
 
 // Fills in all but the number, the charges and the purpose.
 void complete_document(Document& next, Sale& sale, const Party& party, Side side,
-                       const Billing::Context& context) {
+                       const BillingContext& context) {
     const AccountNumber account = account_named(party.bidder);
     next.time_us = context.unix_us;
     next.labels = labels_of(next.charges, sale.ledger);
@@ -88,67 +89,9 @@ void complete_document(Document& next, Sale& sale, const Party& party, Side side
     }
 }
 
-}  // namespace
-
-InvoiceMessage message_about(const Party& buyer, std::uint64_t number, Units amount) {
-    return {buyer.bidder, number,
-            static_cast<std::int64_t>(std::clamp<Units>(amount, -INT64_MAX, INT64_MAX))};
-}
-
-std::uint32_t keep_profile(Ledger& ledger, const SettingsTable& settings) {
-    const auto stored = settings.all().find(profile_setting);
-    const std::string profile = stored == settings.all().end() ? "" : stored->second.value;
-    if (ledger.profiles.empty() || ledger.profiles.back() != profile) {
-        ledger.profiles.push_back(profile);
-    }
-    return static_cast<std::uint32_t>(ledger.profiles.size() - 1);
-}
-
-InvoiceMessage message_about_payments(const Party& buyer) {
-    const std::size_t first = first_in_force(buyer.documents);
-    return message_about(buyer, first == buyer.documents.size() ? 0 : buyer.documents[first].number,
-                         sum_of(buyer.payments));
-}
-
-// The documents of a rehearsal always show the current name, so that a rehearsal never prevents a
-// name from being erased.
-std::uint64_t keep_name(const Sale& sale, const Party& party, const Billing::Context& context) {
-    if (sale.details.is_rehearsal && context.has_complete_documents()) return INT64_MAX;
-    return context.accounts.note_invoice(account_named(party.bidder));
-}
-
-void Billing::queue_messages(Notice::Kind kind, const Sale& sale,
-                             std::vector<InvoiceMessage> messages, const Context& context) {
-    if (messages.empty() || sale.details.is_rehearsal) return;
-    context.messages.add(kind, sale.id, std::move(messages), context.index, context.log_us);
-}
-
-void Billing::note_if_paid(const Sale& sale, const Party& buyer, const Context& context) {
-    if (sale.ledger.issues_receipts || balance_of(sale, buyer) > 0) return;
-    const InvoiceMessage paid = message_about_payments(buyer);
-    queue_messages(Notice::Kind::invoice_paid, sale, {paid}, context);
-    const Units gift = context.has_complete_documents() ? gift_of_format_21(sale, buyer) : 0;
-    if (gift == 0) return;
-    queue_messages(Notice::Kind::gift_receipt, sale, {message_about(buyer, paid.number, gift)},
-                   context);
-}
-
-std::uint64_t Billing::take_number(const Sale& sale, std::uint64_t& of_house,
-                                   std::uint64_t& of_rehearsal) const {
-    if (sale.details.is_rehearsal) return ++of_rehearsal;
-    of_house = std::max(of_house, skipped_through_) + 1;
-    return of_house;
-}
-
-std::uint64_t Billing::take_number(Sale& sale, Side side) {
-    return side == Side::buyer
-               ? take_number(sale, last_invoice_number_, sale.ledger.last_rehearsal_number)
-               : take_number(sale, last_statement_number_, sale.ledger.last_rehearsal_statement);
-}
-
 // A number is assigned in the same step that stores its document, so the numbers have no gaps.
-OutcomeCode Billing::issue_to(Sale& sale, Party& party, const IssueInvoices& issue,
-                              const Context& context) {
+OutcomeCode issue_to(Sale& sale, Party& party, const IssueInvoices& issue,
+                     const BillingContext& context) {
     const Side side = issue.side;
     std::vector<Document>& documents = side == Side::buyer ? party.documents : party.statements;
     std::vector<std::pair<Document::Purpose, Charges>> due;
@@ -161,11 +104,12 @@ OutcomeCode Billing::issue_to(Sale& sale, Party& party, const IssueInvoices& iss
                          not_issued(position_of(sale, party, side), party, side));
     }
     if (due.back().second.lines.empty()) due.pop_back();
-    if (mutated("empty_invoices_take_numbers") && due.empty()) take_number(sale, side);
+    if (mutated("empty_invoices_take_numbers") && due.empty())
+        context.billing.take_number(sale, side);
     if (documents.size() + due.size() > limits::max_documents) return OutcomeCode::invoice_full;
     for (auto& [purpose, charges] : due) {
         Document next;
-        next.number = take_number(sale, side);
+        next.number = context.billing.take_number(sale, side);
         next.charges = std::move(charges);
         next.purpose = purpose;
         complete_document(next, sale, party, side, context);
@@ -175,7 +119,9 @@ OutcomeCode Billing::issue_to(Sale& sale, Party& party, const IssueInvoices& iss
     return OutcomeCode::accepted;
 }
 
-Outcome Billing::decide(Sale& sale, const IssueInvoices& issue, const Context& context) {
+}  // namespace
+
+Outcome decide(Sale& sale, const IssueInvoices& issue, const BillingContext& context) {
     if (issue.of_receipts) return replace_receipts(sale, issue.party, context);
     auto& parties = sale.ledger.parties;
     const bool is_for_all = issue.party.empty();
@@ -212,9 +158,14 @@ Outcome Billing::decide(Sale& sale, const IssueInvoices& issue, const Context& c
     return outcome;
 }
 
-OutcomeCode Billing::issue_due(Sale& sale, const PartyId& id, const Context& context, Side side) {
+OutcomeCode issue_due(Sale& sale, const PartyId& id, const BillingContext& context, Side side) {
     if (!sale.ledger.parties.contains(id)) return OutcomeCode::accepted;
     return decide(sale, IssueInvoices{sale.id, sale.ledger.party(id).bidder, side}, context).code;
+}
+
+Outcome decide(const SkipInvoiceNumbers& skip, const BillingContext& context) {
+    context.billing.skip_through(skip.last);
+    return {.code = OutcomeCode::accepted};
 }
 
 }  // namespace gavel::auction

@@ -1,12 +1,13 @@
+#include "services/auction/book/billing/invoices/moved_debts.h"
+
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "services/auction/book/billing/billing.h"
-#include "services/auction/book/billing/changes.h"
+#include "services/auction/book/billing/discounts.h"
+#include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/sums/positions.h"
 
-// The part of Billing that moves a merged account's invoice and statement to its holder.
 namespace gavel::auction {
 namespace {
 
@@ -103,7 +104,7 @@ void move_consignments(Sale& sale, Party& merged, Party& holder) {
 
 }  // namespace
 
-bool Billing::has_room_to_merge(const Sale& sale, const MergeAccounts& both) {
+bool has_room_to_merge(const Sale& sale, const MergeAccounts& both) {
     if (!sale.ledger.parties.contains({both.account})) return true;
     const auto together = [&](auto list) {
         return (sale.ledger.party({both.account}).*list).size() +
@@ -117,7 +118,7 @@ bool Billing::has_room_to_merge(const Sale& sale, const MergeAccounts& both) {
                limits::max_documents;
 }
 
-void Billing::move_debts(Sale& sale, AccountNumber account, const Context& context) {
+void move_debts(Sale& sale, AccountNumber account, const BillingContext& context) {
     const AccountNumber into = context.accounts.holder_of(account);
     Ledger& ledger = sale.ledger;
     if (!ledger.parties.contains({account}) || !has_room_to_merge(sale, {account, into})) return;
@@ -126,7 +127,7 @@ void Billing::move_debts(Sale& sale, AccountNumber account, const Context& conte
         Party& merged = ledger.change(name_of_account(account), context.index);
         Party& holder = ledger.change(name_of_account(into), context.index);
         if (side == Side::buyer) {
-            move_purchases(sale, merged, holder, cards_);
+            move_purchases(sale, merged, holder, context.cards());
         } else {
             move_consignments(sale, merged, holder);
             ledger.change_buyers_of(holder, context.index);

@@ -1,11 +1,12 @@
+#include "services/auction/book/billing/orders/held_orders.h"
+
 #include <algorithm>
 
 #include "common/base/mutant.h"
-#include "services/auction/book/billing/billing.h"
-#include "services/auction/book/billing/orders/orders.h"
+#include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/sums/positions.h"
 
-// The part of Billing that holds an order while its buyer is on the card page.
 namespace gavel::auction {
 namespace {
 
@@ -32,11 +33,11 @@ bool can_revive(const Sale& sale, const Order& order) {
 
 }  // namespace
 
-OrderId Billing::held_like(const Sale& sale, const PlaceOrder& wanted,
-                           const AccountTable& accounts) const {
+OrderId held_like(const Sale& sale, const PlaceOrder& wanted, const AccountTable& accounts,
+                  const CardTable& cards) {
     if (!wanted.is_prepaid()) return 0;
     const Checkout* const page =
-        cards_.held_order_of(accounts.holder_of(account_named(wanted.party)), accounts);
+        cards.held_order_of(accounts.holder_of(account_named(wanted.party)), accounts);
     if (page == nullptr || page->start.sale_id != sale.id) return 0;
     const Order& order = sale.ledger.order(page->order);
     const bool has_amount = wanted.amount == order.amount ||
@@ -47,24 +48,25 @@ OrderId Billing::held_like(const Sale& sale, const PlaceOrder& wanted,
                : 0;
 }
 
-std::optional<OutcomeCode> Billing::refusal_to_hold(const Sale& sale, const Order& order,
-                                                    const AccountTable& accounts,
-                                                    std::int64_t unix_us) const {
+std::optional<OutcomeCode> refusal_to_hold(const Sale& sale, const Order& order,
+                                           const AccountTable& accounts, const CardTable& cards,
+                                           std::int64_t unix_us) {
     const AccountNumber account = account_named(order.bidder);
     if (sale.details.is_rehearsal) return OutcomeCode::rehearsal;
     if (account == 0) return OutcomeCode::no_such_guest;
-    if (cards_.held_order_of(account, accounts) != nullptr) return OutcomeCode::order_held;
+    if (cards.held_order_of(account, accounts) != nullptr) return OutcomeCode::order_held;
     if (added_to_bill(sale, order) > limits::max_money_units) return OutcomeCode::too_high;
-    return cards_.refusal_of_page(CardAttempt::Kind::order, account, unix_us);
+    return cards.refusal_of_page(CardAttempt::Kind::order, account, unix_us);
 }
 
-void Billing::hold_order(Sale& sale, OrderId id, const PlaceOrder& wanted, const Context& context) {
+void hold_order(Sale& sale, OrderId id, const PlaceOrder& wanted, const BillingContext& context) {
     Order& order = sale.ledger.orders[id - 1];
     Item& item = sale.items.at(order.item);
     order.is_held = true;
     item.held += order.quantity;
-    cards_.note_attempt(CardAttempt::Kind::order, account_named(order.bidder), context.unix_us);
-    cards_.checkouts[context.intention_key()] = {
+    context.cards().note_attempt(CardAttempt::Kind::order, account_named(order.bidder),
+                                 context.unix_us);
+    context.cards().checkouts[context.intention_key()] = {
         .start = {sale.id, order.bidder, static_cast<std::int64_t>(added_to_bill(sale, order)),
                   wanted.return_url, wanted.is_live},
         .currency = sale.details.currency,
@@ -75,21 +77,21 @@ void Billing::hold_order(Sale& sale, OrderId id, const PlaceOrder& wanted, const
         .order = id};
 }
 
-void Billing::release_order(Sale& sale, OrderId id, bool counts_as_lapse, const Context& context) {
+void release_order(Sale& sale, OrderId id, bool counts_as_lapse, const BillingContext& context) {
     Order& order = sale.ledger.orders[id - 1];
     order.is_held = false;
     order.is_void = true;
     sale.items.at(order.item).held -= order.quantity;
     if (counts_as_lapse) {
-        cards_.note_attempt(CardAttempt::Kind::lapse, account_named(order.bidder), context.unix_us);
+        context.cards().note_attempt(CardAttempt::Kind::lapse, account_named(order.bidder),
+                                     context.unix_us);
     }
-    for (auto& [key, checkout] : cards_.checkouts) {
+    for (auto& [key, checkout] : context.cards().checkouts) {
         if (checkout.start.sale_id == sale.id && checkout.order == id) checkout.is_stopped = true;
     }
 }
 
-// The caller records the payment. If the order cannot be fulfilled, the payment becomes a credit.
-void Billing::end_hold(Sale& sale, const Checkout& checkout, bool is_paid, const Context& context) {
+void end_hold(Sale& sale, const Checkout& checkout, bool is_paid, const BillingContext& context) {
     Order& order = sale.ledger.orders.at(checkout.order - 1);
     const bool was_held = order.is_held;
     if (was_held) {

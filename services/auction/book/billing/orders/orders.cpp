@@ -1,23 +1,11 @@
 #include "services/auction/book/billing/orders/orders.h"
 
-#include <algorithm>
-#include <utility>
-
-#include "common/base/mutant.h"
-#include "services/auction/book/billing/billing.h"
-#include "services/auction/book/billing/changes.h"
-#include "services/auction/book/billing/discounts.h"
-#include "services/auction/book/decisions/own_papers.h"
+#include "services/auction/book/billing/orders/held_orders.h"
+#include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/guests/tickets.h"
 
-// The part of Billing that takes orders of items, and voids them.
 namespace gavel::auction {
 namespace {
-
-Cost cost_of_order(const Sale& sale, const Order& order) {
-    return {order.is_prepaid ? 0 : account_named(order.bidder), order.standing_amount(), sale.id};
-}
 
 std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const Item& item,
                                              const PlaceOrder& wanted, Units amount) {
@@ -31,21 +19,6 @@ std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const Item& item,
     const bool is_full = sale.ledger.orders.size() >= limits::max_orders ||
                          item.total + amount > limits::max_committed_units;
     return is_full ? std::optional(OutcomeCode::items_full) : std::nullopt;
-}
-
-// The standing orders of this item by the same buyer, or with the same unknown paddle.
-std::vector<const Order*> orders_like(const Ledger& ledger, const Order& order) {
-    std::vector<const Order*> found;
-    if (order.bidder.empty()) {
-        for (const Order& other : ledger.orders) {
-            if (!other.is_void && other.paddle == order.paddle) found.push_back(&other);
-        }
-    }
-    for (const InvoiceLine& line : ledger.party(PartyId::of(order.bidder)).free_lines) {
-        if (line.order != 0) found.push_back(&ledger.order(line.order));
-    }
-    std::erase_if(found, [&order](const Order* other) { return other->item != order.item; });
-    return found;
 }
 
 // An order that the desk enters is accepted even if the sale is not open, and is not subject to the
@@ -92,76 +65,13 @@ Order new_order(const Sale& sale, const PlaceOrder& wanted, const std::string& c
             .is_prepaid = wanted.is_prepaid()};
 }
 
-// Rebuilds the item's list of givers from its newest orders, with each person at most once. An
-// order from before format 22 does not store `shows_name`, so it qualifies only if it is already
-// listed.
-void choose_givers(Sale& sale, ItemId id, const AccountTable& accounts) {
-    auto& givers = sale.items.at(id).givers;
-    const auto before = std::exchange(givers, {});
-    for (auto number = static_cast<OrderId>(sale.ledger.orders.size());
-         number > 0 && givers.size() < limits::shown_givers; --number) {
-        const Order& order = sale.ledger.order(number);
-        const auto is_same = [&](const auto& giver) {
-            return accounts.is_one_person(giver.second, order.bidder);
-        };
-        if (order.item == id && (order.shows_name || before.contains(number)) && !order.is_void &&
-            !order.is_held && !order.bidder.empty() && order.standing_quantity() > 0 &&
-            std::none_of(givers.begin(), givers.end(), is_same)) {
-            givers[number] = order.bidder;
-        }
-    }
-}
-
-// Returns the order whose line the discount reduces, or 0 if it reduces no order's line.
-OrderId order_reduced_by(const Party& buyer, const InvoiceLine& discount) {
-    const InvoiceLine* const line = find_reduced(buyer.free_lines, discount.reduces);
-    return line == nullptr ? 0 : line->order;
-}
-
 }  // namespace
 
-std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& item,
-                                            const Order& order, bool is_once) {
-    std::int64_t own_units = order.quantity;
-    for (const Order* const other : orders_like(ledger, order)) {
-        const bool is_same = !other->by.empty() && other->standing_amount() == order.amount;
-        if (is_once && is_same) return OutcomeCode::duplicate;
-        own_units += other->standing_quantity();
-    }
-    if (order.bidder.empty()) return std::nullopt;
-    if (item.held > 0 && item.details.max_per_buyer != 0) {
-        for (const Order& other : ledger.orders) {
-            const bool is_own = other.item == order.item && other.bidder == order.bidder;
-            if (other.is_held && is_own) own_units += other.quantity;
-        }
-    }
-    const ItemDetails& details = item.details;
-    if (details.stock && order.quantity > item.units_left() && !mutated("stocks_are_oversold")) {
-        return OutcomeCode::sold_out;
-    }
-    if (details.max_per_buyer != 0 && own_units > details.max_per_buyer) {
-        return OutcomeCode::over_max_per_buyer;
-    }
-    const bool is_full =
-        ledger.party(PartyId::of(order.bidder)).free_lines.size() >= limits::max_free_lines;
-    return is_full ? std::optional(OutcomeCode::invoice_full) : std::nullopt;
-}
-
-InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id) {
-    return {item.details.is_appeal() ? LineKind::gift : LineKind::item,
-            0,
-            order.amount,
-            item.details.tax,
-            times_text(order.quantity) + item.details.name,
-            id};
-}
-
-std::optional<OutcomeCode> Billing::refusal_of_order(const Sale& sale, const PlaceOrder& wanted,
-                                                     const std::string& caller,
-                                                     const AccountTable& accounts,
-                                                     std::int64_t unix_us) const {
+std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& wanted,
+                                            const std::string& caller, const AccountTable& accounts,
+                                            const CardTable& cards, std::int64_t unix_us) {
     const Ledger& ledger = sale.ledger;
-    if (held_like(sale, wanted, accounts) != 0) return std::nullopt;
+    if (held_like(sale, wanted, accounts, cards) != 0) return std::nullopt;
     if (!sale.items.contains(wanted.item)) return OutcomeCode::no_such_item;
     if (wanted.replaces != 0 && (!is_standing(ledger, wanted.item, wanted.replaces) ||
                                  !ledger.order(wanted.replaces).bidder.empty())) {
@@ -172,16 +82,17 @@ std::optional<OutcomeCode> Billing::refusal_of_order(const Sale& sale, const Pla
     if (refusal) return refusal;
     const Order order = new_order(sale, wanted, caller, accounts);
     refusal = refusal_of_orderer(sale, order, accounts);
-    if (!refusal && order.is_prepaid) refusal = refusal_to_hold(sale, order, accounts, unix_us);
+    if (!refusal && order.is_prepaid)
+        refusal = refusal_to_hold(sale, order, accounts, cards, unix_us);
     return refusal ? refusal : refusal_of_units(ledger, item, order, wanted.is_once);
 }
 
-Outcome Billing::decide(Sale& sale, const PlaceOrder& wanted, const Context& context) {
-    if (const auto refusal =
-            refusal_of_order(sale, wanted, context.caller, context.accounts, context.unix_us)) {
+Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& context) {
+    if (const auto refusal = refusal_of_order(sale, wanted, context.caller, context.accounts,
+                                              context.cards(), context.unix_us)) {
         return {.code = *refusal};
     }
-    if (const OrderId held = held_like(sale, wanted, context.accounts)) {
+    if (const OrderId held = held_like(sale, wanted, context.accounts, context.cards())) {
         return {.code = OutcomeCode::accepted, .affected = held};
     }
     Ledger& ledger = sale.ledger;
@@ -202,32 +113,10 @@ Outcome Billing::decide(Sale& sale, const PlaceOrder& wanted, const Context& con
     return {.code = OutcomeCode::accepted, .affected = id};
 }
 
-void Billing::charge_order(Sale& sale, OrderId id, bool shows_name, const Context& context) {
-    const Order& order = sale.ledger.order(id);
-    Item& item = sale.items.at(order.item);
-    item.count += order.quantity;
-    item.total += order.amount;
-    if (shows_name) {
-        context.accounts.make_public(order.bidder, order.is_prepaid);
-        std::erase_if(item.givers, [&](const auto& giver) {
-            return order.shows_name && context.accounts.is_one_person(giver.second, order.bidder);
-        });
-        item.givers[id] = order.bidder;
-        if (item.givers.size() > limits::shown_givers) item.givers.erase(item.givers.begin());
-    }
-    if (item.details.admits) admit_buyer(sale, context.accounts, order.bidder);
-    Party& buyer = sale.ledger.change(order.bidder, context.index);
-    buyer.free_lines.emplace_back(line_of_order(item, order, id)).id = ++buyer.last_free_line;
-    // Like the cost of an archived lot, an order's cost cannot be derived from the auctions in the
-    // book, so it is stored in the same way.
-    context.accounts.add_archived_cost(cost_of_order(sale, order), 0);
-    queue_messages(Notice::Kind::order_placed, sale, {{order.bidder, id, order.amount}}, context);
-}
-
-Outcome Billing::decide(Sale& sale, const VoidOrder& voided, const Context& context) {
+Outcome decide(Sale& sale, const VoidOrder& voided, const BillingContext& context) {
     if (!is_standing(sale.ledger, voided.item, voided.order))
         return {.code = OutcomeCode::no_such_order};
-    Order& order = sale.ledger.orders[voided.order - 1];
+    const Order& order = sale.ledger.order(voided.order);
     if (order.is_held) {
         // A guest who cancels her order within five minutes has kept nobody from buying, so that
         // does not count as a lapse.
@@ -241,69 +130,8 @@ Outcome Billing::decide(Sale& sale, const VoidOrder& voided, const Context& cont
         is_clerk(context.accounts, context.caller)) {
         return {.code = OutcomeCode::own_invoice};
     }
-    Item& item = sale.items.at(order.item);
-    order.is_void = true;
-    if (order.bidder.empty()) {
-        --item.kept_orders;
-        return {.code = OutcomeCode::accepted};
-    }
-    item.count -= order.standing_quantity();
-    item.total -= order.standing_amount();
-    if (item.givers.erase(voided.order) != 0 && sale.ledger.issues_receipts) {
-        choose_givers(sale, order.item, context.accounts);
-    }
-    // A merge of accounts may have moved the line to another buyer.
-    const auto is_its_line = [&](const InvoiceLine& line) { return line.order == voided.order; };
-    for (auto& [id, party] : sale.ledger.parties) {
-        if (std::none_of(party.free_lines.begin(), party.free_lines.end(), is_its_line)) continue;
-        const Debt debt = debt_of(sale, id, context);
-        std::erase_if(party.free_lines, is_its_line);
-        shrink_discounts(sale, sale.ledger.change(party.bidder, context.index));
-        // If the command specifies a party, apply() makes this call instead.
-        if (voided.party.empty()) note_if_cleared(sale, debt, context);
-        break;
-    }
-    context.accounts.remove_archived_cost(cost_of_order(sale, order));
-    queue_messages(Notice::Kind::order_voided, sale,
-                   {{order.bidder, voided.order, order.standing_amount()}}, context);
+    void_standing_order(sale, voided, context);
     return {.code = OutcomeCode::accepted};
-}
-
-void Billing::count_reduction(Sale& sale, const Party& buyer, const InvoiceLine& discount, int sign,
-                              const Context& context) {
-    const OrderId id = order_reduced_by(buyer, discount);
-    if (id == 0) return;
-    Order& order = sale.ledger.orders[id - 1];
-    Item& item = sale.items.at(order.item);
-    const Order before = order;
-    order.reduced -= sign * discount.units;
-    order.returned += sign * discount.reduces.quantity;
-    if (item.details.is_appeal()) order.returned = order.standing_amount() == 0 ? 1 : 0;
-    item.count += order.standing_quantity() - before.standing_quantity();
-    item.total += order.standing_amount() - before.standing_amount();
-    context.accounts.remove_archived_cost(cost_of_order(sale, before));
-    context.accounts.add_archived_cost(cost_of_order(sale, order), 0);
-    if ((order.standing_quantity() == 0) != (before.standing_quantity() == 0)) {
-        choose_givers(sale, order.item, context.accounts);
-    }
-}
-
-std::optional<OutcomeCode> Billing::refusal_to_restore(const Sale& sale, const Party& buyer,
-                                                       const InvoiceLine& discount) {
-    const OrderId id = order_reduced_by(buyer, discount);
-    if (id == 0 || discount.reduces.quantity == 0) return std::nullopt;
-    const Order again{.item = sale.ledger.order(id).item,
-                      .bidder = buyer.bidder,
-                      .paddle = "",
-                      .quantity = discount.reduces.quantity};
-    const auto refusal = refusal_of_units(sale.ledger, sale.items.at(again.item), again, false);
-    return refusal == OutcomeCode::invoice_full ? std::nullopt : refusal;  // no new line is needed
-}
-
-void Billing::release_orders(const Sale& sale, AccountTable& accounts) {
-    for (const Order& order : sale.ledger.orders) {
-        if (!order.is_void) accounts.remove_archived_cost(cost_of_order(sale, order));
-    }
 }
 
 }  // namespace gavel::auction

@@ -1,18 +1,20 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <string>
 
-#include "services/auction/book/outcome.h"
-#include "services/auction/book/sale/sale.h"
+#include "services/auction/book/billing/context.h"
 
+// Takes orders of items, and voids them.
 namespace gavel::auction {
 
-// Why the item's stock or its limit for each buyer excludes this further order. `is_once` is as in
-// PlaceOrder.
-std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& item,
-                                            const Order& order, bool is_once);
+Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& context);
+Outcome decide(Sale& sale, const VoidOrder& voided, const BillingContext& context);
 
-// The order's line on an invoice, without the line's id.
-InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id);
+// Nothing if the order can be placed. `caller` is as in BillingContext.
+std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& wanted,
+                                            const std::string& caller, const AccountTable& accounts,
+                                            const CardTable& cards, std::int64_t unix_us);
 
 }  // namespace gavel::auction

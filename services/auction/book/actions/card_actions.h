@@ -1,0 +1,134 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "services/auction/book/auction.h"
+#include "services/auction/book/sale/card_case.h"
+#include "services/contract/account.h"
+
+// The actions on card payments and saved cards (services/auction/cards/README.md). Times are Unix
+// times, `party` is a buyer's name like "#42", and a `credential` is the CredentialId of a request.
+namespace gavel::auction {
+
+// The action that logs the intention to open a card page.
+struct StartCheckout {
+    SaleId sale_id = 0;
+    std::string party;
+    std::int64_t balance_units = 0;
+    std::string return_url;
+    bool is_live = false;  // the provider is not in test mode
+    bool operator==(const StartCheckout&) const = default;
+};
+
+// The action that logs the intention to send money back to a card.
+struct RefundCard {
+    SaleId sale_id = 0;
+    std::string party;
+    std::int64_t units = 0;  // positive
+    std::string payment;     // its provider_id; "": the newest one that is large enough
+    bool reduces_price = false;
+    ReducedLine reduces = {};  // with reduces_price
+    bool operator==(const RefundCard&) const = default;
+};
+
+// The action that stops the attempts at a pending refund. It is still recorded if it appears.
+struct GiveUpRefund {
+    SaleId sale_id = 0;
+    std::string party;
+    std::string refund;  // CardCase::name()
+    bool operator==(const GiveUpRefund&) const = default;
+};
+
+// The action by which the log's owner logs what the provider has reported.
+struct CardFact {
+    enum class Kind : std::uint8_t {
+        opened,
+        ended,
+        paid,
+        mismatch,
+        refund,
+        dispute,
+        // From format 22 on:
+        unknown,   // the provider's present account does not have the session
+        found,     // a session that a restore has lost; its key is its id
+        searched,  // all lost sessions were found
+        // From format 25 on:
+        saved,      // a card; with the status `failed`, the account's record has no room for it
+        deleted,    // a retired card
+        live_mode,  // the provider is no longer in test mode, so test cards are worthless
+    };
+
+    SaleId sale_id = 0;
+    Kind kind = Kind::opened;
+    std::string key = {};  // of the intention
+    std::string id = {};   // of the session, refund or dispute; "": there is none
+    std::string payment = {};
+    std::int64_t units = 0;
+    CardCase::Status status = CardCase::Status::open;  // `failed`: the card caused a charge to fail
+    std::string text = {};                             // the URL of a session, or a reason
+    // The rest is empty before format 22.
+    std::int64_t time_us = 0;               // of the charge, session, refund or dispute
+    std::optional<Currency> currency = {};  // of a found session, refund or dispute
+    std::string party = {};                 // of a found session
+    bool is_live = false;                   // likewise
+    bool is_inquiry = false;
+    bool is_charge = false;  // the found payment is a charge of a saved card
+
+    bool is_of_case() const { return kind == Kind::refund || kind == Kind::dispute; }
+    bool operator==(const CardFact&) const = default;
+};
+
+// The action that logs the intention to open the page on which a guest saves a card.
+struct SaveCard {
+    AccountNumber account = 0;
+    std::string return_url;
+    bool is_live = false;  // the provider is not in test mode
+    std::uint64_t credential = 0;
+    bool operator==(const SaveCard&) const = default;
+};
+
+// The action that removes an account's saved card. It also ends the account's consents.
+struct RemoveCard {
+    AccountNumber account = 0;
+    bool operator==(const RemoveCard&) const = default;
+};
+
+struct ConsentToCharges {
+    SaleId sale_id = 0;
+    AccountNumber account = 0;
+    std::int64_t units = 0;  // the most that all charges of the sale may add up to; 0: none
+    std::uint64_t credential = 0;
+    bool is_proved = false;  // Credential::is_proved
+    bool operator==(const ConsentToCharges&) const = default;
+};
+
+// Each charge has its own result. One that cannot be made is skipped, and the others go on.
+struct ChargeCards {
+    struct Wanted {
+        AccountNumber account = 0;
+        std::int64_t units = 0;  // the balance that the caller has seen
+        bool operator==(const Wanted&) const = default;
+    };
+    SaleId sale_id = 0;
+    std::vector<Wanted> charges = {};  // one for each account
+    bool is_live = false;              // the provider is not in test mode
+    bool operator==(const ChargeCards&) const = default;
+};
+
+// The desk stops waiting for pending charges. Their money is still recorded if it has moved.
+struct GiveUpCharges {
+    SaleId sale_id = 0;
+    AccountNumber account = 0;  // 0: all of the sale
+    bool operator==(const GiveUpCharges&) const = default;
+};
+
+// The action by which an operator confirms that the desk's payments that a restore lost have been
+// entered again.
+struct ConfirmRestore {
+    bool operator==(const ConfirmRestore&) const = default;
+};
+
+}  // namespace gavel::auction

@@ -1,0 +1,19 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "services/auction/book/billing/context.h"
+
+// Opens and ends the page on which a guest saves a card.
+namespace gavel::auction {
+
+Outcome decide(const SaveCard& save, const BillingContext& context);
+
+bool can_have_card(const AccountTable& accounts, AccountNumber number);
+// Nothing if the account can get a page to save a card.
+std::optional<OutcomeCode> refusal_to_save(const SaveCard& save, const AccountTable& accounts,
+                                           const CardTable& cards, std::int64_t unix_us);
+void end_saving(const Checkout& checkout, const CardFact& fact, const BillingContext& context);
+
+}  // namespace gavel::auction

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "services/auction/book/billing/billing.h"
+#include "services/auction/book/command.h"
+#include "services/auction/book/tables/account_table.h"
+#include "services/auction/book/tables/message_table.h"
+#include "services/auction/book/tables/settings_table.h"
+
+namespace gavel::auction {
+
+// What the modules of billing may use while they apply one command. Ledgers are private, so it has
+// no auctions, events or journals, which are public. Borrows the tables.
+struct BillingContext {
+    std::uint64_t index;  // of its entry in the log
+    std::int64_t log_us;
+    std::int64_t unix_us;
+    std::string caller;             // like "#7"; "": none
+    const SettingsTable& settings;  // a document keeps the profile of the house
+    AccountTable& accounts;         // an account with a document keeps its name and address
+    MessageTable& messages;         // for buyers whose invoice is issued or paid
+    Billing& billing;
+    std::uint8_t rules_version;
+
+    CardTable& cards() const { return billing.cards(); }
+    bool has_complete_documents() const {
+        return rules_version >= Command::rules_with_complete_documents;
+    }
+    bool has_saved_cards() const { return rules_version >= Command::rules_with_saved_cards; }
+    // The key of this entry's call to the provider. It includes the time, because after a
+    // restore the same index can belong to another entry.
+    std::string intention_key() const {
+        return "gavel-" + std::to_string(log_us) + '-' + std::to_string(index);
+    }
+};
+
+}  // namespace gavel::auction

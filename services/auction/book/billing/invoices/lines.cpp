@@ -1,0 +1,107 @@
+#include "services/auction/book/billing/invoices/lines.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "services/auction/book/billing/discounts.h"
+#include "services/auction/book/billing/orders/orders.h"
+#include "services/auction/book/billing/orders/standing_orders.h"
+#include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/reductions.h"
+
+namespace gavel::auction {
+namespace {
+
+// True if a donation that the guest adds herself would take her donations above her limit. The sum
+// includes those that the desk has entered, but the desk's own entries are never refused.
+bool is_over_own_limit(const Sale& sale, const Party& donor, const AddInvoiceLine& add,
+                       const BillingContext& context) {
+    if (!context.has_complete_documents() || context.caller != add.party) return false;
+    const Account* const account = context.accounts.find(account_named(add.party));
+    if (account == nullptr || account->rights.role == Role::manager) return false;
+    Units sum = add.amount.units;
+    for (const InvoiceLine& line : donor.free_lines) {
+        if (line.kind == LineKind::donation) sum += line.units - reduction_of(donor, line);
+    }
+    return sum > limit_in(&sale, context.accounts, account_named(add.party));
+}
+
+}  // namespace
+
+Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& context) {
+    if (!add.is_in_full && !sale.details.currency.can_express(add.amount))
+        return {.code = OutcomeCode::too_fine};
+    const Party& known = sale.ledger.party(PartyId::of(add.party));
+    const std::uint64_t count =
+        context.has_complete_documents() ? known.lines(add.side).size() : known.last_free_line;
+    if (count >= limits::max_free_lines) return {.code = OutcomeCode::invoice_full};
+    if (is_over_own_limit(sale, known, add, context))
+        return {.code = OutcomeCode::donation_over_limit};
+    std::vector<InvoiceLine> lines{{add.kind, 0, add.amount.units, add.tax, add.text}};
+    if (add.kind == LineKind::discount) {
+        Discounts discounts = discounts_for_line(sale, known, add);
+        if (discounts.code != OutcomeCode::accepted) return {.code = discounts.code};
+        lines = std::move(discounts.lines);
+    }
+    if (count + lines.size() > limits::max_free_lines) return {.code = OutcomeCode::invoice_full};
+    Party& party = sale.ledger.change(add.party, context.index);
+    if (add.side == Side::buyer) {
+        if (context.has_saved_cards() && add.kind == LineKind::donation &&
+            context.caller == add.party) {
+            party.own_donations += add.amount.units;
+        }
+        add_lines(sale, party, std::move(lines), context);
+    } else {
+        party.fee_lines.emplace_back(std::move(lines.front())).id = ++party.last_free_line;
+    }
+    return {.code = OutcomeCode::accepted};
+}
+
+void add_lines(Sale& sale, Party& buyer, std::vector<InvoiceLine> lines,
+               const BillingContext& context) {
+    bool has_discount = false;
+    for (InvoiceLine& line : lines) {
+        line.id = ++buyer.last_free_line;
+        has_discount = has_discount || line.kind == LineKind::discount;
+        count_reduction(sale, buyer, line, 1, context);
+        buyer.free_lines.push_back(std::move(line));
+    }
+    if (has_discount && sale.ledger.issues_receipts) shrink_discounts(sale, buyer);
+}
+
+Outcome decide(Sale& sale, const RemoveInvoiceLine& removal, const BillingContext& context) {
+    const auto is_line = [&removal](const InvoiceLine& line) { return line.id == removal.line; };
+    const auto& lines = sale.ledger.party(PartyId::of(removal.party)).lines(removal.side);
+    const auto found = std::find_if(lines.begin(), lines.end(), is_line);
+    if (found == lines.end()) return {.code = OutcomeCode::no_such_line};
+    if (const OrderId order = found->order) {
+        return decide(sale, VoidOrder{sale.id, removal.party, sale.ledger.order(order).item, order},
+                      context);
+    }
+    const Party& known = sale.ledger.party(PartyId::of(removal.party));
+    if (const auto refusal = refusal_to_restore(sale, known, *found)) return {.code = *refusal};
+    Party& party = sale.ledger.change(removal.party, context.index);
+    count_reduction(sale, party, *found, -1, context);
+    // The buyer may have added this donation herself, so reduce her own sum. Otherwise the desk
+    // could add a donation in its place that would pass as hers.
+    if (found->kind == LineKind::donation) {
+        party.own_donations -= std::min(party.own_donations, found->units);
+    }
+    std::erase_if(removal.side == Side::buyer ? party.free_lines : party.fee_lines, is_line);
+    if (context.has_complete_documents()) shrink_discounts(sale, party);
+    return {.code = OutcomeCode::accepted};
+}
+
+Outcome decide(Sale& sale, const SetPartyTerms& terms, const BillingContext& context) {
+    Party& party = sale.ledger.change(terms.party, context.index);
+    party.is_exempt = terms.is_exempt.value_or(party.is_exempt);
+    if (terms.commission) {
+        party.commission = *terms.commission;
+        sale.ledger.change_buyers_of(party, context.index);
+    }
+    party.exemption = party.is_exempt ? terms.exemption.value_or(party.exemption) : "";
+    if (context.has_complete_documents()) shrink_discounts(sale, party);
+    return {.code = OutcomeCode::accepted};
+}
+
+}  // namespace gavel::auction

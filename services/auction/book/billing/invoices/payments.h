@@ -1,0 +1,25 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+
+#include "services/auction/book/billing/context.h"
+
+// Buyers' payments and refunds, and payouts to consignors.
+namespace gavel::auction {
+
+Outcome decide(Sale& sale, const RecordPayment& payment, const BillingContext& context);
+// Returns the number of changed lots. REQUIRES: all are sold lots of the sale
+std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSettlement& mark,
+                        const BillingContext& context);
+
+// Nothing if the payment's provider_id is new.
+std::optional<OutcomeCode> outcome_if_repeated(const RecordPayment& payment,
+                                               const BillingContext& context);
+// Records a buyer's payment, without checks. `moved_us` is the Unix time at which the money moved,
+// now or earlier.
+void enter_payment(Sale& sale, const RecordPayment& payment, const BillingContext& context,
+                   std::int64_t moved_us);
+
+}  // namespace gavel::auction

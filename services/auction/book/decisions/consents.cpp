@@ -1,0 +1,54 @@
+#include "services/auction/book/auction_book.h"
+#include "services/auction/book/billing/cards/saving.h"
+#include "services/auction/book/guests/in_sale.h"
+
+// The part of AuctionBook that removes saved cards, and records consents to charges.
+namespace gavel::auction {
+
+Outcome AuctionBook::decide(const RemoveCard& removal, const Command&) {
+    accounts_.cards().retire(removal.account);
+    end_consents(removal.account);
+    return {.code = OutcomeCode::accepted};
+}
+
+// Any session of the account may lower or end a consent, except while a pending charge relies on
+// it.
+Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command&) {
+    const auto outcome = [&consent](OutcomeCode code) {
+        return Outcome{.code = code, .sale_id = consent.sale_id};
+    };
+    Sale* const sale = sales_.find_mutable(consent.sale_id);
+    if (sale == nullptr) return outcome(OutcomeCode::no_such_sale);
+    if (sale->details.is_rehearsal) return outcome(OutcomeCode::rehearsal);
+    if (!can_have_card(accounts_, consent.account)) return outcome(OutcomeCode::no_such_guest);
+    if (!sale->details.currency.can_express({consent.units})) return outcome(OutcomeCode::too_fine);
+
+    const std::int64_t before = agreed_units(*sale, accounts_, consent.account);
+    const SavedCard* const card = accounts_.cards().find(consent.account);
+    if (consent.units < before && sale->ledger.party({consent.account}).has_pending_charge()) {
+        return outcome(OutcomeCode::charge_pending);
+    }
+    if (consent.units == 0) {
+        sale->card_consents.erase(consent.account);
+    } else if (consent.units <= before) {
+        sale->card_consents.at(consent.account).units = consent.units;
+    } else if (card == nullptr || card->trusts(consent.credential, consent.is_proved)) {
+        const bool is_for_any_card =
+            consent.is_proved && (card == nullptr || !card->has_new_sign_in);
+        sale->card_consents[consent.account] = {consent.units,
+                                                is_for_any_card ? 0 : consent.credential};
+    } else {
+        return outcome(OutcomeCode::desk_session);
+    }
+    return outcome(OutcomeCode::accepted);
+}
+
+void AuctionBook::end_consents(AccountNumber account) {
+    for (const auto& [id, sale] : sales_.all()) {
+        if (sale.card_consents.contains(account)) {
+            sales_.find_mutable(id)->card_consents.erase(account);
+        }
+    }
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,88 @@
+#pragma once
+
+#include "services/auction/book/format/encoding.h"
+#include "services/auction/book/tables/card_table.h"
+
+// The payments of providers and the saved cards as bytes (format/codec.h).
+namespace gavel::auction {
+
+void fields(Is<CardCase> auto& one, auto& codec) {
+    codec(one.kind, one.status, one.party, one.payment, one.units, one.key, one.id, one.reason,
+          one.by, one.time_us, one.changed_us);
+    codec.numbered(field<1, 21>(one.reduces_price),  //
+                   field<2, 22>(one.currency),       //
+                   field<3, 22>(one.is_inquiry),     //
+                   field<4, 22>(one.is_given_up),    //
+                   field<5, 22>(one.reduces));
+    require_units(one.units, 0, codec);
+    codec.require(one.kind <= CardCase::Kind::mismatch && one.status <= CardCase::Status::failed,
+                  "a refund or dispute has an unknown kind or status");
+}
+
+void fields(Is<Checkout> auto& checkout, auto& codec) {
+    codec(checkout.start, checkout.currency.code, checkout.currency.minor_digits, checkout.title,
+          checkout.time_us);
+    codec.numbered(field<1, 21>(checkout.session),     //
+                   field<2, 21>(checkout.url),         //
+                   field<3, 22>(checkout.index),       //
+                   field<4, 22>(checkout.is_found),    //
+                   field<5, 22>(checkout.is_unknown),  //
+                   field<6, 25>(checkout.purpose),     //
+                   field<7, 25>(checkout.order),       //
+                   field<8, 25>(checkout.credential),  //
+                   field<9, 25>(checkout.card),        //
+                   field<10, 25>(checkout.is_stopped));
+    codec.require(checkout.purpose <= Checkout::Purpose::charge &&
+                      (checkout.purpose == Checkout::Purpose::order) == (checkout.order != 0),
+                  "a card page has an unknown purpose, or lacks its order");
+    codec.require(checkout.currency.smallest_units() > 0, "a currency has too many decimals");
+}
+
+void fields(Is<ProviderPayment> auto& payment, auto& codec) {
+    codec(payment.sale_id, payment.party, payment.units);
+    codec.numbered(field<1, 21>(payment.is_from_checkout),  //
+                   field<2, 22>(payment.is_test));
+    require_units(payment.units, -limits::max_money_units, codec);
+}
+
+void fields(Is<RestorePoint> auto& point, auto& codec) {
+    codec(point.index, point.time_us, point.last_account);
+}
+
+void fields(Is<CardAttempt> auto& attempt, auto& codec) {
+    codec(attempt.kind, attempt.account, attempt.time_us);
+    codec.require(attempt.kind <= CardAttempt::Kind::lapse && attempt.time_us >= 0,
+                  "an attempt with a card has an unknown kind, or no time");
+}
+
+void fields(Is<CardTable> auto& table, auto& codec) {
+    codec(table.payments, table.checkouts, table.cases);
+    codec.numbered(field<1, 21>(table.first_checkout_us),     //
+                   field<2, 21>(table.last_change_us),        //
+                   field<3, 22>(table.unsearched),            //
+                   field<4, 25>(table.awaits_desk_payments),  //
+                   field<5, 25>(table.attempts));
+}
+
+void fields(Is<SavedCard> auto& card, auto& codec) {
+    codec(card.key, card.session, card.credential);
+    codec.numbered(field<1, 25>(card.is_live),  //
+                   field<2, 25>(card.has_new_sign_in));
+}
+
+void fields(Is<RetiredCard> auto& card, auto& codec) {
+    codec(card.account, card.session);
+    codec.numbered(field<1, 25>(card.is_live));
+}
+
+void fields(Is<CardConsent> auto& consent, auto& codec) {
+    codec(consent.units);
+    codec.numbered(field<1, 25>(consent.credential));
+    require_units(consent.units, 1, codec);
+}
+
+void fields(Is<SavedCards> auto& cards, auto& codec) {
+    codec(cards.by_account, cards.retired);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "services/auction/book/sale/ledger.h"
+
+// Which line of an invoice a discount reduces, and by how much.
+namespace gavel::auction {
+
+bool is_named_by(const InvoiceLine& line, const ReducedLine& reduced);
+// True for a discount that names no line.
+bool is_for_bill(const InvoiceLine& line);
+// Null if the discount is for the whole bill, or the lines lack the one that it names.
+const InvoiceLine* find_reduced(const std::vector<InvoiceLine>& lines, const ReducedLine& reduced);
+// The sum of the buyer's discounts that name this line; positive.
+std::int64_t reduction_of(const Party& buyer, const InvoiceLine& line);
+// The text of an order's line for another quantity, like "2 × Seat".
+std::string text_of_units(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity);
+
+}  // namespace gavel::auction
