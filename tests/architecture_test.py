@@ -24,7 +24,8 @@ Allowed includes:
 
 A folder of services/auction includes no later one of AUCTION_LAYERS, and the rules and the book
 include nothing of HTTP. A folder of the dashboard's views imports no later one of the table in
-frontend/README.md.
+frontend/README.md. A part of the book includes no higher one of the table in its README.md, which
+also lists the exceptions.
 
 A file of consensus/NAME is a driver file when it lies in a folder `driver` or when its name has one
 of the words in DRIVER_WORDS. Some libraries are used in one place only: see LIBRARY_HOMES.
@@ -47,6 +48,7 @@ SKIPPED_FOLDERS = {"node_modules", "__pycache__", "build", "data"}
 RECORDINGS = re.compile(r"tests/releases/\d")  # as a release wrote them
 VENDOR = "frontend/static/vendor/"  # as npm has them
 VIEWS = "frontend/static/views/"
+BOOK = "services/auction/book/"
 CPP_SUFFIXES = {".h", ".cpp"}
 TEXT_SUFFIXES = CPP_SUFFIXES | {".cmake", ".css", ".html", ".js", ".json", ".md", ".mjs", ".py",
                                 ".sh", ".svg", ".toml", ".txt", ".yaml", ".yml"}
@@ -54,6 +56,7 @@ TEXT_NAMES = {"Dockerfile", ".clang-format", ".clang-tidy", ".dockerignore", ".g
 
 MAX_LINE_CHARACTERS = 100
 PAGE_SUFFIXES = {".css", ".html", ".js"}  # of the dashboard
+MAX_UPWARD_INCLUDES = 10  # in the book
 DRIVER_WORDS = {"client", "driver", "handler", "service", "storage", "store", "transport"}
 AUCTION_LAYERS = ("rules", "book", "json", "proofs", "house", "attachments", "cards", "api")
 
@@ -231,6 +234,40 @@ def include_law(path: str, text: str) -> Iterator[Offence]:
             yield Offence(path, line, f"{name} is in a layer above {path}")
         elif not ours and is_consensus_core(path) and name not in STANDARD_HEADERS | {"libdeflate.h"}:
             yield Offence(path, line, f"a consensus core includes the standard library, not {name}")
+
+
+def book_parts(readme: str) -> list[str]:
+    """The parts of the book, highest first, from the text of its README.md."""
+    return re.findall(r"^\| `([\w/]+)` \| \d \|", readme, re.MULTILINE)
+
+
+def book_exceptions(readme: str) -> list[tuple[str, str]]:
+    """File and header of each upward include for which the book's README.md gives a reason."""
+    rows = re.findall(r"^\| `(\S+)` \| `(\S+)` \| [^|\s]", readme, re.MULTILINE)
+    return [(BOOK + file, BOOK + header) for file, header in rows]
+
+
+def part_of_book(path: str) -> str:
+    folder = posixpath.dirname(path.removeprefix(BOOK))
+    return folder + "/" if folder else Path(path).stem
+
+
+def book_order(parts: list[str], exceptions: list[tuple[str, str]]) -> Rule:
+    def rule(path: str, text: str) -> Iterator[Offence]:
+        if not is_cpp(path) or not path.startswith(BOOK):
+            return
+        own = part_of_book(path)
+        if own not in parts:
+            yield Offence(path, 1, f"{BOOK}README.md does not list the part {own}")
+            return
+        upward = {name: line for line, _, name in includes_of(text)
+                  if name.startswith(BOOK) and part_of_book(name) in parts[:parts.index(own)]}
+        for file, header in exceptions:
+            if file == path and upward.pop(header, None) is None:
+                yield Offence(path, 1, f"{BOOK}README.md has a needless exception for {header}")
+        for name, line in upward.items():
+            yield Offence(path, line, f"{name} is above {own}: see {BOOK}README.md")
+    return rule
 
 
 def view_folders(readme: str) -> list[str]:
@@ -412,6 +449,15 @@ class TheTree(unittest.TestCase):
     def test_include_law(self) -> None:
         self.obeys(include_law)
 
+    def test_no_part_of_the_book_includes_a_higher_one_without_a_reason(self) -> None:
+        readme = dict(self.files)[BOOK + "README.md"]
+        parts, exceptions = book_parts(readme), book_exceptions(readme)
+        self.obeys(book_order(parts, exceptions))
+        self.assertLessEqual(len(exceptions), MAX_UPWARD_INCLUDES)
+        sources = {path for path, _ in self.files if is_cpp(path) and path.startswith(BOOK)}
+        self.assertCountEqual(parts, set(map(part_of_book, sources)))
+        self.report([f"there is no {file}" for file, _ in exceptions if file not in sources])
+
     def test_no_folder_of_views_imports_a_higher_one(self) -> None:
         self.obeys(view_order(view_folders(dict(self.files)["frontend/README.md"])))
 
@@ -492,7 +538,7 @@ class TheRules(unittest.TestCase):
             ("services/auction/json/x.h", '"services/auction/book/y.h"', True),
             ("services/auction/json/x.h", '"common/http/y.h"', True),
             ("services/auction/json/x.h", '"services/auction/house/y.h"', False),
-            ("services/auction/book/ledger/x.h", '"services/auction/json/y.h"', False),
+            ("services/auction/book/sale/x.h", '"services/auction/json/y.h"', False),
             ("services/auction/book/x.h", '"common/http/y.h"', False),
             ("services/backup/x.cpp", '"consensus/raft/y.h"', True),
             ("services/backup/x.cpp", '"services/node/y.h"', False),
@@ -555,6 +601,24 @@ class TheRules(unittest.TestCase):
         text = "[a](b.md#c)\n```\n[a](b)\n```\n`[a](b)` [a](#c) [a](http://b) ![a](../b.png)\n"
         self.assertEqual(list(links_of("x.md", text)), [(1, "b.md"), (5, "../b.png")])
         self.assertEqual(list(links_of("x.py", text)), [])
+
+    def test_book_order(self) -> None:
+        readme = ("| `a/b/` | 2 | top |\n| `a/` | 2 | middle |\n| `c` | 1 | bottom |\n"
+                  "| `c.cpp` | `a/x.h` | a reason |\n| `c.h` | `a/x.h` | |\n")
+        rule = book_order(book_parts(readme), book_exceptions(readme))
+        rows = (
+            ("a/b/x.h", "c.h", []),
+            ("a/x.h", "a/y.h", []),
+            ("a/x.h", "a/b/x.h", [2]),
+            ("c.cpp", "a/x.h", []),
+            ("c.h", "a/x.h", [2]),  # its exception has no reason
+            ("c.cpp", "a/y.h", [1, 2]),  # its exception is for another header
+            ("d/x.h", "c.h", [1]),
+        )
+        for path, name, expected in rows:
+            with self.subTest(path=path, include=name):
+                text = f'\n#include "{BOOK}{name}"\n'
+                self.assertEqual(self.lines(rule, BOOK + path, text), expected)
 
     def test_library_homes(self) -> None:
         rows = (
