@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -44,7 +45,9 @@ class LinuxHost : public Host {
     EventLoop loop_;
     // Resolves host names. Created with the first client: a thread that is older than the object
     // Signals does not block SIGTERM, and would end the process.
-    std::unique_ptr<Worker> resolver_;
+    // By host name. The lookup of a stopped container's name can block for seconds, and must not
+    // delay new connections to the others.
+    std::map<std::string, std::unique_ptr<Worker>> resolvers_;
 };
 
 }  // namespace gavel
