@@ -11,6 +11,7 @@ from collections import Counter
 from pathlib import Path
 
 from harness.command import run_benchmark, run_gavel
+from harness.compose_file import containers_of_compose
 from harness.gavel_process import (EXECUTABLE, PORT_VARIABLES, ROOT, SERVICES, clean_environment,
                                    free_port)
 from harness.http_client import HOST, call, url_of
@@ -25,15 +26,8 @@ SCRIPT = 'set -euo pipefail; build=$1; . "$2"; run_cluster'
 
 def services_of_compose():
     """How many containers run each SERVICE, without a profile."""
-    text = (ROOT / "docker-compose.yml").read_text()
-    shared, containers = text.split("\nvolumes:\n")[0].split("\nservices:\n")
-    anchors = dict(re.findall(r"^x-[\w-]+: &(\w+)\n((?:  .*\n)+)", shared, re.MULTILINE))
-    found = Counter()
-    for block in re.split(r"^  \w+:\n", containers, flags=re.MULTILINE)[1:]:
-        if "profiles:" not in block:
-            inherited = anchors[re.search(r"<<: \*(\w+)", block)[1]]
-            found[re.search(r"\{SERVICE: (\w+)\}", block + inherited)[1]] += 1
-    return found
+    return Counter(re.search(r"\{SERVICE: (\w+)\}", block)[1]
+                   for block in containers_of_compose().values() if "profiles:" not in block)
 
 
 class ClusterScript(SystemTest):

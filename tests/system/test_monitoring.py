@@ -14,6 +14,7 @@ from typing import Iterator
 from urllib.parse import urlencode
 
 from harness.accounts import people, with_token
+from harness.compose_file import containers_of_compose
 from harness.gavel_process import ROOT, free_port
 from harness.http_client import HOST, call, host_of
 from harness.program import main
@@ -84,6 +85,18 @@ class Prometheus:
     def end(self) -> None:
         self._process.kill()
         self._process.wait()
+
+
+class ComposeTargets(unittest.TestCase):
+    def test_prometheus_reads_each_container_at_the_port_of_its_health_check(self) -> None:
+        expected = set()
+        for name, block in containers_of_compose().items():
+            if "{SERVICE: " in block:
+                port = re.findall(r"127\.0\.0\.1:(\d+)/", block)[0]
+                expected.add(("# " if "profiles:" in block else "", name, port))
+        listed = re.findall(r"^ +(# )?- (\w+):(\d+)$",
+                            (DEPLOY / "prometheus-compose.yml").read_text(), re.MULTILINE)
+        self.assertEqual(set(listed), expected)
 
 
 @unittest.skipUnless(shutil.which("prometheus") and shutil.which("promtool"),

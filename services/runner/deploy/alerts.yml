@@ -4,6 +4,24 @@
 groups:
   - name: gavel
     rules:
+      - alert: GavelDown
+        expr: gavel_health_state == 2
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: 'Creating, bidding or closing fails at {{ $labels.instance }}'
+          description: The verdict of this gateway is "down".
+          action: Run gavel status, or open the page Status. Both list the problems.
+
+      - alert: GavelDegraded
+        expr: max by (job) (gavel_health_state) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Bidding works, but something needs attention
+          description: A node, a coordinator or a service is lost, or mail, cards or backups have a problem.
+          action: Run gavel status, or open the page Status. Both list the problems.
+
       - alert: GavelTakesNoBids
         expr: sum by (job) (gavel_log_writable) == 0
         for: 30s
