@@ -32,6 +32,7 @@ gavel_library(gavel_notifier NORMAL FOLDER notifier LINKS gavel_contract gavel_w
 
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway openapi.json docs/*)
 gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/accounts gateway/stream
+  gateway/health
   LINKS gavel_contract gavel_documentation PkgConfig::qrencode)
 
 # Only these four libraries put folders together.

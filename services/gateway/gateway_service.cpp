@@ -29,8 +29,11 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       follower_(service(), loop_, clients.auctions, view_),
       writes_(clients.auctions, clients.bidding, view_,
               {host.random(), std::move(has_replicas), clients.coordinator}),
-      cluster_(loop_, std::move(nodes), clients.public_peers, clients.encryption),
+      cluster_(loop_, clients.auctions, std::move(nodes), clients.public_peers, clients.encryption),
       status_({host, view_, hub_, services_behind(clients)}),
+      health_({host, cluster_, status_, clients.auctions, clients.accounts, clients.notifier,
+               clients.setup.service, clients.watched.coordinators,
+               [this] { return readiness().status == 200; }}),
       audit_(loop_, clients.accounts),
       go_(loop_, view_, writes_, clients.history, audit_),
       lookup_(clients.auctions),
@@ -47,7 +50,7 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       relay_({clients.auctions, clients.history, clients.notifier, view_, writes_}),
       auctions_(loop_, view_, writes_, relay_, activity_),
       stream_(view_, hub_, lookup_, clients.access),
-      house_({loop_, clients.auctions, view_, writes_, lookup_, cluster_, status_, activity_,
+      house_({loop_, clients.auctions, view_, writes_, lookup_, health_, status_, activity_,
               [this] { return readiness(); }, clients.public_url}),
       setup_({host, clients_.setup, setup_sessions_, clients.public_url}),
       apis_(&accounts_, &credentials_, &auctions_, &go_, &house_, &images_, &invoices_, &relay_,
@@ -69,10 +72,16 @@ Response GatewayService::readiness() const {
 
 std::vector<GatewayStatus::Service> GatewayService::services_behind(const Clients& clients) {
     std::vector<GatewayStatus::Service> services = {{"auction service", clients.auctions},
-                                                    {"bidding service", clients.bidding},
+                                                    {"bidding service", clients.bidding, true},
                                                     {"history service", clients.history}};
-    if (clients.notifier != nullptr) services.push_back({"notifier service", *clients.notifier});
-    if (clients.accounts != nullptr) services.push_back({"accounts service", *clients.accounts});
+    if (clients.notifier != nullptr) {
+        services.push_back(
+            {"notifier service", *clients.notifier, false, !clients.watched.is_notifier_optional});
+    }
+    if (clients.accounts != nullptr) {
+        services.push_back(
+            {"accounts service", *clients.accounts, false, !clients.watched.is_accounts_optional});
+    }
     return services;
 }
 
@@ -92,7 +101,7 @@ void GatewayService::watch_bidding() {
         return;
     }
     bidding_probe_.read([this, watch_on](const auto& answers) {
-        failed_probes_ = answers.front().ok ? 0 : failed_probes_ + 1;
+        failed_probes_ = answers.front().ok() ? 0 : failed_probes_ + 1;
         hub_.set_paused(failed_probes_ >= probes_until_paused);
         watch_on();
     });
@@ -101,6 +110,7 @@ void GatewayService::watch_bidding() {
 void GatewayService::append_to(MetricsPage& page) const {
     follower_.append_to(page);
     audit_.append_to(page);
+    health_.append_to(page);
     page.counter("gavel_messages_lost_total", "Always 0: messages about lots come from the log.",
                  {}, std::uint64_t{0});
     images_.append_to(page);

@@ -23,6 +23,7 @@
 #include "services/gateway/auctions_api.h"
 #include "services/gateway/auctions_view.h"
 #include "services/gateway/go_dialect_handler.h"
+#include "services/gateway/health/health_watch.h"
 #include "services/gateway/house_api.h"
 #include "services/gateway/images_api.h"
 #include "services/gateway/invoices_api.h"
@@ -43,6 +44,13 @@ namespace gavel::gateway {
 // routes are in routes/route_table.cpp. Loop thread only; borrows the host and the clients.
 class GatewayService : public JSONRequestHandler {
   public:
+    // What the verdict on health needs to know of the settings.
+    struct Watched {
+        std::vector<ClusterStatus::Node> coordinators;  // each with a client of its own
+        // See GatewayStatus::Service::is_configured.
+        bool is_notifier_optional;
+        bool is_accounts_optional;
+    };
     struct Clients {
         ServiceClient& auctions;
         ServiceClient& bidding;
@@ -58,6 +66,7 @@ class GatewayService : public JSONRequestHandler {
         std::vector<std::string> public_peers = {};  // see ClusterStatus
         SetupLinks setup = {};
         PeerEncryption encryption = {};
+        Watched watched = {};
     };
 
     // `nodes` lists those of the auction service, `has_replicas` returns whether it is a cluster
@@ -71,6 +80,7 @@ class GatewayService : public JSONRequestHandler {
     // Begins to follow the auction service's feed, and prints a sign-in link if there is no
     // operator.
     void start();
+    void watch_health() { health_.keep_watching(); }
     // See AuditQueue::flush().
     bool flush_audit_rows() { return audit_.flush(); }
     void append_to(MetricsPage& page) const;
@@ -98,6 +108,7 @@ class GatewayService : public JSONRequestHandler {
     WritePath writes_;
     ClusterStatus cluster_;
     GatewayStatus status_;
+    HealthWatch health_;
     mutable AuditQueue audit_;  // handle(), which is const, records requests
     GoDialectHandler go_;
     AccountLookup lookup_;

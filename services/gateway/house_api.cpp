@@ -12,6 +12,7 @@
 #include "common/http/static_files.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
+#include "services/gateway/health/limits.h"
 #include "services/gateway/routes/request_parts.h"
 
 namespace gavel::gateway {
@@ -81,9 +82,37 @@ Response HouseAPI::read_codes(const JSONRequest& request) {
 }
 
 void HouseAPI::read_cluster(const JSONRequest& request, const Responder& respond) {
-    parts_.lookup.guess(request, lifetime_.guard([this, respond](const auto& caller) {
-        parts_.cluster.read(caller && caller->is_operator(), respond);
-    }));
+    const auto answer = [this, respond, credential = request.caller().credential](
+                            const std::optional<CallerAccount>& caller) {
+        parts_.health.read(
+            lifetime_.guard([this, respond, credential, caller](const Verdict& verdict) {
+                const auto reader = reader_of_health(credential, caller, verdict);
+                respond(JSONResponse(200, parts_.health.describe(reader)));
+            }));
+    };
+    parts_.lookup.guess(request, lifetime_.guard(answer));
+}
+
+// Only a leader can check a credential, but the staff need the problems most when there is none. So
+// during such an outage, a recent result for the credential counts.
+HealthWatch::Reader HouseAPI::reader_of_health(const std::optional<Digest>& credential,
+                                               const std::optional<CallerAccount>& caller,
+                                               const Verdict& verdict) {
+    using Reader = HealthWatch::Reader;
+    if (!caller) {
+        const auto known = credential ? staff_.find(*credential) : staff_.end();
+        const bool was_staff =
+            known != staff_.end() &&
+            parts_.loop.now_us() < known->second + limits::health_reader_ms * 1000;
+        return was_staff && !verdict.is_log_writable ? Reader::staff : Reader::anybody;
+    }
+    if (!is_staff(caller->role) || caller->state != AccountState::active) {
+        if (credential) staff_.erase(*credential);
+        return Reader::anybody;
+    }
+    if (staff_.size() >= limits::max_health_readers) staff_.clear();
+    if (credential) staff_[*credential] = parts_.loop.now_us();
+    return caller->is_operator() ? Reader::manager : Reader::staff;
 }
 
 void HouseAPI::read_status(const JSONRequest&, const Responder& respond) {

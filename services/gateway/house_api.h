@@ -2,9 +2,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "common/base/crypto.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "common/runtime/lifetime.h"
@@ -12,6 +15,7 @@
 #include "services/gateway/accounts/account_lookup.h"
 #include "services/gateway/activity.h"
 #include "services/gateway/auctions_view.h"
+#include "services/gateway/health/health_watch.h"
 #include "services/gateway/status.h"
 #include "services/gateway/write_path.h"
 
@@ -27,7 +31,7 @@ class HouseAPI {
         AuctionsView& view;
         const WritePath& writes;
         const AccountLookup& lookup;
-        ClusterStatus& cluster;
+        HealthWatch& health;
         GatewayStatus& status;
         const Activity& activity;
         std::function<Response()> readiness;
@@ -56,7 +60,13 @@ class HouseAPI {
         std::string json;
     };
 
+    HealthWatch::Reader reader_of_health(const std::optional<Digest>& credential,
+                                         const std::optional<CallerAccount>& caller,
+                                         const Verdict& verdict);
+
     const Parts parts_;
+    // The time at which each credential of the staff was last checked for a read of the verdict.
+    std::map<Digest, std::int64_t> staff_;
     House house_;
     Lifetime lifetime_;
 };

@@ -14,6 +14,7 @@
 #include "common/logging/logging.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/gateway/health/limits.h"
 
 namespace gavel::gateway {
 namespace {
@@ -46,14 +47,8 @@ json find_in(const json& list, Predicate fits) {
     return found == list.end() ? json() : *found;
 }
 
-// Null when the service did not answer with a JSON object.
-json object_of(const SharedProbe::Answer& answer) {
-    json body = answer.ok ? try_parse_json(answer.body) : json();
-    return body.is_object() ? body : json();
-}
-
-json describe(const std::string& address, const json& status, const json& leader,
-              const json& members) {
+json describe_node(const std::string& address, const json& status, const json& leader,
+                   const json& members) {
     json node = {{"url", address}, {"reachable", status.is_object()}, {"role", nullptr}};
     for (const auto* name : numbers) node[name] = number_in(status, name);
     const std::string role = text_member(status, "role");
@@ -112,6 +107,11 @@ void warn_of_public_peers(const std::vector<std::string>& hosts,
     }
 }
 
+json SharedProbe::Answer::object() const {
+    json parsed = ok() ? try_parse_json(body) : json();
+    return parsed.is_object() ? parsed : json();
+}
+
 void SharedProbe::read(Callback callback) {
     if (under_way_ == 0 && scheduler_.now_us() < fresh_until_us_) {
         callback(answers_);
@@ -136,8 +136,9 @@ void SharedProbe::send(const Target& target, std::size_t number) {
     ServiceRequest request{"GET", target.path};
     request.timeout_ms = timeout_ms_;
     request.idempotent = true;
+    request.caller.is_house = target.is_by_house;
     target.client->send(std::move(request), lifetime_.guard([this, number](ServiceResult result) {
-        answers_[number] = {result.ok() && result.response.status == 200,
+        answers_[number] = {true, result.ok() ? result.response.status : 0,
                             std::move(result.response.body), scheduler_.now_us() - sent_us_};
         finish_one();
     }));
@@ -149,15 +150,16 @@ void SharedProbe::finish_one() {
     for (const auto& callback : std::exchange(waiting_, {})) callback(answers_);
 }
 
-ClusterStatus::ClusterStatus(Scheduler& scheduler, Nodes nodes,
+ClusterStatus::ClusterStatus(Scheduler& scheduler, ServiceClient& auctions, Nodes nodes,
                              std::vector<std::string> public_peers, PeerEncryption encryption)
     : list_nodes_(std::move(nodes)),
       public_peers_(std::move(public_peers)),
       encryption_(std::move(encryption)),
-      probe_(scheduler, limits::cluster_status_timeout_ms, [this] {
+      probe_(scheduler, limits::cluster_status_timeout_ms, [this, &auctions] {
           nodes_ = list_nodes_();
           if (nodes_.size() == 1) nodes_.clear();
           std::vector<SharedProbe::Target> targets;
+          if (nodes_.empty()) targets.push_back({&auctions, "/raft/status"});
           for (const auto& node : nodes_) {
               targets.push_back({node.client, "/raft/status"});
               targets.push_back({node.client, "/raft/members"});
@@ -165,19 +167,68 @@ ClusterStatus::ClusterStatus(Scheduler& scheduler, Nodes nodes,
           return targets;
       }) {}
 
-void ClusterStatus::read(bool for_operator, const Responder& respond) {
-    probe_.read([this, for_operator, respond](const auto& answers) {
-        json answer = render(answers, for_operator);
-        if (for_operator) {
-            const auto hosts = with_public_nodes(
-                public_peers_, encryption_.is_required ? std::vector<Node>() : nodes_);
-            if (!hosts.empty()) answer["public_peers"] = hosts;
-            const auto plain =
-                encryption_.plain_peers ? encryption_.plain_peers() : std::vector<std::string>();
-            if (!plain.empty()) answer["plain_peers"] = plain;
-        }
-        respond(JSONResponse(200, answer));
+void ClusterStatus::probe(Task then) {
+    probe_.read([this, then = std::move(then)](const auto& answers) {
+        answers_ = answers;
+        then();
     });
+}
+
+void ClusterStatus::add_facts(HealthFacts& facts) {
+    facts.nodes.clear();
+    const auto add_node = [&facts](json status) -> HealthFacts::Node& {
+        HealthFacts::Node& node = facts.nodes.emplace_back();
+        node.answers = status.is_object();
+        node.is_leader = status["role"] == "leader";
+        node.knows_leader = status["leader_id"].is_number();
+        node.has_full_disk = status["disk_full"] == true;
+        if (status["log"] == "postgresql") facts.has_database = true;
+        return node;
+    };
+    if (nodes_.empty()) {
+        HealthFacts::Node& only = add_node(answers_.front().object());
+        // A service with its log in memory has no such route.
+        if (answers_.front().status == 404) only.answers = only.is_leader = true;
+        return;
+    }
+    const json cluster = render(answers_, true);
+    auto earlier_names = std::exchange(names_, {});
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        const json& described = cluster["nodes"][i];
+        const json& id = described["node_id"];
+        const std::string& address = nodes_[i].address;
+        HealthFacts::Node& node = add_node(answers_[2 * i].object());
+        earlier_names.try_emplace(address, address);
+        node.name = names_[address] = id.is_null() ? earlier_names[address] : json_text(id);
+        node.is_voter = described["voter"] != false;
+        // The others may still name a node that has given up the lead.
+        const bool is_named = !id.is_null() && id == cluster["leader_id"];
+        node.is_leader = is_named && (node.is_leader || !node.answers);
+    }
+}
+
+std::optional<ClusterStatus::Leader> ClusterStatus::leader() const {
+    const json cluster = render(answers_, true);
+    for (const json& node : cluster["nodes"]) {
+        if (node["role"] != "leader" || node["term"] != cluster["term"]) continue;
+        if (node["node_id"].is_null() || node["term"].is_null()) continue;
+        const json& elected_ms = node["last_election_ms"];
+        return Leader{node["node_id"].get<std::uint64_t>(), node["term"].get<std::uint64_t>(),
+                      elected_ms.is_null() ? 0 : elected_ms.get<std::int64_t>() / 1000};
+    }
+    return std::nullopt;
+}
+
+json ClusterStatus::describe(bool for_operator) const {
+    json answer = render(answers_, for_operator);
+    if (!for_operator) return answer;
+    const auto hosts =
+        with_public_nodes(public_peers_, encryption_.is_required ? std::vector<Node>() : nodes_);
+    if (!hosts.empty()) answer["public_peers"] = hosts;
+    const auto plain =
+        encryption_.plain_peers ? encryption_.plain_peers() : std::vector<std::string>();
+    if (!plain.empty()) answer["plain_peers"] = plain;
+    return answer;
 }
 
 json ClusterStatus::render(const std::vector<SharedProbe::Answer>& answers,
@@ -186,7 +237,7 @@ json ClusterStatus::render(const std::vector<SharedProbe::Answer>& answers,
     std::vector<json> statuses;
     json term;  // null is less than any number
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
-        statuses.push_back(object_of(answers[2 * i]));
+        statuses.push_back(answers[2 * i].object());
         term = std::max(term, number_in(statuses.back(), "term"));
     }
     json leader_id;
@@ -198,13 +249,13 @@ json ClusterStatus::render(const std::vector<SharedProbe::Answer>& answers,
         const bool leads = is_current && text_member(status, "role") == "leader";
         if (is_current && leader_id.is_null()) leader_id = number_in(status, "leader_id");
         if (leads) leader = status;
-        if (leads || members.empty()) members = list_in(object_of(answers[2 * i + 1]), "members");
+        if (leads || members.empty()) members = list_in(answers[2 * i + 1].object(), "members");
     }
     json nodes = json::array();
     json without_cards = json::array();
     bool has_cards = false;
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
-        nodes.push_back(describe(nodes_[i].address, statuses[i], leader, members));
+        nodes.push_back(describe_node(nodes_[i].address, statuses[i], leader, members));
         if (for_operator && text_member(statuses[i], "cards") == "on") has_cards = true;
         if (for_operator && text_member(statuses[i], "cards") == "off") {
             without_cards.push_back(nodes_[i].address);
@@ -221,14 +272,42 @@ json ClusterStatus::render(const std::vector<SharedProbe::Answer>& answers,
 GatewayStatus::GatewayStatus(Parts parts)
     : parts_(std::move(parts)),
       started_us_(parts_.host.loop().now_us()),
-      probe_(parts_.host.loop(), limits::probe_timeout_ms, [this] {
-          std::vector<SharedProbe::Target> targets;
-          for (const auto& service : parts_.services) targets.push_back({&service.client});
-          return targets;
-      }) {}
+      probe_(parts_.host.loop(), limits::probe_timeout_ms, [this] { return targets(); }) {}
+
+std::vector<SharedProbe::Target> GatewayStatus::targets() {
+    const std::int64_t now_us = parts_.host.loop().now_us();
+    const bool searches = now_us >= next_search_us_;
+    if (searches) next_search_us_ = now_us + limits::absent_service_probe_ms * 1000;
+    std::vector<SharedProbe::Target> all;
+    for (const auto& service : parts_.services) {
+        all.push_back({service.is_configured || searches ? &service.client : nullptr});
+    }
+    return all;
+}
+
+void GatewayStatus::note_found_services(const std::vector<SharedProbe::Answer>& answers) {
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        if (answers[i].ok()) parts_.services[i].is_configured = true;
+    }
+}
+
+void GatewayStatus::probe(std::function<void(std::vector<HealthFacts::Service>)> then) {
+    probe_.read([this, then = std::move(then)](const std::vector<SharedProbe::Answer>& answers) {
+        note_found_services(answers);
+        std::vector<HealthFacts::Service> found;
+        for (std::size_t i = 0; i < answers.size(); ++i) {
+            const Service& service = parts_.services[i];
+            if (!service.is_configured) continue;
+            const bool is_ready = answers[i].ok() && answers[i].object()["connected"] != false;
+            found.push_back({service.name, answers[i].status != 0, is_ready, service.carries_bids});
+        }
+        then(std::move(found));
+    });
+}
 
 void GatewayStatus::read(const Responder& respond) {
     probe_.read([this, respond](const auto& answers) {
+        note_found_services(answers);
         respond(JSONResponse::rendered(200, render(answers)));
     });
 }
@@ -244,9 +323,10 @@ std::string GatewayStatus::render(const std::vector<SharedProbe::Answer>& answer
         append_number(status.begin("index"), parts_.view.last_event_index());
         status.begin("services") += '[';
         for (std::size_t i = 0; i < answers.size(); ++i) {
+            if (!parts_.services[i].is_configured) continue;
             JSONObject service(text);
             service.text("name", parts_.services[i].name);
-            service.flag("healthy", answers[i].ok);
+            service.flag("healthy", answers[i].ok());
             append_decimal(service.begin("latency_ms"),
                            static_cast<std::uint64_t>(answers[i].latency_us), 3);
         }

@@ -2,7 +2,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +14,7 @@
 #include "common/http/response.h"
 #include "common/runtime/lifetime.h"
 #include "services/gateway/auctions_view.h"
+#include "services/gateway/health/verdict.h"
 #include "services/gateway/stream/event_hub.h"
 
 namespace gavel::gateway {
@@ -25,11 +28,17 @@ class SharedProbe {
     struct Target {
         ServiceClient* client = nullptr;  // null: there is no connection, so it has no answer
         const char* path = "/readyz";
+        bool is_by_house = false;
     };
     struct Answer {
-        bool ok = false;  // status 200
+        bool was_asked = false;
+        int status = 0;  // 0: there was no response
         std::string body;
         std::int64_t latency_us = 0;  // until the answer, or until the request failed
+
+        bool ok() const { return status == 200; }
+        // Null unless the service has answered with status 200 and a JSON object.
+        nlohmann::json object() const;
     };
     using Callback = std::function<void(const std::vector<Answer>&)>;
 
@@ -63,7 +72,7 @@ struct PeerEncryption {
     std::function<std::vector<std::string>()> plain_peers = {};
 };
 
-// Answers GET /api/cluster: the state of each node of a replicated auction service.
+// The state of each node of the auction service, for GET /api/cluster.
 // Loop thread only; borrows the scheduler and the clients.
 class ClusterStatus {
   public:
@@ -74,11 +83,26 @@ class ClusterStatus {
     // The current nodes. The auction service is a cluster if there are at least two.
     using Nodes = std::function<std::vector<Node>()>;
 
-    // `public_peers`: the hosts in the settings that may be on the Internet.
-    ClusterStatus(Scheduler& scheduler, Nodes nodes, std::vector<std::string> public_peers = {},
-                  PeerEncryption encryption = {});
+    struct Leader {
+        std::uint64_t id = 0;
+        std::uint64_t term = 0;
+        std::int64_t elected_s = 0;  // Unix time; 0: unknown
+    };
 
-    // Answers {"nodes": […], "leader_id": …, "term": …}; {"nodes": []} without a cluster.
+    // `auctions` is asked if there is no cluster. `public_peers`: the hosts in the settings that
+    // may be on the Internet.
+    ClusterStatus(Scheduler& scheduler, ServiceClient& auctions, Nodes nodes,
+                  std::vector<std::string> public_peers = {}, PeerEncryption encryption = {});
+
+    // Asks all nodes. The functions below use the answers, so they may be called only between
+    // `then` and the next probe().
+    void probe(Task then);
+    // Sets `nodes` and `has_database`.
+    void add_facts(HealthFacts& facts);
+    // Nothing without a cluster, or if no leader answers.
+    std::optional<Leader> leader() const;
+
+    // Returns {"nodes": […], "leader_id": …, "term": …}; {"nodes": []} without a cluster.
     //
     // - A node that does not answer within limits::cluster_status_timeout_ms has
     //   "reachable": false, and null for all values that only this node knows.
@@ -92,7 +116,7 @@ class ClusterStatus {
     // hosts of nodes and services that may be on the Internet, and may be called without TLS.
     // "plain_peers" are those that are called without TLS now. If only some nodes have the key for
     // card payments, operators get the others as "without_stripe_key".
-    void read(bool for_operator, const Responder& respond);
+    nlohmann::json describe(bool for_operator) const;
 
   private:
     nlohmann::json render(const std::vector<SharedProbe::Answer>& answers, bool for_operator) const;
@@ -101,6 +125,9 @@ class ClusterStatus {
     const std::vector<std::string> public_peers_;
     const PeerEncryption encryption_;
     std::vector<Node> nodes_;  // of the last round
+    std::vector<SharedProbe::Answer> answers_;
+    std::map<std::string, std::string>
+        names_;  // by address; a node keeps its id while all are lost
     SharedProbe probe_;
 };
 
@@ -116,22 +143,30 @@ class GatewayStatus {
     struct Service {
         std::string name;
         ServiceClient& client;
+        bool carries_bids = false;
+        // False if no setting names the service. It is left out until it has answered once at its
+        // default address.
+        bool is_configured = true;
     };
     struct Parts {
         Host& host;
         const AuctionsView& view;
         const EventHub& hub;
-        std::vector<Service> services;
+        std::vector<Service> services;  // the auction service is the first
     };
 
     explicit GatewayStatus(Parts parts);
 
     void read(const Responder& respond);
+    void probe(std::function<void(std::vector<HealthFacts::Service>)> then);
 
   private:
+    std::vector<SharedProbe::Target> targets();
+    void note_found_services(const std::vector<SharedProbe::Answer>& answers);
     std::string render(const std::vector<SharedProbe::Answer>& answers) const;
 
-    const Parts parts_;
+    Parts parts_;
+    std::int64_t next_search_us_ = 0;  // for the services that are not configured
     const std::int64_t started_us_;
     SharedProbe probe_;
 };

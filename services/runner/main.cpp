@@ -56,6 +56,7 @@
 #include "services/runner/settings.h"
 #include "services/runner/setup/addresses.h"
 #include "services/runner/setup/saved_setup.h"
+#include "services/runner/status_command.h"
 
 namespace gavel {
 namespace {
@@ -318,6 +319,10 @@ int run(std::vector<std::string> arguments) {
     auto* command = add("probe", "check that a URL answers with status 2xx within 3 seconds",
                         [&] { status = probe(url); });
     command->add_option("URL", url)->required();
+
+    command = add("status", "print the verdict on health; exit with 0 (ok), 1 (degraded) or 2",
+                  [&] { status = print_status(std::cout, std::cerr); });
+    command->footer("It needs the settings of a running server, which may be on another machine.");
 
     command = add("demo", "fill an installation that has no lots with a sample catalogue", [&] {
         sample.now_s = wall_clock_us() / 1'000'000;

@@ -338,7 +338,7 @@ void Process::make_gateway() {
             client_for(history_.get(), settings_.history_url), &notifier_client(), coordinator,
             &client_for(accounts_.get(), settings_.accounts_url), settings_.access,
             settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
-            settings_.public_peers(), make_setup_service(), encryption},
+            settings_.public_peers(), make_setup_service(), encryption, watched_parts()},
         auction_nodes(),
         [this] { return auction_node_ ? !auction_node_->is_alone() : auctions_are_a_cluster(); },
         settings_.max_subscribers);
@@ -348,6 +348,7 @@ void Process::make_gateway() {
     }
     log_access();
     gateway_->start();
+    if (setup_parts_) gateway_->watch_health();
 }
 
 void Process::make_frontend() {
@@ -443,6 +444,18 @@ gateway::ClusterStatus::Nodes Process::auction_nodes() {
         }
     }
     return [nodes] { return nodes; };
+}
+
+gateway::GatewayService::Watched Process::watched_parts() {
+    std::vector<gateway::ClusterStatus::Node> coordinators;
+    for (const auto& url : settings_.coordinator_urls) {
+        coordinators.push_back({url.authority(), &client_for(nullptr, url)});
+    }
+    const auto is_unset = [this](const char* name) {
+        return setup_parts_ && !setup_parts_->environment.find(name);
+    };
+    return {std::move(coordinators), !notifier_ && is_unset("NOTIFIER_SERVICE_URL"),
+            !accounts_ && is_unset("ACCOUNTS_SERVICE_URL") && settings_.access == AccessMode::open};
 }
 
 std::vector<std::string> Process::plain_peers() const {

@@ -97,6 +97,7 @@ class Process {
     // The auction service has several nodes, none of them in this process.
     bool auctions_are_a_cluster() const;
     gateway::ClusterStatus::Nodes auction_nodes();
+    gateway::GatewayService::Watched watched_parts();
     std::vector<std::string> plain_peers() const;
     // `report` adds the metrics of the service to those of its port.
     using Report = std::function<void(MetricsPage&)>;

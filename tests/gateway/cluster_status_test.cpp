@@ -1,6 +1,8 @@
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,6 +12,7 @@
 #include "common/base/json.h"
 #include "services/contract/limits.h"
 #include "services/gateway/gateway_service.h"
+#include "services/gateway/health/limits.h"
 #include "services/gateway/status.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
@@ -21,6 +24,20 @@ namespace gavel::gateway {
 namespace {
 
 using nlohmann::json;
+
+// Answers at once: with the body for the path, or with 503 if it has none.
+struct PreparedService : ServiceClient {
+    void send(ServiceRequest request, Callback callback) override {
+        ++calls;
+        const auto found = bodies.find(request.target);
+        callback({ServiceFailure::none, found == bodies.end()
+                                            ? JSONResponse::unavailable("not now")
+                                            : JSONResponse::rendered(200, found->second)});
+    }
+
+    std::map<std::string, std::string> bodies{{"/readyz", "{}"}};
+    int calls = 0;
+};
 
 // A gateway with an auction service of three nodes, which the test simulates.
 struct Cluster {
@@ -36,12 +53,26 @@ struct Cluster {
                                              GatewayService::Clients{.auctions = auctions,
                                                                      .bidding = bidding,
                                                                      .history = history,
-                                                                     .encryption = encryption},
+                                                                     .notifier = &notifier,
+                                                                     .setup = {&setup},
+                                                                     .encryption = encryption,
+                                                                     .watched = {{}, true, true}},
                                              [list] { return list; });
     }
     auto ask(const Headers& headers = testing::as_operator()) const {
         return testing::ask(*gateway, "GET", "/api/cluster", "", headers);
     }
+    // The body of the next round. REQUIRES: there is no cluster
+    json next_round(const Headers& headers = testing::as_operator()) {
+        scheduler.advance_ms(limits::probe_keep_ms);
+        return parse_json(ask(headers)->body());
+    }
+    bool finds(const char* code, const char* subject = "") {
+        const json problems = next_round()["health"]["problems"];
+        const json wanted{{"code", code}, {"subject", subject}};
+        return std::find(problems.begin(), problems.end(), wanted) != problems.end();
+    }
+    void lead_alone() { auctions.bodies["/raft/status"] = json_text(leader(1, 1)); }
     // Answers both requests to this node; the first one is 1.
     void answer(std::size_t node, const json& status) {
         nodes[node - 1].answer(200, json_text(status));
@@ -80,9 +111,11 @@ struct Cluster {
 
     testing::ManualScheduler scheduler;
     testing::TestHost host{scheduler};
-    testing::FakeServiceClient auctions;
-    testing::FakeServiceClient bidding;
-    testing::FakeServiceClient history;
+    PreparedService auctions;
+    PreparedService bidding;
+    PreparedService history;
+    PreparedService notifier;
+    PreparedService setup;
     std::deque<testing::FakeServiceClient> nodes;
     std::unique_ptr<GatewayService> gateway;
 };
@@ -265,9 +298,72 @@ TEST_CASE("without a cluster the list is empty") {
         Cluster c(size);
         const auto answer = c.ask();
         CHECK(answer->status() == 200);
-        CHECK(answer->body() == R"({"nodes":[]})");
-        CHECK(c.auctions.requests().empty());
+        CHECK(parse_json(answer->body())["nodes"] == json::array());
     }
+}
+
+TEST_CASE("strangers get only the state, and their requests within a second cause no probes") {
+    Cluster c(0);
+    const json body = c.next_round({});
+    CHECK(body["health"] == json{{"state", "down"}});
+    CHECK(body["events"].empty());
+    const int calls = c.auctions.calls + c.bidding.calls + c.setup.calls;
+    for (int i = 0; i < 10; ++i) CHECK(c.ask({})->status() == 200);
+    CHECK(c.auctions.calls + c.bidding.calls + c.setup.calls == calls);
+}
+
+TEST_CASE("a credential of the staff that cannot be checked reads problems only in an outage") {
+    Cluster c(0);
+    const auto reads_problems = [&c](const std::string& token) {
+        return c.next_round({{"Authorization", "Bearer " + token}})["health"].contains("problems");
+    };
+    const auto check_as = [&c](const char* role) {
+        c.auctions.bodies["/caller"] = json_text(json{
+            {"account", 1}, {"role", role}, {"state", "active"}, {"limit", 0}, {"committed", 0}});
+    };
+    c.lead_alone();
+    check_as("bidder");
+    CHECK_FALSE(reads_problems("gavel_bidder"));
+    check_as("auditor");
+    CHECK(reads_problems("gavel_auditor"));
+    c.auctions.bodies.erase("/caller");
+    CHECK_FALSE(reads_problems("gavel_auditor"));
+    c.auctions.bodies.clear();
+    CHECK(reads_problems("gavel_auditor"));
+    CHECK_FALSE(reads_problems("gavel_bidder"));
+    c.scheduler.advance_ms(limits::health_reader_ms);
+    CHECK_FALSE(reads_problems("gavel_auditor"));
+}
+
+TEST_CASE("a service that no setting names counts once it has answered") {
+    Cluster c(0);
+    c.lead_alone();
+    const auto ready = std::exchange(c.notifier.bodies, {});
+    CHECK_FALSE(c.finds("service_not_ready", "notifier service"));
+    c.notifier.bodies = ready;
+    c.scheduler.advance_ms(limits::absent_service_probe_ms);
+    CHECK_FALSE(c.finds("service_not_ready", "notifier service"));
+    c.notifier.bodies["/readyz"] = R"({"connected":false})";
+    CHECK(c.finds("service_not_ready", "notifier service"));
+}
+
+TEST_CASE("an unconfirmed restore is a problem only for a house that takes cards") {
+    Cluster c(0);
+    c.lead_alone();
+    CHECK(c.finds("state_unknown", "cards"));
+    c.auctions.bodies["/cards"] = R"({"enabled":false,"restore":{"confirmed":false}})";
+    CHECK_FALSE(c.finds("restore_unconfirmed"));
+    c.auctions.bodies["/cards"] = R"({"enabled":true,"restore":{"confirmed":false}})";
+    CHECK(c.finds("restore_unconfirmed"));
+}
+
+TEST_CASE("the verdict includes the problems of the setup, or that they are unknown") {
+    Cluster c(0);
+    CHECK(c.finds("state_unknown", "setup"));
+    c.setup.bodies["/setup/problems"] =
+        R"({"problems":[{"code":"settings_differ","subject":"b"}],"backup_service":false})";
+    CHECK(c.finds("settings_differ", "b"));
+    CHECK(c.next_round()["backup_service"] == false);
 }
 
 TEST_CASE("answers that arrive after the gateway was destroyed have no effect") {

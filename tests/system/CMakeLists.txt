@@ -33,7 +33,7 @@ endif()
 # raft_: clusters of three or five nodes.
 foreach(name ${concurrent_tests} access access_control accounts backup bad_clients benchmark command_line
         compatibility demo ${release_tests} ${later_date_tests}
-        contract conventions crowd documents drill expiry full_disk growth harness images internet
+        contract conventions crowd documents drill expiry full_disk growth harness health images internet
         items large_sales live lots monitoring notices postgres_restore
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
         postgres_settings receipts recovery restore people mails sales replacement_drill

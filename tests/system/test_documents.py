@@ -32,7 +32,7 @@ JOINING_PORTS = ("GATEWAY_PORT", "AUCTION_SERVICE_PORT", "BIDDING_SERVICE_PORT",
                  "FRONTEND_PORT")
 BLOCK = re.compile(r"^(?:<!-- not run: (?P<reason>.+) -->\n)?"
                    r"```(?P<language>.*)\n(?P<text>(?s:.*?))^```$", re.MULTILINE)
-LANGUAGES = {"sh", "text", "ini", "json", "js", "sql", "cpp"}
+LANGUAGES = {"sh", "text", "ini", "json", "js", "sql", "cpp", "yaml"}
 SHELL_COMMAND = re.compile(r"^\s*(curl|gavel|sudo|docker|python3|scripts/\w+)( |$)", re.MULTILINE)
 STARTS_A_SERVER = re.compile(r"(^| )(gavel|scripts/run) *(#|$)", re.MULTILINE)
 

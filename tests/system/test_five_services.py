@@ -5,6 +5,7 @@ from harness.command import run_benchmark, run_gavel
 from harness.five_services import FiveServicesTest
 from harness.http_client import call, url_of
 from harness.program import main
+from harness.waiting import wait_for
 
 
 class FiveServices(FiveServicesTest):
@@ -17,6 +18,18 @@ class FiveServices(FiveServicesTest):
             process.stop()
             self.assertEqual(process.log().count("has another secret"), 1, name)
             self.assertNotIn("the TLS handshake", process.log())
+
+    def test_services_that_were_never_configured_are_no_problem(self):
+        def wait_state(state):
+            wait_for(lambda: self.call("GET", "/api/cluster").json["health"] == {"state": state},
+                     10, f"the verdict is {state}")
+
+        self.start_services()
+        wait_state("ok")
+        self.assertEqual([one["name"] for one in self.call("GET", "/api/status").json["services"]],
+                         ["auction service", "bidding service", "history service"])
+        self.processes["auction_service"].kill()
+        wait_state("down")
 
     def test_the_secret_of_one_service_gives_no_rights_at_another(self):
         self.start_services()

@@ -13,6 +13,7 @@ import unittest
 from harness.command import replayed, run_gavel
 from harness.figures import note_figure
 from harness.gavel_process import OPERATOR
+from harness.health import problems_of
 from harness.ledger import Ledger, events_by_auction, expected_events
 from harness.machines import MachinesTest
 from harness.program import main
@@ -55,6 +56,22 @@ class FullDisk(SystemTest):
         self.assert_answer(answer, 503)
         self.assertGreaterEqual(int(answer.headers["retry-after"]), 1)
         return False
+
+    def test_the_verdict_is_down_until_there_is_room_again(self):
+        disk = small_disk(self, SIZE_BYTES)
+        gavel = self.platform(data_dir=str(disk))
+        filler = fill(disk, 0)
+
+        def is_down() -> bool:
+            lot = {"name": "Lamp", "starting_bid": 1, "description": "x" * 1_000}
+            while self.accepted(gavel.call("POST", "/api/auctions", lot), 201):
+                pass
+            return problems_of(gavel) == ("down", {"disk_full"})
+
+        wait_for(is_down, 10, "the verdict reports the full disk")
+        filler.unlink()
+        wait_for(lambda: problems_of(gavel) == ("ok", set()), 10, "the verdict is ok")
+        gavel.create()
 
     def test_with_a_full_disk_writes_get_503_and_reads_work(self):
         disk = small_disk(self, SIZE_BYTES)

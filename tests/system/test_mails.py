@@ -13,6 +13,7 @@ from email.message import EmailMessage
 from harness.accounts import Person, people, sign_in
 from harness.command import run_gavel
 from harness.gavel_process import OPERATOR, ROOT, Platform
+from harness.health import wait_verdict
 from harness.machines import MachinesTest, ask_node, files_with, leader_of
 from harness.mail_server import MailServer, link_in, text_of
 from harness.program import extended, main
@@ -147,6 +148,8 @@ class Delivery(MailsTest):
     def test_the_next_leader_sends_the_waiting_mails(self):
         machines = self.machines(3)
         winners = self.wins_that_wait(machines[1], 20)
+        for machine in machines:
+            wait_verdict(machine, "degraded", "mail_failing")
         leader = leader_of(machines)
         leader.kill()
         machines.remove(leader)
@@ -215,6 +218,7 @@ class Server(MailsTest):
         self.assertEqual(self.send_test_mail(gavel, BOB), {"delivered": False, "result": reason})
         metrics = gavel.call("GET", "/metrics", headers=OPERATOR, service="accounts_service").text
         self.assertRegex(metrics, r"gavel_mail_server_failing\S* 1\n")
+        wait_verdict(gavel, "degraded", "mail_failing")
         self.server.set_rules(password="first")
         self.about(ANN, "Won: Vase")
 

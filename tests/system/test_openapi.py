@@ -14,7 +14,8 @@ import jsonschema
 
 from harness.accounts import Person, people
 from harness.fake_stripe import start_fake_stripe
-from harness.gavel_process import ROOT, Platform, free_port
+from harness.gavel_process import OPERATOR, ROOT, Platform, free_port
+from harness.health import wait_verdict
 from harness.http_client import Answer, call
 from harness.openapi import ACCEPT, Description
 from harness.images import image_file
@@ -36,6 +37,9 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "Passkey", "Status.bidder_tokens", "HistoryEvent.id", "SettlementPage.winners.email",
               "Cluster.public_peers", "Cluster.plain_peers", "Cluster.without_stripe_key"}
+# One process has none of these parts, and no failures.
+UNANSWERED |= {"Cluster.coordinators", "Cluster.coordinators.url", "Cluster.coordinators.reachable",
+               "Cluster.backup_service", "Cluster.log", "HealthEvent", "HealthProblem"}
 # Stripe always answers in time here; paying.test.mjs has a slow one.
 UNANSWERED |= {"OwnCard.result_unknown"}
 # The notifier is never down here.
@@ -727,12 +731,16 @@ class Cluster(RaftTest):
         gavel = self.platform(separate=True, coordinators=1, auctions=self.cluster(3).urls)
         api = Description(gavel)
         gavel.create()
+        gavel.processes["history_service"].kill()
+        wait_verdict(gavel, "degraded", "service_lost: history service")
         for path in ("/api/cluster", "/api/transactions"):
-            api.check("GET", path, gavel.call("GET", path))
+            for headers in (None, OPERATOR):
+                api.check("GET", path, gavel.call("GET", path, None, headers))
         self.assertEqual({name for name in api.properties() - api.answered
-                          if name.startswith(("Cluster.", "Node.", "Transaction."))},
+                          if name.startswith(("Cluster.", "HealthEvent.", "HealthProblem.",
+                                              "Node.", "Transaction."))},
                          {"Cluster.public_peers", "Cluster.plain_peers",
-                          "Cluster.without_stripe_key"})
+                          "Cluster.without_stripe_key", "Cluster.backup_service", "Cluster.log"})
 
 
 if __name__ == "__main__":

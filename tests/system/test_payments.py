@@ -13,6 +13,7 @@ from datetime import date
 from harness.accounts import ACCOUNTS, people, sign_in, with_token
 from harness.fake_stripe import fake_stripe
 from harness.gavel_process import OPERATOR, ROOT, clean_environment, die_with_the_test, free_port
+from harness.health import wait_verdict
 from harness.http_client import call
 from harness.invoices import InvoicesTest, invoice_path
 from harness.machines import MachinesTest
@@ -265,6 +266,7 @@ class Cards(InvoicesTest):
             return gavel.call("GET", "/metrics", headers=OPERATOR, service="auction_service").text
 
         wait_for(lambda: re.search(r"gavel_cards_failing\S* 1\n", metrics()), 10, "the metric")
+        wait_verdict(gavel, "degraded", "cards_failing")
 
 
 if __name__ == "__main__":

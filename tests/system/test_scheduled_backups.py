@@ -15,6 +15,7 @@ from pathlib import Path
 from harness.accounts import Person, people
 from harness.command import run_gavel
 from harness.gavel_process import Platform
+from harness.health import problems_of
 from harness.http_client import open_socket
 from harness.images import image_file
 from harness.mail_server import MailServer, link_in, text_of
@@ -53,6 +54,8 @@ class BackupTest(SystemTest):
         wait_for(lambda: failure().get("cause") == cause, 30, f"the cause is {cause}")
         metrics = gavel.call("GET", "/metrics", None, owner.headers).text
         self.assertRegex(metrics, rf"(?m)^gavel_backup_failing {int(cause is not None)}$")
+        wait_for(lambda: any(one.startswith("backup_failing") for one in problems_of(gavel)[1]) ==
+                 (cause is not None), 10, "the verdict agrees")
 
 
 class Schedule(BackupTest):

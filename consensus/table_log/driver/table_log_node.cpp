@@ -163,6 +163,7 @@ TableLogHandler::TableLogHandler(TableLogNode& node)
 Response TableLogHandler::status(const JSONRequest&) {
     const auto* const log = node_.log();
     nlohmann::json body = {{"node_id", node_.id()}, {"cluster_id", node_.log_id()}};
+    body["log"] = "postgresql";
     if (log == nullptr) {
         body["role"] = "starting";
         body["waits_for"] = node_.waits_for();

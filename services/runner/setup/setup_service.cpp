@@ -70,6 +70,7 @@ SetupService::SetupService(Parts parts)
       started_us_(parts_.host.wall_clock_us()) {
     const RoutePolicy here = internal(AnsweredBy::receiver);
     route("GET", "/setup", here, &SetupService::describe);
+    route("GET", "/setup/problems", here, &SetupService::list_problems);
     route("PATCH", "/setup", here, &SetupService::change);
     route("POST", "/setup/test", here, &SetupService::test);
     route("POST", "/setup/backup", here, &SetupService::back_up_now);
@@ -117,6 +118,15 @@ void SetupService::shut_down() {
     stop_test_.request_stop();
     if (backups_) backups_->stop();
     if (downloads_) downloads_->stop();
+}
+
+Response SetupService::list_problems(const JSONRequest&) {
+    using nlohmann::json;
+    json problems = json::array();
+    if (backups_ && backups_->is_failing()) {
+        problems.push_back(json{{"code", "backup_failing"}, {"subject", ""}});
+    }
+    return JSONResponse(200, {{"problems", problems}, {"backup_service", nullptr}});
 }
 
 void SetupService::append_to(MetricsPage& page) const {

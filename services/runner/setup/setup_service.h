@@ -58,6 +58,7 @@ class SetupService : public JSONRequestHandler {
     void test(const JSONRequest& request, const Responder& respond);
     Response back_up_now(const JSONRequest& request);
     void download(const JSONRequest& request, const Responder& respond);
+    Response list_problems(const JSONRequest& request);
     Response dismiss(const JSONRequest& request);
 
     // The code of the reason why the page cannot change settings; null if it can.

@@ -13,21 +13,23 @@ CALLS = {"auction_service": (), "bidding_service": ("auction_service",),
          "history_service": ("auction_service",),
          "gateway": ("auction_service", "bidding_service", "history_service"),
          "frontend": ("gateway",)}
-# Nothing listens at their URLs, which only keep the gateway from asking a name server.
-ABSENT = ("notifier_service", "accounts_service")
+# The gateway looks for the notifier and the accounts service at their default names. With this
+# setting, the C library fails these lookups without asking a name server.
+NO_NAME_SERVER = {"RES_OPTIONS": "attempts:0"}
 
 
 class FiveServicesTest(SystemTest):
     def start_services(self, executable=EXECUTABLE):
         self.ports = {name: free_port(f"127.0.3.{number}")
-                      for number, name in enumerate((*CALLS, *ABSENT), 1)}
+                      for number, name in enumerate(CALLS, 1)}
         self.processes = {}
         for name, called in CALLS.items():
             port, folder = self.ports[name], self.folder / name
             folder.mkdir()
-            urls = {URL_VARIABLES[other]: url_of(self.ports[other]) for other in called + ABSENT}
+            urls = {URL_VARIABLES[other]: url_of(self.ports[other]) for other in called}
             process = GavelProcess({"SERVICE": name, PORT_VARIABLES[name]: str(port),
-                                    "BIND_ADDRESS": host_of(port), **urls}, folder / "log", name)
+                                    "BIND_ADDRESS": host_of(port), **urls, **NO_NAME_SERVER},
+                                   folder / "log", name)
             del process.environment["CLUSTER_TOKEN"]
             process.executable = executable
             self.processes[name] = process

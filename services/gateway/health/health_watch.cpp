@@ -1,0 +1,174 @@
+#include "services/gateway/health/health_watch.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <nlohmann/json.hpp>
+#include <string_view>
+
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+#include "services/gateway/health/limits.h"
+
+namespace gavel::gateway {
+namespace {
+
+using nlohmann::json;
+
+// 404 means that the provider is not configured. 401 means that the services share no secret, so
+// nobody can sign in to use the provider.
+HealthFacts::Provider state_of_provider(const SharedProbe::Answer& answer, bool is_failing) {
+    if (is_failing) return HealthFacts::Provider::failing;
+    const bool is_known = answer.ok() || answer.status == 404 || answer.status == 401;
+    return is_known ? HealthFacts::Provider::fine : HealthFacts::Provider::unknown;
+}
+
+}  // namespace
+
+HealthWatch::HealthWatch(Parts parts)
+    : parts_(std::move(parts)),
+      processes_probe_(parts_.host.loop(), limits::probe_timeout_ms,
+                       [this] { return coordinators_and_setup(); }),
+      providers_probe_(parts_.host.loop(), limits::probe_timeout_ms,
+                       [this] { return providers(); }) {}
+
+void HealthWatch::keep_watching() {
+    parts_.host.loop().call_after_ms(limits::health_watch_ms, lifetime_.guard([this] {
+        read([this](const Verdict&) { keep_watching(); });
+    }));
+}
+
+void HealthWatch::read(std::function<void(const Verdict&)> callback) {
+    if (verdict_ && parts_.host.loop().now_us() < fresh_until_us_) return callback(*verdict_);
+    waiting_.push_back(std::move(callback));
+    if (waiting_.size() == 1) begin_round();
+}
+
+void HealthWatch::begin_round() {
+    open_probes_ = 3;
+    parts_.cluster.probe(lifetime_.guard([this] {
+        parts_.cluster.add_facts(facts_);
+        finish_probe();
+    }));
+    parts_.status.probe(lifetime_.guard([this](std::vector<HealthFacts::Service> services) {
+        note_services(std::move(services));
+        finish_probe();
+    }));
+    processes_probe_.read([this](const Answers& answers) {
+        note_coordinators_and_setup(answers);
+        finish_probe();
+    });
+}
+
+void HealthWatch::finish_probe() {
+    if (--open_probes_ > 0) return;
+    providers_probe_.read([this](const Answers& answers) {
+        note_providers(answers);
+        finish_round();
+    });
+}
+
+void HealthWatch::finish_round() {
+    verdict_ = decide_health(facts_);
+    const std::int64_t now_s = parts_.host.wall_clock_us() / 1'000'000;
+    events_.note_problems(verdict_->problems, now_s);
+    if (const auto leader = parts_.cluster.leader()) {
+        // The first leader that this gateway sees may have been elected long ago.
+        const bool is_earlier = !events_.knows_a_leader() && leader->elected_s != 0;
+        events_.note_leader(leader->id, leader->term, is_earlier ? leader->elected_s : now_s);
+    }
+    fresh_until_us_ = parts_.host.loop().now_us() + limits::probe_keep_ms * 1000;
+    for (const auto& callback : std::exchange(waiting_, {})) callback(*verdict_);
+}
+
+void HealthWatch::note_services(std::vector<HealthFacts::Service> services) {
+    facts_.is_auction_service_ready = services.front().is_ready;
+    services.erase(services.begin());
+    services.push_back({"gateway", true, parts_.is_gateway_ready()});
+    facts_.services = std::move(services);
+}
+
+std::vector<SharedProbe::Target> HealthWatch::coordinators_and_setup() const {
+    std::vector<SharedProbe::Target> targets;
+    for (const auto& coordinator : parts_.coordinators) targets.push_back({coordinator.client});
+    targets.push_back({parts_.setup, "/setup/problems", true});
+    return targets;
+}
+
+void HealthWatch::note_coordinators_and_setup(const Answers& answers) {
+    facts_.coordinators.clear();
+    for (std::size_t i = 0; i < parts_.coordinators.size(); ++i) {
+        facts_.coordinators.push_back(
+            {parts_.coordinators[i].address, answers[i].status != 0, answers[i].ok()});
+    }
+    json setup = answers.back().object();
+    facts_.is_setup_known = parts_.setup == nullptr || setup["problems"].is_array();
+    facts_.setup_problems.clear();
+    for (const json& problem : setup["problems"]) {
+        if (facts_.setup_problems.size() == limits::max_setup_problems) break;
+        facts_.setup_problems.push_back(
+            {text_member(problem, "code"), text_member(problem, "subject")});
+    }
+    const json& backup = setup["backup_service"];
+    backup_service_answers_ = backup.is_boolean() ? std::optional(backup == true) : std::nullopt;
+}
+
+// Each machine sends its own sign-in mails, but only the leader sends those of the outbox.
+std::vector<SharedProbe::Target> HealthWatch::providers() const {
+    const bool has_leader = std::any_of(facts_.nodes.begin(), facts_.nodes.end(),
+                                        [](const auto& node) { return node.is_leader; });
+    const auto can_answer = [&](std::string_view name) {
+        return has_leader &&
+               std::any_of(facts_.services.begin(), facts_.services.end(),
+                           [name](const auto& one) { return one.name == name && one.is_ready; });
+    };
+    const bool asks_outbox = facts_.nodes.size() > 1 && can_answer("notifier service");
+    return {{has_leader ? &parts_.auctions : nullptr, "/cards", true},
+            {can_answer("accounts service") ? parts_.accounts : nullptr, "/mails/server", true},
+            {asks_outbox ? parts_.notifier : nullptr, "/outbox", true}};
+}
+
+// A provider that was not asked keeps its state. The reason why it was not asked is a problem too.
+void HealthWatch::note_providers(const Answers& answers) {
+    const SharedProbe::Answer& cards = answers[0];
+    const SharedProbe::Answer& mail_server = answers[1];
+    const SharedProbe::Answer& outbox = answers[2];
+    json stripe = cards.object();
+    facts_.is_leader_confirmed = cards.ok();
+    if (cards.was_asked) facts_.cards = state_of_provider(cards, stripe["failing"] == true);
+    if (cards.ok()) {
+        facts_.is_restore_unconfirmed = stripe["enabled"] == true && stripe.contains("restore");
+    }
+    if (!mail_server.was_asked) return;
+    const auto has_trouble = [](const SharedProbe::Answer& answer) {
+        return !text_member(answer.object(), "trouble").empty();
+    };
+    facts_.mail = state_of_provider(mail_server.ok() && outbox.was_asked ? outbox : mail_server,
+                                    has_trouble(mail_server) || has_trouble(outbox));
+}
+
+json HealthWatch::describe(Reader reader) const {
+    const Verdict& verdict = verdict_.value();
+    json body = parts_.cluster.describe(reader == Reader::manager);
+    body["health"]["state"] = health_state_names.at(static_cast<std::size_t>(verdict.state));
+    body["events"] = events_.describe(reader != Reader::anybody);
+    if (facts_.has_database) body["log"] = "postgresql";
+    if (backup_service_answers_) body["backup_service"] = *backup_service_answers_;
+    for (const auto& one : facts_.coordinators) {
+        body["coordinators"].push_back(
+            json{{"url", reader == Reader::manager ? one.name : ""}, {"reachable", one.answers}});
+    }
+    if (reader == Reader::anybody) return body;
+    json& problems = body["health"]["problems"] = json::array();
+    for (const auto& [code, subject] : verdict.problems) {
+        problems.push_back(json{{"code", code}, {"subject", subject}});
+    }
+    return body;
+}
+
+void HealthWatch::append_to(MetricsPage& page) const {
+    // Before the first verdict the state is unknown, which is never `ok`.
+    page.gauge("gavel_health_state", "The verdict on health: 0 is ok, 1 degraded, and 2 down.", {},
+               static_cast<int>(verdict_ ? verdict_->state : HealthState::degraded));
+}
+
+}  // namespace gavel::gateway

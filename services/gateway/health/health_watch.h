@@ -1,0 +1,76 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "common/host/host.h"
+#include "common/http/client/service_client.h"
+#include "common/metrics/metrics_page.h"
+#include "common/runtime/lifetime.h"
+#include "services/gateway/health/health_events.h"
+#include "services/gateway/health/verdict.h"
+#include "services/gateway/status.h"
+
+namespace gavel::gateway {
+
+// Collects the facts for the verdict on health, and keeps the last verdict.
+//
+// A round has two steps of at most a second each. The first asks every process whether it runs. The
+// second asks about cards and mail, but only where the first has shown that an answer is possible,
+// so that an outage does not fill the logs with failed probes. All callers share a round, and its
+// result for limits::probe_keep_ms. Loop thread only; borrows all parts.
+class HealthWatch {
+  public:
+    struct Parts {
+        Host& host;
+        ClusterStatus& cluster;
+        GatewayStatus& status;
+        ServiceClient& auctions;
+        ServiceClient* accounts = nullptr;
+        ServiceClient* notifier = nullptr;
+        ServiceClient* setup = nullptr;
+        std::vector<ClusterStatus::Node> coordinators;
+        std::function<bool()> is_gateway_ready;
+    };
+    enum class Reader : std::uint8_t { anybody, staff, manager };
+
+    explicit HealthWatch(Parts parts);
+
+    // Also runs rounds while nobody asks, for the metric and the events.
+    void keep_watching();
+    // Calls back with a current verdict, perhaps before it returns.
+    void read(std::function<void(const Verdict&)> callback);
+    // The body of GET /api/cluster. REQUIRES: a callback of read() is running
+    nlohmann::json describe(Reader reader) const;
+    void append_to(MetricsPage& page) const;
+
+  private:
+    using Answers = std::vector<SharedProbe::Answer>;
+
+    void begin_round();
+    void note_services(std::vector<HealthFacts::Service> services);
+    std::vector<SharedProbe::Target> coordinators_and_setup() const;
+    void note_coordinators_and_setup(const Answers& answers);
+    std::vector<SharedProbe::Target> providers() const;
+    void note_providers(const Answers& answers);
+    void finish_probe();
+    void finish_round();
+
+    const Parts parts_;
+    SharedProbe processes_probe_;
+    SharedProbe providers_probe_;
+    HealthFacts facts_;
+    std::optional<bool> backup_service_answers_;  // nothing: none is configured
+    std::optional<Verdict> verdict_;              // nothing until the first round has ended
+    HealthEvents events_;
+    int open_probes_ = 0;  // of the first step
+    std::int64_t fresh_until_us_ = 0;
+    std::vector<std::function<void(const Verdict&)>> waiting_;  // empty between rounds
+    Lifetime lifetime_;
+};
+
+}  // namespace gavel::gateway
