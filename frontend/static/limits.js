@@ -256,6 +256,7 @@ export const ABSENT_POLL_MS = 30_000;
 export const POLL_TIMEOUT_MS = 4_000;
 export const CLUSTER_NODES_SHOWN = 50;
 export const TRANSACTIONS_SHOWN = 50;
+export const STATUS_ROWS_SHOWN = 5;
 export const NOTICES_LISTED = 50;
 export const HOUSE_NAME_BYTES = 200;
 export const HOUSE_TEXT_BYTES = 8_000;

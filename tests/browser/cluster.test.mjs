@@ -53,6 +53,16 @@ scenario('each node of a cluster has a row, and one is the leader', async (dashb
   await expectText(dashboard.cluster.locator('#cluster-term'), /^Term \d+$/);
 });
 
+const notices = { asked: 0 };
+scenario('services that were never configured are neither drawn nor asked', async ({ page }) => {
+  await expectText(page.locator('.headline'), 'Everything works.');
+  await expectText(page.locator('#services'), /History service/);
+  assert.doesNotMatch(await page.locator('#services').innerText(), /Notifier|Accounts/);
+  assert.equal(notices.asked, 0);
+}, { beforeLoad: (page) => page.on('request', (request) => {
+  if (request.url().endsWith('/api/notifications')) notices.asked += 1;
+}) });
+
 scenario('operators are warned of peers on the Internet', async (dashboard) => {
   await expectText(dashboard.cluster.locator('#cluster-warning'),
     /^Public address or name: db\.example\.org\. .* unencrypted/);
@@ -76,6 +86,13 @@ scenario('after a failover the panel shows the new leader, and the old one as un
         assert.notEqual(words, `Node ${old} leads`);
       }, 20_000);
       assert.ok((await gavel.status()).term > term);
+      const { page } = dashboard;
+      await expectText(page.locator('.health-verdict'), new RegExp(
+        `one node is lost.+Degraded.+Node ${old} does not answer. If one more node fails`, 's'));
+      await expectText(page.locator('.map-box[data-tone="bad"]'),
+        new RegExp(`^Node ${old}\\s+no answer$`));
+      await expectText(page.locator('#happened'),
+        new RegExp(`was elected.+Node ${old} stopped answering`, 's'));
       await dashboard.create({ name: `Bought after ${old}`, startingBid: '10' });
       await dashboard.go('#/auctions');
       await expectCount(dashboard.card(`Bought after ${old}`), 1);
@@ -108,12 +125,12 @@ scenario('without a majority the page says that bidding is paused, and later acc
   });
 
 const noCluster = { body: { nodes: [] } };
-scenario('without a cluster there is no panel and no request each second',
+scenario('without a cluster there is no panel, and no verdict is not good health',
   async (dashboard) => {
     await expectText(dashboard.connection, 'Live');
     await eventually(() => assert.ok(noCluster.count > 0));
     await expectCount(dashboard.page.locator('#cluster:visible'), 0);
-    assert.equal(noCluster.count, 1);
+    await expectText(dashboard.page.locator('.headline'), /reports no verdict/);
   }, answered(noCluster));
 
 const election = { body: {

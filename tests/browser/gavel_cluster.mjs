@@ -12,19 +12,28 @@ export class GavelCluster extends Processes {
   #urls = {}; // of the services, and of the nodes by their numbers
   #environment = {};
   #services = SERVICES;
+  #nodes = NODES;
 
-  // With an operator's token the cluster has accounts.
-  static async launch({ adminToken = null } = {}) {
+  // With an operator's token the cluster has accounts. asInCompose: it has five nodes, two
+  // coordinators and all services.
+  static async launch({ adminToken = null, asInCompose = false } = {}) {
     const cluster = new GavelCluster();
     if (adminToken !== null) {
       cluster.#services = [...SERVICES, 'accounts_service'];
       cluster.#environment = { ACCESS: 'accounts', ADMIN_TOKEN: adminToken };
     }
+    const coordinators = asInCompose ? ['coordinator_1', 'coordinator_2'] : [];
+    if (asInCompose) {
+      cluster.#nodes = [...NODES, 4, 5];
+      cluster.#services = [...SERVICES, 'accounts_service', 'notifier_service'];
+    }
     await cluster.prepare();
-    const names = [...NODES, ...cluster.#services];
+    const names = [...cluster.#nodes, ...cluster.#services, ...coordinators];
     const ports = await freePorts(names.length);
     names.forEach((name, i) => { cluster.#urls[name] = localUrl(ports[i]); });
-    for (const id of NODES) cluster.start(id);
+    for (const id of cluster.#nodes) cluster.start(id);
+    for (const name of coordinators) cluster.#startCoordinator(name);
+    cluster.#environment.COORDINATOR_URL = coordinators.map((name) => cluster.#urls[name]).join();
     for (const service of cluster.#services) cluster.#spawn(service, { SERVICE: service });
     await cluster.untilReady(cluster.dashboardUrl);
     return cluster;
@@ -39,7 +48,7 @@ export class GavelCluster extends Processes {
       SERVICE: 'raft_node',
       RAFT_NODE_ID: String(id),
       RAFT_NODE_PORT: new URL(this.#urls[id]).port,
-      RAFT_PEERS: NODES.map((peer) => `${peer}=${this.#urls[peer]}`).join(),
+      RAFT_PEERS: this.#nodes.map((peer) => `${peer}=${this.#urls[peer]}`).join(),
       RAFT_HEARTBEAT_MS: '100',
       RAFT_ELECTION_TIMEOUT_MS: '400-800',
     });
@@ -53,14 +62,26 @@ export class GavelCluster extends Processes {
     return (await fetch(`${this.#urls.gateway}/api/cluster`)).json();
   }
 
+  #startCoordinator(name) {
+    this.#spawn(name, {
+      SERVICE: 'two_phase_coordinator',
+      COORDINATOR_NAME: name,
+      COORDINATOR_PORT: new URL(this.#urls[name]).port,
+      PARTICIPANTS: [`auction_service=${this.#nodes.map((id) => this.#urls[id]).join('|')}`,
+        ...['bidding_service', 'history_service', 'notifier_service']
+          .map((service) => `${service}=${this.#urls[service]}`)].join(),
+    });
+  }
+
   #spawn(name, environment) {
     const env = {
       ...process.env,
       BIND_ADDRESS: '127.0.0.1',
       DATA_DIR: join(this.dataDirectory, String(name)),
       SECRETS_DIR: this.dataDirectory,
+      RES_OPTIONS: 'attempts:0', // no name server is asked for the services that do not run
       LOG_LEVEL: 'warning',
-      AUCTION_SERVICE_URL: NODES.map((id) => this.#urls[id]).join(),
+      AUCTION_SERVICE_URL: this.#nodes.map((id) => this.#urls[id]).join(),
       ...this.#environment,
       ...environment,
     };

@@ -109,7 +109,8 @@ const CLUSTER = { term: 7, leader_id: 1, nodes: [
   { node_id: 2, url: 'raft:2', role: 'candidate', term: 7, commit_index: 9, lag: 3,
     reachable: true, last_election_ms: 1_700_000_000_000 },
   { node_id: 3, url: 'raft:3', role: null, lag: 4, reachable: false },
-] };
+], health: { state: 'degraded', problems: [{ code: 'service_lost', subject: 'history service' }] },
+events: [{ time: 1_700_000_000, kind: 'elected', node_id: 1, term: 7 }] };
 const TRANSACTIONS = { transactions: [
   { id: '1', kind: 'close', auction_id: '1', name: '№ 1', state: 'PENDING', votes: { a: 'commit' },
     acknowledged: [], reason: null, refused_by: null, started: 1_700_000_000 },

@@ -2,7 +2,9 @@
 // cluster.test.mjs tests the cluster panel.
 
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 
+import { faultsOn } from './axe.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
 import { noteFigure } from './figures.mjs';
 import { scenarios } from './scenarios.mjs';
@@ -49,30 +51,58 @@ scenario('the page shows the state of the gateway and its services', async (dash
   });
   await expectText(dashboard.metric('At most'), '15,000');
   const services = dashboard.page.getByRole('region', { name: 'Services' });
-  await expectText(services.getByRole('status'), 'All can serve');
-  for (const name of ['auction', 'bidding', 'history']) {
-    await expectText(services.getByRole('row').filter({ hasText: name }),
-      /Can serve\s+[\d.]+\s?ms/);
+  await expectText(dashboard.page.locator('.headline'), 'Everything works.');
+  for (const name of ['Auction', 'Bidding', 'History']) {
+    await expectText(services.getByRole('listitem').filter({ hasText: name }), /[\d.]+\s?ms/);
   }
 });
+
+{
+  const api = new URL('../../services/gateway/openapi.json', import.meta.url);
+  const { HealthProblem } = JSON.parse(await readFile(api, 'utf8')).components.schemas;
+  const codes = HealthProblem.properties.code.enum;
+  const cluster = {
+    nodes: [{ node_id: 1, reachable: false }, { node_id: 2, reachable: true }],
+    health: {
+      state: 'down', problems: codes.map((code) => ({ code, subject: 'history service' })),
+    },
+    backup_service: false,
+  };
+  scenario('each problem has a consequence, and a remedy in the manual', async (dashboard) => {
+    const { page } = dashboard;
+    await dashboard.go('#/operators');
+    await expectText(page.locator('.headline'), 'Bidding has stopped.');
+    await expectText(page.locator('#services'), /Backup service\s+no answer/);
+    const lines = page.locator('.health-problems li');
+    await expectCount(lines, codes.length);
+    for (const line of await lines.allInnerTexts()) assert.match(line, /\w\. \w.+\. What to do$/);
+    const read = async (path) => (await fetch(new URL(path, page.url()))).text();
+    for (const url of await lines.locator('a').evaluateAll((all) => all.map(({ href }) => href))) {
+      assert.ok((await read(url)).includes(`id="${new URL(url).hash.slice(1)}"`), url);
+    }
+    const manual = await read('manual/troubleshooting.html');
+    assert.deepEqual(codes.filter((code) => !manual.includes(`<code>${code}</code>`)), []);
+    assert.deepEqual(await faultsOn(page), []);
+  }, answered({ cluster }));
+}
 
 {
   const status = { time: 1, uptime_seconds: 90_000, events_total: 5, index: 7,
     stream: { subscribers: 15_000, max_subscribers: 15_000 },
     services: [{ name: 'auction', healthy: true, latency_ms: 1.25 },
       { name: '<img src=x onerror=alert(1)>', healthy: false, latency_ms: null }] };
-  const answers = { status };
+  const answers = { status, cluster: { nodes: [], health: { state: 'degraded' } } };
   scenario('the page names failed services and reports a silent gateway', async (dashboard) => {
     await dashboard.go('#/operators');
     const services = dashboard.page.locator('#services');
-    await expectText(services.getByRole('status'), '<img src=x onerror=alert(1)> cannot serve');
-    await expectText(services.getByRole('row').nth(2), /Cannot serve\s+–$/);
+    const failed = services.locator('[data-tone="bad"]');
+    await expectText(failed, /^<img src=x onerror=alert\(1\)>\s+not ready$/);
     await expectText(dashboard.metric('Up for'), '1d 01h');
     assert.equal(await dashboard.metric('Subscribers').getAttribute('data-alarm'), 'true');
     answers.status = null;
-    await expectText(services.getByRole('status'), 'The gateway does not answer');
-    answers.status = { ...status, services: [] };
-    await expectCount(dashboard.page.locator('#services:visible'), 0);
+    answers.cluster = null;
+    await expectText(failed.first(), /^Gateway\s+no answer$/);
+    await expectText(dashboard.page.locator('.headline'), 'The gateway does not answer.');
   }, answered(answers));
 }
 
@@ -99,21 +129,36 @@ scenario('panels without data are hidden', async (dashboard) => {
     await dashboard.go('#/operators');
     const panel = dashboard.page.getByRole('region', { name: 'Transactions' });
     await expectText(panel.getByRole('status'), '1 pending');
-    const rows = panel.locator('tbody tr');
-    await expectText(rows.nth(0),
-      /^Close Desk\s+Pending\s+auction yes\s*bidding …\s*history yes\s+–/);
+    const rows = panel.getByRole('listitem');
+    await expectText(rows.nth(0), /^Close Desk\s+2 of 3 voted yes\s+Pending$/);
+    for (const summary of await rows.locator('summary').all()) await summary.click();
+    await expectText(rows.nth(0), /auction\s+yes\s+bidding\s+no vote\s+history\s+yes/);
     await expectText(rows.nth(1),
-      /^Create Desk\s+Aborted\s+auction yes\s*history no\s+auction\s+<b>history<\/b> voted no/);
+      /Aborted\s+auction\s+yes; has confirmed.*\s+history\s+no\s+Reason\s+<b>history<\/b> voted/);
     answers.transactions = { transactions: [
       transaction({ id: 't-2', state: 'COMMIT', acknowledged: ['auction', 'history'] }),
     ] };
     await expectText(panel.getByRole('status'), 'None pending');
-    await expectText(rows, /^Close Desk\s+Committed[\s\S]*auction, history/);
+    await expectText(rows, /Committed.+history\s+yes; has confirmed/s); // it has stayed open
+    answers.transactions = { transactions: Array.from({ length: 50 }, (_, i) => transaction({
+      id: `n-${i}`, votes: { notifier_service: 'commit', auction_service: 'commit' },
+    })) };
+    await expectCount(rows, 5);
+    await rows.locator('summary').first().click();
+    const lines = await rows.first().locator('dt').evaluateAll((all) => all.map((name) => {
+      const range = document.createRange();
+      range.selectNodeContents(name);
+      return range.getClientRects().length;
+    }));
+    assert.deepEqual([...new Set(lines)], [1], 'no name of a voter is broken');
+    await dashboard.expectToFit();
+    await panel.getByRole('button', { name: 'Show more' }).click();
+    await expectCount(rows, 50);
     answers.transactions = null;
     await expectText(panel.getByRole('status'), 'The gateway does not answer');
     answers.transactions = { transactions: [] };
     await expectCount(dashboard.page.locator('#transactions:visible'), 0);
-  }, answered(answers));
+  }, { ...answered(answers), viewport: { width: 360, height: 740 } });
 }
 
 scenario('winner notices name auction, winner, price and reason', async (dashboard, gavel) => {

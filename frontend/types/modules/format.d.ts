@@ -43,6 +43,8 @@ declare module '*/locale.js' {
   function formatRelative(seconds: number): string;
   function formatFullTime(unixSeconds: number): string;
   function formatTime(unixSeconds: number): string;
+  function formatMilliseconds(milliseconds: number): string;
+  function formatTenths(number: number): string;
   function formatMinute(unixSeconds: number): string;
   function formatMoney(amount: number, currency?: string | null): string;
   function formatMoneyBriefly(amount: number, currency?: string | null): string;

@@ -247,7 +247,8 @@ export const STAFF_PAGES = {
     help: 'mail.html#delivery',
   },
   status: {
-    name: texts.operators.status, view: 'OperatorsPage', styles: ['tables'], group: 'house',
+    name: texts.operators.status, view: 'OperatorsPage', styles: ['tables', 'status'],
+    group: 'house',
     help: 'troubleshooting.html', may: (identity) => identity.isOpenMode || identity.mayAudit,
   },
   audit: {

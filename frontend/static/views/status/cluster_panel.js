@@ -41,11 +41,6 @@ export class ClusterPanel {
     this.root.append(this.#warning);
   }
 
-  // A sentence without its full stop, or null.
-  get trouble() {
-    return this.root.hidden || this.root.dataset.state === 'good' ? null : this.#leader.textContent;
-  }
-
   // cluster: null if the gateway gave no answer. The old data is then marked as outdated.
   draw(cluster) {
     if (cluster === null) {
@@ -64,7 +59,7 @@ export class ClusterPanel {
     ].filter(Boolean).join(' '));
     this.root.hidden = nodes.length === 0 && peers.length === 0 && plain.length === 0;
     this.#table.root.hidden = nodes.length === 0;
-    const { state, words } = summary(nodes, cluster.leader_id);
+    const { state, words } = summary(nodes, cluster.leader_id, cluster.log);
     setData(this.root, 'state', state);
     setText(this.#leader, words);
     setText(this.#term, Number.isFinite(cluster.term)
@@ -93,15 +88,18 @@ export class ClusterPanel {
 
 // The most important fact. Screen readers read it after each change, so it must not contain numbers
 // that change all the time.
-function summary(nodes, leaderId) {
+function summary(nodes, leaderId, log) {
   if (nodes.length === 0) return { state: 'good', words: '' };
   const voters = nodes.filter((node) => !isJoining(node));
   const answering = voters.filter((node) => node.reachable === true).length;
   if (answering === 0) return { state: 'bad', words: texts.operators.noNode };
-  if (answering * 2 <= voters.length) {
+  if (log !== 'postgresql' && answering * 2 <= voters.length) {
     return { state: 'bad', words: texts.operators.noMajority({ answering, all: voters.length }) };
   }
-  if (!Number.isFinite(leaderId)) return { state: 'waiting', words: texts.operators.election };
+  if (!Number.isFinite(leaderId)) {
+    const words = log === 'postgresql' ? texts.health.noLeader : texts.operators.election;
+    return { state: 'waiting', words };
+  }
   const leader = nodes.find((node) => node.node_id === leaderId);
   if (leader !== undefined && leader.reachable !== true) {
     return { state: 'waiting', words: texts.operators.leaderSilent({ id: leaderId }) };

@@ -10,17 +10,20 @@ import { WinnerNoticesPanel } from './winner_notices_panel.js';
 import { GatewayMetrics, StreamMetrics, Totals } from './metrics.js';
 import { ActivityPanel } from './activity_panel.js';
 import { MailHint } from '../house/mail_hint.js';
-import { ServicesPanel } from './services_panel.js';
+import { EventsPanel } from './events_panel.js';
+import { SystemMap } from './system_map.js';
+import { VerdictPanel } from './verdict_panel.js';
 import { TransactionsPanel } from './transactions_panel.js';
 
 const hasList = (name) => (answer) => Array.isArray(answer?.[name]);
-const isEmpty = (name) => (answer) => answer[name].length === 0;
+const isReadyNotifier = ({ name, healthy }) => name === 'notifier service' && healthy;
 
 export class OperatorsPage {
   #identity;
   #signIn = element('p', { className: 'note' }, texts.operators.signInHint, ' ',
     element('a', { href: '#/in', textContent: texts.operators.signInLink }), '.');
-  #headline = element('p', { className: 'headline' });
+  #mailTrouble = element('span');
+  #noticesPoll;
   #totals;
   #stream;
   #polls;
@@ -32,37 +35,55 @@ export class OperatorsPage {
     this.#stream = new StreamMetrics(model);
     const server = new GatewayMetrics();
     const activity = new ActivityPanel();
-    const services = new ServicesPanel();
+    const verdict = new VerdictPanel();
+    const map = new SystemMap();
+    const events = new EventsPanel();
     const cluster = new ClusterPanel();
     const transactions = new TransactionsPanel();
     const notices = new WinnerNoticesPanel(model.store);
-    const drawHeadline = () => this.#drawHeadline(services, cluster, this.#mails);
-    this.#mails = new MailHint(drawHeadline);
-    this.root = element('div', { className: 'view sheet' }, this.#headline,
-      this.#mails.root, activity.root, cluster.root, services.root, transactions.root,
-      notices.root,
+    // The verdict reports a failing mail server, but not single mails that were refused.
+    this.#mails = new MailHint(() => setText(this.#mailTrouble,
+      this.#mails.trouble === texts.mails.someFailed ? `${texts.mails.someFailed}.` : ''));
+    this.#mails.root.prepend(this.#mailTrouble);
+    this.root = element('div', { className: 'view sheet' }, verdict.root, this.#mails.root,
+      map.root, element('div', { className: 'status-lists' }, events.root, transactions.root),
+      activity.root, cluster.root, notices.root,
       element('div', { className: 'metrics-columns' },
         this.#totals.root, this.#stream.root, server.root), this.#signIn);
+    this.#noticesPoll = listPoll('api/notifications', 'notifications',
+      (answer) => notices.draw(answer));
+    let hasCoordinators = true;
     this.#polls = [
       new Poll('api/status', {
-        isAnswer: (answer) => typeof answer === 'object',
+        isAnswer: hasList('services'),
         show: (status) => {
           server.draw(status);
-          services.draw(status);
-          drawHeadline();
+          map.drawStatus(status);
+          if (status?.services.some(isReadyNotifier)) this.#noticesPoll.start();
+          else this.#noticesPoll.stop();
         },
       }),
       new Poll('api/activity', {
         isAnswer: hasList('samples'),
-        show: (answer) => activity.draw(answer),
+        show: (answer) => {
+          activity.draw(answer);
+          map.noteActivity(answer);
+        },
         pauseMs: ACTIVITY_POLL_MS,
       }),
-      listPoll('api/cluster', 'nodes', (answer) => {
-        cluster.draw(answer);
-        drawHeadline();
+      new Poll('api/cluster', {
+        isAnswer: hasList('nodes'),
+        show: (answer) => {
+          verdict.draw(answer);
+          map.drawCluster(answer);
+          events.draw(answer);
+          cluster.draw(answer === undefined ? { nodes: [] } : answer);
+          // An empty list is read rarely, but with coordinators it can fill at any moment.
+          hasCoordinators = answer?.coordinators !== undefined;
+        },
       }),
-      listPoll('api/transactions', 'transactions', (answer) => transactions.draw(answer)),
-      listPoll('api/notifications', 'notifications', (answer) => notices.draw(answer)),
+      listPoll('api/transactions', 'transactions', (answer) => transactions.draw(answer),
+        () => hasCoordinators),
     ];
   }
 
@@ -72,6 +93,7 @@ export class OperatorsPage {
 
   close() {
     for (const poll of this.#polls) poll.stop();
+    this.#noticesPoll.stop();
     this.#mails.follow(false);
   }
 
@@ -85,20 +107,13 @@ export class OperatorsPage {
   tick() {
     this.#stream.draw();
   }
-
-  // The first trouble, as its panel describes it.
-  #drawHeadline(...panels) {
-    const troubled = panels.find(({ trouble }) => trouble !== null);
-    setText(this.#headline, troubled === undefined
-      ? texts.operators.everythingWorks : `${troubled.trouble}.`);
-  }
 }
 
 // A server without this path is treated like one with an empty list.
-function listPoll(path, name, show) {
+function listPoll(path, name, show, isExpected = () => false) {
   return new Poll(path, {
     isAnswer: hasList(name),
-    isAbsent: isEmpty(name),
+    isAbsent: (answer) => answer[name].length === 0 && !isExpected(),
     show: (answer) => show(answer === undefined ? { [name]: [] } : answer),
   });
 }

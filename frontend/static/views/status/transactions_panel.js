@@ -1,15 +1,17 @@
 // Two-phase commit: recent transactions with the votes of the services and the decision. Hidden
 // without a coordinator.
 
-import { formatWhole } from '../../format/locale.js';
+import { formatMilliseconds, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN, TRANSACTIONS_SHOWN } from '../../limits.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
-import { dataText, Table } from '../../parts/table.js';
+import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { language } from '../../texts/texts.js';
-import { panelWithTable, showNoAnswer } from '../frame/table_panel.js';
+import { showNoAnswer } from '../frame/table_panel.js';
+import { serviceName } from './problem_words.js';
+import { ShortList } from './short_list.js';
 
 const STATES = {
   PENDING: { words: texts.operators.pending, tone: 'waiting' },
@@ -17,26 +19,19 @@ const STATES = {
   ABORT: { words: texts.operators.aborted, tone: 'bad' },
 };
 const KIND_WORDS = { create: texts.operators.create, close: texts.operators.close };
-const VOTES = {
-  commit: { words: texts.operators.yes, vote: 'yes' },
-  abort: { words: texts.operators.no, vote: 'no' },
-};
+const VOTES = { commit: texts.operators.yes, abort: texts.operators.no };
 
 export class TransactionsPanel {
   #summary = element('p', { className: 'summary' });
-  #table = new Table(texts.operators.transactions, [
-    { name: texts.operators.transaction, isHeader: true }, { name: texts.operators.state },
-    { name: texts.operators.votes }, { name: texts.operators.confirmed },
-    { name: texts.operators.reason }, { name: texts.operators.started },
-  ]);
-  #drawn = '';
+  #list = new ShortList((transaction) => this.#row(transaction));
+  #opened = new Set();
 
   constructor() {
     this.#summary.setAttribute('role', 'status');
-    this.root = panelWithTable({
-      id: 'transactions', title: texts.operators.transactions, summary: [this.#summary],
-      table: this.#table,
-    });
+    const title = texts.operators.transactions;
+    this.root = element('section', { id: 'transactions', ariaLabel: title, hidden: true },
+      element('div', { className: 'panel-head' },
+        element('h3', { textContent: title }), this.#summary), this.#list.root);
   }
 
   // answer: null if the gateway gave no answer. The old data is then marked as outdated.
@@ -51,42 +46,53 @@ export class TransactionsPanel {
     setData(this.root, 'state', pending === 0 ? 'good' : 'waiting');
     setText(this.#summary, pending === 0
       ? texts.operators.nonePending : texts.operators.somePending({ count: formatWhole(pending) }));
-    const drawn = JSON.stringify(transactions);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    this.#table.show(transactions.map((transaction) => this.#row(transaction)));
+    this.#opened = new Set([...this.root.querySelectorAll('[open]')].map((row) => row.dataset.id));
+    this.#list.show(transactions);
   }
 
-  #row({ kind, auction_id: id, name, state, votes, acknowledged, started, ...more }) {
-    const what = KIND_WORDS[kind] ?? String(kind);
-    const shown = shortened(String(name || `#${id}`), TEXT_SHOWN);
-    const target = id === null || id === undefined ? dataText(shown) : element('a', {
-      className: 'data', href: hashOf(['auctions', String(id)]), textContent: shown,
-    });
+  #row(transaction) {
+    const { id, kind, auction_id: lot, name, state } = transaction;
+    const shown = shortened(String(name || `#${lot}`), TEXT_SHOWN);
     const { words, tone } = STATES[state] ?? { words: String(state), tone: 'unknown' };
-    const confirmed = Array.isArray(acknowledged) ? acknowledged.join(', ') : '';
-    return this.#table.row([
-      [`${what} `, target],
-      element('span', { className: 'state', textContent: words }),
-      votesOf(votes),
-      dataText(confirmed || '–'),
-      dataText(shortened(reasonOf(more), TEXT_SHOWN)),
-      Number.isFinite(started) ? timeElement(started) : '–',
-    ], tone);
+    const pill = element('span', { className: 'status-pill', textContent: words });
+    pill.dataset.tone = tone;
+    const row = element('details', { className: 'transaction', open: this.#opened.has(id) },
+      element('summary', {},
+        element('span', { className: 'transaction-name' },
+          `${KIND_WORDS[kind] ?? String(kind)} `, dataText(shown)),
+        element('span', { className: 'transaction-note', textContent: noteOf(transaction) }), pill),
+      element('dl', {}, ...factsOf(transaction, shown).map(([term, value]) => element('div', {},
+        element('dt', {}, term), element('dd', {}, value)))));
+    row.dataset.id = id;
+    return element('li', {}, row);
   }
 }
 
-// The server's reasons are English.
-function reasonOf({ reason, refused_by: service }) {
-  if (language === 'en' || !reason) return String(reason || '–');
-  return service ? texts.operators.refusedBy({ service }) : texts.operators.aborted;
+function noteOf({ votes, refused_by: refuser, started, decided }) {
+  if (refuser) return texts.operators.refusedBy({ service: serviceName(refuser) });
+  const given = Object.values(votes ?? {});
+  const count = texts.health.votedYes({
+    yes: given.filter((vote) => vote === 'commit').length, all: given.length,
+  });
+  return started && decided ? `${count} · ${formatMilliseconds((decided - started) * 1000)}`
+    : count;
 }
 
-function votesOf(votes) {
-  return Object.entries(votes ?? {}).map(([service, given]) => {
-    const { words, vote } = VOTES[given] ?? { words: '…', vote: 'open' };
-    const node = element('span', { className: 'vote data', textContent: `${service} ${words}` });
-    node.dataset.vote = vote;
-    return node;
+function factsOf({ id, kind, state, auction_id: lot, votes, acknowledged, reason, started }, name) {
+  const facts = Object.entries(votes ?? {}).map(([service, given]) => {
+    const vote = VOTES[given] ?? texts.health.noVote;
+    return [serviceName(service),
+      acknowledged?.includes(service) ? texts.health.hasConfirmed({ vote }) : vote];
   });
+  // The server's reasons are English.
+  if (reason && language === 'en') {
+    facts.push([texts.operators.reason, dataText(shortened(String(reason), TEXT_SHOWN))]);
+  }
+  if (lot && (kind === 'close' || state === 'COMMIT')) {
+    facts.push([texts.operators.lot, element('a', {
+      className: 'data', href: hashOf(['auctions', String(lot)]), textContent: name,
+    })]);
+  }
+  if (Number.isFinite(started)) facts.push([texts.operators.started, timeElement(started)]);
+  return [...facts, [texts.operators.transaction, dataText(String(id))]];
 }

@@ -1,0 +1,32 @@
+// Recent elections and failures, as the gateway has seen them. Hidden while there are none.
+
+import { element, timeElement } from '../../parts/element.js';
+import { texts } from '../../texts/staff_texts.js';
+import { wordsForProblem } from './problem_words.js';
+import { ShortList } from './short_list.js';
+
+export class EventsPanel {
+  /** @type {ShortList<Api.HealthEvent>} */
+  #list = new ShortList((event) => element('li', { className: 'health-event' },
+    timeElement(event.time), ' ', element('span', { textContent: wordsForEvent(event) })));
+  root = element('section', { id: 'happened', ariaLabel: texts.health.happened, hidden: true },
+    element('div', { className: 'panel-head' },
+      element('h3', { textContent: texts.health.happened })), this.#list.root);
+
+  /** @param {Api.Cluster | null | undefined} cluster null if the gateway gave no answer */
+  draw(cluster) {
+    if (cluster === null) return;
+    const events = cluster?.events ?? [];
+    this.root.hidden = events.length === 0;
+    this.#list.show(events);
+  }
+}
+
+/** @param {Api.HealthEvent} event */
+function wordsForEvent({ kind, problem, node_id: id, term }) {
+  if (problem === undefined) return texts.health.elected({ id: String(id), term: String(term) });
+  const { code: cause, subject: name } = problem;
+  if (cause === 'node_lost' && kind === 'ended') return texts.health.nodeBack({ name });
+  const { fact } = wordsForProblem(problem);
+  return kind === 'ended' ? texts.health.resolved({ fact }) : fact;
+}

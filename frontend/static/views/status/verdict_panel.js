@@ -1,0 +1,92 @@
+// The server's verdict on health: a headline, and each problem with its consequence and remedy.
+
+import { locale } from '../../format/locale.js';
+import { element, setData, setText } from '../../parts/element.js';
+import { manualLink } from '../../parts/manual_link.js';
+import { texts } from '../../texts/staff_texts.js';
+import { wordsForProblem } from './problem_words.js';
+
+const BADGES = {
+  ok: { words: '', tone: 'good' },
+  degraded: { words: texts.health.degraded, tone: 'waiting' },
+  down: { words: texts.health.down, tone: 'bad' },
+};
+
+export class VerdictPanel {
+  #headline = element('p', {
+    className: 'headline', role: 'status', textContent: texts.health.checking,
+  });
+  #badge = element('span', { className: 'status-pill' });
+  #problems = element('ul', { className: 'health-problems' });
+  #drawn = '';
+  root = element('div', { className: 'health-verdict' },
+    element('div', { className: 'health-head' }, this.#headline, this.#badge), this.#problems);
+
+  /** @param {Api.Cluster | null | undefined} cluster null if the gateway gave no answer */
+  draw(cluster) {
+    const state = cluster === null ? 'down' : cluster?.health?.state;
+    const { words, tone } = BADGES[state ?? 'ok'];
+    setText(this.#headline, headlineOf(cluster));
+    setText(this.#badge, words);
+    setData(this.#badge, 'tone', tone);
+    const lines = linesOf(cluster);
+    const drawn = JSON.stringify(lines);
+    if (drawn === this.#drawn) return;
+    this.#drawn = drawn;
+    this.#problems.replaceChildren(...lines.map(({ fact, consequence, remedy }) => element('li', {},
+      `${fact}. ${consequence} `, manualLink(remedy, texts.health.whatToDo))));
+  }
+}
+
+/** @param {Api.Cluster | null | undefined} cluster */
+function headlineOf(cluster) {
+  if (cluster === null) return `${texts.operators.noAnswer}.`;
+  if (cluster?.health === undefined) return texts.health.noVerdict;
+  const { state, problems } = cluster.health;
+  if (state === 'ok') return texts.operators.everythingWorks;
+  if (state === 'degraded') {
+    const count = cluster.nodes.filter(({ reachable }) => !reachable).length;
+    return count > 0 ? texts.health.worksWithoutNodes({ count }) : texts.health.needsAttention;
+  }
+  if (problems === undefined) return texts.health.somethingFails;
+  const cause = problems[0]?.code;
+  return cause === 'no_coordinator' ? texts.health.onlyBidsWork : texts.health.biddingStopped;
+}
+
+/** @param {Api.Cluster | null | undefined} cluster */
+function linesOf(cluster) {
+  if (cluster === null) {
+    return [{ ...wordsForProblem({ code: 'service_lost', subject: 'gateway' }),
+      fact: texts.health.outdated, consequence: texts.health.withoutGateway }];
+  }
+  if (cluster?.health === undefined || cluster.health.state === 'ok') return [];
+  const { state, problems } = cluster.health;
+  const nodes = lineOfLostNodes(cluster);
+  if (problems === undefined) {
+    return [...nodes, { fact: texts.health.forStaff, consequence: texts.health.howToSee,
+      remedy: 'monitoring.html#the-verdict-on-health' }];
+  }
+  const others = problems.filter(({ code: cause }) => cause !== 'node_lost').map(wordsForProblem);
+  return state === 'down' ? [...others, ...nodes] : [...nodes, ...others];
+}
+
+/**
+ * All lost nodes share one line. Everybody can see them in the list of nodes.
+ * @param {Api.Cluster} cluster
+ */
+function lineOfLostNodes({ nodes, log }) {
+  const lost = nodes.filter(({ reachable }) => !reachable);
+  if (lost.length === 0) return [];
+  const names = lost.map(({ node_id: id, url }) => String(id ?? url));
+  const voters = nodes.filter(({ voter }) => voter !== false);
+  const needed = log === 'postgresql' ? 1 : Math.floor(voters.length / 2) + 1;
+  const spare = voters.filter(({ reachable }) => reachable).length - needed;
+  return [{
+    ...wordsForProblem({ code: 'node_lost', subject: '' }),
+    fact: lost.length === nodes.length ? texts.operators.noNode : texts.health.nodesLost({
+      count: lost.length, names: new Intl.ListFormat(locale()).format(names),
+    }),
+    consequence: spare < 0 ? texts.health.nodesNeeded({ needed, all: voters.length })
+      : texts.health.untilStop({ count: spare + 1 }),
+  }];
+}
