@@ -153,6 +153,7 @@ void AuctionNode::leader_changed() {
     // Waiting readers of the feed should ask a node that knows a leader.
     if (node_->owner() == 0) house_->feed().release_waiters();
     agreement_->exchange();
+    gate_->leader_changed();
 }
 
 std::vector<std::pair<std::string, ServiceClient*>> AuctionNode::other_machines() const {

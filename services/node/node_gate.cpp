@@ -12,6 +12,8 @@ namespace gavel {
 namespace {
 
 constexpr std::size_t max_waiting_for_others = 1'000;
+// A leader that has handed over is still running, and responds within this time.
+constexpr std::int64_t former_leader_patience_ms = 200;
 constexpr const char* forwarded_header = "Gavel-Forwarded";
 constexpr const char* no_leader_message = "no leader is known at the moment, try again";
 
@@ -97,7 +99,38 @@ void NodeGate::answer_at_leader(const JSONRequest& request, const Responder& res
     outgoing.headers.set(forwarded_header, std::to_string(node_.id()));
     if (!request.is_from_service()) outgoing.headers.set(from_client_header, "1");
     if (route.policy.is_idempotent) outgoing.idempotent = true;
-    pass_on(*client, "leader", std::move(outgoing), with_leader_header(respond));
+    Responder reply = with_leader_header(respond);
+    // Any other request cannot be repeated, so a late response is better for it than an early 504.
+    if (outgoing.idempotent) reply = watch_forwarded(reply);
+    pass_on(*client, "leader", std::move(outgoing), std::move(reply));
+}
+
+Responder NodeGate::watch_forwarded(const Responder& respond) {
+    const std::uint64_t serial = ++last_forwarded_;
+    forwarded_.emplace_hint(forwarded_.end(), serial, Forwarded{node_.owner(), respond});
+    auto forget = lifetime_.guard([this, serial] { forwarded_.erase(serial); });
+    return Responder([forget = std::move(forget), respond](Response response) mutable {
+        forget();
+        respond(std::move(response));
+    });
+}
+
+// A machine that has lost its power or its network resets no connection, so only the time limit
+// would end the requests that were forwarded to it.
+void NodeGate::leader_changed() {
+    if (forwarded_.empty() || node_.owner() == 0) return;
+    house_.scheduler().call_after_ms(former_leader_patience_ms,
+                                     lifetime_.guard([this] { give_up_on_former_leaders(); }));
+}
+
+void NodeGate::give_up_on_former_leaders() {
+    if (node_.owner() == 0) return;
+    // Copied, because a response can cause another request.
+    const auto waiting = forwarded_;
+    for (const auto& [serial, one] : waiting) {
+        if (one.leader == node_.owner()) continue;
+        one.respond(response_for(ServiceFailure::timed_out, "leader"));
+    }
 }
 
 // A leader that was cut off from the others may not know yet that another node has taken over. So

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -29,6 +31,9 @@ class NodeGate {
     void pass(const JSONRequest& request, const Responder& respond, const Router::Route& route);
     // Calls pass() again for the requests that are waiting for ClusterAgreement.
     void release_waiting();
+    // Call it when the leader may have changed. Idempotent requests that wait for a former leader
+    // then get 504 early, so that their senders repeat them at the new one.
+    void leader_changed();
     // "self", the leader's URL, or "" if there is no known leader.
     std::string leader() const;
 
@@ -39,6 +44,14 @@ class NodeGate {
         const Router::Route* route;
     };
 
+    struct Forwarded {
+        LogNode::Id leader;
+        Responder respond;
+    };
+
+    // Wraps `respond`, so that the request is in `forwarded_` until the leader's response arrives.
+    Responder watch_forwarded(const Responder& respond);
+    void give_up_on_former_leaders();
     void read(const JSONRequest& request, const Responder& respond, const Router::Route& route);
     void answer_at_leader(const JSONRequest& request, const Responder& respond,
                           const Router::Route& route);
@@ -55,6 +68,9 @@ class NodeGate {
     auction::AuctionHouse& house_;
     const ClusterAgreement& agreement_;
     std::vector<Waiting> waiting_for_others_;
+    // By a serial number. The queues of the nodes' clients limit its size.
+    std::map<std::uint64_t, Forwarded> forwarded_;
+    std::uint64_t last_forwarded_ = 0;
     Lifetime lifetime_;
 };
 

@@ -116,6 +116,29 @@ TEST_CASE("a node without a leader refuses writes and the feed, and is not ready
     CHECK(tier.send(alone, "GET", "/livez")->status() == 200);
 }
 
+TEST_CASE("an idempotent request stops waiting for a silent leader once another one is known") {
+    Tier tier(3);
+    const auto leader = tier.leader();
+    const auto follower = tier.follower();
+    const auto path = tier.make(leader) + "/bid";
+    const std::string bid = R"({"bidder":"ann","amount":5})";
+    const Headers key{{"Idempotency-Key", "k"}};
+    tier.silent = leader;
+    const auto with_key = tier.ask(follower, "POST", path, bid, key);
+    const auto without_key = tier.ask(follower, "POST", path, bid);
+    tier.silent = raft::no_node;
+    tier.run_for_ms(300);
+    CHECK_FALSE(with_key->arrived);
+    tier.stop(leader);
+    const auto successor = tier.leader();
+    tier.run_until([&] { return with_key->arrived; });
+    CHECK(with_key->status() == 504);
+    CHECK(with_key->header("Gavel-Leader") ==
+          (successor == follower ? "self" : Tier::url(successor)));
+    CHECK_FALSE(without_key->arrived);
+    CHECK(tier.send(follower, "POST", path, bid, key)->status() == 200);
+}
+
 TEST_CASE("a forwarded request is not forwarded again") {
     Tier tier(3);
     const auto follower = tier.follower();

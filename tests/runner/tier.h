@@ -166,6 +166,7 @@ class Tier {
     // From its next start, this node does not notice that the others are silent.
     raft::NodeId patient = raft::no_node;
     raft::NodeId cut_off = raft::no_node;  // nothing reaches this node, or leaves it
+    raft::NodeId silent = raft::no_node;   // requests to this node neither arrive nor fail
     // Can answer a request to the node at a URL in place of that node.
     std::function<std::optional<ServiceResult>(const std::string&, const ServiceRequest&)>
         intercept;
@@ -176,6 +177,7 @@ class Tier {
         Link(Tier& tier, std::string to, std::string from = "")
             : tier_(tier), to_(std::move(to)), from_(std::move(from)) {}
         void send(ServiceRequest request, Callback done) override {
+            if (url(tier_.silent) == to_) return unanswered_.push_back(std::move(done));
             const auto is_cut = [&tier = tier_, from = from_, to = to_] {
                 return url(tier.cut_off) == from || url(tier.cut_off) == to;
             };
@@ -207,6 +209,7 @@ class Tier {
         Tier& tier_;
         std::string to_;
         std::string from_;
+        std::vector<Callback> unanswered_;
     };
 
     class TierHost : public testing::TestHost {
