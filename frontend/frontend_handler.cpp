@@ -9,6 +9,7 @@
 #include "common/http/headers.h"
 #include "common/http/server/proxied_requests.h"
 #include "common/http/server/request_guard.h"
+#include "common/http/tracing/trace.h"
 #include "common/limits.h"
 #include "frontend/gateway_requests.h"
 #include "frontend/html.h"
@@ -90,9 +91,10 @@ std::shared_ptr<const Dashboard> dashboard_in(const std::filesystem::path& direc
 
 FrontendHandler::FrontendHandler(ServiceClient& gateway,
                                  const std::filesystem::path& static_directory,
-                                 std::string public_url)
+                                 std::string public_url, const Scheduler* clock)
     : JSONRequestHandler("frontend"),
       gateway_(gateway),
+      clock_(clock),
       dashboard_(dashboard_in(static_directory)),
       pages_(std::make_unique<PublicPages>(gateway, *dashboard_, std::move(public_url))) {}
 
@@ -143,9 +145,18 @@ void FrontendHandler::pass_on(const JSONRequest& request, const Responder& respo
     outgoing.idempotent =
         is_read(request.method()) || request.header("Idempotency-Key").has_value();
     outgoing.takes_stream = true;
-    gateway_.send(std::move(outgoing), [respond](ServiceResult result) {
+    std::shared_ptr<Trace> trace;
+    if (clock_ != nullptr && asks_for_trace(request)) {
+        trace = std::make_shared<Trace>(*clock_, *this, request);
+    }
+    gateway_.send(std::move(outgoing), [respond, trace](ServiceResult result) {
         if (!result.ok()) return respond(answer_for_failure(result.failure));
         remove_from(result.response.headers, of_the_answer);
+        // The gateway sends its measurements only if the caller is an operator.
+        if (trace && result.response.headers.find(timing_header)) {
+            trace->take_from(result.response.headers);
+            trace->finish(result.response);
+        }
         respond(std::move(result.response));
     });
 }

@@ -19,8 +19,9 @@ class FrontendHandler : public JSONRequestHandler {
   public:
     // An empty `static_directory` means the files in the executable. Throws std::runtime_error when
     // the directory has no dashboard. `public_url` is the dashboard's, without a slash at its end.
+    // Without a `clock`, which is borrowed, traces have no entry for the frontend.
     FrontendHandler(ServiceClient& gateway, const std::filesystem::path& static_directory,
-                    std::string public_url);
+                    std::string public_url, const Scheduler* clock = nullptr);
 
   private:
     void handle_unmatched(const JSONRequest& request, const Responder& respond) const override;
@@ -29,6 +30,7 @@ class FrontendHandler : public JSONRequestHandler {
     void check_gateway(const Responder& respond) const;
 
     ServiceClient& gateway_;
+    const Scheduler* const clock_;
     const std::shared_ptr<const Dashboard> dashboard_;
     const std::unique_ptr<Manual> manual_ = std::make_unique<Manual>();
     const std::unique_ptr<PublicPages> pages_;

@@ -28,6 +28,7 @@ bool is_request_id(std::string_view id);
 std::string valid_request_id(std::string_view id);
 
 class RouteMetrics;
+class Trace;
 
 // The base of types that hold what a sender in this process has already read from a request's body.
 struct ParsedBody {
@@ -83,6 +84,10 @@ class JSONRequest {
     const std::string& request_id() const { return request_id_; }
     void set_request_id(std::string id) { request_id_ = std::move(id); }
 
+    // Null unless an operator follows this request (tracing/trace.h).
+    const std::shared_ptr<Trace>& trace() const { return trace_; }
+    void set_trace(std::shared_ptr<Trace> trace) { trace_ = std::move(trace); }
+
     // The address at the other end of the connection; "" for a request from the same process.
     const std::string& peer() const { return peer_; }
     void set_peer(std::string address) { peer_ = std::move(address); }
@@ -129,6 +134,7 @@ class JSONRequest {
     std::vector<std::pair<std::string, std::string>> path_parameters_;
     mutable std::shared_ptr<const nlohmann::json> object_;
     std::shared_ptr<const ParsedBody> parsed_body_;
+    std::shared_ptr<Trace> trace_;
 };
 
 // Throws HTTPError 400 if the body is JSON above limits::max_usual_json_values or max_json_members.

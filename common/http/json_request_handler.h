@@ -44,6 +44,7 @@ class JSONRequestHandler {
     virtual void handle(JSONRequest&& request, Responder respond) const;
 
     const std::string& service() const { return service_; }
+    const Logger& request_logger() const { return *without_route_.logger; }
     // A service that has several handlers includes their routes in one router. Requests then reach
     // these routes directly, not through the handle() of a part.
     Router& router() { return router_; }

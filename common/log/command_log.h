@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/log/recent_writes.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
 
@@ -99,6 +100,11 @@ class CommandLog {
                               std::function<void(std::uint64_t first)> done) {
         done(0);
     }
+
+    const RecentWrites& recent_writes() const { return recent_writes_; }
+
+  protected:
+    RecentWrites recent_writes_;
 };
 
 // A log that stores nothing, for tests and for auctions that may be lost with the process. It has

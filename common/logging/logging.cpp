@@ -31,9 +31,11 @@ void append_member(std::string& line, const char* name, std::string_view value) 
 void append_request(std::string& line, const LoggedRequest& request) {
     for (const auto& [name, value] :
          {std::pair("request_id", request.request_id), std::pair("method", request.method),
-          std::pair("path", request.path), std::pair("client", request.client)}) {
+          std::pair("path", request.path), std::pair("client", request.client),
+          std::pair("transaction", request.transaction)}) {
         if (!value.empty()) append_member(line, name, value);
     }
+    if (request.log_index != 0) line += ",\"log_index\":" + std::to_string(request.log_index);
     if (request.status == 0) return;
     line += ",\"status\":" + std::to_string(request.status) + ",\"duration_ms\":";
     append_decimal(line, static_cast<std::uint64_t>(request.duration_us), 3);
@@ -152,6 +154,16 @@ const Logger* service_logger(const std::string& service) {
 
 const Logger* message_logger(const std::string& protocol) {
     return make_logger(protocol, spdlog::level::warn);
+}
+
+void log_request(const Logger& logger, LogLevel level, const LoggedRequest& request) {
+    std::string details;
+    if (request.log_index != 0) details += ", log index " + std::to_string(request.log_index);
+    if (!request.transaction.empty()) (details += ", transaction ") += request.transaction;
+    const RequestLogScope scope(request);
+    logger.log(level, "request {} {} {} -> {} in {} us{}",
+               request.request_id.empty() ? "-" : request.request_id, request.method, request.path,
+               request.status, request.duration_us, details);
 }
 
 RequestLogScope::RequestLogScope(const LoggedRequest& request)

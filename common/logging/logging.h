@@ -80,7 +80,13 @@ struct LoggedRequest {
     std::string_view client;
     int status = 0;  // 0: not answered yet
     std::int64_t duration_us = 0;
+    // Known only for a traced request.
+    std::uint64_t log_index = 0;
+    std::string_view transaction = {};
 };
+
+// Logs an answered request: "request ID POST /path -> 200 in 1312 us, log index 7".
+void log_request(const Logger& logger, LogLevel level, const LoggedRequest& request);
 
 // As long as it exists, the lines of this thread are about the request. Borrows the request.
 class RequestLogScope {

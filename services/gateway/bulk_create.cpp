@@ -47,6 +47,7 @@ class BulkCreate : public std::enable_shared_from_this<BulkCreate> {
         request_.set_request_id(request.request_id());
         request_.set_client(request.client());
         request_.set_caller(request.caller());
+        request_.set_trace(request.trace());
     }
 
     void send_next() {

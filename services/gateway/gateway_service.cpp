@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/http/headers.h"
+#include "common/http/tracing/trace.h"
 #include "services/contract/limits.h"
 #include "services/gateway/routes/answer_links.h"
 #include "services/gateway/routes/route_table.h"
@@ -133,6 +134,18 @@ void GatewayService::append_to(MetricsPage& page) const {
 }
 
 void GatewayService::handle(JSONRequest&& request, Responder respond) const {
+    if (!asks_for_trace(request)) return dispatch(std::move(request), std::move(respond));
+    // The header must not change the outcome. So if the caller is no operator, or cannot be looked
+    // up now, the request goes on without a trace.
+    auto proceed = [this, trace = std::make_shared<Trace>(loop_, *this, request), request,
+                    respond](const std::optional<CallerAccount>& caller) mutable {
+        if (caller && caller->is_operator()) attach_trace(trace, request, respond);
+        dispatch(std::move(request), std::move(respond));
+    };
+    lookup_.guess(request, lifetime_.guard(std::move(proceed)));
+}
+
+void GatewayService::dispatch(JSONRequest&& request, Responder&& respond) const {
     const Router::Route* const row = router().select(request);
     const Audit audit = row != nullptr ? row->policy.audit : Audit(Audit::When::refused);
     std::string read_target = is_read(request.method()) ? request.target() : "";

@@ -85,12 +85,14 @@ class GatewayService : public JSONRequestHandler {
     bool flush_audit_rows() { return audit_.flush(); }
     void append_to(MetricsPage& page) const;
 
-    // Records requests for the audit log, and completes the headers of answers.
+    // Traces the request if an operator asks for that.
     void handle(JSONRequest&& request, Responder respond) const override;
     // The Go dialect alone.
     const JSONRequestHandler& go_handler() const { return go_routes_; }
 
   private:
+    // Records requests for the audit log, and completes the headers of answers.
+    void dispatch(JSONRequest&& request, Responder&& respond) const;
     void handle_without_route(const JSONRequest& request, const Responder& respond) const override;
     Response readiness() const;
     static std::vector<GatewayStatus::Service> services_behind(const Clients& clients);

@@ -354,7 +354,7 @@ void Process::make_gateway() {
 void Process::make_frontend() {
     auto& gateway = client_for(gateway_.get(), settings_.gateway_url);
     frontend_ = std::make_unique<frontend::FrontendHandler>(gateway, settings_.static_dir,
-                                                            settings_.public_url);
+                                                            settings_.public_url, &loop_);
     listen_to_clients(*frontend_, settings_.frontend_port, report_nothing);
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/base/bytes.h"
 #include "common/http/json_request.h"
+#include "common/http/tracing/trace.h"
 #include "common/limits.h"
 
 namespace gavel {
@@ -102,6 +103,11 @@ JSONRequest copy_of(BatchedRequest& request, bool is_from_service) {
     return copy;
 }
 
+// A service asks for a trace only after the gateway has checked the caller's rights.
+bool is_traced_by_service(const JSONRequest& request) {
+    return request.is_from_service() && asks_for_trace(request);
+}
+
 }  // namespace
 
 // Collects the responses of one batch. Owned by the responders of its requests.
@@ -192,6 +198,9 @@ void BatchHandler::handle(JSONRequest&& request, Responder respond) const {
     } else if (request.method() == "GET" && request.target().starts_with(long_response_path)) {
         respond(take_long_response(request.target()));
     } else {
+        if (is_traced_by_service(request)) {
+            attach_trace(std::make_shared<Trace>(scheduler_, inner_, request), request, respond);
+        }
         inner_.handle(std::move(request), std::move(respond));
     }
 }
@@ -214,7 +223,9 @@ void BatchHandler::handle_batch(const JSONRequest& request, const Responder& res
         if (repeated) one.headers.set(repeat_header, std::string(*repeated));
         Responder answer(
             [batch, place](Response response) { batch->add(place, std::move(response)); });
-        inner_.handle(copy_of(one, request.is_from_service()), std::move(answer));
+        JSONRequest copy = copy_of(one, request.is_from_service());
+        const bool is_traced = is_traced_by_service(copy);
+        handle_and_log(scheduler_, inner_, is_traced, std::move(copy), std::move(answer));
     }
 }
 
@@ -314,6 +325,7 @@ bool may_share_batch(const ServiceRequest& request) {
 }  // namespace
 
 void BatchingServiceClient::send(ServiceRequest request, Callback callback) {
+    if (request.trace) continue_trace(request, callback);
     if (!may_share_batch(request)) {
         client_->send(std::move(request), std::move(callback));
     } else if (waiting_.size() >= limits::max_queued_requests) {

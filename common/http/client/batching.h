@@ -33,6 +33,7 @@ inline constexpr const char* batch_target = "/batch";
 inline constexpr const char* batch_type = "application/x-gavel-batch";
 
 // The service's side: accepts batches, and passes each request in them to the service's handler.
+// Traces the requests for which another service asks it, also those that arrive alone.
 //
 // The batch is answered at the end of the event-loop turn in which its first response is ready, and
 // after limits::batch_patience_ms at the latest. If some are missing then, the response is a stream

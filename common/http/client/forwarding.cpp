@@ -47,6 +47,7 @@ ServiceRequest following(const JSONRequest& request, std::string method, std::st
     outgoing.request_id = request.request_id();
     outgoing.client = request.client();
     outgoing.caller = request.caller();
+    outgoing.trace = request.trace();
     return outgoing;
 }
 

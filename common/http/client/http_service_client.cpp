@@ -400,6 +400,7 @@ void HTTPServiceClient::send(ServiceRequest request, Callback callback) {
         callback({ServiceFailure::overloaded, {}});
         return;
     }
+    if (request.trace) continue_trace(request, callback);
     waiting_.push_back(std::make_shared<Call>(*this, std::move(request), std::move(callback)));
     start_waiting();
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/http/tracing/trace.h"
+
 namespace gavel {
 
 void append_request(std::string& out, const ServiceRequest& request, std::string_view authority,
@@ -45,6 +47,18 @@ Response response_for(ServiceFailure failure, const std::string& service) {
         case ServiceFailure::none: break;
     }
     return JSONResponse::unavailable("the " + service + " is unavailable, try again");
+}
+
+bool continue_trace(ServiceRequest& request, ServiceClient::Callback& callback) {
+    auto trace = std::exchange(request.trace, nullptr);
+    if (trace->is_finished()) return false;
+    request.headers.set(trace_header, "1");
+    callback = [trace = std::move(trace),
+                next = std::exchange(callback, nullptr)](ServiceResult result) {
+        trace->take_from(result.response.headers);
+        next(std::move(result));
+    };
+    return true;
 }
 
 namespace {
@@ -93,6 +107,8 @@ void InProcessServiceClient::send(ServiceRequest request, Callback callback) {
         callback({ServiceFailure::too_large, {}});
         return;
     }
+    // The header alone does not count here, since a frontend passes on that of any client.
+    const bool is_traced = request.trace && continue_trace(request, callback);
     auto call = std::make_shared<PendingCall>(deadlines_, request.timeout_ms, std::move(callback));
     Responder respond(
         [call = std::move(call), takes_stream = request.takes_stream](Response&& response) {
@@ -113,7 +129,7 @@ void InProcessServiceClient::send(ServiceRequest request, Callback callback) {
     incoming.set_from_service(true);
     incoming.set_takes_value(request.takes_value);
     incoming.set_parsed_body(std::move(request.parsed_body));
-    handler_.handle(std::move(incoming), std::move(respond));
+    handle_and_log(clock_, handler_, is_traced, std::move(incoming), std::move(respond));
 }
 
 }  // namespace gavel

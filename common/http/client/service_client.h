@@ -38,6 +38,7 @@ struct ServiceRequest {
     bool takes_value = false;
     // Null, or the same content as `body`. Only a handler within this process receives it.
     std::shared_ptr<const ParsedBody> parsed_body = {};
+    std::shared_ptr<Trace> trace = {};  // of the request from which this one follows
 };
 
 // Set to "1" on a request that is sent a second time: the first one may have taken effect.
@@ -82,6 +83,11 @@ class ServiceClient {
     virtual ~ServiceClient() = default;
     virtual void send(ServiceRequest request, Callback callback) = 0;
 };
+
+// For the clients that transmit requests: asks the called service to trace the request, and wraps
+// `callback` so that its measurements are added to `request.trace`, which becomes null. Returns
+// false instead if that trace has finished. REQUIRES: the request has a trace.
+bool continue_trace(ServiceRequest& request, ServiceClient::Callback& callback);
 
 // Calls `callback` once: with the result, or with ServiceFailure::timed_out at the deadline.
 class PendingCall : public Deadlines::Entry {
@@ -129,11 +135,14 @@ class AuthenticatedServiceClient : public ServiceClient {
 class InProcessServiceClient : public ServiceClient {
   public:
     InProcessServiceClient(Scheduler& scheduler, const JSONRequestHandler& handler)
-        : deadlines_(std::make_shared<Deadlines>(scheduler)), handler_(handler) {}
+        : clock_(scheduler),
+          deadlines_(std::make_shared<Deadlines>(scheduler)),
+          handler_(handler) {}
 
     void send(ServiceRequest request, Callback callback) override;
 
   private:
+    const Scheduler& clock_;
     std::shared_ptr<Deadlines> deadlines_;
     const JSONRequestHandler& handler_;
 };

@@ -185,9 +185,7 @@ void Middleware::log(const Exchange& exchange, const std::string& request_id, in
                                 .client = exchange.client,
                                 .status = status,
                                 .duration_us = now_us - exchange.began_us};
-    const RequestLogScope scope(request);
-    logger_->log(level, "request {} {} {} -> {} in {} us", request.request_id, request.method,
-                 request.path, status, request.duration_us);
+    log_request(*logger_, level, request);
 }
 
 // The browser waits for the time in Retry-After, and for up to as long again, so that thousands do

@@ -354,7 +354,9 @@ void RaftDriver::save_finished(const std::shared_ptr<PersistBatch>& batch,
                                RaftStorage::Result result, std::int64_t begin_us) {
     if (!batch->entries.empty()) {
         batches_.add(static_cast<double>(batch->entries.size()));
-        flushes_.add_us(scheduler_.now_us() - begin_us);
+        const std::int64_t duration_us = scheduler_.now_us() - begin_us;
+        flushes_.add_us(duration_us);
+        recent_writes_.note(batch->entries.front().index, batch->entries.size(), duration_us);
     }
     if (result == RaftStorage::Result::failed) {
         fail("the disk failed; the next start reads what is on it");

@@ -99,10 +99,10 @@ void TableLog::pump() {
 void TableLog::run(Transaction transaction) {
     is_running_ = true;
     const auto* const insert = std::get_if<Insert>(&transaction);
-    auto done =
-        lifetime_.guard([this, begun_us = loop_.now_us(),
-                         inserted = insert == nullptr ? 0 : insert->records.size()](auto result) {
-            finished(std::move(*result), begun_us, inserted);
+    auto done = lifetime_.guard(
+        [this, begun_us = loop_.now_us(), first = insert == nullptr ? 0 : insert->after.index + 1,
+         inserted = insert == nullptr ? 0 : insert->records.size()](auto result) {
+            finished(std::move(*result), begun_us, first, inserted);
         });
     const bool is_queued =
         transactions_->submit([&loop = loop_, &database = database_, &self = core_.self(),
@@ -113,11 +113,13 @@ void TableLog::run(Transaction transaction) {
     if (!is_queued) fail("the queue of the database is full");
 }
 
-void TableLog::finished(Result result, std::int64_t begun_us, std::size_t inserted) {
+void TableLog::finished(Result result, std::int64_t begun_us, Index first, std::size_t inserted) {
     is_running_ = false;
     if (inserted > 0) {
         batches_.add(static_cast<double>(inserted));
-        flushes_.add_us(loop_.now_us() - begun_us);
+        const std::int64_t duration_us = loop_.now_us() - begun_us;
+        flushes_.add_us(duration_us);
+        recent_writes_.note(first, inserted, duration_us);
     }
     try {
         core_.finished(std::move(result), loop_.now_us());

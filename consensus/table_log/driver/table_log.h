@@ -84,7 +84,7 @@ class TableLog : public CommandLog {
     void pump_soon();
     void pump();
     void run(Transaction transaction);
-    void finished(Result result, std::int64_t begun_us, std::size_t inserted);
+    void finished(Result result, std::int64_t begun_us, Index first, std::size_t inserted);
     void apply();
     void maybe_snapshot(Position position);
     void snapshot_ended(std::optional<Index> stored);

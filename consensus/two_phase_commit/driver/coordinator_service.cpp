@@ -7,6 +7,7 @@
 #include "common/http/client/forwarding.h"
 #include "common/http/headers.h"
 #include "common/http/json_request.h"
+#include "common/http/tracing/trace.h"
 #include "common/limits.h"
 #include "common/logging/logging.h"
 
@@ -67,6 +68,23 @@ void log_received(const Message& message, const char* from, const char* to) {
     message_logger("two_phase")
         ->info("Phase {} of Node {} runs RPC {} called by Phase {} of Node {}", to, message.to,
                name_of(message.type), from, message.from);
+}
+
+std::string names_in(const Result& result) {
+    std::string names;
+    for (const auto& name : result.names) names += (names.empty() ? "" : ", ") + name;
+    return names;
+}
+
+std::string outcome_text(const Result& result) {
+    switch (result.kind) {
+        case Result::Kind::committed: return "is committed";
+        case Result::Kind::refused: return "is aborted: " + names_in(result) + " voted to abort";
+        case Result::Kind::missing: return "is aborted: " + names_in(result) + " did not vote";
+        case Result::Kind::too_late: return "is aborted: the decision came too late";
+        case Result::Kind::unknown: break;
+    }
+    return "has an unknown outcome: the commit was not acknowledged in time";
 }
 
 }  // namespace
@@ -153,14 +171,28 @@ void CoordinatorService::begin_transaction(const std::shared_ptr<Call>& call) {
         if (votes) transaction.participants.push_back(name);
     }
     calls_.emplace(transaction.id, call);
+    message_logger("two_phase")
+        ->info("transaction {} begins for request {}", transaction.id, call->request.request_id);
+    enter_phase(*call, "phase_voting");
     coordinator_.begin(transaction, scheduler_.now_us());
     pump();
+}
+
+void CoordinatorService::enter_phase(Call& call, const char* next) const {
+    if (!call.request.trace) return;
+    const std::int64_t now_us = scheduler_.now_us();
+    if (call.phase != nullptr) call.request.trace->add(call.phase, now_us - call.phase_began_us);
+    call.phase = next;
+    call.phase_began_us = now_us;
 }
 
 void CoordinatorService::finish(const Result& result) {
     const auto found = calls_.extract(result.id);
     if (found.empty()) return;
     const auto call = found.mapped();
+    message_logger("two_phase")->info("transaction {} {}", result.id, outcome_text(result));
+    enter_phase(*call, nullptr);
+    if (call->request.trace) call->request.trace->note_transaction(result.id);
     ++(result.kind == Result::Kind::committed ? committed_
        : result.kind == Result::Kind::unknown ? unknown_
                                               : aborted_);
@@ -178,9 +210,8 @@ void CoordinatorService::finish(const Result& result) {
             return;
         case Result::Kind::missing: break;
     }
-    std::string names;
+    const std::string names = names_in(result);
     for (const auto& name : result.names) {
-        names += (names.empty() ? "" : ", ") + name;
         if (name != record_owner_) absent_.insert(name);
     }
     const bool lacks_record_owner = result.names.count(record_owner_) > 0;
@@ -264,6 +295,8 @@ void CoordinatorService::pump() {
         for (const auto& message : output.handovers) {
             log_sent(message, "voting", "decision");
             log_received(message, "voting", "decision");
+            const auto call = calls_.find(message.id);
+            if (call != calls_.end()) enter_phase(*call->second, "phase_decision");
         }
         for (const auto& message : output.messages) {
             const bool is_after_decision =
@@ -324,6 +357,10 @@ ServiceRequest CoordinatorService::request_for(const Message& message) {
     request.method = "POST";
     request.target = target_of(message.type);
     request.body = json_text(body);
+    if (call != calls_.end() && call->second->request.trace) {
+        request.trace = call->second->request.trace;
+        request.request_id = call->second->request.request_id;
+    }
     if (request.request_id.empty()) request.request_id = make_request_id();
     request.idempotent = true;  // by the transaction's id
     const bool is_vote = message.type == MessageType::vote_request;

@@ -71,6 +71,8 @@ class CoordinatorService : public JSONRequestHandler {
         Responder respond;
         std::int64_t last_try_us = 0;  // the request is not repeated after this time
         Response answer = {};          // of the record owner, or of the participant that refused
+        const char* phase = nullptr;   // for the trace; null outside a transaction
+        std::int64_t phase_began_us = 0;
     };
 
     void begin(const JSONRequest& request, const Responder& respond);
@@ -78,6 +80,8 @@ class CoordinatorService : public JSONRequestHandler {
     void inquire(const JSONRequest& request, const Responder& respond);
     ServiceClient& record_owner() { return participants_.at(record_owner_); }
     void begin_transaction(const std::shared_ptr<Call>& call);
+    // Adds the phase that ends now to the trace of the call, if it has one.
+    void enter_phase(Call& call, const char* next) const;
     void finish(const Result& result);
     void tick();
     void check_services();

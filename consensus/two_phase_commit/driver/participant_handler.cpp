@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/http/json_request.h"
+#include "common/http/tracing/trace.h"
 #include "consensus/two_phase_commit/driver/coordinator_service.h"
 
 namespace gavel::two_phase {
@@ -39,16 +40,28 @@ MessageType answer_to(MessageType type, const Response& response) {
     return response.body == vote_to_commit ? MessageType::vote_commit : MessageType::vote_abort;
 }
 
+// The lines of log_sent() have a fixed form, which lacks the transaction.
+void log_transaction(const Message& message, const Response& response) {
+    const bool has_failed = response.status >= 500;
+    message_logger("two_phase")
+        ->info("transaction {}: {} answers {} with {} (status {})", message.id, message.to,
+               name_of(message.type),
+               has_failed ? "an error" : name_of(answer_to(message.type, response)),
+               response.status);
+}
+
 void answer_logged(MessageType type, const std::string& service, const JSONRequest& request,
                    const Responder& respond, const Router::Route& next) {
     require_from_service(request);
     const Message message = read_message(type, request, service);
     log_received(message);
+    if (request.trace()) request.trace()->note_transaction(message.id);
     const Responder answered([message, respond](Response response) {
         Message answer = message;
         std::swap(answer.from, answer.to);
         answer.type = answer_to(message.type, response);
         log_sent(answer);
+        log_transaction(message, response);
         respond(std::move(response));
     });
     next.answer(request, answered);

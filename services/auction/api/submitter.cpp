@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "common/base/json_text.h"
 #include "common/http/client/forwarding.h"
+#include "common/http/tracing/trace.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/consignor_fields.h"
 #include "services/auction/book/action_traits.h"
@@ -167,7 +168,8 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     std::string client = is_house && command.idempotency ? client_of(*request) : "";
     const SaltHeader salts(command.action, auction);
     admit(std::move(command), {caller, std::move(client), began_us, std::move(render),
-                               is_house ? respond : naming_account(caller, respond), salts});
+                               is_house ? respond : naming_account(caller, respond), salts,
+                               request != nullptr ? request->trace() : nullptr});
 }
 
 // Searches the batches on disk for the command's idempotency key. This must happen before any check
@@ -224,6 +226,7 @@ void Submitter::admit(Command command, Sender sender) {
             answer(render, salts, *outcome, has_key && outcome->is_replayed, reply);
         }
     };
+    if (sender.trace) done = with_trace(sender.trace, std::move(done));
     if (ask && rivals_.begin(*ask)) {
         done = [this, alive = alive_, begun = *ask, first = std::move(done)](
                    SubmitError refusal, const Outcome* outcome) {
@@ -239,6 +242,19 @@ void Submitter::admit(Command command, Sender sender) {
                                if (refusal) return reply(std::move(*refusal));
                                house_.submit(command, done);
                            });
+}
+
+Done Submitter::with_trace(std::shared_ptr<Trace> trace, Done done) const {
+    return [this, alive = alive_, trace = std::move(trace), done = std::move(done),
+            began_us = house_.scheduler().now_us()](SubmitError refusal, const Outcome* outcome) {
+        if (outcome != nullptr && *alive) {
+            const auto write_us = house_.recent_writes().duration_us(outcome->index);
+            if (write_us && !outcome->is_replayed) trace->add("log_write", *write_us);
+            trace->add("log_commit", house_.scheduler().now_us() - began_us);
+            trace->note_index(outcome->index);
+        }
+        done(refusal, outcome);
+    };
 }
 
 void Submitter::wait_for_rival(const RivalBids::Ask& ask, Command command, Sender sender) {

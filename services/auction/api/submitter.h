@@ -65,11 +65,14 @@ class Submitter {
         Render render;
         Responder reply;
         SaltHeader salts;
+        std::shared_ptr<Trace> trace;
         int waits = 0;  // how often the bid has waited for a rival
     };
 
     // Responds with a final outcome or a refusal, or passes the command to the house.
     void admit(Command command, Sender sender);
+    // Wraps `done`, so that it first adds the command's entry and its times to the trace.
+    Done with_trace(std::shared_ptr<Trace> trace, Done done) const;
     void search_key(Command command, const Sender& sender);
     // Adds the keys and the condition of the request. Throws HTTPError.
     void read_keys(const JSONRequest& request, const CallingAccount& caller,

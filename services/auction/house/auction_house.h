@@ -106,6 +106,7 @@ class AuctionHouse : public StateMachine {
     const LiveBook& live() const { return live_; }
     EventFeed& feed() { return *feed_; }
     const std::string& log_id() const { return options_.log_id; }
+    const RecentWrites& recent_writes() const { return log_->recent_writes(); }
     // Log time. Nodes of a cluster report their wall clocks to it.
     LogClock& clock() { return clock_; }
 
