@@ -109,6 +109,7 @@ start() {
     (launcher=(setsid) && "$@") </dev/null >"$logs/$name.log" 2>&1 &
     name_of[$!]=$name
     pid_of[$name]=$!
+    echo $! >"$logs/$name.pid"
 }
 
 # stop NAME...: stops these processes and waits for their end.
@@ -132,6 +133,7 @@ stop_cluster() {
         [[ ${services[place]} != gateway ]] || stop "${coordinators[@]/#/coordinator-}"
     done
     stop "${nodes[@]/#/node-}"
+    rm -f "$logs"/*.pid
     trap - EXIT
     echo "stopped"
 }
@@ -144,6 +146,7 @@ any_ended() {
         wait "$pid" || status=$?
         ended=${name_of[$pid]}
         unset "pid_of[$ended]" "name_of[$pid]"
+        rm -f "$logs/$ended.pid"
         echo "$ended ended with status $status; the end of $logs/$ended.log:"
         tail -n 5 "$logs/$ended.log"
         return

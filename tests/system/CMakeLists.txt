@@ -34,7 +34,7 @@ endif()
 foreach(name ${concurrent_tests} access access_control accounts backup bad_clients benchmark command_line
         compatibility demo ${release_tests} ${later_date_tests}
         contract conventions crowd documents drill expiry full_disk growth harness health images internet
-        items large_sales live lots monitoring notices postgres_restore
+        items large_sales live lots monitoring notices postgres_restore trace
         openapi package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
         postgres_settings receipts recovery restore people mails sales replacement_drill
         import invoices invoice_documents invoice_records invoice_sums payments old_keys paddles merging viewers
@@ -54,7 +54,8 @@ endforeach()
 
 # The same answers with the log in PostgreSQL.
 set(postgres_cases_of_recovery DamagedSnapshot InvoiceNumbers)
-foreach(name contract large_sales live recovery notices rules sales)
+set(postgres_cases_of_trace OneProcess)
+foreach(name contract large_sales live recovery notices rules sales trace)
   add_test(NAME system_${name}_with_postgres
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
             ${postgres_cases_of_${name}})
@@ -64,7 +65,7 @@ endforeach()
 
 # The cases that these files mark with @extended are a second test, which is in a later tier.
 if(NOT GAVEL_SANITIZE)
-  foreach(name access backup mails raft_crashes scheduled_backups setup tls two_phase)
+  foreach(name access backup cluster_script mails raft_crashes scheduled_backups setup tls two_phase)
     set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
     add_test(NAME system_${name}_extended
       COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)

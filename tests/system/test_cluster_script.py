@@ -7,6 +7,7 @@ import re
 import signal
 import socket
 import subprocess
+import time
 from collections import Counter
 from pathlib import Path
 
@@ -15,13 +16,37 @@ from harness.compose_file import containers_of_compose
 from harness.gavel_process import (EXECUTABLE, PORT_VARIABLES, ROOT, SERVICES, clean_environment,
                                    free_port)
 from harness.http_client import HOST, call, url_of
-from harness.program import main
+from harness.program import extended, main
 from harness.raft_cluster import DEFAULTS
 from harness.system_test import SystemTest
 from harness.waiting import limit_s, wait_for
+from test_documents import BLOCK, write_program
 
 # What scripts/run does after it has compiled.
 SCRIPT = 'set -euo pipefail; build=$1; . "$2"; run_cluster'
+NODE_SCRIPT = """#!/bin/bash
+build=build/run; . scripts/cluster.bash; run_node "$2"
+"""
+# A step of the tour with one of these words changes something, so it is never repeated.
+CHANGES = re.compile(r"^(bid|trace|crash|revive|freeze) ", re.MULTILINE)
+
+
+def tour_steps() -> list[tuple[str, str]]:
+    """The commands of each `sh` block, and the output that the page quotes for them."""
+    steps: list[tuple[str, str]] = []
+    for block in BLOCK.finditer((ROOT / "docs/tour.md").read_text()):
+        if block["language"] == "text":
+            steps[-1] = (steps[-1][0], block["text"])
+        elif not block["reason"]:
+            steps.append((block["text"], ""))
+    return steps
+
+
+def forms_of_lines(text: str) -> Counter[str]:
+    """Without ids, and without numbers other than statuses. `log_write` is left out, because a
+    commit need not wait for the leader's disk."""
+    general = re.sub(r"\b[0-9a-f]{15}\b|(?<!-> )(?<!status )(?<!\d)\d+", "N", text)
+    return Counter(line for line in general.splitlines() if not line.startswith("log_write;"))
 
 
 def services_of_compose():
@@ -48,12 +73,13 @@ class ClusterScript(SystemTest):
         ports |= {"RAFT_NODE_PORT": self.consecutive_ports(5),
                   "COORDINATOR_PORT": self.consecutive_ports(2)}
         self.gateway = ports["GATEWAY_PORT"]
+        self.environment = {**clean_environment(), **DEFAULTS, "DATA_DIR": str(self.data),
+                            **{name: str(port) for name, port in ports.items()}}
         with open(self.output, "wb") as output:
             self.script = subprocess.Popen(
                 ["bash", "-c", SCRIPT, "run", Path(EXECUTABLE).parent,
                  ROOT / "scripts/cluster.bash"], stdout=output, stderr=output,
-                env={**clean_environment(), **DEFAULTS, "DATA_DIR": str(self.data),
-                     **{name: str(port) for name, port in ports.items()}})
+                env=self.environment)
         self.addCleanup(self.script.wait, limit_s(60))
         self.addCleanup(self.script.terminate)
         wait_for(lambda: "Ctrl-C" in self.output.read_text() or self.script.poll() is not None, 60,
@@ -102,6 +128,44 @@ class ClusterScript(SystemTest):
                 signal.SIGKILL)
         self.command("backup", "saved")
         self.command("backup", "saved", "--verify")
+
+    def run_step(self, commands: str) -> str:
+        """Runs them with the variables and functions of earlier steps, and returns their output."""
+        commands = commands.replace("localhost:8080", f"{HOST}:{self.environment['FRONTEND_PORT']}")
+        output = self.folder / "step"
+        with open(output, "wb") as file:
+            shell = subprocess.Popen(
+                ["bash", "-c", f"set -a; . ./state\n{commands}(export -p; declare -f) >state"],
+                cwd=self.folder, env={**self.environment, "TMPDIR": str(self.folder)},
+                stdout=file, stderr=file, start_new_session=True)
+
+        def end_background_jobs() -> None:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(shell.pid, signal.SIGKILL)
+
+        if CHANGES.search(commands):
+            self.addCleanup(end_background_jobs)
+        shell.wait(limit_s(60))
+        return output.read_text()
+
+    @extended
+    def test_the_commands_of_the_tour_print_what_it_quotes(self) -> None:
+        write_program(self.folder / "scripts/run", NODE_SCRIPT)
+        (self.folder / "scripts/cluster.bash").symlink_to(ROOT / "scripts/cluster.bash")
+        (self.folder / "build").mkdir()
+        (self.folder / "build/run").symlink_to(Path(EXECUTABLE).resolve().parent)
+        (self.folder / "data").symlink_to(self.data)
+        (self.folder / "state").touch()
+        steps = tour_steps()
+        self.assertGreater(len(steps), 10)
+        for commands, quoted in steps:
+            deadline = time.monotonic() + (0 if CHANGES.search(commands) else limit_s(15))
+            while missing := (forms_of_lines(quoted) -
+                              forms_of_lines(printed := self.run_step(commands))):
+                self.assertLess(time.monotonic(), deadline, f"{commands}{printed}lacks {missing}")
+                time.sleep(0.2)
+            if not quoted:
+                self.assertEqual(printed, "", commands)
 
 
 if __name__ == "__main__":

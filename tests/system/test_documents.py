@@ -166,6 +166,7 @@ class Commands(CheckedTest):
     def test_every_command_works(self) -> None:
         pages = {path: text for path in documents() if (text := commands(path.read_text()))}
         self.assertIn(ROOT / "README.md", pages)
+        del pages[ROOT / "docs/tour.md"]  # test_cluster_script.py runs it on a cluster
         for document, text in pages.items():
             with self.subTest(str(document.relative_to(ROOT))):
                 status, output = run_commands(text)
