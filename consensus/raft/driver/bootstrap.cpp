@@ -186,10 +186,10 @@ JoinRequest JoinRequest::from_json(const nlohmann::json& json) {
         "request itself");
 }
 
-Joining::Joining(Scheduler& scheduler, std::unique_ptr<ServiceClient> client, JoinRequest request,
+Joining::Joining(Scheduler& scheduler, std::vector<Contact> contacts, JoinRequest request,
                  Headers headers)
     : scheduler_(scheduler),
-      client_(std::move(client)),
+      contacts_(std::move(contacts)),
       request_(std::move(request)),
       headers_(std::move(headers)) {}
 
@@ -201,7 +201,9 @@ void Joining::start(Placed placed, Refused refused) {
 }
 
 void Joining::ask() {
-    client_->send(
+    const Contact& contact = contacts_[attempts_++ % contacts_.size()];
+    request_.asked_url = contact.url;
+    contact.client->send(
         request_to_node("/raft/members", json_text(request_.to_json()), headers_, join_timeout_ms),
         lifetime_.guard([this](const ServiceResult& result) { answered(result); }));
 }
@@ -231,7 +233,7 @@ void Joining::answered(const ServiceResult& result) {
 }
 
 void Joining::ask_again(const std::string& why) {
-    if (scheduler_.now_us() > deadline_us_) {
+    if (scheduler_.now_us() > deadline_us_ && attempts_ >= contacts_.size()) {
         // A member continues without an answer: the asked node may no longer exist.
         if (request_.cluster_id.empty()) refused_(why);
         return;

@@ -7,6 +7,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/http/client/service_client.h"
 #include "common/runtime/lifetime.h"
@@ -105,14 +106,20 @@ inline constexpr const char* removed_refusal = "it was removed from this cluster
 // Loop thread only. Borrows the scheduler.
 class Joining {
   public:
-    // `headers` identify this node.
-    Joining(Scheduler& scheduler, std::unique_ptr<ServiceClient> client, JoinRequest request,
+    struct Contact {
+        std::string url;
+        std::unique_ptr<ServiceClient> client;
+    };
+
+    // Asks the contacts in turn. `headers` identify this node. REQUIRES: there is a contact
+    Joining(Scheduler& scheduler, std::vector<Contact> contacts, JoinRequest request,
             Headers headers);
 
     // Calls `placed` or `refused` once. A node that is a member already may get neither, if the
     // asked node does not answer.
     void start(Placed placed, Refused refused);
     bool is_asking() const { return is_asking_; }
+    const std::string& asked_url() const { return request_.asked_url; }
 
   private:
     void ask();
@@ -120,8 +127,9 @@ class Joining {
     void ask_again(const std::string& why);
 
     Scheduler& scheduler_;
-    const std::unique_ptr<ServiceClient> client_;
-    const JoinRequest request_;
+    const std::vector<Contact> contacts_;
+    std::size_t attempts_ = 0;
+    JoinRequest request_;
     const Headers headers_;
     Placed placed_;
     Refused refused_;

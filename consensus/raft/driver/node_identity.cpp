@@ -11,6 +11,14 @@ namespace gavel::raft {
 namespace {
 
 constexpr const char* record_name = "node";
+constexpr const char* replaced_record = "replaced_node";
+
+[[noreturn]] void refuse_other_node(const SqliteRaftStorage& storage, const std::string& owner,
+                                    NodeId node_id) {
+    throw std::runtime_error(storage.path() + ": this is the data of node " + owner +
+                             ", not of node " + std::to_string(node_id) +
+                             "; check RAFT_NODE_ID and DATA_DIR");
+}
 
 void write(SqliteRaftStorage& storage, const NodeIdentity& identity) {
     storage.set_identity(record_name, json_text(identity.to_json()));
@@ -49,6 +57,12 @@ NodeIdentity NodeIdentity::from_json(const nlohmann::json& json) {
 
 NodeIdentity load_identity(SqliteRaftStorage& storage, const std::optional<std::string>& older_file,
                            NodeId node_id, const std::string& peers, std::string fresh_disk_id) {
+    if (const std::string replaced = storage.identity(replaced_record); !replaced.empty()) {
+        if (node_id != no_node && replaced != std::to_string(node_id)) {
+            refuse_other_node(storage, replaced, node_id);
+        }
+        node_id = no_node;  // the cluster assigns it
+    }
     const std::string in_database = storage.identity(record_name);
     const std::string text = in_database.empty() ? older_file.value_or("") : in_database;
     if (text.empty()) {
@@ -61,9 +75,7 @@ NodeIdentity load_identity(SqliteRaftStorage& storage, const std::optional<std::
     if (node_id != no_node) identity.node_id = node_id;
     if (!peers.empty()) identity.peers = peers;
     if (stored.node_id != no_node && stored.node_id != identity.node_id) {
-        throw std::runtime_error(storage.path() + ": this is the data of node " +
-                                 std::to_string(stored.node_id) + ", not of node " +
-                                 std::to_string(node_id) + "; check RAFT_NODE_ID and DATA_DIR");
+        refuse_other_node(storage, std::to_string(stored.node_id), node_id);
     }
     if (!stored.cluster_id.empty() && stored.peers != identity.peers) {
         throw std::runtime_error(
@@ -88,6 +100,25 @@ std::string stored_cluster_id(const std::string& log_path) {
     }
     const auto stored = try_parse_json(text);
     return stored.is_object() ? stored.value("cluster_id", "") : "";
+}
+
+void mark_as_replacement(SqliteRaftStorage& storage, NodeId listed_id) {
+    storage.set_identity(replaced_record, std::to_string(listed_id));
+    storage.merge();
+}
+
+bool is_replacement(SqliteRaftStorage& storage) {
+    return !storage.identity(replaced_record).empty();
+}
+
+void assign_to_founder(SqliteRaftStorage& storage, NodeId founder) {
+    const Membership initial = storage.initial_members().value();
+    const Member* const member = initial.find(founder);
+    if (member == nullptr) throw std::logic_error("the node is not an initial member of this log");
+    NodeIdentity identity = read(storage, storage.identity(record_name));
+    identity.node_id = founder;
+    identity.disk_id = MemberAddress::parse(member->address).disk_id;
+    store_identity(storage, identity);
 }
 
 std::string canonical_peers(const std::map<NodeId, std::string>& peers) {

@@ -50,6 +50,16 @@ void store_identity(SqliteRaftStorage& storage, const NodeIdentity& identity);
 // The cluster's id in a log, which a node may be using; "" if the log has none.
 std::string stored_cluster_id(const std::string& log_path);
 
+// A *replacement* runs with the settings of a node of RAFT_PEERS that has lost its disk. It has
+// that node's URL, but joins the cluster as a new member, so its id differs from RAFT_NODE_ID.
+// REQUIRES: the database is new
+void mark_as_replacement(SqliteRaftStorage& storage, NodeId listed_id);
+bool is_replacement(SqliteRaftStorage& storage);
+
+// Turns a copy of one initial member's log into the log of another one.
+// REQUIRES: no node has run with this log, or with the other member's identity
+void assign_to_founder(SqliteRaftStorage& storage, NodeId founder);
+
 // "1=http://a:9001,2=http://b:9001", sorted by id.
 std::string canonical_peers(const std::map<NodeId, std::string>& peers);
 

@@ -92,7 +92,7 @@ RaftNode::RaftNode(Host& host, const NodeSettings& settings, MakeReader make_rea
                  return std::make_unique<AuthenticatedServiceClient>(
                      host.connect(ServiceURL::parse(url)), secret);
              }) {
-    links_.set_peers(others(settings_.peers, id()));
+    links_.set_peers(others(settings_.peers, settings_.id));
     if (identity_.cluster_id.empty() || storage_.initial_members()) return;
     throw std::runtime_error(settings.log_path +
                              ": the log is missing, and with it the votes of this node; move the "
@@ -105,7 +105,7 @@ RaftNode::~RaftNode() = default;
 std::string RaftNode::waits_for() const {
     if (driver_ != nullptr) return {};
     if (joining_ != nullptr) {
-        return "the node waits until the cluster of " + settings_.join_url + " has accepted it";
+        return "the node waits until the cluster of " + joining_->asked_url() + " has accepted it";
     }
     if (bootstrap_ == nullptr) return "the node is starting";
     return "the node waits for the nodes that have not answered yet: " + bootstrap_->waits_for();
@@ -142,9 +142,10 @@ void RaftNode::start() {
     const bool is_known = !identity_.cluster_id.empty();
     if (is_known) open();
     must_announce_ = is_known && !is_alone();
-    if (!settings_.join_url.empty()) return join(settings_.join_url);
+    if (!settings_.join_url.empty()) return join({settings_.join_url}, settings_.advertised_url);
     if (is_known) return;
     if (settings_.peers.size() <= 1) return begin_alone();
+    if (is_replacement(storage_)) return join_as_replacement();
     bootstrap_ = std::make_unique<Bootstrap>(scheduler_, links_, caller_headers(), identity_,
                                              settings_.peers, settings_.version);
     bootstrap_->start([this](const Place& place) { begin_later(place); },
@@ -161,13 +162,14 @@ void RaftNode::begin_alone() {
 // A member also asks: its URL may have changed, or its data may belong to another cluster.
 // If it has other members, only its removal ends it: the majority may need it, and the mistake may
 // be the asked node's.
-void RaftNode::join(const std::string& asked_url) {
+void RaftNode::join(const std::vector<std::string>& asked_urls, const std::string& own_url) {
     const bool is_member = driver_ != nullptr;
-    joining_ =
-        std::make_unique<Joining>(scheduler_, links_.make_client(asked_url),
-                                  JoinRequest{identity_.disk_id, identity_.cluster_id,
-                                              settings_.advertised_url, settings_.port, asked_url},
-                                  caller_headers());
+    std::vector<Joining::Contact> contacts;
+    for (const std::string& url : asked_urls) contacts.push_back({url, links_.make_client(url)});
+    joining_ = std::make_unique<Joining>(
+        scheduler_, std::move(contacts),
+        JoinRequest{identity_.disk_id, identity_.cluster_id, own_url, settings_.port, ""},
+        caller_headers());
     joining_->start(
         [this, is_member](const Place& place) {
             must_announce_ = false;
@@ -182,6 +184,13 @@ void RaftNode::join(const std::string& asked_url) {
         });
 }
 
+void RaftNode::join_as_replacement() {
+    std::vector<std::string> urls;
+    for (const auto& [peer, url] : others(settings_.peers, settings_.id)) urls.push_back(url);
+    const std::string& advertised = settings_.advertised_url;
+    join(urls, advertised.empty() ? settings_.peers.at(settings_.id) : advertised);
+}
+
 // Gives the leader a new ADVERTISE_URL, if the request at the start has not: that may have found no
 // leader, and the first machine has no JOIN. Each node forwards the request, also this one.
 void RaftNode::announce_address() {
@@ -190,7 +199,7 @@ void RaftNode::announce_address() {
     const Member* const self = member_with_disk(identity_.disk_id);
     const std::string& own_url = settings_.advertised_url;
     if (self == nullptr || own_url.empty()) return;
-    if (own_url != MemberAddress::parse(self->address).url) join(own_url);
+    if (own_url != MemberAddress::parse(self->address).url) join({own_url}, own_url);
 }
 
 void RaftNode::begin_later(const Place& place) {
@@ -430,18 +439,22 @@ std::optional<HTTPError> RaftNode::refusal_of(const NodeIdentity& other) const {
                                   ", this is cluster " + identity_.cluster_id +
                                   "; check DATA_DIR and RAFT_PEERS");
     }
-    if (was_removed(other.node_id)) return HTTPError(410, removed_sentence(other.node_id));
+    const std::string shortcut =
+        other.peers.empty() ? "" : ". To keep its RAFT_PEERS, run `gavel rejoin` instead";
+    if (was_removed(other.node_id)) {
+        return HTTPError(410, removed_sentence(other.node_id) + shortcut);
+    }
     const auto& membership = driver_->core().membership();
     const auto* const member = membership.find(other.node_id);
     const auto* const founder = initial_.find(other.node_id);
     const auto* const known = member != nullptr ? member : founder;
     if (known != nullptr && MemberAddress::parse(known->address).disk_id != other.disk_id) {
-        return HTTPError(409,
-                         name +
-                             " of this cluster has another disk: a node that lost its disk has "
-                             "lost its votes; remove it (DELETE /raft/members/" +
-                             std::to_string(other.node_id) +
-                             "), move its data folder away and keep it, and start it with JOIN");
+        return HTTPError(
+            409, name +
+                     " of this cluster has another disk: a node that lost its disk has "
+                     "lost its votes; remove it (DELETE /raft/members/" +
+                     std::to_string(other.node_id) +
+                     "), move its data folder away and keep it, and start it with JOIN" + shortcut);
     }
     if (membership.empty()) return std::nullopt;  // this node has just joined
     if (member == nullptr) {

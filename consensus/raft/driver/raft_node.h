@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/host/host.h"
 #include "common/log/log_node.h"
@@ -102,7 +103,8 @@ class RaftNode : public LogNode {
     void begin(const Place& place);
     void begin_later(const Place& place);
     void begin_alone();
-    void join(const std::string& asked_url);
+    void join(const std::vector<std::string>& asked_urls, const std::string& own_url);
+    void join_as_replacement();
     void announce_address();
     void open();
     void greet_members(bool is_start);
