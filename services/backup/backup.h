@@ -57,8 +57,9 @@ struct RestoreTarget {
     bool has_log = false;
     bool has_accounts = false;
     bool has_history = false;
-    raft::NodeSettings node;    // with a log: its path, and no other peer
+    raft::NodeSettings node;    // with a log: its path; it belongs to the first of the peers
     std::string database = {};  // the URL of PostgreSQL, if the log belongs there
+    std::string name = {};      // of the target in the returned sentence; "": data_dir
 };
 
 // Creates the data of a process from a backup, after checking all of its files. A node of a cluster

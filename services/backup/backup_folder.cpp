@@ -86,6 +86,11 @@ void link_or_copy(const std::string& from, const std::string& to) {
 
 }  // namespace
 
+bool is_part_of_backup(const std::string& name) {
+    return name == list_name || name == "images" || name.starts_with("until-") ||
+           is_of_a_backup(name);
+}
+
 bool is_plain_file_name(std::string_view name) {
     constexpr std::size_t longest_bytes = 100;
     const auto is_plain = [](unsigned char c) {

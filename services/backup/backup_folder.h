@@ -36,6 +36,9 @@ struct LogPoint {
 // True for a name that a file or subfolder of a backup may have. It cannot lead out of its folder.
 bool is_plain_file_name(std::string_view name);
 
+// True if this file or subfolder of a backup folder belongs to its current backup.
+bool is_part_of_backup(const std::string& name);
+
 struct BackupFile {
     std::string name;
     std::uint64_t bytes = 0;

@@ -61,6 +61,12 @@ void write_log(const BackupFolder& folder, const Backup& backup, const std::stri
     SavedLog saved{backup.log_id, [&](const auto& visit) { folder.read_log(backup, visit); },
                    backup.state_index};
     if (backup.state_index > 0) saved.state = folder.read_checked(backup.copies.at("state"));
+    // A node that is not alone loads all entries after its snapshot into memory. It can rebuild the
+    // events before a snapshot only from a log that has its first entry.
+    const bool is_long = backup.end.index > node.snapshot_interval_entries;
+    if (node.peers.size() > 1 && is_long && backup.state_index == 0) {
+        saved.final_state = replay_backup(folder, backup).serialize();
+    }
     LinuxHost host;
     write_restored_log(host, std::move(saved), path, node);
 }
@@ -227,7 +233,8 @@ std::string restore_backup(const RestoreTarget& target, const std::string& folde
                backup.time + " to " + target.data_dir;
     }
     return "restored the backup of " + backup.time + " with " + std::to_string(backup.end.index) +
-           " log entries to " + (database ? "the database and " : "") + target.data_dir +
+           " log entries to " + (database ? "the database and " : "") +
+           (target.name.empty() ? target.data_dir : target.name) +
            (database ? "; start other machines with empty data folders" : "") +
            (checked.missing.empty() ? "" : "; the backup lacks " + checked.missing) +
            (target.has_log ? "\n" + warning_about_invoices(checked) : "");

@@ -22,6 +22,7 @@ void write_restored_log(Host& host, SavedLog saved, const std::string& path,
     LogWriter log(host, path, node.peers);
     if (saved.state_index > 0) log.begin_with(saved.state_index, std::move(saved.state));
     saved.read([&log](const BackupEntry& entry) { log.add(std::string(entry.record)); });
+    if (!saved.final_state.empty()) log.add_snapshot(std::move(saved.final_state));
     log.add(record_of_new_generation(host));
     log.finish(saved.log_id);
 }

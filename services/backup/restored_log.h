@@ -17,6 +17,7 @@ struct SavedLog {
     std::function<void(const std::function<void(const BackupEntry&)>&)> read;
     std::uint64_t state_index = 0;  // `state` replaces the entries up to it
     std::string state = {};
+    std::string final_state = {};  // a snapshot after the last entry; "": none
 };
 
 // The log entry that begins a generation with a new id (services/contract/generations.h).

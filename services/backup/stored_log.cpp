@@ -472,8 +472,14 @@ void LogWriter::create(Host& host, const std::map<raft::NodeId, std::string>& pe
     identity_ = raft::load_identity(*storage_, std::nullopt, node_id,
                                     raft::canonical_peers(peers.empty() ? alone : peers),
                                     to_hex(host.random_bytes(raft::disk_id_bytes)));
-    members_ =
-        raft::Membership::of({{node_id, true, raft::MemberAddress{url, identity_.disk_id}.text()}});
+    std::vector<raft::Member> members{
+        {node_id, true, raft::MemberAddress{url, identity_.disk_id}.text()}};
+    for (const auto& [peer, peer_url] : peers) {
+        if (peer == node_id) continue;
+        const std::string disk_id = to_hex(host.random_bytes(raft::disk_id_bytes));
+        members.push_back({peer, true, raft::MemberAddress{peer_url, disk_id}.text()});
+    }
+    members_ = raft::Membership::of(std::move(members));
     storage_->begin_cluster(members_);
     batch_.hard_state = raft::HardState{written_term, node_id};
 }
@@ -484,16 +490,26 @@ void LogWriter::close() {
     static_cast<void>(error_of([this] { remove_database(path_ + ".lock"); }));
 }
 
-void LogWriter::begin_with(std::uint64_t index, std::string state) {
+raft::SnapshotMeta LogWriter::describe_snapshot(const std::string& state) const {
     raft::SnapshotMeta meta;
-    meta.last = {index, written_term};
+    meta.last = {last_index_, written_term};
     meta.membership = members_;
     meta.size_bytes = state.size();
     meta.crc = raft::crc32(state);
-    batch_.chunks.push_back({0, std::move(state)});
-    batch_.install = std::make_shared<const raft::SnapshotMeta>(meta);
+    return meta;
+}
+
+void LogWriter::begin_with(std::uint64_t index, std::string state) {
     last_index_ = index;
+    batch_.install = std::make_shared<const raft::SnapshotMeta>(describe_snapshot(state));
+    batch_.chunks.push_back({0, std::move(state)});
     save();
+}
+
+void LogWriter::add_snapshot(std::string state) {
+    save();
+    const raft::SnapshotMeta meta = describe_snapshot(state);
+    require(storage_->save_snapshot(meta, std::move(state)));
 }
 
 void LogWriter::add(std::string record) {
@@ -505,14 +521,15 @@ void LogWriter::add(std::string record) {
     }
 }
 
+void LogWriter::require(raft::RaftStorage::Result result) const {
+    if (result == raft::RaftStorage::Result::durable) return;
+    const bool is_full = result == raft::RaftStorage::Result::full;
+    throw StorageError(is_full ? StorageError::Kind::full : StorageError::Kind::other,
+                       "cannot write the log: " + storage_->reason());
+}
+
 void LogWriter::save() {
     batch_bytes_ = 0;
-    const auto require = [this](raft::RaftStorage::Result result) {
-        if (result == raft::RaftStorage::Result::durable) return;
-        const bool is_full = result == raft::RaftStorage::Result::full;
-        throw StorageError(is_full ? StorageError::Kind::full : StorageError::Kind::other,
-                           "cannot write the log: " + storage_->reason());
-    };
     require(storage_->save(std::exchange(batch_, {})));
     // A server compresses old entries in the background, which would take hours for a long log.
     while (const auto packed = storage_->pack_entries(last_index_)) {

@@ -45,11 +45,11 @@ std::size_t export_log(const std::string& log, const std::string& file_path);
 // bids that are still secret. Returns the number of auctions.
 std::size_t export_public(const std::string& log, const std::string& file_path);
 
-// Creates the log of a Raft group of one node, which can grow. Until finish() no server can use it.
+// Creates the log of the first node of a new Raft group. Until finish() no server can use it.
 class LogWriter {
   public:
-    // `peers`: RAFT_PEERS of the node, which names this node alone, or empty. The file must not
-    // exist.
+    // `peers`: RAFT_PEERS, or empty for a single machine. Each of them gets a new disk id, so no
+    // node of an earlier group can take part. The file must not exist.
     LogWriter(Host& host, const std::string& path,
               const std::map<raft::NodeId, std::string>& peers = {});
     ~LogWriter();
@@ -60,12 +60,16 @@ class LogWriter {
     void begin_with(std::uint64_t index, std::string state);
     // The next entry; its record is empty in an entry of Raft itself.
     void add(std::string record);
+    // The state after the entries so far. They stay in the log.
+    void add_snapshot(std::string state);
     // Durable on return, in the file alone, which is closed.
     void finish(const std::string& log_id);
 
   private:
     void create(Host& host, const std::map<raft::NodeId, std::string>& peers);
+    raft::SnapshotMeta describe_snapshot(const std::string& state) const;
     void save();
+    void require(raft::RaftStorage::Result result) const;
     // Removes the file unless it is finished.
     void close();
 

@@ -57,6 +57,8 @@
 #include "services/runner/setup/addresses.h"
 #include "services/runner/setup/saved_setup.h"
 #include "services/runner/status_command.h"
+#include "services/runner/volumes/rejoin.h"
+#include "services/runner/volumes/restore_volumes.h"
 
 namespace gavel {
 namespace {
@@ -416,6 +418,23 @@ int run(std::vector<std::string> arguments) {
         ->add_option("DIR", folder,
                      "the folder of the backup, a downloaded file, or - for standard input")
         ->required();
+
+    VolumeRestore volumes;
+    command = add("restore-volumes", "check a backup, and write it to the folders of all services",
+                  [&] { std::cout << restore_volumes(volumes) << "\n"; });
+    command->add_option("ROOT", volumes.root, "has a folder for each service, such as raft_node_1")
+        ->required();
+    command->add_option("BACKUP", volumes.backup, "as for gavel restore (BACKUP_DIR)");
+    command->add_flag("--replace", volumes.replaces, "set the present data aside");
+    command->add_option("--only", volumes.only, "restore one service, while the others run")
+        ->check(CLI::IsMember({"accounts_service", "history_service"}));
+    command->footer("It needs the settings of a node. docker compose run --rm restore runs it.");
+
+    bool replaces_log = false;
+    command = add("rejoin", "let a node of RAFT_PEERS that lost its data return as a new member",
+                  [&] { std::cout << rejoin_cluster(replaces_log) << "\n"; });
+    command->add_flag("--replace", replaces_log, "set a damaged or outdated log aside");
+    command->footer("It needs the settings of the stopped node, and a majority of running nodes.");
 
     command = add("export", "write a log as JSON Lines, including secrets",
                   [&] { export_to(file, log, is_public); });

@@ -26,6 +26,7 @@
 #include "services/runner/setup/addresses.h"
 #include "services/runner/setup/limits.h"
 #include "services/runner/setup/saved_setup.h"
+#include "services/runner/volumes/volume.h"
 
 namespace gavel {
 namespace {
@@ -101,6 +102,7 @@ void note_start(const Environment& environment, const Settings& settings) {
 // Sets `has_started` once the data and all ports are open.
 int serve(const Environment& environment, bool is_at_terminal, bool& has_started) {
     Settings settings = Settings::read(environment);
+    refuse_unfinished_volume(settings.data_dir);
     settings.open_secrets();
     make_room_for_connections(settings);
     warn_of_weak_secret(settings);

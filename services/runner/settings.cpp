@@ -887,7 +887,8 @@ RestoreTarget Settings::restore_target() const {
     if (raft.peers.size() > 1) {
         throw ConfigError(
             "RAFT_PEERS must list only this node, because a restore begins a new cluster. "
-            "Afterwards, start the other nodes with JOIN and empty data folders");
+            "Afterwards, start the other nodes with JOIN and empty data folders. With "
+            "docker-compose.yml, run `docker compose run --rm restore` instead");
     }
     const auto stores = [this](Service one) { return service == Service::all || service == one; };
     RestoreTarget target{.data_dir = data_dir,

@@ -40,7 +40,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         import invoices invoice_documents invoice_records invoice_sums payments old_keys paddles merging viewers
         guests open_work copies gift_receipts line_refunds units setup scheduled_backups publish
         cluster_script five_services public_page members_command tls tls_machines signed_receipts
-        raft_disks raft_elections raft_members raft_partitions returning_machines)
+        raft_disks raft_elections raft_members raft_partitions returning_machines volumes)
   set(labels system)
   if(name IN_LIST concurrent_tests)
     list(APPEND labels concurrent)

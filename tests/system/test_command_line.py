@@ -51,7 +51,7 @@ class Options(CommandLineTest):
         whole = run_gavel("--help")
         self.assertEqual((whole.status, whole.stderr), (0, ""))
         for command in ("probe", "replay", "backup", "restore", "export", "import", "link", "extend",
-                        "verify", "demo", "token", "status"):
+                        "verify", "demo", "token", "status", "restore-volumes", "rejoin"):
             self.assertRegex(whole.stdout, rf"(?m)^ +{command}\b")
             for option in ("--help", "-h"):
                 ended = run_gavel(command, option)
