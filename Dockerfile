@@ -9,6 +9,7 @@ COPY . .
 RUN scripts/run --build-only && strip build/run/gavel
 
 FROM debian:bookworm-slim
+# A new volume takes its owner from the folder on which it is first mounted, so all of those exist.
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends \
         ca-certificates libarchive13 libcctz2 libicu72 tzdata \
@@ -16,7 +17,10 @@ RUN apt-get update \
         libspdlog1.10 libqrencode4 libsqlite3-0 libssl3 libutf8proc2 libzstd1 zlib1g \
     && apt-get clean && rm -rf /var/lib/apt/lists/* \
     && useradd --system --uid 10001 --home-dir /data --shell /usr/sbin/nologin gavel \
-    && install --directory --owner gavel --group gavel --mode 700 /data /secrets
+    && install --directory --owner gavel --group gavel --mode 700 /data /secrets /backups \
+        /volumes/raft_node_1 /volumes/raft_node_2 /volumes/raft_node_3 /volumes/raft_node_4 \
+        /volumes/raft_node_5 /volumes/auction_service /volumes/accounts_service \
+        /volumes/history_service /volumes/notifier_service /volumes/backup_service
 COPY --from=build /gavel/build/run/gavel /usr/local/bin/gavel
 USER gavel
 WORKDIR /data

@@ -7,18 +7,23 @@
 #
 #   PUBLIC_URL=https://auctions.example.org docker compose --profile internet up --build -d
 #
-# `docker compose exec accounts_service gavel link` prints a link that makes an operator's account.
+# `docker compose exec accounts_service gavel link --setup` prints a link that signs an operator in.
 #
-# Auctions, their history and the names of accounts are kept in volumes; `down --volumes` deletes them.
-# `docker compose exec raft_node_1 gavel backup /data/backup` makes a backup, and
-# `docker compose cp raft_node_1:/data/backup .` copies it here. Bids continue while any two of the nodes
-# are down. Auctions are created and closed by two-phase commit. Its records are
-# in the nodes' log, so either coordinator is enough.
+# Bids continue while any two of the nodes are down. Auctions are created and closed by two-phase
+# commit. Its records are in the nodes' log, so either coordinator is enough.
+#
+# The data and its scheduled backups are kept in volumes, and `down --volumes` deletes both. All volumes,
+# including those of the five nodes, share one disk. So set BACKUP_VOLUME to a folder on another drive,
+# which must belong to the user 10001. docs/backup.md, "Docker Compose", explains that and these commands:
+#
+#   docker compose run --rm restore                     restores the last scheduled backup
+#   docker compose run --rm -T restore - < backup.tar   restores a downloaded backup
+#   docker compose run --rm raft_node_3 rejoin          lets a node return that has lost its volume
 #
 # With one auction service in place of the nodes, which has auctions of its own:
 #
 #   export AUCTION_SERVICE_URL=http://auction_service:8001
-#   docker compose --profile single up --build auction_service frontend
+#   docker compose --profile single up --build auction_service frontend restore
 #
 # Nothing here depends on the nodes, or they would be started then, too: whoever calls them asks
 # until they are there.
@@ -139,8 +144,11 @@ services:
       HISTORY_SERVICE_URL: http://history_service:8003
       NOTIFIER_SERVICE_URL: http://notifier_service:8004
       ACCOUNTS_SERVICE_URL: http://accounts_service:8005
+      BACKUP_SERVICE_URL: http://backup_service:8006
+      PUBLISH_ADDRESS: ${PUBLISH_ADDRESS:-127.0.0.1}  # with 127.0.0.1, all browsers are on this machine
     depends_on:
-      [bidding_service, history_service, notifier_service, accounts_service, two_phase_coordinator_1]
+      [bidding_service, history_service, notifier_service, accounts_service, backup_service,
+       two_phase_coordinator_1]
     healthcheck:
       <<: *health
       test: [CMD, gavel, probe, "http://127.0.0.1:8000/readyz"]
@@ -189,6 +197,7 @@ services:
     environment:
       <<: *auctions
       GATEWAY_URL: http://gateway:8000  # for `gavel link`
+      FRONTEND_PORT: ${FRONTEND_PORT:-8080}  # in its links
       MAIL_URL: ${MAIL_URL:-}
       MAIL_OAUTH_URL: ${MAIL_OAUTH_URL:-}
       MAIL_OAUTH_CLIENT_ID: ${MAIL_OAUTH_CLIENT_ID:-}
@@ -203,6 +212,42 @@ services:
     healthcheck:
       <<: *health
       test: [CMD, gavel, probe, "http://127.0.0.1:8005/readyz"]
+
+  backup_service:
+    <<: *service
+    build: {context: ., args: {SERVICE: backup_service}}
+    environment:
+      <<: *auctions
+      BACKUP_DIR: /backups
+      BACKUP_INTERVAL_SECONDS: ${BACKUP_INTERVAL_SECONDS:-}
+    volumes: ["backup_data:/data", "secrets:/secrets", "${BACKUP_VOLUME:-backups}:/backups"]
+    healthcheck:
+      <<: *health
+      test: [CMD, gavel, probe, "http://127.0.0.1:8006/readyz"]
+
+  # A command for `docker compose run`, which `up` does not start. With a profile instead of zero
+  # replicas, `up --build` would leave its image at an older release than the backups.
+  restore:
+    <<: *stateless
+    build: {context: ., args: {SERVICE: raft_node}}
+    deploy: {replicas: 0}
+    restart: "no"
+    init: true  # so that Ctrl-C ends it
+    network_mode: none
+    entrypoint: [gavel, restore-volumes, /volumes]
+    environment: {<<: [*raft, *auctions], RAFT_NODE_ID: "1", BACKUP_DIR: /backups}
+    volumes:
+      - ${BACKUP_VOLUME:-backups}:/backups
+      - raft_data_1:/volumes/raft_node_1
+      - raft_data_2:/volumes/raft_node_2
+      - raft_data_3:/volumes/raft_node_3
+      - raft_data_4:/volumes/raft_node_4
+      - raft_data_5:/volumes/raft_node_5
+      - auction_data:/volumes/auction_service
+      - accounts_data:/volumes/accounts_service
+      - history_data:/volumes/history_service
+      - notifier_data:/volumes/notifier_service
+      - backup_data:/volumes/backup_service
 
   two_phase_coordinator_1:
     <<: *coordinator
@@ -244,6 +289,8 @@ volumes:
   history_data:
   notifier_data:
   accounts_data:
+  backup_data:
+  backups:
   raft_data_1:
   raft_data_2:
   raft_data_3:

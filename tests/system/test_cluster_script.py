@@ -52,7 +52,8 @@ def forms_of_lines(text: str) -> Counter[str]:
 def services_of_compose():
     """How many containers run each SERVICE, without a profile."""
     return Counter(re.search(r"\{SERVICE: (\w+)\}", block)[1]
-                   for block in containers_of_compose().values() if "profiles:" not in block)
+                   for block in containers_of_compose().values()
+                   if "profiles:" not in block and "replicas: 0" not in block)
 
 
 class ClusterScript(SystemTest):
