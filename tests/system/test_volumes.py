@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The commands with which compose restores its volumes, and replaces a lost one. As in compose, each
-service has a folder of its own, and no setting ever changes."""
+"""The commands with which compose restores its volumes, and replaces a lost one. As in compose,
+each service has a folder of its own, and no setting ever changes."""
 
 from __future__ import annotations
 
@@ -151,8 +151,10 @@ class Restore(VolumesTest):
         self.back_up()
         before = self.gavel.auctions()
         self.stop()
-        self.assert_done(self.restore("--replace", AUCTION_SERVICE_URL=self.raft.urls[0]), "restored")
-        self.assertEqual(self.platform(data_dir=str(self.root / "auction_service")).auctions(), before)
+        ended = self.restore("--replace", AUCTION_SERVICE_URL=self.raft.urls[0])
+        self.assert_done(ended, "restored")
+        single = self.platform(data_dir=str(self.root / "auction_service"))
+        self.assertEqual(single.auctions(), before)
 
 
 class Rejoin(VolumesTest):

@@ -1,6 +1,7 @@
 #include "services/runner/volumes/rejoin.h"
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <stdexcept>
 #include <thread>
@@ -29,11 +30,10 @@ bool is_unused_log(const std::string& path) {
 // election first.
 CommandClient leader_among_peers(const Settings& settings) {
     constexpr int awaited_elections = 3;
-    const auto deadline =
-        std::chrono::steady_clock::now() +
-        awaited_elections * std::chrono::milliseconds(settings.raft.election_max_ms);
+    const std::int64_t rounds =
+        awaited_elections * settings.raft.election_max_ms / settings.raft.heartbeat_ms;
     std::string failures;
-    do {
+    for (std::int64_t round = 0; round < rounds; ++round) {
         failures.clear();
         for (const auto& [id, url] : settings.raft.peers) {
             if (id == settings.raft.id) continue;
@@ -45,7 +45,7 @@ CommandClient leader_among_peers(const Settings& settings) {
             }
         }
         std::this_thread::sleep_for(std::chrono::milliseconds(settings.raft.heartbeat_ms));
-    } while (std::chrono::steady_clock::now() < deadline);
+    }
     throw std::runtime_error(
         "the other nodes have no leader, so nothing was changed; start them, or restore a backup "
         "if most of them have lost their data" +
