@@ -112,7 +112,7 @@ class BackupRun {
     // Checks that the log is the one in the folder.
     void find_log() {
         const std::string log_id = origin_.open_log();
-        if (backup_.log_id.empty()) {
+        if (before_.number == 0) {
             backup_.log_id = log_id;
             backup_.end.hash = auction::HashChain::start(log_id);
             backup_.before_last_command = backup_.end;

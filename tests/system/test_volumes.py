@@ -53,8 +53,8 @@ class Restore(VolumesTest):
     def bid(self, amount: int) -> None:
         self.assert_answer(self.gavel.bid(self.lot, f"bidder {amount}", amount), 200)
 
-    def back_up(self) -> None:
-        environment = self.gavel.processes["gateway"].environment
+    def back_up(self, **settings: str) -> None:
+        environment = self.gavel.processes["gateway"].environment | settings
         self.assert_done(run_gavel("backup", str(self.backups), environment=environment), "saved")
 
     def restore(self, *arguments: str, **settings: str) -> Ended:
@@ -131,6 +131,14 @@ class Restore(VolumesTest):
         second.kill()
         second.process.environment["DATA_DIR"] += "/set-aside-1"
         self.assert_does_not_start(second, "has another disk")
+
+    def test_a_backup_passes_over_a_node_that_has_no_cluster_yet(self) -> None:
+        waiting = self.unstarted_cluster(2).nodes[1]
+        waiting.start()
+        wait_for(waiting.status, 10, "the node answers")
+        self.back_up(AUCTION_SERVICE_URL=",".join([waiting.url, *self.raft.urls]))
+        self.back_up()
+        self.assert_done(run_gavel("backup", "--verify", str(self.backups)), "is complete")
 
     def test_the_audit_log_is_restored_alone_while_the_nodes_run(self) -> None:
         def has_row() -> bool:

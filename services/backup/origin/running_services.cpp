@@ -187,6 +187,18 @@ class BackedUpService {
         return std::move(*response);
     }
 
+    // A node that is forming or joining its cluster reports its status, but with an empty id.
+    std::string find_log_id() {
+        for (int round = 0; round < max_rounds; ++round) {
+            if (round > 0) std::this_thread::sleep_for(pause_between_rounds);
+            std::string id = parse_json(require("/raft/status").body).at("cluster_id");
+            if (!id.empty()) return id;
+            first_ = (first_ + 1) % urls_.size();
+        }
+        throw std::runtime_error("the " + service_ +
+                                 " has not opened its log yet; try again later");
+    }
+
     // A service copies a database on its own disk before it sends it. If that disk is full,
     // `copy_here` reads the database itself, or returns false if it is on another machine.
     void copy_file(const std::string& target, const std::string& path,
@@ -287,13 +299,12 @@ class RunningServices : public BackupOrigin {
 
     // Also finds all nodes that have the log.
     std::string open_log() override {
+        log_id_ = auctions_.find_log_id();
         const auto members = parse_json(auctions_.require("/raft/members").body);
         for (const auto& member : members.at("members")) {
             const std::string url = member.at("url");
             if (!url.empty()) auctions_.add(ServiceURL::parse(url));
         }
-        const auto status = auctions_.require("/raft/status");
-        parse_json(status.body).at("cluster_id").get_to(log_id_);
         return log_id_;
     }
 
