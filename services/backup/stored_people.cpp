@@ -14,7 +14,7 @@ constexpr std::size_t records_at_once = 1'000;  // in one request to a database 
 }  // namespace
 
 void add_record(PeopleRecords& records, std::string_view record) {
-    records.emplace(sha256_of({record}), record);
+    if (auction::sealed_secrets_in(record).empty()) records.emplace(sha256_of({record}), record);
 }
 
 PeopleRecords records_in_lines(std::string_view text) {

@@ -15,6 +15,7 @@ namespace gavel {
 // By their SHA-256.
 using PeopleRecords = std::map<Digest, std::string>;
 
+// Ignores the record with the secrets of the page Setup.
 void add_record(PeopleRecords& records, std::string_view record);
 
 // In a backup, as in the response to `GET /people/records`, a line feed follows each record.

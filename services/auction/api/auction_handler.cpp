@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "services/auction/api/answers.h"
+#include "services/auction/api/house_setup_handler.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/contract/input.h"
 
@@ -27,6 +28,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(settlement_handler(submitter_));
     add(transactions_handler(submitter_));
     add(settings_handler(submitter_));
+    add(house_setup_handler(attachments));
     add(accounts_handler(submitter_, people_));
     add(images_handler(submitter_, image_library_));
     add(people_handler(submitter_, attachments, people_));

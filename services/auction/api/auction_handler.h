@@ -23,6 +23,7 @@ class AuctionHandler : public JSONRequestHandler {
     KeyQuota& key_quota() { return submitter_.key_quota(); }
     AccessMode mode() const { return submitter_.mode(); }
     void set_mode(AccessMode mode) { submitter_.set_mode(mode); }
+    void set_stripe(const StripeSettings& stripe) { courier_.set_settings(stripe); }
     void set_name_check(NameCheck check) { submitter_.set_name_check(std::move(check)); }
 
   private:

@@ -270,6 +270,7 @@ class Authorization {
     void operator()(const UseMailedLink&) const {}
     void operator()(const RequireAccounts&) const {}
     void operator()(const ChangePeople&) const {}
+    void operator()(const ChangeSetup&) const {}
     void operator()(const QueueMessages&) const {}
     void operator()(const BeginGeneration&) const {}
 

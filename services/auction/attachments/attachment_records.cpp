@@ -21,6 +21,20 @@ void Attachments::on_records(std::function<void(AccountNumber)> arrived,
     on_settled_ = std::move(settled);
 }
 
+void Attachments::settle() {
+    on_settled_();
+    if (on_setup_) on_setup_();
+}
+
+std::optional<SetupState> Attachments::setup_state() const {
+    if (!has_compared_) return std::nullopt;
+    return SetupState{.setup = book().accounts().setup(),
+                      .sealed = std::string(sealed_secrets_in(record_of(house_account))),
+                      .awaits_sealed = lacks_record_of(house_account),
+                      .can_change = house_.rules_version() >= Command::rules_with_house_setup,
+                      .is_durable = is_durable_};
+}
+
 std::string_view Attachments::record_of(AccountNumber account) const {
     if (account >= named_.size()) return {};
     const auto* const found = disk_.records().find(book().accounts().find(account)->record);
@@ -49,8 +63,8 @@ void Attachments::compare_records() {
     }
     people_version_ = accounts.people_version();
     named_.resize(accounts.last() + 1);
-    auto named = std::next(named_.begin());
-    for (AccountNumber number = 1; number <= accounts.last(); ++number, ++named) {
+    auto named = named_.begin();
+    for (AccountNumber number = house_account; number <= accounts.last(); ++number, ++named) {
         const Account& account = *accounts.find(number);
         const ShortHash before = std::exchange(*named, short_hash_of(account.record));
         if (before == *named) continue;
@@ -65,8 +79,8 @@ void Attachments::compare_records() {
         }
     }
     erase_unnamed_records();
-    if (!has_all_records()) fetch_records_after_ms(fetch_delay_ms);
-    on_settled_();
+    if (awaits_records()) fetch_records_after_ms(fetch_delay_ms);
+    settle();
 }
 
 // Marks a replaced record for erasure. If several records share its short hash, those that the book
@@ -80,7 +94,7 @@ void Attachments::give_up_record(ShortHash replaced) {
     }
     if (alike.size() > 1) {
         const AccountTable& accounts = book().accounts();
-        for (AccountNumber number = 1; number <= accounts.last(); ++number) {
+        for (AccountNumber number = house_account; number <= accounts.last(); ++number) {
             std::erase(alike, accounts.find(number)->record);
         }
     }
@@ -106,7 +120,7 @@ void Attachments::take_records(const std::vector<Attachment>& records) {
         }
     }
     erase_unnamed_records();
-    on_settled_();
+    settle();
 }
 
 void Attachments::erase_unnamed_records() {
@@ -136,11 +150,11 @@ void Attachments::fetch_records(const Digest& after) {
     if (hashes.empty()) {
         is_fetching_records_ = false;
         has_asked_for_records_ = true;
-        if (!has_all_records()) fetch_records_after_ms(fetch_again_ms);
-        return on_settled_();
+        if (awaits_records()) fetch_records_after_ms(fetch_again_ms);
+        return settle();
     }
     const auto note_lost = [this, hashes](const OtherCopies::Fetched& fetched, bool is_stored) {
-        const std::size_t before = lost_.size();
+        const std::size_t before = lost_records();
         for (const Digest& sha256 : hashes) {
             if (is_stored && fetched.is_final && missing_records_.contains(sha256)) {
                 lost_.insert(sha256);
@@ -148,12 +162,12 @@ void Attachments::fetch_records(const Digest& after) {
         }
         // Only the log's owner reports a loss, because a follower may be asking for a record that a
         // later entry has already replaced.
-        if (lost_.size() > before && house_.is_caught_up_owner()) {
+        if (lost_records() > before && house_.is_caught_up_owner()) {
             service_logger("auction_service")
                 ->error(
                     "no node has the names and addresses of {} accounts: people.db is damaged or "
                     "was lost; put the file back, or restore a backup",
-                    lost_.size());
+                    lost_records());
         }
         fetch_records(hashes.back());
     };

@@ -10,7 +10,9 @@ namespace gavel::auction {
 Attachments::Attachments(AuctionHouse& house, const Options& options)
     : house_(house),
       disk_(house.host(), options.images_path, options.people_path, options.on_fatal),
-      others_(house.host(), options.other_nodes, options.table) {
+      others_(house.host(), options.other_nodes, options.table),
+      is_durable_(!options.people_path.empty()),
+      on_setup_(options.on_setup) {
     house_.on_change([this] { book_changed(); });
     loop().post(lifetime_.guard([this] { book_changed(); }));
 }
@@ -79,9 +81,10 @@ void Attachments::append_to(MetricsPage& page) const {
           missing_images_.size());
     page.counter("gavel_images_fetched_total", "Pictures copied from other nodes.", {},
                  fetched_images_);
-    gauge("gavel_people", "Records of people on the disk of this node.", disk_.records().size());
+    gauge("gavel_people", "Records of people on the disk of this node.",
+          disk_.records().size() - (record_of(house_account).empty() ? 0 : 1));
     gauge("gavel_people_missing", "Records that the log names, but that this node does not have.",
-          missing_records_.size());
+          missing_people());
 }
 
 // ---- Reading pictures --------------------------------------------------------------------------

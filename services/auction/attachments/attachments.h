@@ -5,6 +5,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ namespace gavel::auction {
 // - A record contains the version of the only ChangePeople that can refer to it. If the book has
 //   reached this version and does not refer to the record, it never will, so each node erases the
 //   record. No clock is involved.
+// - The record of house_account holds the sealed secrets of the page Setup. No backup has it, so
+//   nothing but those settings waits for it, and its loss is no damage.
 // - A picture that no auction uses expires a day after its upload, or a day after a restart of the
 //   node. A picture that an operator has removed (RemoveImage) is not served from that entry on,
 //   and is soon deleted.
@@ -45,6 +48,9 @@ class Attachments {
         AttachmentTable* table = nullptr;  // null unless the log is in a database
         // Called after a failed sync: the process must end.
         std::function<void(const std::string&)> on_fatal = {};
+        // Called when setup_state() may have changed, before the next request is answered. It must
+        // append no command.
+        std::function<void()> on_setup = {};
     };
     using Done = AttachmentDisk::Done;
 
@@ -90,14 +96,15 @@ class Attachments {
     // The record that the book names for the account; empty without one, or while it is missing.
     std::string_view record_of(AccountNumber account) const;
     bool lacks_record_of(AccountNumber account) const;
-    // This node has all records that the book names, except those that no node has.
-    bool has_all_records() const {
-        return has_compared_ && missing_records_.size() == lost_.size();
-    }
-    std::size_t lost_records() const { return lost_.size(); }
+    // This node has the records of all people, except those that no node has.
+    bool has_all_records() const { return has_compared_ && missing_people() == lost_records(); }
+    std::size_t lost_records() const { return lost_.size() - lost_.count(secrets_record()); }
     // `arrived` is called for each account whose record has become readable. `settled` is called
     // after those calls, and whenever has_all_records() may have changed.
     void on_records(std::function<void(AccountNumber)> arrived, std::function<void()> settled);
+
+    // The settings of the house with their sealed secrets; nothing until the book is current.
+    std::optional<SetupState> setup_state() const;
 
   private:
     const AuctionBook& book() const { return house_.live().book(); }
@@ -105,6 +112,12 @@ class Attachments {
     void book_changed();
 
     // In attachment_records.cpp.
+    const Digest& secrets_record() const { return book().accounts().find(house_account)->record; }
+    std::size_t missing_people() const {
+        return missing_records_.size() - missing_records_.count(secrets_record());
+    }
+    bool awaits_records() const { return missing_records_.size() > lost_.size(); }
+    void settle();
     void compare_records();
     void give_up_record(ShortHash replaced);
     bool is_named(const Digest& record) const;
@@ -128,6 +141,8 @@ class Attachments {
     AuctionHouse& house_;
     AttachmentDisk disk_;
     OtherCopies others_;
+    const bool is_durable_;
+    const std::function<void()> on_setup_;
     std::uint64_t fetched_images_ = 0;
     bool has_compared_ = false;  // compare_records() has run at least once
     bool is_ready_ = false;

@@ -6,6 +6,7 @@ namespace gavel::auction {
 namespace {
 
 constexpr std::size_t slot_step_bytes = 64;
+constexpr std::string_view sealed_mark = " sealed ";
 
 // The table `free` lists the unused slots with their sizes.
 const ViewFile::Format people_format{
@@ -36,6 +37,15 @@ std::uint64_t version_of_record(std::string_view bytes) {
     constexpr std::size_t longest_number = 20;
     const std::string_view head = bytes.substr(0, longest_number);
     return parse_number<std::uint64_t>(head.substr(0, head.find(' '))).value_or(0);
+}
+
+std::string record_of_secrets(std::uint64_t version, std::string_view sealed) {
+    return std::to_string(version).append(sealed_mark).append(sealed);
+}
+
+std::string_view sealed_secrets_in(std::string_view record) {
+    record.remove_prefix(record.substr(0, record.find(' ')).size());
+    return record.starts_with(sealed_mark) ? record.substr(sealed_mark.size()) : "";
 }
 
 RecordStore::RecordStore(const std::string& path) : file_(path, people_format) {

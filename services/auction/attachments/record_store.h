@@ -16,6 +16,12 @@ namespace gavel::auction {
 // pictures.
 std::uint64_t version_of_record(std::string_view bytes);
 
+// The record of house_account is "VERSION sealed TEXT", with the encrypted secrets of the page
+// Setup. It must stay out of backups and exports.
+std::string record_of_secrets(std::uint64_t version, std::string_view sealed);
+// The TEXT of such a record; empty for any other record.
+std::string_view sealed_secrets_in(std::string_view record);
+
 // The file people.db, beside images.db: the records of people on one node. Threads and failures:
 // see ExclusiveDatabase.
 //

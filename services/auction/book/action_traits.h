@@ -129,6 +129,7 @@ GAVEL_ACTION(RevokeCredentials,  always,             nullptr,      client,      
 GAVEL_ACTION(RedeemLink,         always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(UseMailedLink,      always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(RequireAccounts,    always,             nullptr,      client,      none,      none)
+GAVEL_ACTION(ChangeSetup,        always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(ChangePeople,       always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(QueueMessages,      always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(BeginGeneration,    always,             nullptr,      client,      none,      none)

@@ -19,6 +19,7 @@
 #include "services/auction/book/outcome.h"
 #include "services/auction/book/sale/sale.h"
 #include "services/contract/account.h"
+#include "services/contract/house_setup.h"
 #include "services/contract/limits.h"
 #include "services/contract/notice.h"
 
@@ -421,6 +422,16 @@ struct ChangePeople {
     bool operator==(const ChangePeople&) const = default;
 };
 
+// Replaces all that the page Setup keeps in the log.
+struct ChangeSetup {
+    // As in ChangePeople, since the secrets are a record too: that of house_account.
+    std::uint64_t version = 0;
+    HouseSetup setup = {};
+    Digest secrets{};                   // all zeros: there are none
+    std::vector<Digest> sessions = {};  // the cookies that came from setup links, the oldest first
+    bool operator==(const ChangeSetup&) const = default;
+};
+
 // Queues a message that follows from no event, for each of the accounts (MessageTable).
 struct QueueMessages {
     Notice::Kind kind = Notice::Kind::unpaid;
@@ -480,7 +491,7 @@ using ActionVariant = std::variant<
     RemoveInvoiceLine, IssueInvoices, RecordPayment, SetPartyTerms, SkipInvoiceNumbers,
     RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
-    ChargeCards, GiveUpCharges, ConfirmRestore, AddReceiptKey>;
+    ChargeCards, GiveUpCharges, ConfirmRestore, AddReceiptKey, ChangeSetup>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -537,6 +548,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_long_profiles = 24;
     static constexpr std::uint8_t rules_with_saved_cards = 25;
     static constexpr std::uint8_t rules_with_signed_receipts = 26;
+    static constexpr std::uint8_t rules_with_house_setup = 27;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

@@ -42,6 +42,16 @@ CardCourier::CardCourier(AuctionHouse& house, People& people, StripeSettings set
     if (is_on()) tick();
 }
 
+// Another key can belong to another account, so the schedule begins anew, as for a new owner.
+void CardCourier::set_settings(StripeSettings settings) {
+    if (settings.secret_key != settings_.secret_key) {
+        settings_.secret_key.clear();
+        plan();
+    }
+    settings_ = std::move(settings);
+    if (is_on() && !is_ticking_) tick();
+}
+
 void CardCourier::Waiter::end() {
     if (then) std::exchange(then, {})(refusal);
 }
@@ -123,6 +133,7 @@ void CardCourier::urge_about(const std::set<std::string>& ids,
 }
 
 void CardCourier::tick() {
+    is_ticking_ = true;
     house_.scheduler().call_after_ms(courier_tick_ms, lifetime_.guard([this] {
         plan();
         start_due_jobs();

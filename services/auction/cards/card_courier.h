@@ -33,6 +33,8 @@ class CardCourier {
     CardCourier& operator=(const CardCourier&) = delete;
 
     const StripeSettings& settings() const { return settings_; }
+    // Calls that are under way finish with the previous settings.
+    void set_settings(StripeSettings settings);
     bool is_on() const { return !settings().secret_key.empty(); }
     // Guests can save cards, and pay for orders at once.
     bool takes_saved_cards() const {
@@ -140,7 +142,8 @@ class CardCourier {
 
     AuctionHouse& house_;
     People& people_;
-    const StripeSettings settings_;
+    StripeSettings settings_;
+    bool is_ticking_ = false;
     std::stop_source stop_;
     CardStatus status_;
     CallBudget budget_;

@@ -137,7 +137,7 @@ CardCourier::Work CardCourier::work_on_refund(const CardCase& refund, const Sale
 }
 
 CardCourier::Work CardCourier::work_for(const std::string& key, const Job& job) const {
-    if (!house_.is_caught_up_owner()) return {};
+    if (!house_.is_caught_up_owner() || !is_on()) return {};
     if (key == test_job) {
         return {[now_us = unix_us(), with_saved_cards = uses_saved_cards()](Stripe& stripe) {
             stripe.test(now_us, with_saved_cards);
@@ -194,7 +194,7 @@ void CardCourier::run(const std::string& key, Work work) {
         start_due_jobs();
     });
     // submit() cannot fail, because the queue of an idle thread has room.
-    std::ignore = thread->submit([&loop = house_.scheduler(), &settings = settings_,
+    std::ignore = thread->submit([&loop = house_.scheduler(), settings = settings_,
                                   stopped = stop_.get_token(), call = std::move(work.run),
                                   reported = std::move(done)]() mutable {
         Stripe stripe(settings, stopped);

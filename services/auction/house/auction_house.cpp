@@ -401,9 +401,13 @@ void AuctionHouse::note_time_before_start() {
 ExpiryWatch::Hold AuctionHouse::hold_after_outage() const {
     std::int64_t started_us = clock_.started_us();
     if (started_us - last_before_start_us_ < limits::short_outage_us) {
-        if (options_.earlier_outage_end_us == 0) return {};
+        // The log has whole seconds.
+        const std::int64_t logged_s = live_.book().accounts().setup().outage_until_s;
+        const std::int64_t end_us = std::max(options_.earlier_outage_end_us,
+                                             logged_s == 0 ? 0 : (logged_s + 1) * 1'000'000);
+        if (end_us == 0) return {};
         const std::int64_t offset_us = live_.book().public_clock().offset_us();
-        started_us = std::min(started_us, options_.earlier_outage_end_us - offset_us);
+        started_us = std::min(started_us, end_us - offset_us);
     }
     const std::int64_t until_us = started_us + limits::hold_after_outage_us;
     if (clock_.now_us() >= until_us) return {};

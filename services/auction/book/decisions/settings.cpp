@@ -14,6 +14,7 @@ Outcome AuctionBook::decide(const SetSetting& change, const Command&) {
 
 Outcome AuctionBook::decide(const BeginGeneration& generation, const Command& command) {
     generations_.emplace(last_index_, generation.id);
+    accounts_.end_setup_sessions();
     note_restore(billing_context(command));
     return {.code = OutcomeCode::accepted};
 }

@@ -7,6 +7,7 @@
 #include "services/auction/book/format/clock_offset.h"
 #include "services/auction/book/format/encoding.h"
 #include "services/auction/book/format/guest_fields.h"
+#include "services/auction/book/format/setup_fields.h"
 
 namespace gavel::auction {
 namespace {
@@ -105,7 +106,7 @@ const std::vector<Kind>& kinds() {
         kind(21, CardFact{}), kind(22, GiveUpRefund{}), kind(23, ChangeGuests{}),
         kind(23, CopyLot{}), kind(25, SaveCard{}), kind(25, RemoveCard{}),
         kind(25, ConsentToCharges{}), kind(25, ChargeCards{}), kind(25, GiveUpCharges{}),
-        kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}));
+        kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}), kind(27, ChangeSetup{}));
     return all;
 }
 
@@ -569,6 +570,10 @@ void fields(Is<UseMailedLink> auto& use, auto& codec) {
 }
 
 void fields(Is<RequireAccounts> auto&, auto&) {}
+
+void fields(Is<ChangeSetup> auto& change, auto& codec) {
+    codec(change.version, change.setup, change.secrets, change.sessions);
+}
 
 void fields(Is<ChangePeople> auto& people, auto& codec) {
     codec(people.version, people.ends_upgrade);

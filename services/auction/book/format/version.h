@@ -25,7 +25,8 @@ namespace gavel::auction {
 // 24: announcements and screens of sales; stories and pictures of items, tickets; long profiles
 // 25: saved cards, consents and charges; orders that are held until they are paid
 // 26: keys that sign bid receipts; salts that depend on the time; restores in journals
-inline constexpr std::uint8_t format_version = 26;
+// 27: the settings of the house, setup sessions and outages
+inline constexpr std::uint8_t format_version = 27;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

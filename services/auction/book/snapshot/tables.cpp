@@ -1,5 +1,6 @@
 #include "common/base/mutant.h"
 #include "services/auction/book/format/encoding.h"
+#include "services/auction/book/format/setup_fields.h"
 #include "services/auction/book/snapshot/card_table_fields.h"
 #include "services/auction/book/tables/account_table.h"
 #include "services/auction/book/tables/transaction_table.h"
@@ -39,7 +40,9 @@ void AccountTable::numbered_fields(auto& table, auto& codec) {
                    field<5, 19>(table.scoped_costs_),    //
                    field<6, 21>(table.paddles_),         //
                    field<7, 21>(table.merged_into_),     //
-                   field<8, 25>(table.cards_));
+                   field<8, 25>(table.cards_),           //
+                   field<9, 27>(table.setup_),           //
+                   field<10, 27>(table.setup_sessions_));
 }
 
 void AccountTable::write(Encoder& out) const {

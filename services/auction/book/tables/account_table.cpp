@@ -254,6 +254,15 @@ Outcome AccountTable::apply(const ChangePeople& people, const Context&) {
     return outcome_of(OutcomeCode::accounts_changed, first_new);
 }
 
+Outcome AccountTable::apply(const ChangeSetup& change, const Context&) {
+    if (change.version != people_version_) return outcome_of(OutcomeCode::changed);
+    setup_ = change.setup;
+    setup_sessions_ = change.sessions;
+    accounts_[house_account].record = change.secrets;
+    ++people_version_;
+    return outcome_of(OutcomeCode::accounts_changed);
+}
+
 void AccountTable::begin_people() {
     older_accounts_ = last();
     awaits_people_ = last() > 0;

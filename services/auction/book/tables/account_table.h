@@ -129,6 +129,7 @@ class AccountTable {
     Outcome apply(const RedeemLink& redeem, const Context& context);
     Outcome apply(const UseMailedLink& use, const Context& context);
     Outcome apply(const ChangePeople& people, const Context& context);
+    Outcome apply(const ChangeSetup& change, const Context& context);
     // The outcome if the link cannot be used, or was used for this cookie: then the command changes
     // nothing.
     std::optional<Outcome> known_outcome(const RedeemLink& redeem, std::int64_t now_us) const;
@@ -155,6 +156,11 @@ class AccountTable {
     // The account gets an invoice. Returns the new people_version(), so a change of its name that
     // did not know of the invoice is decided again. Ignores numbers that are no account's.
     std::uint64_t note_invoice(AccountNumber number);
+
+    // See ChangeSetup.
+    const HouseSetup& setup() const { return setup_; }
+    const std::vector<Digest>& setup_sessions() const { return setup_sessions_; }
+    void end_setup_sessions() { setup_sessions_.clear(); }
 
     const SavedCards& cards() const { return cards_; }
     SavedCards& cards() { return cards_; }
@@ -216,6 +222,8 @@ class AccountTable {
     std::vector<Account> accounts_{{{Role::manager, any_amount}, {}}};
     PaddleTable paddles_;
     SavedCards cards_;
+    HouseSetup setup_;
+    std::vector<Digest> setup_sessions_;
     std::map<AccountNumber, AccountNumber> merged_into_;  // no holder is merged itself
     std::set<std::pair<AccountNumber, AccountNumber>> merged_by_holder_;
     std::unordered_map<CredentialId, Credential> credentials_;

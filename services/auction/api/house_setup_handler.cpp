@@ -1,0 +1,165 @@
+#include "services/auction/api/house_setup_handler.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+#include <vector>
+
+#include "common/base/json.h"
+#include "common/http/json_request_handler.h"
+#include "services/auction/api/answers.h"
+#include "services/auction/attachments/attachments.h"
+#include "services/contract/house_setup.h"
+
+namespace gavel::auction {
+namespace {
+
+constexpr std::size_t max_setup_sessions = 50;    // beyond this, the oldest loses its setup rights
+constexpr std::size_t max_setup_bytes = 200'000;  // a longer body: 400
+constexpr int setup_attempts = 20;                // while people change at the same time; then 503
+
+class HouseSetupHandler : public JSONRequestHandler {
+  public:
+    explicit HouseSetupHandler(Attachments& attachments)
+        : JSONRequestHandler("auction_service"),
+          attachments_(attachments),
+          house_(attachments.house()) {
+        const RoutePolicy write = idempotent(internal(AnsweredBy::leader));
+        route("GET", "/house_setup", internal(AnsweredBy::node_with_leader),
+              &HouseSetupHandler::read);
+        route("PUT", "/house_setup", write, &HouseSetupHandler::change);
+        route("GET", "/house_setup/sessions/<sha256>", internal(AnsweredBy::confirmed_leader),
+              &HouseSetupHandler::read_session);
+        route("PUT", "/house_setup/sessions/<sha256>", write, &HouseSetupHandler::add_session);
+        route("GET", "/house_setup/progress", internal(AnsweredBy::node_with_leader),
+              &HouseSetupHandler::read_progress);
+        route("GET", "/house_setup/operators", internal(AnsweredBy::any_node),
+              &HouseSetupHandler::read_operators);
+        router().decorate_all(
+            [](const JSONRequest& request, const Responder& respond, const Router::Route& next) {
+                require_from_service(request);
+                next.answer(request, respond);
+            });
+    }
+
+  private:
+    // Edits a command that would change nothing, and returns the records that it then refers to.
+    // Throws HTTPError.
+    using Edit = std::function<std::vector<Attachment>(ChangeSetup&)>;
+
+    const AuctionBook& book() const { return house_.live().book(); }
+
+    SetupState state() const {
+        if (auto known = attachments_.setup_state()) return std::move(*known);
+        throw HTTPError(503, "the log is being read, try again", {{"Retry-After", "1"}});
+    }
+
+    static Digest session_in(const JSONRequest& request) {
+        if (const auto sha256 = digest_from_hex(request.path_parameter("sha256"))) return *sha256;
+        throw bad_request("a session must be a SHA-256 of 64 hex digits");
+    }
+
+    Response read(const JSONRequest&) { return JSONResponse(200, state().to_json()); }
+
+    Response read_session(const JSONRequest& request) {
+        const auto& sessions = book().accounts().setup_sessions();
+        const bool is_listed = std::ranges::count(sessions, session_in(request)) > 0;
+        return JSONResponse(200, {{"is_setup_session", is_listed}});
+    }
+
+    Response read_progress(const JSONRequest&) {
+        const auto closed = std::ranges::count_if(book().sales().all(), [](const auto& entry) {
+            return entry.second.state == SaleState::closed;
+        });
+        return JSONResponse(200, {{"index", book().last_index()}, {"closed_sales", closed}});
+    }
+
+    Response read_operators(const JSONRequest&) {
+        std::vector<AccountNumber> operators;
+        for (AccountNumber number = 1; number <= book().accounts().last(); ++number) {
+            if (book().accounts().find(number)->is_active_operator()) operators.push_back(number);
+        }
+        return JSONResponse(200, {{"operators", operators}});
+    }
+
+    void change(const JSONRequest& request, const Responder& respond) {
+        if (request.body().size() > max_setup_bytes) throw bad_request("the settings are too long");
+        SetupState wanted;
+        try {
+            wanted = SetupState::from_json(request.object());
+        } catch (const nlohmann::json::exception&) {
+            throw bad_request("the body must have the members that GET /house_setup returns");
+        }
+        const auto is_encoded = [](char c) { return c >= ' ' && c <= 'z'; };
+        if (!std::ranges::all_of(wanted.sealed, is_encoded)) {
+            throw bad_request("sealed must be words in base64url");
+        }
+        // A sender that has not received the secrets must not remove them, so "" keeps them.
+        const auto edit = [this, wanted](ChangeSetup& command) -> std::vector<Attachment> {
+            if (wanted.setup.revision != command.setup.revision) {
+                throw HTTPError(412, "the settings have changed since");
+            }
+            command.setup = wanted.setup;
+            ++command.setup.revision;
+            if (wanted.sealed.empty() || wanted.sealed == state().sealed) return {};
+            auto record = Attachment::of(record_of_secrets(command.version + 1, wanted.sealed));
+            command.secrets = record.sha256;
+            return {std::move(record)};
+        };
+        store(edit, setup_attempts, respond);
+    }
+
+    void add_session(const JSONRequest& request, const Responder& respond) {
+        const auto edit = [this, added = session_in(request)](ChangeSetup& command) {
+            std::vector<Digest>& sessions = command.sessions;
+            std::erase(sessions, added);
+            sessions.push_back(added);
+            std::erase_if(sessions, [this](const Digest& cookie) {
+                return book().accounts().find(cookie, book().time_us()) == nullptr;
+            });
+            if (sessions.size() > max_setup_sessions) sessions.erase(sessions.begin());
+            return std::vector<Attachment>();
+        };
+        store(edit, setup_attempts, respond);
+    }
+
+    void store(const Edit& edit, int attempts, const Responder& respond) {
+        const SubmitError missing = house_.not_caught_up();
+        if (missing != SubmitError::none) return respond(answer_for(missing));
+        if (attempts == 0) return respond(JSONResponse::unavailable("people keep changing"));
+        const AccountTable& accounts = book().accounts();
+        const ChangeSetup present{accounts.people_version(), accounts.setup(),
+                                  accounts.find(house_account)->record, accounts.setup_sessions()};
+        ChangeSetup command = present;
+        std::vector<Attachment> records;
+        try {
+            if (!state().can_change) throw HTTPError(409, "not all nodes are upgraded yet");
+            records = edit(command);
+        } catch (const HTTPError& refusal) {
+            return respond(JSONResponse::error(refusal));
+        }
+        if (command == present) return respond(no_content());
+        const auto finish = [=, this](SubmitError error, const Outcome* outcome) {
+            if (outcome == nullptr) return respond(answer_for(error));
+            if (outcome->code != OutcomeCode::changed) return respond(no_content());
+            house_.scheduler().post(
+                lifetime_.guard([=, this] { store(edit, attempts - 1, respond); }));
+        };
+        attachments_.add(records, lifetime_.guard([this, command, finish, respond](bool is_stored) {
+            if (is_stored) return house_.submit({.action = command}, lifetime_.guard(finish));
+            respond(JSONResponse::unavailable("the settings could not be stored on enough disks"));
+        }));
+    }
+
+    Attachments& attachments_;
+    AuctionHouse& house_;
+    Lifetime lifetime_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments) {
+    return std::make_unique<HouseSetupHandler>(attachments);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <memory>
+
+namespace gavel {
+class JSONRequestHandler;
+}
+
+namespace gavel::auction {
+
+class Attachments;
+
+// The routes by which other services read and change the settings of the house:
+//
+//     GET /house_setup                   a SetupState
+//     PUT /house_setup                   takes the state that was read, with changes; 412 if its
+//                                        revision is no longer the newest
+//     PUT /house_setup/sessions/HASH     notes that this cookie came from a setup link
+//     GET /house_setup/sessions/HASH     {is_setup_session}
+//     GET /house_setup/progress          {index, closed_sales}, by which backups are scheduled
+//     GET /house_setup/operators         {operators}, the accounts that hear of a failed backup
+//
+// A write gets 409 until all nodes know the format. Loop thread only; borrows the attachments.
+std::unique_ptr<JSONRequestHandler> house_setup_handler(Attachments& attachments);
+
+}  // namespace gavel::auction
