@@ -15,8 +15,22 @@ constexpr const char* slow_server = "the mail server is slow to answer; Gavel ke
 
 }  // namespace
 
-Mailer::Mailer(Host& host, Send send)
-    : host_(host), send_(std::move(send)), thread_(host.make_thread("mail")) {}
+Mailer::Mailer(Host& host, Send send) : host_(host) {
+    set_server(std::move(send));
+}
+
+void Mailer::set_server(Send send) {
+    // The thread releases the old connection, because closing it can block.
+    if (thread_) static_cast<void>(thread_->submit([old = std::exchange(send_, nullptr)] {}));
+    send_ = std::move(send);
+    if (send_ && !thread_) thread_ = host_.make_thread("mail");
+    // A server that has accepted the connection and then hangs must not hold up the new one.
+    if (sending_ && !trouble_.empty()) std::exchange(stop_, {}).request_stop();
+    trouble_.clear();
+    pause_ms_ = 0;
+    resume();
+    send_next();
+}
 
 std::int64_t Mailer::pause_left_us() const {
     return std::max<std::int64_t>(0, paused_until_us_ - host_.loop().now_us());
@@ -79,12 +93,12 @@ void Mailer::send_next() {
         queue.pop_front();
         return first;
     };
-    while (pause_left_us() > 0 && !others_.empty())
-        take(others_).done({MailResult::failed, trouble_});
+    const auto must_wait = [this] { return pause_left_us() > 0 || !has_server(); };
+    while (must_wait() && !others_.empty()) take(others_).done({MailResult::failed, trouble_});
     while (!awaited_.empty() && awaited_.front().mail.awaited_until_us <= host_.wall_clock_us()) {
         take(awaited_).done({MailResult::refused, "it has waited too long: " + trouble_});
     }
-    if (sending_ || pause_left_us() > 0 || (awaited_.empty() && others_.empty())) return;
+    if (sending_ || must_wait() || (awaited_.empty() && others_.empty())) return;
     const Waiting& next = sending_.emplace(take(awaited_.empty() ? others_ : awaited_));
     slow_timer_ = host_.loop().call_after_ms(limits::slow_mail_ms,
                                              lifetime_.guard([this] { report(slow_server); }));

@@ -29,6 +29,7 @@ class Mailer {
                                            const std::stop_token& cancelled)>;
     using Done = std::function<void(const MailOutcome&)>;
 
+    // `send` is null without a mail server.
     Mailer(Host& host, Send send);
     ~Mailer() { stop_.request_stop(); }
     Mailer(const Mailer&) = delete;
@@ -38,6 +39,9 @@ class Mailer {
     // fails at once during a pause, and after limits::slow_mail_ms without an outcome, since its
     // caller cannot wait as long as a server may take; see MailOutcome::is_under_way.
     void send(Mail mail, Done done);
+    // Takes another server, or none. Without one, mails are treated as during a pause.
+    void set_server(Send send);
+    bool has_server() const { return send_ != nullptr; }
     // Ends the pause, so that the next mail tests the server.
     void resume();
 
@@ -64,7 +68,7 @@ class Mailer {
     void finish(const MailOutcome& outcome);
 
     Host& host_;
-    const Send send_;
+    Send send_;
     std::deque<Waiting> awaited_;
     std::deque<Waiting> others_;
     std::optional<Waiting> sending_;  // the mail that the thread has
@@ -77,7 +81,7 @@ class Mailer {
     std::array<std::uint64_t, 3> attempts_{};  // sent, refused, and all others
     std::stop_source stop_;
     Lifetime lifetime_;
-    const std::unique_ptr<Executor> thread_;  // last: joined before the rest is destroyed
+    std::unique_ptr<Executor> thread_;  // last: joined before the rest is destroyed
 };
 
 }  // namespace gavel

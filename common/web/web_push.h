@@ -59,6 +59,11 @@ class PushSender {
     // `contact`: a mailto: or https: URL at which a service can reach the operator; "": none.
     PushSender(const PushKey& key, std::string contact) : key_(key), contact_(std::move(contact)) {}
 
+    void set_contact(std::string contact) {
+        contact_ = std::move(contact);
+        tokens_.clear();
+    }
+
     // The value of the header Authorization.
     std::string authorization(const WebURL& endpoint, std::int64_t unix_seconds);
 
@@ -69,7 +74,7 @@ class PushSender {
     };
 
     const PushKey& key_;
-    const std::string contact_;
+    std::string contact_;
     std::map<std::string, Token> tokens_;  // by origin
 };
 

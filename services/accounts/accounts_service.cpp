@@ -49,6 +49,7 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
     : JSONRequestHandler("accounts_service"),
       host_(host),
       first_machine_(options.first_machine),
+      await_settings_(std::move(options.await_settings)),
       trouble_(service(), "accounts", std::move(options.on_fatal)),
       store_(options.path),
       thread_(host.make_thread("accounts", {.max_queued = limits::max_queued_account_tasks})),
@@ -59,16 +60,13 @@ AccountsService::AccountsService(Host& host, ServiceClient& auctions, Options op
       token_keeper_(options.mail_refresh_token ? std::make_unique<RefreshTokenKeeper>(
                                                      host, directory_, options.mail_refresh_token)
                                                : nullptr),
-      mailer_(options.send_mail ? std::make_unique<Mailer>(host, std::move(options.send_mail))
-                                : nullptr),
-      mails_(mailer_ ? std::make_unique<AwaitedMails>(host, disk_, *mailer_, options.secrets,
-                                                      std::exchange(stored_mails_, {}))
-                     : nullptr),
-      sign_in_({host, disk_, directory_, older_, links_, mails_.get(), options.public_url,
+      mailer_(host, std::move(options.send_mail)),
+      mails_(host, disk_, mailer_, options.secrets, std::exchange(stored_mails_, {})),
+      sign_in_({host, disk_, directory_, older_, links_, mails_, options.public_url,
                 options.secrets.front(), std::move(options.provider)}),
       pushes_({host, directory_, options.secrets.front(), options.push_contact,
                options.allow_private_endpoints}),
-      deliveries_({host, directory_, links_, pushes_, mailer_.get(), options.public_url}),
+      deliveries_({host, directory_, links_, pushes_, mailer_, options.public_url}),
       audit_copier_(options.other_machines
                         ? std::make_unique<AuditCopier>(host.loop(), disk_, options.other_machines)
                         : nullptr) {
@@ -102,14 +100,27 @@ void AccountsService::start() {
     delete_expired_later();
 }
 
+void AccountsService::set_mail(Mailer::Send send, const std::shared_ptr<RefreshToken>& token,
+                               std::string push_contact) {
+    token_keeper_ =
+        token ? std::make_unique<RefreshTokenKeeper>(host_, directory_, token) : nullptr;
+    mailer_.set_server(std::move(send));
+    pushes_.set_contact(std::move(push_contact));
+    // These two append commands, which is not allowed while the caller applies the log.
+    host_.loop().post(lifetime_.guard([this] {
+        if (token_keeper_) token_keeper_->synchronize();
+        deliveries_.start();
+    }));
+}
+
 void AccountsService::append_to(MetricsPage& page) const {
     page.counter("gavel_audit_rows_total", "Rows received for the audit log.", {}, audit_rows_);
     page.gauge("gavel_mail_server_failing", "1 while the mail server takes no mails.", {},
-               mailer_ && !mailer_->trouble().empty() ? 1 : 0);
+               mailer_.has_server() && !mailer_.trouble().empty() ? 1 : 0);
     pushes_.append_to(page);
-    if (!mailer_) return;
-    mailer_->append_to(page);
-    mails_->append_to(page);
+    if (!mailer_.has_server()) return;
+    mailer_.append_to(page);
+    mails_.append_to(page);
 }
 
 // ---- Which machine answers ---------------------------------------------------------------------
@@ -124,8 +135,17 @@ void AccountsService::handle(JSONRequest&& request, Responder respond) const {
 void AccountsService::choose_machine(const JSONRequest& request, const Responder& respond,
                                      const Router::Route& next) {
     if (next.policy.node == AnsweredBy::receiver) return next.answer(request, respond);
-    older_.find_place(
-        [this, request, respond, &next](auto place) { handle_in(place, request, respond, next); });
+    const auto go_on = [this, request, respond, &next](bool knows_settings) {
+        if (!knows_settings) {
+            return respond(JSONResponse::unavailable("the settings for mail are not known yet"));
+        }
+        older_.find_place([this, request, respond, &next](auto place) {
+            handle_in(place, request, respond, next);
+        });
+    };
+    const bool lacks_server = next.policy.needs == Need::mail_server && !mailer_.has_server();
+    if (lacks_server && await_settings_) return await_settings_(go_on);
+    go_on(true);
 }
 
 void AccountsService::handle_in(OlderPeopleMove::Place place, const JSONRequest& request,
@@ -148,7 +168,7 @@ bool AccountsService::borrows(const char* way) const {
 }
 
 bool AccountsService::needs_first_machine(const JSONRequest& request, std::string_view need) const {
-    if (need == Need::mail_server) return !mailer_ && borrows("email");
+    if (need == Need::mail_server) return !mailer_.has_server() && borrows("email");
     const json proof = need == Need::issuer_of_proof ? try_parse_json(request.body()) : json();
     if (need == Need::provider || proof.contains("code")) {
         return !sign_in_.has_provider() && borrows("provider");
@@ -175,7 +195,7 @@ void AccountsService::read_ways_of_first_machine() {
 
 void AccountsService::describe(const JSONRequest& request, const Responder& respond) {
     json answer = sign_in_.ways();
-    if (!mailer_ && borrows("email")) answer["sign_in"].push_back("email");
+    if (!mailer_.has_server() && borrows("email")) answer["sign_in"].push_back("email");
     if (!sign_in_.has_provider() && borrows("provider")) {
         answer["sign_in"].push_back("provider");
         answer["provider"] = text_member(borrowed_ways_, "provider");

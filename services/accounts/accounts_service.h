@@ -50,6 +50,9 @@ namespace gavel::accounts {
 //   PUT /sign_in/<account>, POST /messages: for a cluster that still has release 0.2
 class AccountsService : public JSONRequestHandler {
   public:
+    // Calls back with true once the process has read the settings of the house, or with false if it
+    // cannot read them now.
+    using AwaitSettings = std::function<void(std::function<void(bool)>)>;
     struct Options {
         std::string path;  // "" or ":memory:": everything is kept in memory
         // Called on the loop after a failed sync: the content of the disk is unknown, so the
@@ -67,6 +70,7 @@ class AccountsService : public JSONRequestHandler {
         bool allow_private_endpoints = false;                        // of Web Push
         std::string push_contact = {};                               // see PushSender
         std::shared_ptr<RefreshToken> mail_refresh_token = nullptr;  // that send_mail uses
+        AwaitSettings await_settings = nullptr;  // null: set_mail() is never called
     };
 
     // Opens the file. Throws a StorageError that says what to do when that is impossible.
@@ -74,6 +78,9 @@ class AccountsService : public JSONRequestHandler {
     ~AccountsService() override { host_.loop().cancel(next_cleaning_); }
 
     void start();
+    // Replaces these three options.
+    void set_mail(Mailer::Send send, const std::shared_ptr<RefreshToken>& token,
+                  std::string push_contact);
     void append_to(MetricsPage& page) const;
     // A leader of release 0.2 has no outbox for mails. While one leads, this is true on the machine
     // that has the people, so that its notifier sends them.
@@ -106,6 +113,7 @@ class AccountsService : public JSONRequestHandler {
 
     Host& host_;
     ServiceClient* const first_machine_;
+    const AwaitSettings await_settings_;
     WriteErrorReporter trouble_;
     AccountsStore store_;
     // Read before the thread uses the store.
@@ -117,9 +125,9 @@ class AccountsService : public JSONRequestHandler {
     OlderPeopleMove older_;
     Directory directory_;
     const Sealer links_;
-    const std::unique_ptr<RefreshTokenKeeper> token_keeper_;  // null without a refresh token
-    const std::unique_ptr<Mailer> mailer_;                    // null without a mail server
-    const std::unique_ptr<AwaitedMails> mails_;               // likewise
+    std::unique_ptr<RefreshTokenKeeper> token_keeper_;  // null without a refresh token
+    Mailer mailer_;
+    AwaitedMails mails_;
     SignInHandler sign_in_;
     PushHandler pushes_;
     DeliveryHandler deliveries_;

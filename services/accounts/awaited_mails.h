@@ -27,6 +27,7 @@ class AwaitedMails {
     bool is_full() const { return mailer_.awaited() >= limits::max_waiting_mails; }
     // Sets the id. REQUIRES: mail.awaited_until_us is set
     void send(Mail mail);
+    bool has_server() const { return mailer_.has_server(); }
     void append_to(MetricsPage& page) const;
 
   private:

@@ -189,8 +189,7 @@ DeliveryHandler::DeliveryHandler(Parts parts)
 }
 
 void DeliveryHandler::start() {
-    if (parts_.mailer != nullptr)
-        open_outbox(parts_.host.wall_clock_us() - limits::start_spread_us);
+    if (!is_ready()) open_outbox(parts_.host.wall_clock_us() - limits::start_spread_us);
 }
 
 void DeliveryHandler::open_outbox(std::int64_t since_us) {
@@ -215,8 +214,8 @@ void DeliveryHandler::open_outbox(std::int64_t since_us) {
 }
 
 Mailer& DeliveryHandler::mailer() const {
-    if (parts_.mailer == nullptr) throw HTTPError(404, no_mail_server);
-    return *parts_.mailer;
+    if (!parts_.mailer.has_server()) throw HTTPError(404, no_mail_server);
+    return parts_.mailer;
 }
 
 // ---- Mails about lots --------------------------------------------------------------------------
@@ -465,9 +464,10 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
                                    : lots_mail(head, draft->kind, lots, secret, key);
         mail.to = draft->address();
         mail.id = draft->id;
-        mailer().send(std::move(mail), lifetime_.guard([this, draft](const MailOutcome& outcome) {
-            draft->respond(delivery_answer(outcome, mailer()));
-        }));
+        parts_.mailer.send(std::move(mail),
+                           lifetime_.guard([this, draft](const MailOutcome& outcome) {
+                               draft->respond(delivery_answer(outcome, parts_.mailer));
+                           }));
     });
 }
 
@@ -530,8 +530,8 @@ void DeliveryHandler::send_test(const JSONRequest& request, const Responder& res
         Mail mail = test_mail({parts_.public_url, house.profile, language, "", house.logo});
         mail.to = email;
         mail.id = base64url(parts_.host.random_bytes(limits::salt_bytes));
-        mailer().resume();
-        mailer().send(std::move(mail), [respond](const MailOutcome& outcome) {
+        parts_.mailer.resume();
+        parts_.mailer.send(std::move(mail), [respond](const MailOutcome& outcome) {
             const bool is_sent = outcome.result == MailResult::sent;
             respond(JSONResponse(
                 200, {{"delivered", is_sent},
@@ -554,9 +554,10 @@ void DeliveryHandler::report_backup(const JSONRequest& request, const Responder&
         mail.to = holder.text("email");
         if (mail.to.empty()) return respond(delivery_answer("skipped", "there is no address"));
         mail.id = base64url(parts_.host.random_bytes(limits::salt_bytes));
-        mailer().send(std::move(mail), lifetime_.guard([this, respond](const MailOutcome& outcome) {
-            respond(delivery_answer(outcome, mailer()));
-        }));
+        parts_.mailer.send(std::move(mail),
+                           lifetime_.guard([this, respond](const MailOutcome& outcome) {
+                               respond(delivery_answer(outcome, parts_.mailer));
+                           }));
     };
     parts_.directory.read(*account, respond, [this, respond, write](const Holder& holder) {
         parts_.directory.read_house(respond, std::bind_front(write, holder));

@@ -25,7 +25,7 @@ class DeliveryHandler : public JSONRequestHandler {
         Directory& directory;
         const Sealer& links;
         PushHandler& pushes;
-        Mailer* mailer = nullptr;  // null: there is no mail server
+        Mailer& mailer;
         std::string public_url = {};
     };
     explicit DeliveryHandler(Parts parts);
@@ -33,7 +33,7 @@ class DeliveryHandler : public JSONRequestHandler {
     // With a mail server: creates the outbox for mails in the log, unless it is there.
     void start();
     // False while there is a mail server, but the log has no outbox yet.
-    bool is_ready() const { return parts_.mailer == nullptr || has_outbox_; }
+    bool is_ready() const { return !parts_.mailer.has_server() || has_outbox_; }
 
   private:
     struct Draft;

@@ -39,6 +39,7 @@ class PushHandler : public JSONRequestHandler {
     explicit PushHandler(Parts parts);
     ~PushHandler() override { stop_.request_stop(); }
 
+    void set_contact(std::string contact) { sender_.set_contact(std::move(contact)); }
     static bool has_browsers(const Holder& holder);
 
     using MessageIn = std::function<PushMessage(const std::string& language)>;

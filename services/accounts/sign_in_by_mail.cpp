@@ -30,7 +30,7 @@ std::string mailbox_of(const std::string& email) {
 // ---- Sending -----------------------------------------------------------------------------------
 
 void SignInHandler::mail_link(const JSONRequest& request, const Responder& respond) {
-    if (parts_.mails == nullptr) throw HTTPError(404, no_mail_server);
+    if (!parts_.mails.has_server()) throw HTTPError(404, no_mail_server);
     const json& object = request.object();
     const std::int64_t now_us = parts_.host.wall_clock_us();
     const MailedLink link{.expires_us = now_us + limits::mailed_link_us,
@@ -39,7 +39,7 @@ void SignInHandler::mail_link(const JSONRequest& request, const Responder& respo
                           .language = read_language(object),
                           .region = read_region(object),
                           .auction_id = parse_id(text_member(object, "auction_id")).value_or(0)};
-    if (parts_.mails->is_full()) {
+    if (parts_.mails.is_full()) {
         return respond(
             JSONResponse::unavailable("too many mails are waiting, try again later", 60));
     }
@@ -99,7 +99,7 @@ void SignInHandler::send_link(const MailedLink& link, const Responder& respond) 
                 link.use == Use::new_address ? link.account : house_account);
             mail.to = link.email;
             mail.awaited_until_us = link.expires_us;
-            parts_.mails->send(std::move(mail));
+            parts_.mails.send(std::move(mail));
             respond(JSONResponse(202, json::object()));
         });
     };
@@ -122,14 +122,14 @@ void SignInHandler::send_link(const MailedLink& link, const Responder& respond) 
 }
 
 void SignInHandler::inform_former_address(const Holder& before) {
-    if (parts_.mails == nullptr || before.text("email").empty()) return;
+    if (!parts_.mails.has_server() || before.text("email").empty()) return;
     const auto write = [this, before](const House& house) {
         Mail mail = former_address_mail(
             {parts_.public_url, house.profile, before.text("language"), "", house.logo},
             before.account);
         mail.to = before.text("email");
         mail.awaited_until_us = parts_.host.wall_clock_us() + limits::message_keep_us;
-        parts_.mails->send(std::move(mail));
+        parts_.mails.send(std::move(mail));
     };
     const Responder without_profile(lifetime_.guard([write](const Response& answer) {
         if (answer.status != 204) write({});

@@ -50,7 +50,7 @@ json SignInHandler::ways() const {
         answer["sign_in"].push_back("passkey");
         answer["challenge"] = passkeys_.make_challenge(parts_.host.wall_clock_us());
     }
-    if (parts_.mails != nullptr) answer["sign_in"].push_back("email");
+    if (parts_.mails.has_server()) answer["sign_in"].push_back("email");
     if (provider_) {
         answer["sign_in"].push_back("provider");
         answer["provider"] = WebURL::parse(parts_.provider->issuer).host;

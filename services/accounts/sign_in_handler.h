@@ -31,7 +31,7 @@ class SignInHandler : public JSONRequestHandler {
         Directory& directory;
         OlderPeopleMove& older;
         const Sealer& links;
-        AwaitedMails* mails = nullptr;  // null: there is no mail server
+        AwaitedMails& mails;
         std::string public_url = {};
         std::string secret = {};  // of the cluster
         std::optional<ProviderSettings> provider = std::nullopt;

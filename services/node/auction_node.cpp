@@ -32,8 +32,9 @@ void refuse_shortened_log(const std::string& log_path, const LogNode::Opening& o
 }
 
 // Adds to the status of a node whether it could make card payments as the leader.
-void add_cards(bool has_key, const JSONRequest& request, const Responder& respond,
-               const Router::Route& next) {
+void add_cards(const auction::StripeSettings* stripe, const JSONRequest& request,
+               const Responder& respond, const Router::Route& next) {
+    const bool has_key = !stripe->secret_key.empty();
     next.answer(request, Responder([has_key, respond](Response answer) {
                     if (answer.status != 200) return respond(std::move(answer));
                     nlohmann::json status = parse_json(answer.body);
@@ -80,8 +81,8 @@ AuctionNode::AuctionNode(Host& host, const Options& options)
                                                       [this] { return not_ready_because(); });
     add_health_routes([this] { return ready_unless(not_ready_because()); });
     route("GET", "/book", internal(AnsweredBy::receiver), &AuctionNode::book);
-    node_handler_->router().decorate(
-        "GET", "/raft/status", std::bind_front(add_cards, !options.stripe.secret_key.empty()));
+    node_handler_->router().decorate("GET", "/raft/status",
+                                     std::bind_front(add_cards, &options_.stripe));
     serve(*node_handler_);
     serve(*backup_handler_);
     node_->on_fatal(options_.on_fatal);
@@ -119,7 +120,8 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
                      .people_path = options_.people_path,
                      .other_nodes = [this] { return other_nodes(); },
                      .table = options_.database ? &options_.database->attachments() : nullptr,
-                     .on_fatal = options_.on_fatal});
+                     .on_fatal = options_.on_fatal,
+                     .on_setup = options_.on_setup});
     auction_handler_ = std::make_unique<auction::AuctionHandler>(
         *attachments_, options_.access, options_.max_image_bytes, options_.stripe);
     auction_handler_->set_name_check(options_.name_check);
@@ -147,6 +149,20 @@ StateMachine& AuctionNode::open(const LogNode::Opening& opening, std::uint8_t fo
     }
     if (options_.on_open) options_.on_open();
     return *house_;
+}
+
+std::optional<SetupState> AuctionNode::setup_state() const {
+    return attachments_ ? attachments_->setup_state() : std::nullopt;
+}
+
+void AuctionNode::set_stripe(const auction::StripeSettings& stripe) {
+    options_.stripe = stripe;
+    if (auction_handler_) auction_handler_->set_stripe(stripe);
+}
+
+void AuctionNode::require_accounts() {
+    options_.access = AccessMode::accounts;
+    if (auction_handler_) auction_handler_->set_mode(options_.access);
 }
 
 void AuctionNode::leader_changed() {
@@ -273,6 +289,7 @@ void AuctionNode::remove_member(const JSONRequest& request, const Responder& res
 
 std::string AuctionNode::closed_because() const {
     if (gate_ == nullptr) return node_->waits_for();
+    if (!closing_reason_.empty()) return closing_reason_;
     return second_house_ ? second_house_->refusal() : "";
 }
 

@@ -61,6 +61,7 @@ class AuctionNode : public JSONRequestHandler {
         // Called once house() and all routes exist.
         std::function<void()> on_open = {};
         bool ignores_other_clusters = false;  // see SecondHouseGuard
+        std::function<void()> on_setup = {};  // see Attachments
     };
 
     // Throws an error that says what to do when the data cannot be used.
@@ -78,6 +79,14 @@ class AuctionNode : public JSONRequestHandler {
     // Starts to transfer leadership to another node. False if there is nothing to wait for.
     bool hand_over_leadership();
     bool leads() const { return node_->leads(); }
+    bool knows_leader() const { return gate_ != nullptr && !gate_->leader().empty(); }
+    // Nothing until the node has read its log.
+    std::optional<SetupState> setup_state() const;
+    // Take settings of the house that have changed since the start.
+    void set_stripe(const auction::StripeSettings& stripe);
+    void require_accounts();
+    // From now on, the node refuses the auction service's routes with this reason.
+    void close(std::string why) { closing_reason_ = std::move(why); }
     // Null until the node has opened its log.
     auction::AuctionHouse* house() const { return house_.get(); }
     // The group has no other node.
@@ -118,7 +127,8 @@ class AuctionNode : public JSONRequestHandler {
     Response book(const JSONRequest& request);
 
     Host& host_;
-    const Options options_;
+    Options options_;
+    std::string closing_reason_;  // "": close() was not called
     std::unique_ptr<LogNode> node_;
     std::unique_ptr<JSONRequestHandler> node_handler_;  // of /raft/...
     std::unique_ptr<BackupHandler> backup_handler_;
