@@ -13,7 +13,14 @@ first_node_port=${RAFT_NODE_PORT:-9001}
 coordinators=(1 2)
 first_coordinator_port=${COORDINATOR_PORT:-9100}
 # In the order of their start. They stop in the opposite order, each before those that it calls.
-services=(accounts_service history_service notifier_service bidding_service gateway frontend)
+services=(gateway frontend)
+declare -A port_of=()  # of the services behind the gateway, which the compose file lists
+while read -r service port; do
+    variable=${service^^}_PORT
+    services=("$service" "${services[@]}")
+    port_of[$service]=${!variable:-$port}
+done < <(sed --quiet --regexp-extended 's|^ +\w+_SERVICE_URL: http://(\w+):([0-9]+)$|\1 \2|p' \
+    "$(dirname "${BASH_SOURCE[0]}")/../docker-compose.yml")
 logs=$DATA_DIR/logs
 command_settings=$DATA_DIR/cluster.conf  # for commands such as `gavel backup`
 ready_within_s=60
@@ -52,9 +59,9 @@ run_coordinator() {
     local auctions
     auctions=$(node_urls)
     PARTICIPANTS=auction_service=${auctions//,/|}
-    PARTICIPANTS+=,bidding_service=http://127.0.0.1:${BIDDING_SERVICE_PORT:-8002}
-    PARTICIPANTS+=,history_service=http://127.0.0.1:${HISTORY_SERVICE_PORT:-8003}
-    PARTICIPANTS+=,notifier_service=http://127.0.0.1:${NOTIFIER_SERVICE_PORT:-8004}
+    PARTICIPANTS+=,bidding_service=http://127.0.0.1:${port_of[bidding_service]}
+    PARTICIPANTS+=,history_service=http://127.0.0.1:${port_of[history_service]}
+    PARTICIPANTS+=,notifier_service=http://127.0.0.1:${port_of[notifier_service]}
     COORDINATOR_PORT=$(coordinator_port "$1")
     export PARTICIPANTS COORDINATOR_PORT SERVICE=two_phase_coordinator
     export COORDINATOR_NAME=coordinator_$1 DATA_DIR=$DATA_DIR/coordinator-$1
@@ -72,12 +79,12 @@ run_node() {
 
 # Prints the settings with which services and commands find the services, one a line.
 service_urls() {
+    local service
     echo "AUCTION_SERVICE_URL=$(node_urls)"
     echo "COORDINATOR_URL=$(coordinator_urls)"
-    echo "BIDDING_SERVICE_URL=http://127.0.0.1:${BIDDING_SERVICE_PORT:-8002}"
-    echo "HISTORY_SERVICE_URL=http://127.0.0.1:${HISTORY_SERVICE_PORT:-8003}"
-    echo "NOTIFIER_SERVICE_URL=http://127.0.0.1:${NOTIFIER_SERVICE_PORT:-8004}"
-    echo "ACCOUNTS_SERVICE_URL=http://127.0.0.1:${ACCOUNTS_SERVICE_PORT:-8005}"
+    for service in "${!port_of[@]}"; do
+        echo "${service^^}_URL=http://127.0.0.1:${port_of[$service]}"
+    done
     echo "GATEWAY_URL=http://$local_address:${GATEWAY_PORT:-8000}"
 }
 
@@ -128,6 +135,7 @@ stop_cluster() {
     trap '' INT TERM HUP
     echo "stopping"
     local place
+    stop backup_service
     for ((place = ${#services[@]} - 1; place >= 0; place--)); do
         stop "${services[place]}"
         [[ ${services[place]} != gateway ]] || stop "${coordinators[@]/#/coordinator-}"

@@ -45,7 +45,7 @@ gavel_library(gavel_compatibility LIGHT FOLDER compatibility compatibility/relea
   LINKS gavel_auction gavel_raft_driver)
 gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalogue *)
 gavel_library(gavel_runner LIGHT FOLDER runner runner/setup runner/backups runner/package
-  runner/volumes
+  runner/house runner/volumes
   LINKS gavel_catalogue gavel_compatibility
         gavel_node gavel_accounts gavel_bidding gavel_history gavel_notifier gavel_frontend)
 target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}")

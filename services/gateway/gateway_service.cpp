@@ -41,7 +41,8 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       operator_link_({host, clients.auctions, clients.public_url,
                       clients.secrets_dir.empty() ? "" : clients.secrets_dir + "/operator-link",
                       clients.start_lines, clients.setup.cluster_secret, clients.setup.announce}),
-      setup_sessions_(host, clients.setup.cluster_secret, clients.secrets_dir + "/setup-sessions"),
+      setup_sessions_({host, clients.auctions, clients.setup.cluster_secret,
+                       clients.setup.other_secret, clients.secrets_dir + "/setup-sessions"}),
       accounts_({host, clients.auctions, clients.accounts, writes_, lookup_, operator_link_,
                  clients.access, clients.public_url, &setup_sessions_}),
       credentials_({host, clients.auctions, writes_, lookup_, clients.public_url}),
@@ -89,6 +90,7 @@ std::vector<GatewayStatus::Service> GatewayService::services_behind(const Client
 void GatewayService::start() {
     follower_.start();
     activity_.start();
+    setup_sessions_.start();
     if (clients_.accounts != nullptr) operator_link_.offer();
     watch_bidding();
 }

@@ -20,17 +20,19 @@ bool SetupAPI::is_protected(const JSONRequest& request) const {
 }
 
 void SetupAPI::read(const JSONRequest& request, const Responder& respond) {
-    using nlohmann::json;
-    const json refusal = !parts_.sessions.has(request.caller()) ? json("setup_link_needed")
-                         : !is_protected(request)               ? json("plain_http")
-                                                                : json();
-    const json arrived = phone_arrived_s_ == 0 ? json() : json(phone_arrived_s_);
-    relay(request,
-          Responder(with_object(respond, [refusal, arrived](json setup, const Responder& answer) {
-              setup["refusal"] = refusal;
-              setup["address"]["phone_arrived_at"] = arrived;
-              answer(JSONResponse(200, setup));
-          })));
+    parts_.sessions.find(request, respond, [this, request, respond](bool is_setup_session) {
+        using nlohmann::json;
+        const json refusal = !is_setup_session        ? json("setup_link_needed")
+                             : !is_protected(request) ? json("plain_http")
+                                                      : json();
+        const json arrived = phone_arrived_s_ == 0 ? json() : json(phone_arrived_s_);
+        const auto complete = [refusal, arrived](json setup, const Responder& answer) {
+            setup["refusal"] = refusal;
+            setup["address"]["phone_arrived_at"] = arrived;
+            answer(JSONResponse(200, setup));
+        };
+        relay(request, Responder(with_object(respond, complete)));
+    });
 }
 
 void SetupAPI::relay(const JSONRequest& request, const Responder& respond) {
@@ -47,17 +49,18 @@ void SetupAPI::relay(const JSONRequest& request, const Responder& respond) {
 }
 
 void SetupAPI::relay_privileged(const JSONRequest& request, const Responder& respond) {
-    if (!parts_.sessions.has(request.caller())) {
-        throw HTTPError({403, "setup_link_needed"},
-                        "this needs a browser that has signed in with a setup link; run `gavel "
-                        "link --setup` on the server, and open the link that it prints");
-    }
-    if (!is_protected(request)) {
-        throw HTTPError({403, "plain_http"},
-                        "others in the network could read this request; use a browser on the "
-                        "server itself, or HTTPS");
-    }
-    relay(request, respond);
+    parts_.sessions.find(request, respond, [this, request, respond](bool is_setup_session) {
+        if (!is_setup_session) {
+            return respond(JSONResponse::error(
+                {403, "setup_link_needed"},
+                "this needs a browser that has signed in with a setup link; run `gavel link "
+                "--setup` on the server, and open the link that it prints"));
+        }
+        if (is_protected(request)) return relay(request, respond);
+        respond(JSONResponse::error({403, "plain_http"},
+                                    "others in the network could read this request; use a browser "
+                                    "on the server itself, or HTTPS"));
+    });
 }
 
 Response SetupAPI::note_phone(const JSONRequest& request) {

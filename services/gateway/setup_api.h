@@ -19,6 +19,7 @@ struct SetupLinks {
     // True for an address of this machine.
     std::function<bool(const std::string& client)> is_own_address = {};
     std::function<void(const std::string& secret)> announce = {};  // see OperatorLink
+    std::string other_secret = {};                                 // see SetupSessions
 };
 
 // The routes under /api/setup (docs/setup.md). It decides who may use them; the process has the

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -16,9 +17,11 @@
 #include "services/compatibility/release_0_1/raft_messages.h"
 #include "services/contract/mail_texts.h"
 #include "services/gateway/routes/route_table.h"
+#include "services/runner/house/house_settings.h"
+#include "services/runner/house/saved_setup.h"
 #include "services/runner/machine.h"
 #include "services/runner/setup/addresses.h"
-#include "services/runner/setup/saved_setup.h"
+#include "services/runner/setup/setup_agent.h"
 #include "services/runner/setup/setup_service.h"
 
 namespace gavel {
@@ -57,6 +60,13 @@ RequestGuard::Options for_clients(RequestGuard::Options options) {
 RequestGuard::Options for_services(RequestGuard::Options options) {
     options.is_for_services = true;
     return options;
+}
+
+// Both are null without a mail server.
+std::pair<Mailer::Send, std::shared_ptr<RefreshToken>> connect_mail(const Settings& settings) {
+    if (!settings.mail_server) return {};
+    const auto connection = std::make_shared<MailConnection>(*settings.mail_server);
+    return {std::bind_front(&MailConnection::send, connection), connection->refresh_token()};
 }
 
 // Calls the auction service of this process. Once other nodes have joined it, requests are repeated
@@ -122,6 +132,7 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
     begin_request_ids(host.random());
     const bool has_data = settings_.runs(Service::auction) || settings_.runs(Service::history) ||
                           settings_.runs(Service::notifier) || settings_.runs(Service::accounts) ||
+                          settings_.runs(Service::backup) ||
                           settings_.service == Service::raft_node;
     if (has_data) make_data_dir(host_, settings_.data_dir);
     const bool faces_clients =
@@ -135,9 +146,10 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
         if (settings_.runs(Service::accounts)) make_accounts_service();
         if (settings_.runs(Service::notifier)) make_notifier_service();
         if (settings_.runs(Service::bidding)) make_bidding_service();
+        if (settings_.service == Service::raft_node) make_auction_node();
+        if (setup_parts_) follow_house_settings();
         if (settings_.runs(Service::gateway)) make_gateway();
         if (settings_.runs(Service::frontend)) make_frontend();
-        if (settings_.service == Service::raft_node) make_auction_node();
         if (settings_.service == Service::two_phase_coordinator) make_coordinator();
     } catch (...) {
         Responder::expect_drops();  // the services that have started are destroyed now
@@ -194,6 +206,9 @@ void Process::make_auction_node() {
     options.people_path = settings_.data_dir + "/people.db";
     options.max_image_bytes = settings_.max_image_bytes;
     options.name_check = compatibility::bidder_token_check(settings_.bidder_token_key, host_);
+    options.on_setup = [this] {
+        if (house_settings_) house_settings_->read_node();
+    };
     options.on_open = [this] { find_older_transactions(); };
     auction_node_ = std::make_unique<AuctionNode>(host_, options);
     if (!options.database) {
@@ -278,13 +293,11 @@ void Process::make_accounts_service() {
         .secrets = {settings_.secrets.cluster, settings_.secrets.other_cluster},
         .allow_private_endpoints = settings_.webhook_allow_private,
         .push_contact = settings_.push_contact};
-    if (settings_.mail_server && !options.send_mail) {
-        const auto connection = std::make_shared<MailConnection>(*settings_.mail_server);
-        options.mail_refresh_token = connection->refresh_token();
-        options.send_mail = [connection](const auto& mail, auto unix_seconds,
-                                         const auto& cancelled) {
-            return connection->send(mail, unix_seconds, cancelled);
-        };
+    if (!options.send_mail) {
+        std::tie(options.send_mail, options.mail_refresh_token) = connect_mail(settings_);
+    }
+    if (setup_parts_) {
+        options.await_settings = [this](const auto& then) { house_settings_->when_known(then); };
     }
     if (settings_.accounts_were_elsewhere && settings_.service == Service::all) {
         options.first_machine = &client_for(nullptr, settings_.accounts_url);
@@ -306,25 +319,70 @@ void Process::make_bidding_service() {
     bidding_->start();
 }
 
+void Process::follow_house_settings() {
+    // Until the restart, the ports have the old ACCESS, so the node must answer nothing.
+    const auto restart = [this] {
+        if (auction_node_) auction_node_->close("the server restarts with new settings");
+        loop_.post(setup_parts_->restart);
+    };
+    ServiceClient& auctions = auctions_client();
+    house_settings_ = std::make_unique<HouseSettings>(HouseSettings::Parts{
+        host_, setup_parts_->environment, settings_, auctions, auction_node_.get(),
+        std::bind_front(&Process::apply_settings, this), restart});
+    setup_agent_ = std::make_unique<SetupAgent>(
+        SetupAgent::Parts{host_, settings_, *house_settings_, auction_node_.get(), auctions,
+                          client_for(accounts_.get(), settings_.accounts_url)});
+    if (settings_.service == Service::backup) {
+        listen_to_services(*setup_agent_, settings_.backup_port, report_of(*setup_agent_));
+    } else if (auction_node_) {
+        auction_node_->router().include(setup_agent_->router());
+        house_settings_->read_node();
+    } else if (auctions_in_memory_) {
+        auctions_in_memory_->handler().router().include(setup_agent_->router());
+    } else if (accounts_) {
+        accounts_->router().include(setup_agent_->router());
+    }
+}
+
+void Process::apply_settings(SetupPart changed, const Settings& now) {
+    if (accounts_ && changed == setup_part::mail) {
+        auto [send, token] = connect_mail(now);
+        accounts_->set_mail(std::move(send), token, now.push_contact);
+    }
+    if (!auction_node_) return;
+    if (changed == setup_part::cards) auction_node_->set_stripe(now.stripe);
+    if (now.access == AccessMode::accounts) auction_node_->require_accounts();
+}
+
 gateway::SetupLinks Process::make_setup_service() {
     if (!setup_parts_) return {};
-    const auto book = [this]() -> const auction::AuctionBook* {
-        const auction::AuctionHouse* const house = auction_node_ ? auction_node_->house() : nullptr;
-        return house != nullptr && house->is_current() ? &house->live().book() : nullptr;
-    };
-    const auto log_id = [this] {
-        const auction::AuctionHouse* const house = auction_node_ ? auction_node_->house() : nullptr;
-        return house == nullptr ? std::string() : house->log_id();
-    };
-    const auto has_other_machines = [this] {
-        return !settings_.raft.join_url.empty() || (auction_node_ && !auction_node_->is_alone());
-    };
     setup_ = std::make_unique<SetupService>(
-        SetupService::Parts{host_, setup_parts_->environment, settings_,
-                            client_for(accounts_.get(), settings_.accounts_url), book, log_id,
-                            has_other_machines, setup_parts_->restart});
-    return {&client_for(setup_.get(), {}), settings_.secrets.cluster, is_own_address,
-            setup_parts_->announce};
+        SetupService::Parts{host_, settings_, *house_settings_, *setup_agent_, auction_node_.get(),
+                            other_setup_agents(), setup_parts_->restart});
+    return {&client_for(setup_.get(), {}), settings_.secrets.cluster,
+            std::bind_front(is_on_server, std::cref(settings_)), setup_parts_->announce,
+            settings_.secrets.other_cluster};
+}
+
+gateway::ClusterStatus::Nodes Process::other_setup_agents() {
+    std::vector<gateway::ClusterStatus::Node> services;
+    if (settings_.service != Service::all) {
+        for (const auto& url : settings_.auction_urls) {
+            services.push_back({url.authority(), &client_for(nullptr, url)});
+        }
+        services.push_back({"accounts service", &client_for(nullptr, settings_.accounts_url)});
+    }
+    if (settings_.backup_url) {
+        services.push_back({"backup service", &client_for(nullptr, *settings_.backup_url)});
+    }
+    if (!auction_node_) return [services] { return services; };
+    return [this] {
+        std::vector<gateway::ClusterStatus::Node> machines;
+        for (const auto& [url, client] : auction_node_->other_machines()) {
+            if (!url.empty()) machines.push_back({ServiceURL::parse(url).authority(), client});
+        }
+        return machines;
+    };
 }
 
 void Process::make_gateway() {
@@ -551,7 +609,7 @@ void Process::append_to(MetricsPage& page) const {
     page.gauge("gavel_plain_peers", "Other machines' ports that this process calls without TLS.",
                {}, static_cast<double>(plain_peers().size()));
     if (limiter_) limiter_->append_to(page);
-    if (setup_) setup_->append_to(page);
+    if (setup_) setup_agent_->append_to(page);
 }
 
 void Process::shut_down() {
@@ -561,10 +619,11 @@ void Process::shut_down() {
     }
     stopping_ = true;
     service_logger("gavel")->info("stopping");
-    if (setup_) setup_->shut_down();
+    if (setup_agent_) setup_agent_->shut_down();
     // While another node takes over leadership, this one still answers. So the cluster needs no
-    // election time-out.
-    const bool hands_over = auction_node_ && auction_node_->hand_over_leadership();
+    // election time-out. For new settings all nodes restart, so none can take over.
+    const bool hands_over =
+        !is_restarting_ && auction_node_ && auction_node_->hand_over_leadership();
     wait_until([this, hands_over] { return !hands_over || !auction_node_->leads(); },
                handover_checks, [this] { close_servers(); });
 }
@@ -572,7 +631,8 @@ void Process::shut_down() {
 void Process::shut_down_for_restart() {
     service_logger("gavel")->info("starting again with the new settings from the page Setup");
     for (const auto& server : servers_) server->shut_down();
-    wait_until([this] { return gateway_->flush_audit_rows(); }, handover_checks,
+    is_restarting_ = true;
+    wait_until([this] { return !gateway_ || gateway_->flush_audit_rows(); }, handover_checks,
                [this] {
                    if (!stopping_) shut_down();
                });

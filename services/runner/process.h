@@ -29,6 +29,8 @@
 
 namespace gavel {
 
+class HouseSettings;
+class SetupAgent;
 class SetupService;
 
 // What the pages Setup and Status need of a real process.
@@ -72,7 +74,10 @@ class Process {
     void make_history_service();
     void make_notifier_service();
     void make_accounts_service();
+    void follow_house_settings();
+    void apply_settings(SetupPart changed, const Settings& now);
     gateway::SetupLinks make_setup_service();
+    gateway::ClusterStatus::Nodes other_setup_agents();
     void make_gateway();
     void make_frontend();
     void make_coordinator();
@@ -133,6 +138,8 @@ class Process {
     std::unique_ptr<accounts::AccountsService> accounts_;
     std::unique_ptr<notifier::NotifierService> notifier_;
     std::unique_ptr<bidding::BiddingService> bidding_;
+    std::unique_ptr<HouseSettings> house_settings_;  // null without setup_parts_
+    std::unique_ptr<SetupAgent> setup_agent_;        // likewise
     std::unique_ptr<SetupService> setup_;
     std::unique_ptr<gateway::GatewayService> gateway_;
     std::unique_ptr<frontend::FrontendHandler> frontend_;
@@ -147,6 +154,7 @@ class Process {
     std::vector<std::unique_ptr<Middleware>> middlewares_;
     std::vector<std::unique_ptr<Listener>> servers_;
     bool stopping_ = false;
+    bool is_restarting_ = false;
 };
 
 }  // namespace gavel

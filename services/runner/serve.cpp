@@ -19,13 +19,13 @@
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/runner/free_memory.h"
+#include "services/runner/house/saved_setup.h"
 #include "services/runner/machine.h"
 #include "services/runner/process.h"
 #include "services/runner/programs.h"
 #include "services/runner/settings.h"
 #include "services/runner/setup/addresses.h"
 #include "services/runner/setup/limits.h"
-#include "services/runner/setup/saved_setup.h"
 #include "services/runner/volumes/volume.h"
 
 namespace gavel {
@@ -86,8 +86,11 @@ void print_next_steps(const Environment& environment, const Settings& settings,
 void note_start(const Environment& environment, const Settings& settings) {
     if (!settings.has_all_data()) return;
     SavedSetup::try_update(environment.data_dir(), [&](SavedSetup& saved) {
-        if (saved.trial == environment.page_values()) saved.failure.clear();
-        saved.values = environment.page_values();
+        if (saved.trial == environment.own_values()) {
+            saved.failure.clear();
+            saved.is_chosen = true;
+        }
+        saved.values = environment.own_values();
         saved.trial.reset();
         std::erase_if(saved.to_enter,
                       [&](const std::string& name) { return environment.find(name.c_str()); });
@@ -120,7 +123,8 @@ int serve(const Environment& environment, bool is_at_terminal, bool& has_started
         write_logs_regularly();
         return_free_memory_regularly(host.event_loop());
         ProcessSetup setup{environment, [&] {
-                               restarts = !process->is_stopping();
+                               if (restarts || process->is_stopping()) return;
+                               restarts = true;
                                process->shut_down_for_restart();
                            }};
         setup.plain_peers = [&tls] { return tls.plain_peers(); };
@@ -157,7 +161,7 @@ int serve_with_trial(const Environment& environment, bool is_at_terminal) {
         SavedSetup::try_update(environment.data_dir(),
                                [](SavedSetup& saved) { ++saved.trial_starts; });
         try {
-            return serve(environment.with_page_values(*found.trial), is_at_terminal, has_started);
+            return serve(environment.with_own_values(*found.trial), is_at_terminal, has_started);
         } catch (const std::exception& error) {
             if (has_started) throw;
             failure = error.what();

@@ -23,8 +23,9 @@
 #include "services/backup/backup.h"
 #include "services/backup/stored_log.h"
 #include "services/contract/limits.h"
+#include "services/runner/house/saved_setup.h"
+#include "services/runner/house/start_copy.h"
 #include "services/runner/settings_file.h"
-#include "services/runner/setup/saved_setup.h"
 
 namespace gavel {
 
@@ -32,12 +33,12 @@ const char* const settings_help =
     R"(settings, as environment variables, with their defaults in parentheses; lines NAME=VALUE in
 /etc/gavel/gavel.conf set variables that the environment does not have:
   SERVICE                auction_service, bidding_service, history_service, notifier_service,
-                         accounts_service, gateway, frontend, raft_node or two_phase_coordinator
-                         (all in one process)
+                         accounts_service, backup_service, gateway, frontend, raft_node or
+                         two_phase_coordinator (all in one process)
   BIND_ADDRESS           address to listen on (127.0.0.1; 0.0.0.0 for one service and with JOIN)
   FRONTEND_BIND_ADDRESS  the same for the dashboard's port alone ($BIND_ADDRESS)
   DATA_DIR               folder of the databases, and of the settings from the page Setup (data)
-  BACKUP_DIR             folder for scheduled backups, if one process runs all services (none)
+  BACKUP_DIR             folder for scheduled backups, without SERVICE or for backup_service (none)
   BACKUP_INTERVAL_SECONDS
                          least time between two scheduled backups (3600)
   AUCTION_LOG            sqlite:PATH, postgresql://USER:PASSWORD@HOST/DATABASE, or memory: to store
@@ -51,7 +52,7 @@ ports:
   GATEWAY_PORT           (8000)      AUCTION_SERVICE_PORT   (8001)
   BIDDING_SERVICE_PORT   (8002)      HISTORY_SERVICE_PORT   (8003)
   NOTIFIER_SERVICE_PORT  (8004)      ACCOUNTS_SERVICE_PORT  (8005)
-  FRONTEND_PORT          (8080)
+  FRONTEND_PORT          (8080)      BACKUP_SERVICE_PORT    (8006)
   GO_GATEWAY_PORT        additional port that serves the Go dialect only (none)
 
 limits:
@@ -69,6 +70,8 @@ access:
                          (http://localhost:$FRONTEND_PORT)
   TRUSTED_PROXIES        addresses and networks of reverse proxies, separated by commas; their
                          X-Forwarded-For names the client (none)
+  PUBLISH_ADDRESS        the host's address on which Docker publishes the ports; with 127.0.0.1, the
+                         page Setup takes a private client for a browser on the server (none)
   CORS_ORIGINS           other sites whose pages may use the API, as in https://example.org,
                          separated by commas; to write they need a token (none)
   SECRETS_DIR            folder of cluster.token, which the first start creates ($DATA_DIR)
@@ -102,6 +105,7 @@ URLs of the other services, for a process that runs one service:
   HISTORY_SERVICE_URL    (http://history_service:8003)
   NOTIFIER_SERVICE_URL   (http://notifier_service:8004)
   ACCOUNTS_SERVICE_URL   (http://accounts_service:8005)
+  BACKUP_SERVICE_URL     for the gateway, if there is such a service (none)
   GATEWAY_URL            (http://gateway:8000)
   COORDINATOR_URL        URLs of coordinators, separated by commas; with them, auctions are created
                          and closed by two-phase commit (none)
@@ -152,6 +156,7 @@ constexpr std::pair<std::string_view, Service> services[] = {
     {"history_service", Service::history},
     {"notifier_service", Service::notifier},
     {"accounts_service", Service::accounts},
+    {"backup_service", Service::backup},
     {"gateway", Service::gateway},
     {"frontend", Service::frontend},
     {"raft_node", Service::raft_node},
@@ -282,6 +287,7 @@ OtherSecret read_other_secret_rule(const Environment& environment, const Setting
     }
     switch (settings.service) {
         case Service::all:
+        case Service::backup:
         case Service::raft_node:
         case Service::two_phase_coordinator: return OtherSecret::is_error;
         case Service::auction: return OtherSecret::is_expected;
@@ -588,7 +594,14 @@ Environment::Environment()
           return is_unset ? found->second.c_str() : value;
       }),
       has_file_(true) {
-    page_values_ = SavedSetup::read(data_dir()).values;
+    house_values_ = read_start_copy(secrets_dir());
+    *this = with_own_values(SavedSetup::read(data_dir()).values);
+}
+
+Environment Environment::with_own_values(const SettingValues& values) const {
+    Environment changed = with_page_values(without_unset(with_parts(house_values_, values)));
+    changed.own_values_ = values;
+    return changed;
 }
 
 std::string Environment::settings_file() {
@@ -780,7 +793,7 @@ Settings Settings::read(const Environment& environment) {
     settings.backup_dir = environment.text("BACKUP_DIR", "");
     settings.backup_interval_s =
         environment.number("BACKUP_INTERVAL_SECONDS", settings.backup_interval_s, 1, 86'400);
-    settings.secrets_dir = environment.text("SECRETS_DIR", settings.data_dir);
+    settings.secrets_dir = environment.secrets_dir();
     settings.raft = read_raft(environment);
     settings.is_new_house = environment.flag("NEW_HOUSE");
     read_log(environment, settings);
@@ -792,6 +805,7 @@ Settings Settings::read(const Environment& environment) {
     settings.notifier_port = environment.port("NOTIFIER_SERVICE_PORT", settings.notifier_port);
     settings.gateway_port = environment.port("GATEWAY_PORT", settings.gateway_port);
     settings.accounts_port = environment.port("ACCOUNTS_SERVICE_PORT", settings.accounts_port);
+    settings.backup_port = environment.port("BACKUP_SERVICE_PORT", settings.backup_port);
     settings.frontend_port = environment.port("FRONTEND_PORT", settings.frontend_port);
     if (environment.find("GO_GATEWAY_PORT")) {
         settings.go_gateway_port = environment.port("GO_GATEWAY_PORT", 0);
@@ -812,6 +826,9 @@ Settings Settings::read(const Environment& environment) {
         read_url(environment, "NOTIFIER_SERVICE_URL", "http://notifier_service:8004");
     settings.accounts_url =
         read_url(environment, "ACCOUNTS_SERVICE_URL", "http://accounts_service:8005");
+    if (settings.service == Service::gateway && environment.find("BACKUP_SERVICE_URL")) {
+        settings.backup_url = read_url(environment, "BACKUP_SERVICE_URL", "");
+    }
     settings.gateway_url = read_url(environment, "GATEWAY_URL", "http://gateway:8000");
     if (environment.find("COORDINATOR_URL")) {
         settings.coordinator_urls = read_urls(environment, "COORDINATOR_URL", "");
@@ -829,6 +846,8 @@ Settings Settings::read(const Environment& environment) {
     }
     settings.webhook_allow_private = environment.flag("WEBHOOK_ALLOW_PRIVATE");
     read_access(environment, settings);
+    settings.is_published_on_loopback =
+        settings.service == Service::gateway && environment.find("PUBLISH_ADDRESS") == "127.0.0.1";
     settings.on_other_secret = read_other_secret_rule(environment, settings);
     settings.stripe = read_stripe(environment, settings.public_url);
     settings.mail_server = read_mail_server(environment, settings.guard.public_host);

@@ -23,6 +23,7 @@
 #include "services/backup/backup.h"
 #include "services/contract/account.h"
 #include "services/contract/limits.h"
+#include "services/runner/house/page_settings.h"
 
 namespace gavel {
 namespace auction {
@@ -39,8 +40,6 @@ class ConfigError : public std::runtime_error {
 // Describes all settings, for `gavel --help`. A file of settings can have those that it names.
 extern const char* const settings_help;
 
-using SettingValues = std::map<std::string, std::string>;  // by name
-
 // Environment variables. An empty variable counts as unset, and an unset one has its fallback. All
 // functions throw ConfigError.
 class Environment {
@@ -50,14 +49,20 @@ class Environment {
     enum class Source : std::uint8_t { environment, file, page, none };
 
     // The environment of the process. Variables that it does not have come from SETTINGS_FILE, and
-    // else from the page Setup (setup/saved_setup.h).
+    // else from the page Setup (house/README.md).
     Environment();
     explicit Environment(Lookup lookup) : lookup_(std::move(lookup)) {}
 
     const SettingValues& page_values() const { return page_values_; }
     Environment with_page_values(SettingValues values) const;
+    // At the start, the page's values consist of these two: the copy of the house's values, and
+    // those in this machine's setup.json, which take precedence.
+    const SettingValues& house_values() const { return house_values_; }
+    const SettingValues& own_values() const { return own_values_; }
+    Environment with_own_values(const SettingValues& values) const;
     Source source_of(const char* name) const;
     std::string data_dir() const { return text("DATA_DIR", "data"); }
+    std::string secrets_dir() const { return text("SECRETS_DIR", data_dir()); }
     // The path of SETTINGS_FILE.
     static std::string settings_file();
 
@@ -75,6 +80,8 @@ class Environment {
     Lookup lookup_;
     bool has_file_ = false;  // lookup_ reads the process's environment, and then the file
     SettingValues page_values_;
+    SettingValues house_values_;
+    SettingValues own_values_;
 };
 
 // The settings of a coordinator of two-phase commit.
@@ -100,6 +107,7 @@ enum class Service : std::uint8_t {
     history,
     notifier,
     accounts,
+    backup,
     gateway,
     frontend,
     raft_node,
@@ -130,6 +138,7 @@ struct Settings {
     std::uint16_t history_port = 8003;
     std::uint16_t notifier_port = 8004;
     std::uint16_t accounts_port = 8005;
+    std::uint16_t backup_port = 8006;
     std::uint16_t gateway_port = 8000;
     std::uint16_t frontend_port = 8080;
     std::optional<std::uint16_t> go_gateway_port;
@@ -143,6 +152,7 @@ struct Settings {
     ServiceURL history_url;
     ServiceURL notifier_url;
     ServiceURL accounts_url;
+    std::optional<ServiceURL> backup_url;  // nothing: there is no backup service
     ServiceURL gateway_url;
     std::vector<ServiceURL> coordinator_urls;  // empty: no two-phase commit
 
@@ -152,6 +162,7 @@ struct Settings {
     std::string bidder_token_key;  // "": free names need no token
     std::string public_url;        // of the dashboard for browsers, without a slash at its end
     std::string path_prefix;       // the path of public_url: "/gavel", or ""
+    bool is_published_on_loopback = false;  // PUBLISH_ADDRESS
     RequestGuard::Options guard;
     std::optional<MailServer> mail_server;  // nothing: the services send no e-mail
     Mailer::Send send_mail;                 // replaces the server in the simulator

@@ -6,9 +6,9 @@
 #include "common/http/response.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/runner/backups/backup_record.h"
+#include "services/runner/house/saved_setup.h"
 #include "services/runner/package/system_files.h"
 #include "services/runner/setup/limits.h"
-#include "services/runner/setup/saved_setup.h"
 #include "services/runner/setup/settings_change.h"
 
 namespace gavel {

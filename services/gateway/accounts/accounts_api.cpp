@@ -265,9 +265,10 @@ void AccountsAPI::redeem(const JSONRequest& request, const std::string& link_sec
     const auto finish = [this, request, guest, link_secret](const json& redeemed,
                                                             const Responder& answer) {
         parts_.operator_link.note_used(link_secret);
-        if (guest.has_setup_link) parts_.setup_sessions->add(guest.cookie);
         const json account{{"number", redeemed.at("account")}, {"role", redeemed.at("role")}};
-        welcome(request, account, guest, answer);
+        if (!guest.has_setup_link) return welcome(request, account, guest, answer);
+        parts_.setup_sessions->add(guest.cookie,
+                                   [=, this] { welcome(request, account, guest, answer); });
     };
     const json redemption{{"link", sha256_text(link_secret)},
                           {"cookie", sha256_text(guest.cookie)}};

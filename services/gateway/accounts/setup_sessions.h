@@ -1,35 +1,54 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "common/host/host.h"
-#include "common/http/caller.h"
+#include "common/http/json_request.h"
+#include "common/runtime/lifetime.h"
 
 namespace gavel::gateway {
 
-// The browser sessions that began with a setup link (credentials.h). A private file has the hashes
-// of their cookies. It is in no backup, so a restored session has only the rights of its account.
-// Loop thread only; borrows the host.
+// The browser sessions that began with a setup link (credentials.h). The log has the hashes of
+// their cookies, so they count on every machine. A restore ends them.
+//
+// Release 0.5 kept the hashes in a private file, one on each line. That file still takes the
+// sessions that the log refuses, as during an upgrade, and they move to the log as soon as
+// possible.
+//
+// Loop thread only; borrows the host and the client.
 class SetupSessions {
   public:
-    // With an empty secret no link is a setup link.
-    SetupSessions(Host& host, std::string cluster_secret, std::string path)
-        : host_(host), cluster_secret_(std::move(cluster_secret)), path_(std::move(path)) {}
+    struct Parts {
+        Host& host;
+        ServiceClient& auctions;
+        std::string cluster_secret;  // "": no link is a setup link
+        std::string other_secret;    // also accepted while the secret is replaced
+        std::string path;            // of the file
+    };
 
+    explicit SetupSessions(Parts parts) : parts_(std::move(parts)) {}
+
+    // Moves the sessions of the file to the log.
+    void start();
     bool begin_with(std::string_view link) const;
-    void add(std::string_view cookie_secret);
-    // Does not check that the session is still valid.
-    bool has(const Caller& caller) const;
+    void add(std::string_view cookie_secret, std::function<void()> then);
+    // Finds out whether the caller has such a session, but not whether it is still valid. If the
+    // auction service fails, it responds instead of calling `then`.
+    void find(const JSONRequest& request, const Responder& respond,
+              std::function<void(bool is_setup_session)> then) const;
 
   private:
-    std::string hashes() const;
+    void store(const std::string& sha256, std::function<void(bool is_stored)> then);
+    void set_waiting(std::string lines);
+    void move_next();
 
-    Host& host_;
-    const std::string cluster_secret_;
-    const std::string path_;
-    std::string unsaved_;  // the file's content, if writing it has failed
+    const Parts parts_;
+    std::string waiting_;  // the lines of the file
+    bool is_moving_ = false;
+    Lifetime lifetime_;
 };
 
 }  // namespace gavel::gateway

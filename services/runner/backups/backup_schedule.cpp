@@ -7,22 +7,14 @@
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "common/logging/logging.h"
-#include "services/auction/book/auction_book.h"
 #include "services/contract/input.h"
 #include "services/runner/backups/backup_place.h"
+#include "services/runner/house/house_settings.h"
 
 namespace gavel {
 namespace {
 
 constexpr std::int64_t schedule_check_ms = 1'000;
-
-BackupRecord::House state_for_backups(const auction::AuctionBook& book) {
-    const auto& sales = book.sales().all();
-    const auto closed = std::count_if(sales.begin(), sales.end(), [](const auto& entry) {
-        return entry.second.state == auction::SaleState::closed;
-    });
-    return {book.last_index(), static_cast<std::uint64_t>(closed)};
-}
 
 // If the backup drive is not mounted, the folder's path leads to the machine's own disk. A backup
 // there would seem to succeed, but would be lost together with that disk.
@@ -55,25 +47,43 @@ BackupRecord attempt_backup(BackupRecord record, const BackupRecord::House& hous
 
 BackupSchedule::BackupSchedule(Parts parts)
     : parts_(std::move(parts)),
-      record_path_(parts_.settings.data_dir + "/backups.json"),
-      data_mount_point_(mount_point_of(parts_.settings.data_dir)),
-      record_(BackupRecord::from_text(parts_.host.read_file(record_path_).value_or(""),
-                                      parts_.settings.backup_dir)),
+      record_path_(parts_.house.settings().data_dir + "/backups.json"),
+      data_mount_point_(mount_point_of(parts_.house.settings().data_dir)),
       thread_(parts_.host.make_thread("backups", {})) {
     parts_.host.loop().call_after_ms(schedule_check_ms, lifetime_.guard([this] { check(); }));
+}
+
+void BackupSchedule::follow_folder() {
+    const std::string folder = parts_.house.backup_folder();
+    if (folder == record_.folder) return;
+    record_ = {folder};
+    try {
+        record_ = BackupRecord::from_text(parts_.host.read_file(record_path_).value_or(""), folder);
+    } catch (const std::runtime_error& error) {
+        service_logger("gavel")->warn("{}", error.what());
+    }
 }
 
 void BackupSchedule::check() {
     if (stop_.stop_requested()) return;
     parts_.host.loop().call_after_ms(schedule_check_ms, lifetime_.guard([this] { check(); }));
-    const auction::AuctionBook* const book = parts_.book();
-    if (book == nullptr || is_running_) return;
-    const BackupRecord::House house = state_for_backups(*book);
+    follow_folder();
+    if (record_.folder.empty() || is_running_ || std::exchange(is_asking_, true)) return;
+    const auto take = [this](const ServiceResult& result) {
+        is_asking_ = false;
+        const nlohmann::json house = try_parse_json(result.response.body);
+        if (!house.contains("index") || record_.folder.empty()) return;
+        decide({house["index"], house.at("closed_sales")});
+    };
+    parts_.auctions.send(by_house("GET", "/house_setup/progress"), lifetime_.guard(take));
+}
+
+void BackupSchedule::decide(const BackupRecord::House& house) {
     // The number of closed sales drops when a rehearsal is discarded. Lower the saved number too,
     // so that the next closed sale still triggers a backup.
     record_.saved.closed_sales = std::min(record_.saved.closed_sales, house.closed_sales);
     if (std::exchange(is_requested_, false) ||
-        record_.needs_backup(house, now_s(), parts_.settings.backup_interval_s)) {
+        record_.needs_backup(house, now_s(), parts_.house.settings().backup_interval_s)) {
         begin(house);
     }
 }
@@ -88,7 +98,7 @@ void BackupSchedule::begin(const BackupRecord::House& house) {
 
 void BackupSchedule::finish(BackupRecord record) {
     is_running_ = false;
-    if (stop_.stop_requested()) return;
+    if (stop_.stop_requested() || record.folder != record_.folder) return;
     const Diagnosis before = record_.failure;
     record.mailed_s = record_.mailed_s;  // a mail may have been sent meanwhile
     record.failed_s = record.failure.cause.empty() ? 0 : now_s();
@@ -100,13 +110,16 @@ void BackupSchedule::finish(BackupRecord record) {
     if (record_.failure.detail != before.detail) {
         service_logger("gavel")->error("the backup has failed: {}", record_.failure.detail);
     }
-    const auction::AuctionBook* const book = parts_.book();
-    if (book != nullptr && record_.needs_mail(now_s())) mail_operators(*book);
+    if (!record_.needs_mail(now_s())) return;
+    const auto mail = [this](const ServiceResult& result) {
+        const nlohmann::json found = try_parse_json(result.response.body);
+        if (found.contains("operators")) mail_operators(found["operators"]);
+    };
+    parts_.auctions.send(by_house("GET", "/house_setup/operators"), lifetime_.guard(mail));
 }
 
 // If no mail is sent, the next failure tries again.
-void BackupSchedule::mail_operators(const auction::AuctionBook& book) {
-    if (!parts_.settings.mail_server) return;
+void BackupSchedule::mail_operators(const std::vector<std::uint64_t>& operators) {
     const auto note_mail = [this](const ServiceResult& result) {
         const nlohmann::json outcome = try_parse_json(result.response.body);
         if (!outcome.is_object()) return;
@@ -114,8 +127,7 @@ void BackupSchedule::mail_operators(const auction::AuctionBook& book) {
         record_.mailed_s = now_s();
         save();
     };
-    for (AccountNumber number = 1; number <= book.accounts().last(); ++number) {
-        if (!book.accounts().find(number)->is_active_operator()) continue;
+    for (const auto number : operators) {
         const nlohmann::json body{{"account", std::to_string(number)},
                                   {"reason", record_.failure.detail}};
         ServiceRequest request = by_house("POST", "/mails/backup", json_text(body));
@@ -135,8 +147,10 @@ void BackupSchedule::save() {
         }));
 }
 
-nlohmann::json BackupSchedule::describe() const {
+nlohmann::json BackupSchedule::describe() {
     using nlohmann::json;
+    follow_folder();
+    if (record_.folder.empty()) return nullptr;
     const auto time_or_null = [](std::int64_t time_s) {
         return time_s == 0 ? json() : json(time_s);
     };
@@ -144,7 +158,8 @@ nlohmann::json BackupSchedule::describe() const {
     if (record_.failed_s != 0) {
         failure = {{"cause", record_.failure.cause}, {"detail", record_.failure.detail}};
     }
-    return {{"last_good_at", time_or_null(record_.good_s)},
+    return {{"folder", record_.folder},
+            {"last_good_at", time_or_null(record_.good_s)},
             {"verified_at", time_or_null(record_.verified_s)},
             {"is_beside_data", record_.good_s != 0 && record_.mount_point == data_mount_point_},
             {"is_running", is_running_ || is_requested_},

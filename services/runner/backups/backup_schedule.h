@@ -6,28 +6,26 @@
 #include <nlohmann/json_fwd.hpp>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 #include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/runtime/lifetime.h"
 #include "services/runner/backups/backup_record.h"
-#include "services/runner/settings.h"
 
 namespace gavel {
-namespace auction {
-class AuctionBook;
-}
 
-// Makes the backups into BACKUP_DIR, and reports their failures. Loop thread only; borrows all
-// parts.
+class HouseSettings;
+
+// Makes the backups into HouseSettings::backup_folder(), and reports their failures. Loop thread
+// only; borrows all parts.
 class BackupSchedule {
   public:
     struct Parts {
         Host& host;
-        const Settings& settings;
+        const HouseSettings& house;
+        ServiceClient& auctions;
         ServiceClient& accounts;
-        // Null while the services cannot answer a backup.
-        std::function<const auction::AuctionBook*()> book;
     };
 
     explicit BackupSchedule(Parts parts);
@@ -40,15 +38,17 @@ class BackupSchedule {
     // Ends a running backup without reporting a failure, and begins no other.
     void stop() { stop_.request_stop(); }
 
-    // The member `backup` of GET /api/setup.
-    nlohmann::json describe() const;
+    // The member `backup` of GET /api/setup; null without a folder.
+    nlohmann::json describe();
     bool is_failing() const { return record_.failed_s != 0; }
 
   private:
+    void follow_folder();
     void check();
+    void decide(const BackupRecord::House& house);
     void begin(const BackupRecord::House& house);
     void finish(BackupRecord record);
-    void mail_operators(const auction::AuctionBook& book);
+    void mail_operators(const std::vector<std::uint64_t>& operators);
     void save();
     std::int64_t now_s() const { return parts_.host.wall_clock_us() / 1'000'000; }
 
@@ -57,6 +57,7 @@ class BackupSchedule {
     const std::string data_mount_point_;
     BackupRecord record_;
     bool is_requested_ = false;
+    bool is_asking_ = false;  // for the state of the house
     bool is_running_ = false;
     std::stop_source stop_;
     Lifetime lifetime_;

@@ -7,9 +7,9 @@
 #include <stdexcept>
 
 #include "services/backup/backup_folder.h"
+#include "services/runner/house/outage_watch.h"
+#include "services/runner/house/saved_setup.h"
 #include "services/runner/programs.h"
-#include "services/runner/setup/outage_watch.h"
-#include "services/runner/setup/saved_setup.h"
 
 namespace gavel {
 

@@ -41,6 +41,15 @@ int rank_of_interface(const std::string& name) {
     return name.starts_with("en") || name.starts_with("eth") ? 1 : 2;
 }
 
+// An IPv6 client is identified by its /64 network (client_id_of()), so apart from loopback it never
+// matches an interface's address.
+bool is_own_address(const std::string& client) {
+    if (client == client_id_of("127.0.0.1")) return true;
+    const std::vector<WifiAddress> all = interface_addresses();
+    return std::any_of(all.begin(), all.end(),
+                       [&client](const WifiAddress& one) { return one.address == client; });
+}
+
 }  // namespace
 
 std::vector<WifiAddress> wifi_addresses() {
@@ -53,13 +62,18 @@ std::vector<WifiAddress> wifi_addresses() {
     return found;
 }
 
-// An IPv6 client is identified by its /64 network (client_id_of()), so apart from loopback it never
-// matches an interface's address.
-bool is_own_address(const std::string& client) {
-    if (client == client_id_of("127.0.0.1")) return true;
-    const std::vector<WifiAddress> all = interface_addresses();
-    return std::any_of(all.begin(), all.end(),
-                       [&client](const WifiAddress& one) { return one.address == client; });
+bool has_local_url(const Settings& settings) {
+    const std::string& host = settings.guard.public_host;
+    return host.empty() || host == "localhost" || host.starts_with("127.");
+}
+
+// Docker gives a browser on the host a private address. No other machine reaches a port that is
+// published on 127.0.0.1, unless a proxy leads there, and PUBLIC_URL tells if that one has HTTPS.
+bool is_on_server(const Settings& settings, const std::string& client) {
+    const bool has_plain_proxy =
+        !has_local_url(settings) && !settings.public_url.starts_with("https://");
+    return is_own_address(client) ||
+           (settings.is_published_on_loopback && !has_plain_proxy && is_private_ipv4(client));
 }
 
 // Checks only an address that was chosen on the Setup page. An address from the environment may
@@ -67,6 +81,7 @@ bool is_own_address(const std::string& client) {
 bool has_lost_address(const Environment& environment, const Settings& settings) {
     const std::string& host = settings.guard.public_host;
     return environment.source_of("PUBLIC_URL") == Environment::Source::page &&
+           settings.service == Service::all && settings.raft.join_url.empty() &&
            is_private_ipv4(host) && !is_own_address(host);
 }
 

@@ -17,8 +17,12 @@ struct WifiAddress {
 // of containers and tunnels last.
 std::vector<WifiAddress> wifi_addresses();
 
-// `client` is a JSONRequest::client().
-bool is_own_address(const std::string& client);
+// PUBLIC_URL is unset, or leads to the browser's own machine.
+bool has_local_url(const Settings& settings);
+
+// True for a browser on this machine, or on the host of its container. `client` is a
+// JSONRequest::client().
+bool is_on_server(const Settings& settings, const std::string& client);
 
 // True if the page has chosen an address in a Wi-Fi, and the machine no longer has it.
 bool has_lost_address(const Environment& environment, const Settings& settings);

@@ -18,6 +18,11 @@ inline constexpr std::int64_t backup_retry_seconds = 300;   // after a failure
 // A failed backup on a disk with less free space is reported as a full disk.
 inline constexpr std::uintmax_t backup_room_bytes = 64'000'000;
 inline constexpr std::size_t max_program_output_bytes = 4'000;  // its end is kept
+inline constexpr std::int64_t settings_poll_ms = 1'000;
+// Then a process's settings are unknown. It is shorter than the probes for the verdict on health.
+inline constexpr std::int64_t report_timeout_ms = 800;
+inline constexpr int max_settings_conflicts = 5;  // with other changes; then 503
+inline constexpr std::int64_t outage_check_ms = 250;
 inline constexpr std::int64_t alive_mark_ms = 10'000;
 inline constexpr std::int64_t outage_notice_seconds = 3'600;
 

@@ -6,8 +6,8 @@
 
 #include "common/http/headers.h"
 #include "common/http/response.h"
+#include "services/runner/house/page_settings.h"
 #include "services/runner/setup/limits.h"
-#include "services/runner/setup/saved_setup.h"
 
 namespace gavel {
 namespace {
@@ -54,20 +54,34 @@ std::string checked_setting_value(const std::string& name, const nlohmann::json&
 
 }  // namespace
 
+void require_unlocked(const std::string& name, Environment::Source source) {
+    const bool is_in_file = source == Environment::Source::file;
+    if (source != Environment::Source::environment && !is_in_file) return;
+    throw HTTPError({409, "setting_locked"},
+                    name + " is set in " +
+                        (is_in_file ? Environment::settings_file() : "the environment") +
+                        ", which takes precedence; change or remove it there");
+}
+
+SettingValues values_to_save(const Environment& present, const Environment& changed,
+                             const nlohmann::json& change) {
+    SettingValues values;
+    for (const PageSetting& setting : page_settings) {
+        const char* const name = setting.name;
+        if (!change.contains(name) && present.find(name) == changed.find(name)) continue;
+        values.merge(only_part(changed.page_values(), setting.part));
+        values.emplace(name, "");
+    }
+    return values;
+}
+
 Environment changed_environment(const Environment& present, const nlohmann::json& change) {
     if (!change.is_object()) throw bad_request("the settings must be an object");
     SettingValues values = present.page_values();
     for (const auto& member : change.items()) {
         const std::string& name = member.key();
         check_setting_name(name);
-        const Environment::Source source = present.source_of(name.c_str());
-        if (source == Environment::Source::environment || source == Environment::Source::file) {
-            const bool is_in_file = source == Environment::Source::file;
-            throw HTTPError({409, "setting_locked"},
-                            name + " is set in " +
-                                (is_in_file ? Environment::settings_file() : "the environment") +
-                                ", which takes precedence; change or remove it there");
-        }
+        require_unlocked(name, present.source_of(name.c_str()));
         const std::string value = checked_setting_value(name, member.value());
         values.erase(name);
         if (!value.empty()) values[name] = value;

@@ -10,4 +10,12 @@ namespace gavel {
 // it. Throws HTTPError 400, or 409 for a setting that the page cannot change here. Pure.
 Environment changed_environment(const Environment& present, const nlohmann::json& change);
 
+// What to save for such a request: the whole parts that it names or changes, and "" for each
+// setting that it unsets.
+SettingValues values_to_save(const Environment& present, const Environment& changed,
+                             const nlohmann::json& change);
+
+// Throws HTTPError 409 if the source of a setting takes precedence over the page.
+void require_unlocked(const std::string& name, Environment::Source source);
+
 }  // namespace gavel

@@ -1,56 +1,31 @@
 #include "services/runner/setup/setup_service.h"
 
-#include <array>
+#include <algorithm>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/http/client/forwarding.h"
 #include "common/http/url.h"
-#include "common/metrics/metrics_page.h"
-#include "services/accounts/delivery_handler.h"
 #include "services/auction/book/auction_book.h"
 #include "services/contract/input.h"
+#include "services/gateway/accounts/account_lookup.h"
+#include "services/node/auction_node.h"
 #include "services/runner/backups/backup_place.h"
+#include "services/runner/house/house_settings.h"
+#include "services/runner/house/saved_setup.h"
 #include "services/runner/setup/addresses.h"
-#include "services/runner/setup/connection_tests.h"
 #include "services/runner/setup/limits.h"
-#include "services/runner/setup/saved_setup.h"
 #include "services/runner/setup/settings_change.h"
+#include "services/runner/setup/setup_agent.h"
 
 namespace gavel {
 namespace {
 
-nlohmann::json text_or_null(const std::string& text) {
-    return text.empty() ? nlohmann::json() : nlohmann::json(text);
-}
-
-nlohmann::json describe_settings(const Environment& environment) {
-    constexpr std::array sources{"environment", "file", "page", "default"};
-    nlohmann::json all;
-    for (const auto& [name, is_secret] : page_settings) {
-        const auto value = environment.find(name);
-        const auto source = static_cast<std::size_t>(environment.source_of(name));
-        all[name] = {{"source", sources.at(source)}, {"is_set", value.has_value()}};
-        if (value && !is_secret) all[name]["value"] = *value;
-    }
-    return all;
-}
-
-// Leaves out the user name, because some providers use the password as the user name.
-nlohmann::json describe_mail(const std::optional<MailServer>& server) {
-    if (!server) return nullptr;
-    std::string_view authority = server->url;
-    authority.remove_prefix(authority.find("//") + 2);
-    return {{"server", authority.substr(0, authority.find('/'))}, {"from", server->from}};
-}
-
 // False for a house that has only its first operator.
 bool may_have_printed_codes(const auction::AuctionBook& book) {
     return book.accounts().last() > 1 || !book.sales().all().empty() || book.created_count() > 0;
-}
-
-HTTPError still_starting() {
-    return {503, "the server is starting, try again", {{"Retry-After", "1"}}};
 }
 
 // QR codes with such a URL have never worked on another device, so changing the URL breaks none.
@@ -62,32 +37,49 @@ HTTPError cannot_save(const std::runtime_error& error) {
     return {{409, "not_saved"}, std::string("nothing was changed: ") + error.what()};
 }
 
+nlohmann::json settings_in_force(const SetupReports& reports) {
+    nlohmann::json all = reports.all.front().settings;
+    for (const PageSetting& setting : page_settings) {
+        const nlohmann::json& used = reports.speaking_for_setting(setting.name).settings;
+        if (used.contains(setting.name)) all[setting.name] = used[setting.name];
+    }
+    return all;
+}
+
+std::set<std::string> unset_among(const auto& names, const SetupReports& reports) {
+    std::set<std::string> unset(names.begin(), names.end());
+    std::erase_if(unset, [&reports](const std::string& name) {
+        return reports.speaking_for_setting(name).source_of(name) != Environment::Source::none;
+    });
+    return unset;
+}
+
 }  // namespace
 
 SetupService::SetupService(Parts parts)
     : JSONRequestHandler("setup"),
       parts_(std::move(parts)),
+      own_agent_(parts_.host.loop(), parts_.agent),
+      probe_(parts_.host.loop(), limits::report_timeout_ms,
+             [this] {
+                 std::vector<gateway::SharedProbe::Target> targets;
+                 asked_.clear();
+                 for (const auto& other : parts_.others()) {
+                     asked_.push_back(other.address);
+                     targets.push_back({other.client, "/setup/report"});
+                 }
+                 return targets;
+             }),
       started_us_(parts_.host.wall_clock_us()) {
     const RoutePolicy here = internal(AnsweredBy::receiver);
-    route("GET", "/setup", here, &SetupService::describe);
+    route("GET", "/setup", here, &SetupService::read);
     route("GET", "/setup/problems", here, &SetupService::list_problems);
     route("PATCH", "/setup", here, &SetupService::change);
     route("POST", "/setup/test", here, &SetupService::test);
-    route("POST", "/setup/backup", here, &SetupService::back_up_now);
-    route("GET", "/setup/backup", here, &SetupService::download);
+    route("POST", "/setup/backup", here, &SetupService::pass_to_backups);
+    route("GET", "/setup/backup", here, &SetupService::pass_to_backups);
     route("POST", "/setup/dismiss", here, &SetupService::dismiss);
-    const Settings& settings = parts_.settings;
-    if (!parts_.settings.has_all_data()) {
-        if (settings.backup_dir.empty()) return;
-        service_logger("gavel")->warn(
-            "BACKUP_DIR has no effect with SERVICE or AUCTION_LOG=memory:; see docs/backup.md");
-        return;
-    }
     wait_for_book();
-    downloads_ = std::make_unique<BackupDownload>(parts_.host, settings.data_dir);
-    if (settings.backup_dir.empty()) return;
-    backups_ = std::make_unique<BackupSchedule>(
-        BackupSchedule::Parts{parts_.host, settings, parts_.accounts, parts_.book});
 }
 
 void SetupService::wait_for_book() {
@@ -98,96 +90,206 @@ void SetupService::wait_for_book() {
 }
 
 bool SetupService::finish_start() {
-    if (outages_ != nullptr || !parts_.settings.has_all_data()) return true;
-    const auction::AuctionBook* const book = parts_.book();
-    if (book == nullptr) return false;
     const Settings& settings = parts_.settings;
-    outages_ = std::make_unique<OutageWatch>(parts_.host, settings.data_dir, parts_.book);
+    if (has_finished_start_ || !settings.has_all_data()) return true;
+    if (!parts_.house.has_state()) return false;
+    has_finished_start_ = true;
+    const auction::AuctionBook& book = parts_.node->house()->live().book();
     SavedSetup::try_update(settings.data_dir, [&](SavedSetup& saved) {
         const std::string before = std::exchange(saved.url, settings.public_url);
         if (saved.former_url == saved.url) {
             saved.former_url.clear();
-        } else if (before != saved.url && !is_local_url(before) && may_have_printed_codes(*book)) {
+        } else if (before != saved.url && !is_local_url(before) && may_have_printed_codes(book)) {
             saved.former_url = before;
         }
     });
     return true;
 }
 
-void SetupService::shut_down() {
-    stop_test_.request_stop();
-    if (backups_) backups_->stop();
-    if (downloads_) downloads_->stop();
+bool SetupService::is_single() const {
+    return parts_.settings.service == Service::all && parts_.settings.raft.join_url.empty() &&
+           (parts_.node == nullptr || parts_.node->is_alone());
 }
 
-Response SetupService::list_problems(const JSONRequest&) {
-    using nlohmann::json;
-    json problems = json::array();
-    if (backups_ && backups_->is_failing()) {
-        problems.push_back(json{{"code", "backup_failing"}, {"subject", ""}});
-    }
-    return JSONResponse(200, {{"problems", problems}, {"backup_service", nullptr}});
-}
-
-void SetupService::append_to(MetricsPage& page) const {
-    page.gauge("gavel_backup_failing", "1 if the last scheduled backup has failed, else 0.", {},
-               backups_ && backups_->is_failing() ? 1 : 0);
+bool SetupService::is_fixed(const std::string& name) const {
+    const SetupPart part = page_setting(name).part;
+    return !is_single() && (part == setup_part::address || part == setup_part::machine);
 }
 
 const char* SetupService::read_only_because() const {
-    if (parts_.settings.service != Service::all || parts_.has_other_machines()) {
-        return "several_processes";
-    }
-    return parts_.settings.has_all_data() ? nullptr : "in_memory";
+    if (is_single()) return parts_.settings.has_all_data() ? nullptr : "in_memory";
+    if (!parts_.house.state().can_change) return "several_processes";
+    return parts_.house.state().is_durable ? nullptr : "in_memory";
 }
 
-void SetupService::require_changeable() const {
-    if (is_restarting_) throw HTTPError(503, "the server restarts", {{"Retry-After", "1"}});
-    if (read_only_because() == nullptr) return;
-    throw HTTPError({409, "setup_read_only"},
-                    "with several machines, separate services or AUCTION_LOG=memory:, settings "
-                    "are changed in the environment of each process");
+// ---- The other processes -----------------------------------------------------------------------
+
+std::string SetupService::own_name() const {
+    if (is_single()) return "";
+    if (parts_.node == nullptr) return "gateway";
+    for (const auto& member : parts_.node->members()) {
+        const bool is_other = std::ranges::count(asked_, member.address) > 0;
+        if (member.client != nullptr && !is_other) return member.address;
+    }
+    return "";
+}
+
+void SetupService::ask_processes(const Responder& respond, const UseReports& then) {
+    probe_.read([this, respond, then](const std::vector<gateway::SharedProbe::Answer>& answers) {
+        SetupReports reports{{parts_.agent.report()}};
+        reports.all.front().process = own_name();
+        for (std::size_t i = 0; i < answers.size(); ++i) {
+            auto report = SetupReport::from_json(answers[i].object());
+            if (report) reports.all.emplace_back(std::move(*report)).process = asked_[i];
+        }
+        try {
+            then(reports);
+        } catch (const HTTPError& refusal) {
+            respond(JSONResponse::error(refusal));
+        } catch (const ConfigError& damage) {
+            respond(JSONResponse::error(500, damage.what()));
+        }
+    });
+}
+
+void SetupService::with_reports(const Responder& respond, const UseReports& then) {
+    parts_.house.refresh(lifetime_.guard([this, respond, then] { ask_processes(respond, then); }));
+}
+
+std::vector<SetupPart> SetupService::unknown_parts(const SetupReports& reports) const {
+    std::vector<SetupPart> unknown{setup_part::mail, setup_part::cards};
+    if (parts_.settings.backup_url) unknown.push_back(setup_part::backup);
+    std::erase_if(unknown,
+                  [&](SetupPart part) { return reports.responsible_for(part) != nullptr; });
+    return unknown;
+}
+
+void SetupService::require_known(const SetupReports& reports, SetupPart part) const {
+    if (std::ranges::count(unknown_parts(reports), part) == 0) return;
+    throw HTTPError(503,
+                    "the service that uses the settings for " + std::string(part) +
+                        " does not answer, try again",
+                    {{"Retry-After", "1"}});
+}
+
+void SetupService::test(const JSONRequest& request, const Responder& respond) {
+    const std::string named = text_member(request.object(), "part");
+    const auto* const part = std::ranges::find(setup_part::all, named);
+    pass_to(part == setup_part::all.end() ? setup_part::machine : *part, request, respond);
+}
+
+void SetupService::pass_to_backups(const JSONRequest& request, const Responder& respond) {
+    pass_to(setup_part::backup, request, respond);
+}
+
+void SetupService::pass_to(SetupPart part, const JSONRequest& request, const Responder& respond) {
+    ServiceRequest outgoing =
+        following(request, request.method(), request.target(), request.body());
+    outgoing.timeout_ms = limits::response_timeout_ms;
+    outgoing.takes_stream = true;
+    ask_processes(respond, [this, part, outgoing, respond](const SetupReports& reports) {
+        // Releases up to 0.5, and services with another secret, leave the tests to the gateway.
+        if (read_only_because() == nullptr) require_known(reports, part);
+        ServiceClient* agent = &own_agent_;
+        for (const auto& other : parts_.others()) {
+            if (other.address == reports.speaking_for(part).process) agent = other.client;
+        }
+        agent->send(outgoing, [respond](ServiceResult result) {
+            const Headers all = result.response.headers;
+            Response response = passed_back(std::move(result), "responsible service");
+            for (const char* name : {"Content-Disposition", "Cache-Control"}) {
+                if (const auto value = all.find(name)) response.headers.set(name, *value);
+            }
+            respond(std::move(response));
+        });
+    });
 }
 
 // ---- Reading -----------------------------------------------------------------------------------
 
-Response SetupService::describe(const JSONRequest&) {
+void SetupService::read(const JSONRequest&, const Responder& respond) {
+    with_reports(respond, [this, respond](const SetupReports& reports) {
+        finish_start();
+        advance_start(reports);
+        respond(JSONResponse(200, describe(reports)));
+    });
+}
+
+void SetupService::list_problems(const JSONRequest&, const Responder& respond) {
+    ask_processes(respond, [this, respond](const SetupReports& reports) {
+        nlohmann::json found{{"problems", reports.problems()}, {"backup_service", nullptr}};
+        const auto add = [&found](const char* code) {
+            found["problems"].push_back({{"code", code}, {"subject", ""}});
+        };
+        if (!unset_among(parts_.house.missing_secrets(), reports).empty())
+            add("secrets_unreadable");
+        if (parts_.settings.backup_url) {
+            const bool answers = reports.responsible_for(setup_part::backup) != nullptr;
+            found["backup_service"] = answers;
+            if (!answers) add("backup_service_lost");
+        }
+        respond(JSONResponse(200, found));
+    });
+}
+
+// After a change, clients poll until `started_at` differs. So it advances once all processes that
+// answer have the change in force, also if none has restarted.
+void SetupService::advance_start(const SetupReports& reports) {
+    const auto is_behind = [wanted = parts_.house.state().setup.revision](const SetupReport& one) {
+        return one.revision < wanted;
+    };
+    if (is_restarting_ || !parts_.house.has_state() ||
+        std::ranges::any_of(reports.all, is_behind)) {
+        return;
+    }
+    const SettingValues& values = parts_.house.environment().page_values();
+    if (std::exchange(has_saved_, false) || shown_values_.value_or(values) != values) {
+        started_us_ = std::max(parts_.host.wall_clock_us(), started_us_ + 1'000);
+    }
+    shown_values_ = values;
+}
+
+nlohmann::json SetupService::describe(const SetupReports& reports) {
     using nlohmann::json;
-    finish_start();
     const Settings& settings = parts_.settings;
-    const SavedSetup saved =
-        parts_.settings.has_all_data() ? SavedSetup::read(settings.data_dir) : SavedSetup();
+    SavedSetup saved = settings.has_all_data() ? SavedSetup::read(settings.data_dir) : SavedSetup();
+    for (const std::string& name : parts_.house.missing_secrets()) saved.to_enter.insert(name);
+    std::set<std::string> disputed;
+    for (const SetupReport& one : reports.all) {
+        if (saved.failure.empty()) saved.failure = one.failure;
+        disputed.insert(one.disputed_parts.begin(), one.disputed_parts.end());
+    }
     const char* const read_only = read_only_because();
-    json setup{{"settings", describe_settings(parts_.environment)},
+    json setup{{"settings", settings_in_force(reports)},
                {"read_only", read_only == nullptr ? json() : json(read_only)},
+               {"read_only_settings", json::array()},
+               {"unknown_parts", unknown_parts(reports)},
+               {"disputed_parts", disputed},
                {"is_package", is_sandboxed()},
+               {"is_compose", parts_.house.environment().find("PUBLISH_ADDRESS").has_value()},
                {"started_at", static_cast<double>(started_us_) / 1e6},
                {"failure", text_or_null(saved.failure)},
                {"address", describe_address(saved.former_url)},
-               {"mail", describe_mail(settings.mail_server)},
-               {"cards", nullptr},
-               {"backup", backups_ ? backups_->describe() : json()},
-               {"can_download", downloads_ != nullptr},
-               {"to_enter", json::array()},
+               {"mail", reports.speaking_for(setup_part::mail).mail},
+               {"cards", reports.speaking_for(setup_part::cards).cards},
+               {"backup", reports.speaking_for(setup_part::backup).backup},
+               {"can_download", reports.responsible_for(setup_part::backup) != nullptr},
+               {"to_enter", unset_among(saved.to_enter, reports)},
                {"outage", nullptr}};
-    if (!settings.stripe.secret_key.empty()) {
-        setup["cards"] = {{"test_mode", !settings.stripe.is_live()}};
+    for (const PageSetting& setting : page_settings) {
+        if (is_fixed(setting.name)) setup["read_only_settings"].push_back(setting.name);
     }
-    for (const std::string& name : saved.to_enter) {
-        if (!parts_.environment.find(name.c_str())) setup["to_enter"].push_back(name);
+    const HouseSetup& house = parts_.house.state().setup;
+    const std::int64_t since_s = parts_.host.wall_clock_us() / 1'000'000 - house.outage_until_s;
+    if (house.outage_from_s != 0 && since_s < limits::outage_notice_seconds) {
+        setup["outage"] = {{"from", house.outage_from_s}, {"until", house.outage_until_s}};
     }
-    // An outage is not shown if there are other machines, because they may have kept serving.
-    const std::int64_t since_s = parts_.host.wall_clock_us() / 1'000'000 - saved.outage_until_s;
-    if (since_s < limits::outage_notice_seconds && read_only == nullptr) {
-        setup["outage"] = {{"from", saved.outage_from_s}, {"until", saved.outage_until_s}};
-    }
-    return JSONResponse(200, setup);
+    return setup;
 }
 
 nlohmann::json SetupService::describe_address(const std::string& former_url) const {
     const Settings& settings = parts_.settings;
-    const std::string& host = settings.guard.public_host;
-    const bool is_local = host.empty() || host == "localhost" || host.starts_with("127.");
+    const bool is_local = has_local_url(settings);
     nlohmann::json choices = nlohmann::json::array();
     for (const auto& [address, interface] : wifi_addresses()) {
         const std::string url = "http://" + ServiceURL{address, settings.frontend_port}.authority();
@@ -200,44 +302,116 @@ nlohmann::json SetupService::describe_address(const std::string& former_url) con
                      : is_local                ? "computer"
                                                : "wifi"},
             {"is_port_closed", is_loopback && settings.guard.trusted_proxies.empty()},
-            {"is_lost", has_lost_address(parts_.environment, settings)},
+            {"is_lost", is_single() && has_lost_address(parts_.house.environment(), settings)},
             {"former_url", text_or_null(former_url)},
             {"choices", std::move(choices)}};
 }
 
 // ---- Changing ----------------------------------------------------------------------------------
 
+Environment SetupService::checked_change(const nlohmann::json& change,
+                                         const SetupReports& reports) const {
+    if (is_restarting_) throw HTTPError(503, "the server restarts", {{"Retry-After", "1"}});
+    if (read_only_because() != nullptr) {
+        throw HTTPError({409, "setup_read_only"},
+                        "settings can be changed here only if the log is on disk, all processes "
+                        "share the cluster's secret, and all nodes are upgraded; until then, "
+                        "change them in the environment of each process");
+    }
+    for (const auto& member : change.items()) {
+        const std::string& name = member.key();
+        if (is_fixed(name)) {
+            throw HTTPError({409, "setup_read_only"},
+                            "with several machines or separate services, " + name +
+                                " is changed in the environment of each process");
+        }
+        require_known(reports, page_setting(name).part);
+        require_unlocked(name, reports.speaking_for_setting(name).source_of(name));
+    }
+    return changed_environment(parts_.house.environment(), change);
+}
+
 void SetupService::change(const JSONRequest& request, const Responder& respond) {
-    require_changeable();
-    const Environment changed = changed_environment(parts_.environment, request.object());
-    const auto folder = changed.find("BACKUP_DIR");
-    if (!folder || !request.object().contains("BACKUP_DIR")) return save(changed, respond);
-    run_test(test_of_folder(*folder), [this, changed, respond](const Diagnosis& found) {
-        if (found.cause.empty()) return save(changed, respond);
-        respond(JSONResponse::error(400, "BACKUP_DIR: " + found.detail));
+    with_reports(respond, [this, wanted = request.object(), respond](const SetupReports& reports) {
+        const auto folder = checked_change(wanted, reports).find("BACKUP_DIR");
+        if (!folder || !wanted.contains("BACKUP_DIR")) return save(wanted, reports, respond);
+        const auto finish = [this, wanted, reports](const nlohmann::json& found,
+                                                    const Responder& answer) {
+            if (found.at("cause").is_null()) return save(wanted, reports, answer);
+            throw bad_request("BACKUP_DIR: " + text_member(found, "detail"));
+        };
+        const nlohmann::json body{{"part", "backup"}, {"settings", {{"BACKUP_DIR", *folder}}}};
+        ServiceRequest tested = by_house("POST", "/setup/test", json_text(body));
+        tested.timeout_ms = limits::response_timeout_ms;
+        pass_on(own_agent_, "backup folder", std::move(tested),
+                gateway::with_object(respond, lifetime_.guard(finish)));
     });
 }
 
-void SetupService::save(const Environment& changed, const Responder& respond) {
-    const bool restarts = changed.page_values() != parts_.environment.page_values();
+// Checks the change again, because another one may have come during the test of a folder.
+void SetupService::save(const nlohmann::json& change, const SetupReports& reports,
+                        const Responder& respond) {
+    const Environment& present = parts_.house.environment();
+    const Environment changed = checked_change(change, reports);
+    const SettingValues values = values_to_save(present, changed, change);
+    const auto is_decided = [&values](const SetupReport& one) {
+        return std::ranges::any_of(one.disputed_parts, [&values](const std::string& part) {
+            return !only_part(values, part).empty();
+        });
+    };
+    const bool has_effect = changed.page_values() != present.page_values() ||
+                            std::ranges::any_of(reports.all, is_decided);
+    nlohmann::json body{{"settings", settings_in_force(reports)}, {"restarts", has_effect}};
+    const nlohmann::json described = describe_settings(changed);
+    for (const auto& [name, value] : values) body["settings"][name] = described.at(name);
+
+    if (is_single() &&
+        needing_restart(changed.page_values()) != needing_restart(present.page_values())) {
+        save_for_trial(values);
+        respond(JSONResponse(200, body));
+        is_restarting_ = true;
+        return parts_.restart();
+    }
+    const auto finish = [this, values, body, has_effect](const nlohmann::json&,
+                                                         const Responder& answer) {
+        save_on_machine(values);
+        has_saved_ = has_saved_ || has_effect;
+        answer(JSONResponse(200, body));
+    };
+    parts_.house.change([values](OpenedSetup& house) { house.choose(values); },
+                        Responder(gateway::with_object(respond, lifetime_.guard(finish))));
+}
+
+void SetupService::save_for_trial(const SettingValues& values) {
     try {
-        require_changeable();  // another change may have come during the test
         SavedSetup::update(parts_.settings.data_dir, [&](SavedSetup& saved) {
             saved.failure.clear();
             saved.trial_starts = 0;
-            if (restarts) saved.trial = changed.page_values();
+            saved.trial = with_parts(parts_.house.own_values(), values);
         });
-    } catch (const HTTPError& refusal) {
-        return respond(JSONResponse::error(refusal));
     } catch (const std::runtime_error& error) {
-        return respond(JSONResponse::error(cannot_save(error)));
+        throw cannot_save(error);
     }
-    respond(JSONResponse(200, {{"settings", describe_settings(changed)}, {"restarts", restarts}}));
-    is_restarting_ = restarts;
-    if (restarts) parts_.restart();
 }
 
-Response SetupService::dismiss(const JSONRequest& request) {
+// The log has the house's parts of `values` by now, so the file must no longer override them.
+void SetupService::save_on_machine(const SettingValues& values) {
+    if (!parts_.settings.has_all_data()) return;
+    SettingValues own = with_parts(parts_.house.own_values(), values);
+    for (const auto& [name, value] : without_part(values, setup_part::machine)) own.erase(name);
+    try {
+        parts_.house.change_own_values(own);
+    } catch (const std::runtime_error& error) {
+        throw HTTPError({409, "not_saved"},
+                        std::string("this machine's settings were not changed: ") + error.what());
+    }
+    SavedSetup::try_update(parts_.settings.data_dir, [&values](SavedSetup& saved) {
+        saved.failure.clear();
+        for (const auto& [name, value] : values) saved.to_enter.erase(name);
+    });
+}
+
+void SetupService::dismiss(const JSONRequest& request, const Responder& respond) {
     const std::string notice = text_member(request.object(), "notice");
     const auto forget = [&notice](SavedSetup& saved) {
         if (notice == "outage") {
@@ -259,86 +433,13 @@ Response SetupService::dismiss(const JSONRequest& request) {
     } catch (const std::runtime_error& error) {
         throw cannot_save(error);
     }
-    return no_content();
-}
-
-// ---- Tests and backups -------------------------------------------------------------------------
-
-void SetupService::test(const JSONRequest& request, const Responder& respond) {
-    const nlohmann::json& object = request.object();
-    const Settings tried = Settings::read(changed_environment(
-        parts_.environment, object.value("settings", nlohmann::json::object())));
-    const std::string part = text_member(object, "part");
-    Test work;
-    if (part == "mail") {
-        if (!tried.mail_server) throw bad_request("MAIL_URL is not set");
-        // The provider may replace the token, and only the server's own connection stores that.
-        if (tried.mail_server->oauth && !tried.mail_server->oauth->refresh_token.empty()) {
-            throw HTTPError(409,
-                            "settings with a refresh token cannot be tested before they are saved: "
-                            "save them, then send a test mail under Mails");
-        }
-        work = std::bind_front(test_mail_server, tried, accounts::read_email(object),
-                               accounts::read_language(object));
-    } else if (part == "cards") {
-        if (tried.stripe.secret_key.empty()) throw bad_request("STRIPE_SECRET_KEY is not set");
-        work = std::bind_front(test_stripe_key, tried);
-    } else if (part == "backup") {
-        if (tried.backup_dir.empty()) throw bad_request("BACKUP_DIR is not set");
-        work = test_of_folder(tried.backup_dir);
-    } else {
-        throw bad_request("part must be mail, cards or backup");
-    }
-    run_test(std::move(work), [respond](const Diagnosis& found) {
-        respond(
-            JSONResponse(200, {{"cause", text_or_null(found.cause)}, {"detail", found.detail}}));
-    });
-}
-
-// The current backup folder is not required to be empty, because it may contain the files of an
-// interrupted first backup.
-SetupService::Test SetupService::test_of_folder(const std::string& folder) const {
-    if (folder == parts_.settings.backup_dir || !parts_.settings.has_all_data()) {
-        return [folder](const std::stop_token&) { return test_backup_folder(folder); };
-    }
-    const std::string log_id = parts_.log_id();
-    if (log_id.empty()) throw still_starting();
-    return [=](const std::stop_token&) { return test_new_backup_folder(folder, log_id); };
-}
-
-void SetupService::run_test(Test work, std::function<void(const Diagnosis&)> then) {
-    if (std::exchange(is_testing_, true)) {
-        throw HTTPError(503, "another test is running, try again", {{"Retry-After", "2"}});
-    }
-    if (thread_ == nullptr) thread_ = parts_.host.make_thread("setup", {});
-    stop_test_ = {};
-    Scheduler& loop = parts_.host.loop();
-    loop.call_after_ms(limits::connection_test_ms,
-                       [stop = stop_test_]() mutable { stop.request_stop(); });
-    auto finish = lifetime_.guard([this, then = std::move(then)](const Diagnosis& found) {
-        is_testing_ = false;
-        then(found);
-    });
-    // The task moves `finish` back to the loop, where its responder must be destroyed.
-    static_cast<void>(thread_->submit([&loop, work = std::move(work), finish = std::move(finish),
-                                       cancelled = stop_test_.get_token()]() mutable {
-        loop.post(std::bind_front(std::move(finish), work(cancelled)));
-    }));
-}
-
-Response SetupService::back_up_now(const JSONRequest&) {
-    if (backups_ == nullptr) throw HTTPError(409, "BACKUP_DIR is not set");
-    backups_->request();
-    return no_content();
-}
-
-void SetupService::download(const JSONRequest&, const Responder& respond) {
-    if (downloads_ == nullptr) {
-        throw HTTPError({409, "setup_read_only"},
-                        "with separate services, make a backup with `gavel backup`");
-    }
-    if (parts_.book() == nullptr) throw still_starting();
-    downloads_->send(respond);
+    // The end of an outage stays, since the lots that wait after it need that time.
+    const auto forget_in_house = [notice](OpenedSetup& house) {
+        if (notice == "outage") house.setup.outage_from_s = 0;
+        if (notice == "to_enter") house.forget_missing_secrets();
+    };
+    parts_.house.refresh(lifetime_.guard(
+        [this, forget_in_house, respond] { parts_.house.change(forget_in_house, respond); }));
 }
 
 }  // namespace gavel

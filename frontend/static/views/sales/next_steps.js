@@ -57,7 +57,7 @@ export class NextSteps {
       sale === undefined ? texts.staff.next : `${texts.staff.next}: ${sale.name}`);
     const ofServer = setup?.read_only === null ? stepsOf(setup) : [];
     this.#show([
-      ...ofServer.slice(0, 1),
+      ...(setup?.read_only_settings?.includes('PUBLIC_URL') ? [] : ofServer.slice(0, 1)),
       { words: texts.staff.stepHouse, href: '#/operators/house', without: texts.setup.withoutHouse,
         isDone: house.profile.name !== '' && house.currency !== null },
       ...ofServer.slice(1),

@@ -63,7 +63,7 @@ export class AddressPart {
     this.#open.hidden = choices.length === 0 || (isOpen && choices.every((one) => one.url === url));
     this.#open.classList.toggle('button-primary', !isOpen);
     this.#close.hidden = kind === 'computer';
-    this.#internet.hidden = kind === 'internet';
+    this.#internet.hidden = kind === 'internet' || setup.is_compose === true;
     this.#phoneTest.hidden = !isOpen;
     setText(this.#arrival, arrived === null ? texts.setup.noPhoneYet
       : texts.setup.phoneArrived({ time: formatTime(arrived) }));

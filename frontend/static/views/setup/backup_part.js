@@ -118,7 +118,7 @@ export class BackupPart {
 /** @param {Api.Setup} setup */
 function stateOf({ backup, settings, can_download: hasData }) {
   if (backup === null) return hasData ? texts.setup.noBackups : texts.setup.backupsElsewhere;
-  const folder = settings.BACKUP_DIR.value ?? '';
+  const folder = backup.folder ?? settings.BACKUP_DIR.value ?? '';
   const last = backup.last_good_at === null ? texts.setup.noBackupYet({ folder })
     : texts.setup.lastBackup({ folder, time: formatFullTime(backup.last_good_at) });
   return backup.is_running ? `${last} ${texts.setup.backingUp}` : last;

@@ -42,9 +42,12 @@ export class SetupForm {
   draw(setup) {
     const locked = this.#names.filter((name) => isLocked(setup, name));
     const isInFile = locked.some((name) => setup.settings[name].source === 'file');
-    setText(this.#locked, locked.length === 0 ? ''
-      : (isInFile ? texts.setup.inFile : texts.setup.inEnvironment)({ names: locked.join(', ') }));
-    this.#form.hidden = locked.length > 0 || !mayChange(setup);
+    const fixed = this.#names.filter((name) => setup.read_only_settings?.includes(name));
+    const words = isInFile ? texts.setup.inFile : texts.setup.inEnvironment;
+    let reason = locked.length === 0 ? '' : words({ names: locked.join(', ') });
+    if (fixed.length > 0) reason = texts.setup.ofEachProcess({ name: fixed[0] });
+    setText(this.#locked, reason);
+    this.#form.hidden = reason !== '' || !mayChange(setup);
   }
 
   /**

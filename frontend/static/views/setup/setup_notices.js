@@ -22,6 +22,12 @@ const TO_ENTER = {
   BACKUP_DIR: { part: 'backup', words: texts.setup.enterFolder },
 };
 
+/** @type {Record<string, string>} */
+const PARTS = {
+  address: texts.setup.address, mail: texts.setup.mail, cards: texts.setup.cards,
+  backup: texts.setup.backups,
+};
+
 export class SetupNotices {
   #watch;
   #list = element('div');
@@ -41,7 +47,9 @@ export class SetupNotices {
     const { outage, address, failure, to_enter: toEnter } = setup;
     const backup = openPart === 'backup' ? null : setup.backup?.failure;
     const isLost = address.is_lost && openPart !== 'address';
-    const drawn = JSON.stringify([outage, isLost, address.former_url, backup, failure, toEnter]);
+    const disputed = setup.disputed_parts ?? [];
+    const drawn = JSON.stringify(
+      [outage, isLost, address.former_url, backup, failure, toEnter, disputed]);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
     const missing = toEnter.flatMap((name) => TO_ENTER[name] ?? []);
@@ -57,6 +65,8 @@ export class SetupNotices {
         actions(linkTo('backup', texts.setup.backups, 'button'))),
       failure && notice(texts.setup.notStarted({ reason: failure }),
         actions(this.#dismissal('failure'))),
+      disputed.length > 0 && notice(texts.setup.disputed,
+        actions(...disputed.map((part) => linkTo(part, PARTS[part] ?? part, 'button')))),
       missing.length > 0 && notice(texts.setup.restored,
         element('ul', { className: 'setup-list' },
           ...missing.map(({ part, words }) => element('li', {}, linkTo(part, words)))),

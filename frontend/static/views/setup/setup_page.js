@@ -27,7 +27,7 @@ export class SetupPage {
   #refusal = element('p');
   #link = command('');
   #barrier = element('div', { className: 'setup-notice', hidden: true }, this.#refusal, this.#link);
-  #waiting = element('p', { textContent: texts.shell.loading });
+  #waiting = element('p');
   #chosen = 'address';
 
   /**
@@ -79,9 +79,11 @@ export class SetupPage {
 
   draw() {
     const { setup } = this.#watch;
-    this.#waiting.hidden = setup !== null;
+    const isKnown = setup !== null && !setup.unknown_parts?.includes(this.#chosen);
+    this.#waiting.hidden = isKnown;
+    setText(this.#waiting, setup === null ? texts.shell.loading : texts.setup.unknownPart);
     for (const { name, tab, section } of this.#parts) {
-      section.hidden = setup === null || name !== this.#chosen;
+      section.hidden = !isKnown || name !== this.#chosen;
       if (name === this.#chosen) tab.setAttribute('aria-current', 'page');
       else tab.removeAttribute('aria-current');
     }
@@ -92,7 +94,8 @@ export class SetupPage {
   }
 
   /** @param {Api.Setup} setup */
-  #drawBarrier({ read_only: readOnly, refusal, is_package: isPackage, address }) {
+  #drawBarrier(setup) {
+    const { read_only: readOnly, refusal, address } = setup;
     const words = {
       several_processes: texts.setup.severalProcesses,
       in_memory: texts.setup.inMemory,
@@ -104,6 +107,8 @@ export class SetupPage {
     setText(this.#refusal, reason === null ? '' : words[reason]);
     this.#link.hidden = readOnly !== null;
     const number = this.#identity.account?.number ?? '';
-    setText(this.#link, `${isPackage ? 'sudo ' : 'build/run/'}gavel link --setup ${number}`);
+    const onHost = setup.is_package ? 'sudo ' : 'build/run/';
+    const prefix = setup.is_compose ? 'docker compose exec accounts_service ' : onHost;
+    setText(this.#link, `${prefix}gavel link --setup ${number}`);
   }
 }

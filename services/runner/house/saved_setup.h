@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -12,36 +11,15 @@
 
 namespace gavel {
 
-// A setting that the page Setup may change.
-struct PageSetting {
-    const char* name;
-    bool is_secret;  // no response has its value
-};
-inline constexpr std::array page_settings{
-    PageSetting{"PUBLIC_URL", false},
-    PageSetting{"ACCESS", false},
-    PageSetting{"FRONTEND_BIND_ADDRESS", false},
-    PageSetting{"MAIL_URL", true},
-    PageSetting{"MAIL_OAUTH_URL", false},
-    PageSetting{"MAIL_OAUTH_CLIENT_ID", false},
-    PageSetting{"MAIL_OAUTH_CLIENT_SECRET", true},
-    PageSetting{"MAIL_OAUTH_REFRESH_TOKEN", true},
-    PageSetting{"MAIL_OAUTH_SCOPE", false},
-    PageSetting{"STRIPE_SECRET_KEY", true},
-    PageSetting{"STRIPE_WEBHOOK_SECRET", true},
-    PageSetting{"BACKUP_DIR", false},
-    PageSetting{"BACKUP_INTERVAL_SECONDS", false},
-};
-bool is_page_setting(const std::string& name);
-
-// The private file setup.json in DATA_DIR: the settings from the page, and what the page has to
-// tell the operator. It is replaced as a whole, so a kill leaves either the old file or the new
-// one.
+// The private file setup.json in DATA_DIR: this machine's settings from the page, those of the
+// house that have not moved to the log yet (README.md), and this machine's notices for the page. It
+// is replaced as a whole, so a kill leaves either the old file or the new one.
 //
-// A change is first saved as `trial`, and the process restarts. If the start succeeds, `trial`
-// replaces `values`. Otherwise it is dropped, and `failure` says why.
+// In a single process, a change that needs a restart is first saved as `trial`. If the start
+// succeeds, `trial` replaces `values`. Otherwise it is dropped, and `failure` says why.
 struct SavedSetup {
     SettingValues values;
+    bool is_chosen = false;  // `values` come from a trial, and replace those of the house
     std::optional<SettingValues> trial;
     int trial_starts = 0;
     std::string failure;
@@ -49,7 +27,7 @@ struct SavedSetup {
     std::string url;                 // the dashboard's, at the last start
     std::string former_url;          // printed codes may have it; "": the notice was dismissed
     std::set<std::string> to_enter;  // the settings that a restored house had
-    std::int64_t outage_from_s = 0;  // Unix time; 0: there is no notice
+    std::int64_t outage_from_s = 0;  // Unix time; only release 0.5 sets these two
     std::int64_t outage_until_s = 0;
 
     bool operator==(const SavedSetup&) const = default;

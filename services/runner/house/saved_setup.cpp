@@ -1,8 +1,7 @@
-#include "services/runner/setup/saved_setup.h"
+#include "services/runner/house/saved_setup.h"
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <exception>
 
 #include "common/base/json.h"
@@ -23,11 +22,6 @@ SettingValues page_values_in(const nlohmann::json& object) {
 
 }  // namespace
 
-bool is_page_setting(const std::string& name) {
-    return std::any_of(page_settings.begin(), page_settings.end(),
-                       [&name](const PageSetting& setting) { return name == setting.name; });
-}
-
 // A damaged file is an error. Ignoring it could start a house that requires accounts in open mode.
 SavedSetup SavedSetup::read(const std::string& data_dir) {
     const std::string path = saved_setup_path(data_dir);
@@ -37,6 +31,7 @@ SavedSetup SavedSetup::read(const std::string& data_dir) {
         const nlohmann::json file = parse_json(read_file(path).value_or(""));
         saved.values = page_values_in(file.at("settings"));
         if (file.contains("trial")) saved.trial = page_values_in(file["trial"]);
+        saved.is_chosen = file.value("is_chosen", false);
         saved.trial_starts = file.value("trial_starts", 0);
         saved.failure = file.value("failure", "");
         saved.url = file.value("url", "");
@@ -67,6 +62,7 @@ void SavedSetup::update(const std::string& data_dir,
                         {"to_enter", saved.to_enter},
                         {"outage_from", saved.outage_from_s},
                         {"outage_until", saved.outage_until_s}};
+    if (saved.is_chosen) file["is_chosen"] = true;
     if (saved.trial) file.update({{"trial", *saved.trial}, {"trial_starts", saved.trial_starts}});
     write_private_file(saved_setup_path(data_dir), indented_json_text(file) + '\n');
 }

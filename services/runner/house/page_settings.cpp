@@ -1,0 +1,47 @@
+#include "services/runner/house/page_settings.h"
+
+#include <utility>
+
+namespace gavel {
+
+const PageSetting& page_setting(const std::string& name) {
+    static constexpr PageSetting unknown{"", ""};
+    for (const PageSetting& setting : page_settings) {
+        if (name == setting.name) return setting;
+    }
+    return unknown;
+}
+
+bool is_page_setting(const std::string& name) {
+    return !page_setting(name).part.empty();
+}
+
+SettingValues only_part(SettingValues values, SetupPart part) {
+    std::erase_if(values, [part](const auto& one) { return page_setting(one.first).part != part; });
+    return values;
+}
+
+SettingValues without_part(SettingValues values, SetupPart part) {
+    std::erase_if(values, [part](const auto& one) { return page_setting(one.first).part == part; });
+    return values;
+}
+
+SettingValues without_unset(SettingValues values) {
+    std::erase_if(values, [](const auto& one) { return one.second.empty(); });
+    return values;
+}
+
+SettingValues needing_restart(SettingValues values) {
+    std::erase_if(values, [](const auto& one) { return !page_setting(one.first).needs_restart; });
+    return values;
+}
+
+SettingValues with_parts(SettingValues values, const SettingValues& changes) {
+    for (const auto& [name, value] : changes) {
+        values = without_part(std::move(values), page_setting(name).part);
+    }
+    values.insert(changes.begin(), changes.end());
+    return values;
+}
+
+}  // namespace gavel
