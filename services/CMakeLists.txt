@@ -28,7 +28,13 @@ gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/release_0_2
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)
 gavel_library(gavel_bidding NORMAL FOLDER bidding LINKS gavel_contract)
 gavel_library(gavel_history NORMAL FOLDER history LINKS gavel_contract)
-gavel_library(gavel_notifier NORMAL FOLDER notifier LINKS gavel_contract gavel_web)
+# Each service of runner/service_table.cpp defines its library, gavel_FOLDER, in its own folder.
+file(GLOB listed_services CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
+list(TRANSFORM listed_services REPLACE /CMakeLists.txt "")
+foreach(folder ${listed_services})
+  add_subdirectory(${folder})
+endforeach()
+list(TRANSFORM listed_services PREPEND gavel_)
 
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway openapi.json docs/*)
 gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/accounts gateway/stream
@@ -47,7 +53,7 @@ gavel_embed(gavel_catalogue gavel::demo ${PROJECT_SOURCE_DIR}/evaluation/catalog
 gavel_library(gavel_runner LIGHT FOLDER runner runner/setup runner/backups runner/package
   runner/house runner/volumes
   LINKS gavel_catalogue gavel_compatibility
-        gavel_node gavel_accounts gavel_bidding gavel_history gavel_notifier gavel_frontend)
+        gavel_node gavel_accounts gavel_bidding gavel_history ${listed_services} gavel_frontend)
 target_compile_definitions(gavel_runner PUBLIC GAVEL_VERSION="${PROJECT_VERSION}")
 
 gavel_program(gavel LIGHT SOURCES runner/main.cpp LINKS gavel_runner CLI11::CLI11 ${GAVEL_MALLOC})

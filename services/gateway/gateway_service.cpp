@@ -32,9 +32,9 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
               {host.random(), std::move(has_replicas), clients.coordinator}),
       cluster_(loop_, clients.auctions, std::move(nodes), clients.public_peers, clients.encryption),
       status_({host, view_, hub_, services_behind(clients)}),
-      health_({host, cluster_, status_, clients.auctions, clients.accounts, clients.notifier,
-               clients.setup.service, clients.watched.coordinators,
-               [this] { return readiness().status == 200; }}),
+      health_({host, cluster_, status_, clients.auctions, clients.accounts,
+               client_named(clients.listed, "notifier service"), clients.setup.service,
+               clients.watched.coordinators, [this] { return readiness().status == 200; }}),
       audit_(loop_, clients.accounts),
       go_(loop_, view_, writes_, clients.history, audit_),
       lookup_(clients.auctions),
@@ -49,7 +49,7 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       images_(loop_, clients.auctions, writes_),
       activity_(host, view_, hub_),
       settlement_(loop_, clients.auctions, accounts_, clients.accounts),
-      relay_({clients.auctions, clients.history, clients.notifier, view_, writes_}),
+      relay_({clients.auctions, clients.history, clients_.listed, view_, writes_}),
       auctions_(loop_, view_, writes_, relay_, activity_),
       stream_(view_, hub_, lookup_, clients.access),
       house_({loop_, clients.auctions, view_, writes_, lookup_, health_, status_, activity_,
@@ -76,10 +76,7 @@ std::vector<GatewayStatus::Service> GatewayService::services_behind(const Client
     std::vector<GatewayStatus::Service> services = {{"auction service", clients.auctions},
                                                     {"bidding service", clients.bidding, true},
                                                     {"history service", clients.history}};
-    if (clients.notifier != nullptr) {
-        services.push_back(
-            {"notifier service", *clients.notifier, false, !clients.watched.is_notifier_optional});
-    }
+    for (const auto& service : clients.listed) services.push_back(service);
     if (clients.accounts != nullptr) {
         services.push_back(
             {"accounts service", *clients.accounts, false, !clients.watched.is_accounts_optional});

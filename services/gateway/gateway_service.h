@@ -48,14 +48,14 @@ class GatewayService : public JSONRequestHandler {
     struct Watched {
         std::vector<ClusterStatus::Node> coordinators;  // each with a client of its own
         // See GatewayStatus::Service::is_configured.
-        bool is_notifier_optional;
         bool is_accounts_optional;
     };
     struct Clients {
         ServiceClient& auctions;
         ServiceClient& bidding;
         ServiceClient& history;
-        ServiceClient* notifier = nullptr;     // null: there are no notices
+        // The services for relayed_to() in the route table, such as "notifier service".
+        std::vector<GatewayStatus::Service> listed = {};
         ServiceClient* coordinator = nullptr;  // null: no two-phase commit
         // Null: accounts have no names, nothing is audited, and no link lets an operator in.
         ServiceClient* accounts = nullptr;

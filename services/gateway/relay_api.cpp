@@ -58,9 +58,9 @@ std::string with_failed_mails(const std::string& open_work, const Response& outb
 
 }  // namespace
 
-ServiceClient& RelayAPI::notifier() const {
-    if (parts_.notifier == nullptr) throw HTTPError(404, "there is no notifier service");
-    return *parts_.notifier;
+ServiceClient& RelayAPI::listed(const char* name) const {
+    if (ServiceClient* const client = client_named(parts_.listed, name)) return *client;
+    throw HTTPError(404, std::string("there is no ") + name);
 }
 
 // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
@@ -69,7 +69,7 @@ void RelayAPI::read_history(const JSONRequest& request, const Responder& respond
 }
 
 void RelayAPI::read_notifications(const JSONRequest& request, const Responder& respond) {
-    read_from_service(notifier(), "notifier service", "/notifications", request,
+    read_from_service(listed("notifier service"), "notifier service", "/notifications", request,
                       noting_next_page(respond));
 }
 
@@ -108,7 +108,8 @@ void RelayAPI::read_secret(const JSONRequest& request, const Responder& respond)
 
 // The failed mails come from the notifier, and all other open work from the auction service.
 void RelayAPI::read_open_work(const JSONRequest& request, const Responder& respond) {
-    const auto add_mails = [notifier = parts_.notifier, request, respond](Response work) {
+    const auto add_mails = [notifier = client_named(parts_.listed, "notifier service"), request,
+                            respond](Response work) {
         if (work.status != 200 || notifier == nullptr) return respond(std::move(work));
         const auto answer = std::make_shared<Response>(std::move(work));
         pass_on(*notifier, "notifier service", forwarded(request, "/outbox", {}),
@@ -132,10 +133,9 @@ AfterCheck RelayAPI::write(const JSONRequest& request) {
     };
 }
 
-AfterCheck RelayAPI::ask_notifier(const JSONRequest& request) {
-    return [&service = notifier(), request](const auto&, const Responder& respond) {
-        pass_on(service, "notifier service",
-                forwarded(request, target_after_api(request), request.body()),
+AfterCheck RelayAPI::ask_listed(const char* name, const JSONRequest& request) {
+    return [&service = listed(name), name, request](const auto&, const Responder& respond) {
+        pass_on(service, name, forwarded(request, target_after_api(request), request.body()),
                 is_read(request.method()) ? noting_next_page(respond) : respond);
     };
 }

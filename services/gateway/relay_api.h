@@ -2,11 +2,13 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "services/gateway/accounts/account_lookup.h"
 #include "services/gateway/auctions_view.h"
+#include "services/gateway/status.h"
 #include "services/gateway/write_path.h"
 
 namespace gavel::gateway {
@@ -18,7 +20,7 @@ class RelayAPI {
     struct Parts {
         ServiceClient& auctions;
         ServiceClient& history;
-        ServiceClient* notifier;  // null: there are no notices
+        const std::vector<GatewayStatus::Service>& listed;
         const AuctionsView& view;
         WritePath& writes;
     };
@@ -30,10 +32,10 @@ class RelayAPI {
     void read_transactions(const JSONRequest& request, const Responder& respond);
 
     // These three forward the request to its path without /api: the first two to the auction
-    // service, the third to the notifier.
+    // service, the third to one of Parts::listed.
     void read_linearizable(const JSONRequest& request, const Responder& respond);
     AfterCheck write(const JSONRequest& request);
-    AfterCheck ask_notifier(const JSONRequest& request);
+    AfterCheck ask_listed(const char* name, const JSONRequest& request);
 
     // read_linearizable() for a secret, which no cache may keep.
     void read_secret(const JSONRequest& request, const Responder& respond);
@@ -46,7 +48,7 @@ class RelayAPI {
     void read_from_service(ServiceClient& service, const char* name, const std::string& path,
                            const JSONRequest& request, std::function<void(Response)> respond);
     // Throws HTTPError 404 if there is none.
-    ServiceClient& notifier() const;
+    ServiceClient& listed(const char* name) const;
 
     const Parts parts_;
 };

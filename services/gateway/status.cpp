@@ -335,4 +335,11 @@ std::string GatewayStatus::render(const std::vector<SharedProbe::Answer>& answer
     return text;
 }
 
+ServiceClient* client_named(const std::vector<GatewayStatus::Service>& services, const char* name) {
+    for (const auto& service : services) {
+        if (service.name == name) return &service.client;
+    }
+    return nullptr;
+}
+
 }  // namespace gavel::gateway

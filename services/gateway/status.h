@@ -171,4 +171,7 @@ class GatewayStatus {
     SharedProbe probe_;
 };
 
+// Null if the list has no such service.
+ServiceClient* client_named(const std::vector<GatewayStatus::Service>& services, const char* name);
+
 }  // namespace gavel::gateway

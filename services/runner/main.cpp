@@ -468,7 +468,7 @@ int run(std::vector<std::string> arguments) {
         ->type_name("FILE")
         ->allow_extra_args(false);
 
-    app.footer(settings_help);  // after the commands, which would inherit it
+    app.footer(settings_help());  // after the commands, which would inherit it
 
     // Earlier versions had options instead of these two commands.
     if (!arguments.empty() && (arguments[0] == "--probe" || arguments[0] == "--replay")) {

@@ -96,23 +96,23 @@ class LocalAuctions : public ServiceClient {
     ClusterServiceClient repeating_;
 };
 
-// The notifier of this machine. Only the leader's calls webhooks and knows what became of their
-// messages, so requests about webhooks go there.
-class LocalNotifier : public ServiceClient {
+// A listed service of this machine. A route can ask for the service of the leader's machine, as the
+// notifier's routes about webhooks do. Such a request goes through the node.
+class LocalService : public ServiceClient {
   public:
-    LocalNotifier(Scheduler& loop, const JSONRequestHandler& notifier, const AuctionNode& node)
-        : routes_(notifier.router()), notifier_(loop, notifier), node_(loop, node) {}
+    LocalService(Scheduler& loop, const JSONRequestHandler& service, const AuctionNode& node)
+        : routes_(service.router()), service_(loop, service), node_(loop, node) {}
 
     void send(ServiceRequest request, Callback callback) override {
         const std::string_view target = request.target;
         const auto* const route = routes_.find(request.method, target.substr(0, target.find('?')));
         const bool is_local = route == nullptr || route->policy.node == AnsweredBy::receiver;
-        (is_local ? notifier_ : node_).send(std::move(request), std::move(callback));
+        (is_local ? service_ : node_).send(std::move(request), std::move(callback));
     }
 
   private:
     const Router& routes_;
-    InProcessServiceClient notifier_;
+    InProcessServiceClient service_;
     InProcessServiceClient node_;
 };
 
@@ -131,7 +131,7 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
     mail_texts();  // refuses a faulty translation now, instead of with the first mail
     begin_request_ids(host.random());
     const bool has_data = settings_.runs(Service::auction) || settings_.runs(Service::history) ||
-                          settings_.runs(Service::notifier) || settings_.runs(Service::accounts) ||
+                          settings_.runs(Service::listed) || settings_.runs(Service::accounts) ||
                           settings_.runs(Service::backup) ||
                           settings_.service == Service::raft_node;
     if (has_data) make_data_dir(host_, settings_.data_dir);
@@ -144,7 +144,7 @@ Process::Process(Host& host, const Settings& settings, std::function<void(int)> 
         if (settings_.runs(Service::auction)) make_auction_service();
         if (settings_.runs(Service::history)) make_history_service();
         if (settings_.runs(Service::accounts)) make_accounts_service();
-        if (settings_.runs(Service::notifier)) make_notifier_service();
+        for (const ListedService& listed : listed_services()) make_listed_service(listed);
         if (settings_.runs(Service::bidding)) make_bidding_service();
         if (settings_.service == Service::raft_node) make_auction_node();
         if (setup_parts_) follow_house_settings();
@@ -262,25 +262,27 @@ void Process::make_history_service() {
     history_->start();
 }
 
-void Process::make_notifier_service() {
-    release_0_1::refuse_running(view_path("notices.db"));
-    auto& auctions = auctions_client();
-    notifier_ = std::make_unique<notifier::NotifierService>(
-        host_, auctions,
-        notifier::NotifierOptions{
-            .path = view_path("notices.db"),
-            .on_fatal = [this](const std::string& why) { end_at_once(why); },
-            .allow_private_webhooks = settings_.webhook_allow_private,
-            .may_call_webhooks = [this] { return !auction_node_ || auction_node_->leads(); },
-            .accounts = &client_for(accounts_.get(), settings_.accounts_url),
-            .mails_for_leader = [this] { return accounts_ && accounts_->mails_for_leader(); }});
-    for (const Router::Route* const route : notifier_->router().routes()) {
+void Process::make_listed_service(const ListedService& listed) {
+    const Settings::Place& place = settings_.listed.at(listed.name);
+    if (!place.runs_here) return;
+    const std::string path = listed.database == nullptr ? "" : view_path(listed.database);
+    const MadeService& made = listed_[listed.name] = listed.make(
+        {host_, settings_, auctions_client(), client_for(accounts_.get(), settings_.accounts_url),
+         path, std::bind_front(&Process::end_at_once, this), auction_node_.get(), accounts_.get()});
+    for (const Router::Route* const route : made.handler->router().routes()) {
         const bool needs_node = route->policy.node != AnsweredBy::receiver;
         if (auction_node_ && needs_node) auction_node_->serve(*route);
     }
-    listen_to_services(with_two_phase_routes(*notifier_), settings_.notifier_port,
-                       report_of(*notifier_, {view_path("notices.db")}));
-    notifier_->start();
+    const Report report = [&made, path](MetricsPage& page) {
+        made.append_metrics(page);
+        append_database_metrics(page, path);
+    };
+    if (listed.always_listens || settings_.service != Service::all) {
+        listen_to_services(with_two_phase_routes(*made.handler), place.port, report);
+    } else {
+        reports_without_port_.push_back(report);
+    }
+    made.start();
 }
 
 void Process::make_accounts_service() {
@@ -393,7 +395,7 @@ void Process::make_gateway() {
         host_,
         gateway::GatewayService::Clients{
             auctions_client(), batching_client_for(bidding_.get(), settings_.bidding_url),
-            client_for(history_.get(), settings_.history_url), &notifier_client(), coordinator,
+            client_for(history_.get(), settings_.history_url), listed_clients(), coordinator,
             &client_for(accounts_.get(), settings_.accounts_url), settings_.access,
             settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
             settings_.public_peers(), make_setup_service(), encryption, watched_parts()},
@@ -450,12 +452,25 @@ ServiceClient* Process::coordinator_client() {
     return &cluster_client("coordinator", settings_.coordinator_urls);
 }
 
-ServiceClient& Process::notifier_client() {
-    if (!notifier_ || !auction_node_) {
-        return client_for(notifier_.get(), settings_.notifier_url);
+std::vector<gateway::GatewayStatus::Service> Process::listed_clients() {
+    std::vector<gateway::GatewayStatus::Service> services;
+    for (const ListedService& listed : listed_services()) {
+        const Settings::Place& place = settings_.listed.at(listed.name);
+        const auto* const local = place.runs_here ? listed_.at(listed.name).handler.get() : nullptr;
+        ServiceClient& client = local != nullptr && auction_node_
+                                    ? *clients_.emplace_back(std::make_unique<LocalService>(
+                                          loop_, *local, *auction_node_))
+                                    : client_for(local, place.url);
+        services.push_back(
+            {.name = listed.name + std::string(" service"),
+             .client = client,
+             .is_configured = place.runs_here || !is_unset(listed.setting("URL").c_str())});
     }
-    clients_.push_back(std::make_unique<LocalNotifier>(loop_, *notifier_, *auction_node_));
-    return *clients_.back();
+    return services;
+}
+
+bool Process::is_unset(const char* setting) const {
+    return setup_parts_ && !setup_parts_->environment.find(setting);
 }
 
 // Sends requests in batches. REQUIRES: the service uses listen_to_services()
@@ -509,10 +524,7 @@ gateway::GatewayService::Watched Process::watched_parts() {
     for (const auto& url : settings_.coordinator_urls) {
         coordinators.push_back({url.authority(), &client_for(nullptr, url)});
     }
-    const auto is_unset = [this](const char* name) {
-        return setup_parts_ && !setup_parts_->environment.find(name);
-    };
-    return {std::move(coordinators), !notifier_ && is_unset("NOTIFIER_SERVICE_URL"),
+    return {std::move(coordinators),
             !accounts_ && is_unset("ACCOUNTS_SERVICE_URL") && settings_.access == AccessMode::open};
 }
 
@@ -609,6 +621,7 @@ void Process::append_to(MetricsPage& page) const {
     page.gauge("gavel_plain_peers", "Other machines' ports that this process calls without TLS.",
                {}, static_cast<double>(plain_peers().size()));
     if (limiter_) limiter_->append_to(page);
+    for (const Report& report : reports_without_port_) report(page);
     if (setup_) setup_agent_->append_to(page);
 }
 

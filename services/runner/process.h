@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,8 +24,8 @@
 #include "services/gateway/gateway_service.h"
 #include "services/history/history_service.h"
 #include "services/node/auction_node.h"
-#include "services/notifier/notifier_service.h"
 #include "services/runner/metrics_handler.h"
+#include "services/runner/service_table.h"
 #include "services/runner/settings.h"
 
 namespace gavel {
@@ -72,7 +73,7 @@ class Process {
     void find_older_transactions();
     void make_bidding_service();
     void make_history_service();
-    void make_notifier_service();
+    void make_listed_service(const ListedService& listed);
     void make_accounts_service();
     void follow_house_settings();
     void apply_settings(SetupPart changed, const Settings& now);
@@ -92,7 +93,8 @@ class Process {
     ServiceClient& client_for(const JSONRequestHandler* local, const ServiceURL& url);
     ServiceClient& batching_client_for(const JSONRequestHandler* local, const ServiceURL& url);
     ServiceClient& auctions_client();
-    ServiceClient& notifier_client();
+    std::vector<gateway::GatewayStatus::Service> listed_clients();
+    bool is_unset(const char* setting) const;
     // Null without coordinators.
     ServiceClient* coordinator_client();
     // For several nodes with one leader.
@@ -136,7 +138,8 @@ class Process {
     std::unique_ptr<release_0_1::Transactions> older_transactions_;  // of auction_node_
     std::unique_ptr<history::HistoryService> history_;
     std::unique_ptr<accounts::AccountsService> accounts_;
-    std::unique_ptr<notifier::NotifierService> notifier_;
+    std::map<std::string, MadeService> listed_;  // by ListedService::name
+    std::vector<Report> reports_without_port_;
     std::unique_ptr<bidding::BiddingService> bidding_;
     std::unique_ptr<HouseSettings> house_settings_;  // null without setup_parts_
     std::unique_ptr<SetupAgent> setup_agent_;        // likewise

@@ -25,16 +25,19 @@
 #include "services/contract/limits.h"
 #include "services/runner/house/saved_setup.h"
 #include "services/runner/house/start_copy.h"
+#include "services/runner/service_table.h"
 #include "services/runner/settings_file.h"
 
 namespace gavel {
 
-const char* const settings_help =
+namespace {
+
+constexpr const char* fixed_settings_help =
     R"(settings, as environment variables, with their defaults in parentheses; lines NAME=VALUE in
 /etc/gavel/gavel.conf set variables that the environment does not have:
-  SERVICE                auction_service, bidding_service, history_service, notifier_service,
-                         accounts_service, backup_service, gateway, frontend, raft_node or
-                         two_phase_coordinator (all in one process)
+  SERVICE                auction_service, bidding_service, history_service, accounts_service,
+                         backup_service, gateway, frontend, or one of those that have a section
+                         below (all in one process)
   BIND_ADDRESS           address to listen on (127.0.0.1; 0.0.0.0 for one service and with JOIN)
   FRONTEND_BIND_ADDRESS  the same for the dashboard's port alone ($BIND_ADDRESS)
   DATA_DIR               folder of the databases, and of the settings from the page Setup (data)
@@ -51,8 +54,8 @@ const char* const settings_help =
 ports:
   GATEWAY_PORT           (8000)      AUCTION_SERVICE_PORT   (8001)
   BIDDING_SERVICE_PORT   (8002)      HISTORY_SERVICE_PORT   (8003)
-  NOTIFIER_SERVICE_PORT  (8004)      ACCOUNTS_SERVICE_PORT  (8005)
-  FRONTEND_PORT          (8080)      BACKUP_SERVICE_PORT    (8006)
+  ACCOUNTS_SERVICE_PORT  (8005)      BACKUP_SERVICE_PORT    (8006)
+  FRONTEND_PORT          (8080)
   GO_GATEWAY_PORT        additional port that serves the Go dialect only (none)
 
 limits:
@@ -103,7 +106,6 @@ URLs of the other services, for a process that runs one service:
   AUCTION_SERVICE_URL    URLs of the nodes, separated by commas (http://auction_service:8001)
   BIDDING_SERVICE_URL    (http://bidding_service:8002)
   HISTORY_SERVICE_URL    (http://history_service:8003)
-  NOTIFIER_SERVICE_URL   (http://notifier_service:8004)
   ACCOUNTS_SERVICE_URL   (http://accounts_service:8005)
   BACKUP_SERVICE_URL     for the gateway, if there is such a service (none)
   GATEWAY_URL            (http://gateway:8000)
@@ -136,8 +138,6 @@ SERVICE=two_phase_coordinator:
                          (all four services at their default URLs)
   TWO_PHASE_TIMEOUT_MS   time to vote (2000))";
 
-namespace {
-
 constexpr std::int64_t max_node_id = 1'000'000;
 constexpr std::int64_t max_rate = 1'000'000;
 constexpr std::size_t max_name_bytes = 64;
@@ -154,7 +154,6 @@ constexpr std::pair<std::string_view, Service> services[] = {
     {auction_service, Service::auction},
     {"bidding_service", Service::bidding},
     {"history_service", Service::history},
-    {"notifier_service", Service::notifier},
     {"accounts_service", Service::accounts},
     {"backup_service", Service::backup},
     {"gateway", Service::gateway},
@@ -266,6 +265,10 @@ Service read_service(const Environment& environment) {
         if (*name == service_name) return service;
         known += std::string(service_name) + ", ";
     }
+    for (const ListedService& listed : listed_services()) {
+        if (*name == listed.service_name()) return Service::listed;
+        known += listed.service_name() + ", ";
+    }
     throw ConfigError("SERVICE must be " + known + "or unset to run all of them, not \"" + *name +
                       "\"");
 }
@@ -296,7 +299,7 @@ OtherSecret read_other_secret_rule(const Environment& environment, const Setting
             break;
         case Service::bidding:
         case Service::history:
-        case Service::notifier:
+        case Service::listed:
         case Service::accounts:
         case Service::frontend: break;
     }
@@ -584,6 +587,19 @@ bool restricts_access(std::string_view name, std::string_view value) {
 
 }  // namespace
 
+const std::string& settings_help() {
+    static const std::string help = [] {
+        std::string text = fixed_settings_help;
+        for (const ListedService& one : listed_services()) {
+            text += "\n\nSERVICE=" + one.service_name() + ":\n  " + one.setting("PORT") + "  (" +
+                    std::to_string(one.port) + ")\n  " + one.setting("URL") + "   (" +
+                    one.default_url() + ')';
+        }
+        return text;
+    }();
+    return help;
+}
+
 Environment::Environment()
     : lookup_([file = read_settings_file()](const char* name) -> const char* {
           const char* const value = std::getenv(name);
@@ -751,7 +767,10 @@ std::vector<std::string> Settings::public_peers() const {
     for (const auto& url : auction_urls) add_unless_here(Service::auction, url);
     add_unless_here(Service::bidding, bidding_url);
     add_unless_here(Service::history, history_url);
-    add_unless_here(Service::notifier, notifier_url);
+    for (const auto& [name, place] : listed) {
+        if (!place.runs_here) hosts.push_back(place.url.host);
+    }
+    if (backup_url) hosts.push_back(backup_url->host);
     add_unless_here(Service::accounts, accounts_url);
     add_unless_here(Service::gateway, gateway_url);
     for (const auto& url : coordinator_urls) hosts.push_back(url.host);
@@ -802,7 +821,6 @@ Settings Settings::read(const Environment& environment) {
     settings.auction_port = environment.port("AUCTION_SERVICE_PORT", settings.auction_port);
     settings.bidding_port = environment.port("BIDDING_SERVICE_PORT", settings.bidding_port);
     settings.history_port = environment.port("HISTORY_SERVICE_PORT", settings.history_port);
-    settings.notifier_port = environment.port("NOTIFIER_SERVICE_PORT", settings.notifier_port);
     settings.gateway_port = environment.port("GATEWAY_PORT", settings.gateway_port);
     settings.accounts_port = environment.port("ACCOUNTS_SERVICE_PORT", settings.accounts_port);
     settings.backup_port = environment.port("BACKUP_SERVICE_PORT", settings.backup_port);
@@ -822,8 +840,12 @@ Settings Settings::read(const Environment& environment) {
         read_url(environment, "BIDDING_SERVICE_URL", "http://bidding_service:8002");
     settings.history_url =
         read_url(environment, "HISTORY_SERVICE_URL", "http://history_service:8003");
-    settings.notifier_url =
-        read_url(environment, "NOTIFIER_SERVICE_URL", "http://notifier_service:8004");
+    for (const ListedService& one : listed_services()) {
+        settings.listed[one.name] = {
+            environment.text("SERVICE", one.service_name()) == one.service_name(),
+            environment.port(one.setting("PORT").c_str(), one.port),
+            read_url(environment, one.setting("URL").c_str(), one.default_url().c_str())};
+    }
     settings.accounts_url =
         read_url(environment, "ACCOUNTS_SERVICE_URL", "http://accounts_service:8005");
     if (settings.service == Service::gateway && environment.find("BACKUP_SERVICE_URL")) {

@@ -38,7 +38,7 @@ class ConfigError : public std::runtime_error {
 };
 
 // Describes all settings, for `gavel --help`. A file of settings can have those that it names.
-extern const char* const settings_help;
+const std::string& settings_help();
 
 // Environment variables. An empty variable counts as unset, and an unset one has its fallback. All
 // functions throw ConfigError.
@@ -105,7 +105,7 @@ enum class Service : std::uint8_t {
     auction,
     bidding,
     history,
-    notifier,
+    listed,  // one of service_table.h
     accounts,
     backup,
     gateway,
@@ -136,7 +136,6 @@ struct Settings {
     std::uint16_t auction_port = 8001;
     std::uint16_t bidding_port = 8002;
     std::uint16_t history_port = 8003;
-    std::uint16_t notifier_port = 8004;
     std::uint16_t accounts_port = 8005;
     std::uint16_t backup_port = 8006;
     std::uint16_t gateway_port = 8000;
@@ -150,11 +149,17 @@ struct Settings {
     std::vector<ServiceURL> auction_urls;  // one, or the nodes of a cluster
     ServiceURL bidding_url;
     ServiceURL history_url;
-    ServiceURL notifier_url;
     ServiceURL accounts_url;
     std::optional<ServiceURL> backup_url;  // nothing: there is no backup service
     ServiceURL gateway_url;
     std::vector<ServiceURL> coordinator_urls;  // empty: no two-phase commit
+
+    struct Place {
+        bool runs_here = false;
+        std::uint16_t port = 0;
+        ServiceURL url;
+    };
+    std::map<std::string, Place> listed;  // by ListedService::name
 
     Middleware::Secrets secrets;
     TLSMode tls_mode = TLSMode::prefer;

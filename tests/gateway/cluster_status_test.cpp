@@ -48,16 +48,16 @@ struct Cluster {
         for (std::size_t i = 0; i < size; ++i) {
             list.push_back({"n" + std::to_string(i + 1) + domain + ":9001", &nodes[i]});
         }
-        gateway =
-            std::make_unique<GatewayService>(host,
-                                             GatewayService::Clients{.auctions = auctions,
-                                                                     .bidding = bidding,
-                                                                     .history = history,
-                                                                     .notifier = &notifier,
-                                                                     .setup = {&setup},
-                                                                     .encryption = encryption,
-                                                                     .watched = {{}, true, true}},
-                                             [list] { return list; });
+        gateway = std::make_unique<GatewayService>(
+            host,
+            GatewayService::Clients{.auctions = auctions,
+                                    .bidding = bidding,
+                                    .history = history,
+                                    .listed = {{"notifier service", notifier, false, false}},
+                                    .setup = {&setup},
+                                    .encryption = encryption,
+                                    .watched = {{}, true}},
+            [list] { return list; });
     }
     auto ask(const Headers& headers = testing::as_operator()) const {
         return testing::ask(*gateway, "GET", "/api/cluster", "", headers);

@@ -37,7 +37,7 @@ struct Gateway {
         : service(host, {.auctions = auctions,
                          .bidding = bidding,
                          .history = history,
-                         .notifier = &notifier,
+                         .listed = {{"notifier service", notifier}},
                          .access = access,
                          .public_url = "https://auction.example"}) {
         service.start();

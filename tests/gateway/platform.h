@@ -64,7 +64,7 @@ class Platform {
           gateway_(host_, {.auctions = auctions_,
                            .bidding = to_bidding_,
                            .history = to_history_,
-                           .notifier = &to_notifier_,
+                           .listed = {{"notifier service", to_notifier_}},
                            .accounts = has_accounts ? &to_accounts_ : nullptr,
                            .access = access,
                            .public_url = "http://localhost:8080"}) {

@@ -28,10 +28,11 @@ int status_of_change(const nlohmann::json& change) {
 
 TEST_CASE(
     "setup: the page's settings are all those of mail and backups in the help, and five more") {
-    const std::string help = settings_help;
+    const std::string& help = settings_help();
     std::size_t count = 5;
     for (const char* prefix : {"\n  MAIL_", "\n  BACKUP_"}) {
         for (auto at = help.find(prefix); at != std::string::npos; at = help.find(prefix, at + 1)) {
+            if (help.compare(at + 3, 15, "BACKUP_SERVICE_") == 0) continue;  // its address
             CHECK(is_page_setting(help.substr(at + 3, help.find_first_of(" \n", at + 3) - at - 3)));
             ++count;
         }

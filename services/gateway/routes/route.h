@@ -6,6 +6,7 @@
 #include <initializer_list>
 #include <string_view>
 #include <tuple>
+#include <utility>
 
 #include "common/http/json_request_handler.h"
 #include "services/contract/account.h"
@@ -91,6 +92,8 @@ struct RouteAction {
         : prepare([member](const APIs& apis, const JSONRequest& request) {
               return (std::get<API*>(apis)->*member)(request);
           }) {}
+    explicit RouteAction(std::function<AfterCheck(const APIs&, const JSONRequest&)> action)
+        : prepare(std::move(action)) {}
 
     // Exactly one of them is set.
     std::function<void(const APIs&, const JSONRequest&, const Responder&)> answer;

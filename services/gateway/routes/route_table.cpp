@@ -28,6 +28,13 @@
 namespace gavel::gateway {
 namespace {
 
+// Forwards the request to its path without /api, at a service of runner/service_table.cpp.
+RouteAction relayed_to(const char* service) {
+    return RouteAction([service](const APIs& apis, const JSONRequest& request) {
+        return std::get<RelayAPI*>(apis)->ask_listed(service, request);
+    });
+}
+
 constexpr Callers anybody{.roles = Roles::all(), .guests = Guests::always, .suspended_too = true};
 constexpr Callers any_account{.roles = Roles::all(), .suspended_too = true};
 constexpr Callers active_accounts{.roles = Roles::all()};
@@ -281,25 +288,27 @@ std::vector<Route> rest_routes() {
         {"GET", "/api/log/heads/<day>", anybody, unaudited, &RelayAPI::read_linearizable},
 
         // Webhooks
-        {"POST", "/api/webhooks", operators, audited("kinds"), &RelayAPI::ask_notifier},
-        {"GET", "/api/webhooks", operators, unaudited, &RelayAPI::ask_notifier},
-        {"DELETE", "/api/webhooks/<webhook_id>", operators, audited(), &RelayAPI::ask_notifier},
+        {"POST", "/api/webhooks", operators, audited("kinds"), relayed_to("notifier service")},
+        {"GET", "/api/webhooks", operators, unaudited, relayed_to("notifier service")},
+        {"DELETE", "/api/webhooks/<webhook_id>", operators, audited(),
+         relayed_to("notifier service")},
         {"PATCH", "/api/webhooks/<webhook_id>", operators, audited("kinds status"),
-         &RelayAPI::ask_notifier},
+         relayed_to("notifier service")},
         {"POST", "/api/webhooks/<webhook_id>/secret", operators, audited("overlap_seconds"),
-         &RelayAPI::ask_notifier},
-        {"POST", "/api/webhooks/<webhook_id>/test", operators, audited(), &RelayAPI::ask_notifier},
+         relayed_to("notifier service")},
+        {"POST", "/api/webhooks/<webhook_id>/test", operators, audited(),
+         relayed_to("notifier service")},
         {"GET", "/api/webhooks/<webhook_id>/deliveries", operators, unaudited,
-         &RelayAPI::ask_notifier},
+         relayed_to("notifier service")},
         {"POST", "/api/webhooks/<webhook_id>/deliveries/<delivery_id>/retry", operators, audited(),
-         &RelayAPI::ask_notifier},
+         relayed_to("notifier service")},
         {"POST", "/api/webhooks/<webhook_id>/retry", operators, audited("since all"),
-         &RelayAPI::ask_notifier},
+         relayed_to("notifier service")},
 
         // Mails
-        {"GET", "/api/outbox", operators, unaudited, &RelayAPI::ask_notifier},
-        {"PATCH", "/api/outbox", operators, audited("status"), &RelayAPI::ask_notifier},
-        {"POST", "/api/outbox/retry", operators, audited(), &RelayAPI::ask_notifier},
+        {"GET", "/api/outbox", operators, unaudited, relayed_to("notifier service")},
+        {"PATCH", "/api/outbox", operators, audited("status"), relayed_to("notifier service")},
+        {"POST", "/api/outbox/retry", operators, audited(), relayed_to("notifier service")},
         {"GET", "/api/mails/server", operators, unaudited, &AccountsAPI::ask_about_mails},
         {"POST", "/api/mails/test", operators, audited(), &AccountsAPI::ask_about_mails},
 
