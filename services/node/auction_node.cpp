@@ -170,6 +170,7 @@ void AuctionNode::leader_changed() {
     if (node_->owner() == 0) house_->feed().release_waiters();
     agreement_->exchange();
     gate_->leader_changed();
+    if (options_.on_setup) options_.on_setup();
 }
 
 std::vector<std::pair<std::string, ServiceClient*>> AuctionNode::other_machines() const {

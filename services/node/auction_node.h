@@ -61,7 +61,7 @@ class AuctionNode : public JSONRequestHandler {
         // Called once house() and all routes exist.
         std::function<void()> on_open = {};
         bool ignores_other_clusters = false;  // see SecondHouseGuard
-        std::function<void()> on_setup = {};  // see Attachments
+        std::function<void()> on_setup = {};  // see Attachments; also for a new leader
     };
 
     // Throws an error that says what to do when the data cannot be used.

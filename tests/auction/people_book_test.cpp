@@ -44,6 +44,22 @@ TEST_CASE("people change all or none, and only from the version that the sender 
     CHECK(b.book.accounts().people_version() == 2);
 }
 
+TEST_CASE("the setup changes only from the sender's version, and a restore ends its sessions") {
+    RestartedBook b;
+    const ChangeSetup change{0,
+                             {1, {{"ACCESS", "accounts"}}, {"MAIL_URL"}, {"mail"}, true, 100, 700},
+                             gavel::sha256_of({"sealed"}),
+                             {gavel::sha256_of({"cookie"})}};
+    CHECK(std::get<ChangeSetup>(decode(encode({.action = change})).action) == change);
+    CHECK(b.run(change) == OutcomeCode::accounts_changed);
+    CHECK(b.run(ChangeSetup{0}) == OutcomeCode::changed);
+    CHECK(b.book.accounts().setup_sessions() == change.sessions);
+    b.run(BeginGeneration{std::string(limits::generation_digits, 'a')});
+    CHECK(b.book.accounts().setup_sessions().empty());
+    CHECK(b.book.accounts().setup() == change.setup);
+    CHECK(b.book.accounts().find(house_account)->record == change.secrets);
+}
+
 TEST_CASE("a mailed link works for one cookie, until a new address or a sign-out ends it") {
     RestartedBook b;
     const auto use = [&b](const char* link, const char* cookie, std::uint32_t revocations) {

@@ -238,7 +238,7 @@ test('from an empty folder to a bid on a phone, a new address and a restore', {
   assert.deepEqual(await contentsOf(restored), expected);
   ({ page } = await organiser.join(laptop, restored.command('link', '--setup'), 'Organiser'));
   await expectText(noticesOf(page),
-    /restored from a backup.*folder.*mail server.*address.*Stripe/s);
+    /restored from a backup.*folder.*address.*mail server.*Stripe/s);
   await check(page, 'restored');
   checkFaults();
 });

@@ -20,6 +20,7 @@ from harness.machines import MachinesTest, ask_node, leader_of, wait_voters
 from harness.postgres import PostgresServer
 from harness.program import main
 from harness.raft_test import RaftTest
+from harness.setup import change_settings, read_setup, setup_session
 from harness.waiting import wait_for
 
 NEEDED_FIELDS = {"auction": {"starting_bid": 1}, "sale": {"currency": "EUR"}}
@@ -247,7 +248,43 @@ class From05(Upgrade, RaftTest):
     new_fields = {}
 
     def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
-        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > format_of(self.previous))
+        # Format 27 has no field of a lot or a sale. SetupOfMachines tests its command.
+        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > 27)
+
+
+class SetupOfMachines(MachinesTest):
+    def unstarted_machine(self, settings=None):
+        machine = super().unstarted_machine({**(settings or {}), "ACCESS": "", "MAIL_URL": "",
+                                             "PUBLIC_URL": ""})
+        machine.one.executable = previous_executable("0.5")
+        return machine
+
+    def test_the_settings_of_the_first_machine_move_once_all_are_upgraded_and_outlive_it(self):
+        first = self.machine()
+        owner = setup_session(first)
+        change_settings(first, owner, ACCESS="accounts", MAIL_URL=self.server.url)
+        machines = [first, self.join(first), self.join(first)]
+        wait_voters(machines)
+        file = first.data_dir / "setup.json"
+        for machine in machines[:2]:
+            upgrade(machine.one)
+            machine.wait_ready()
+            setup = wait_for(lambda: read_setup(first, owner), 30, "the setup")
+            self.assertEqual((setup["read_only"], setup["refusal"]), ("several_processes", None))
+        self.assertIn("MAIL_URL", file.read_text())
+        self.guest(first, "ann@example.org")
+
+        last = machines[2]
+        upgrade(last.one)
+        wait_for(lambda: "MAIL_URL" not in file.read_text() and
+                 not (first.data_dir / "setup-sessions").exists(), 30, "the files have moved")
+        wait_for(lambda: all("starting again" in one.one.log() for one in machines), 30,
+                 "the others have taken ACCESS")
+        first.kill()
+        wait_for(lambda: read_setup(last, owner).get("mail"), 30, "the others serve")
+        self.assertIsNone(read_setup(last, owner)["refusal"])
+        self.assertEqual(last.call("GET", "/api/me").json["access"], "accounts")
+        self.guest(last, "bob@example.org")
 
 
 class FiveServicesOf04(FiveServicesTest):

@@ -71,7 +71,7 @@ class ClusterScript(SystemTest):
     def setUp(self):
         self.data, self.output = self.folder / "the data", self.folder / "output"
         ports = {PORT_VARIABLES[name]: free_port() for name in SERVICES}
-        ports |= {"RAFT_NODE_PORT": self.consecutive_ports(5),
+        ports |= {"BACKUP_SERVICE_PORT": free_port(), "RAFT_NODE_PORT": self.consecutive_ports(5),
                   "COORDINATOR_PORT": self.consecutive_ports(2)}
         self.gateway = ports["GATEWAY_PORT"]
         self.environment = {**clean_environment(), **DEFAULTS, "DATA_DIR": str(self.data),

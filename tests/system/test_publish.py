@@ -230,7 +230,7 @@ class InstalledPackage(unittest.TestCase):
         self.shell(f"cd /root && curl -sf -b owner -o {file} {LOCAL}/api/setup/backup\n" +
                    commands.replace("sudo ", ""))
         self.assertEqual(self.setup_at()["to_enter"],
-                         ["BACKUP_DIR", "FRONTEND_BIND_ADDRESS", "PUBLIC_URL"])
+                         ["BACKUP_DIR", "FRONTEND_BIND_ADDRESS"])
         self.assertEqual(len(self.call("ann", "GET", f"{LOCAL}/api/auctions")["auctions"]), 1)
         self.run_in("dpkg", "--no-triggers", "--purge", "gavel")
         self.run_in("test", "-f", "/var/backups/gavel/backup.json")

@@ -20,7 +20,7 @@ from harness.http_client import open_socket
 from harness.images import image_file
 from harness.mail_server import MailServer, link_in, text_of
 from harness.program import extended, main
-from harness.setup import change_settings, read_setup, setup_session
+from harness.setup import change_settings, download_backup, read_setup, setup_session
 from harness.small_disk import fill, small_disk, unmount, why_no_mounts
 from harness.system_test import SystemTest
 from harness.waiting import wait_for, wait_until
@@ -159,14 +159,6 @@ class Schedule(BackupTest):
 
 
 class Archive(BackupTest):
-    def download(self, gavel: Platform, owner: Person) -> bytes:
-        answer = wait_for(
-            lambda: (got := gavel.call("GET", "/api/setup/backup", None, owner.headers, "frontend"))
-            .status != 503 and got, 60, "the download")
-        self.assert_answer(answer, 200)
-        self.assertRegex(answer.headers["content-disposition"], r'gavel-backup-[\d-]+\.tar"$')
-        return answer.body
-
     def restore(self, archive: bytes, target: Path):
         (self.folder / "backup.tar").write_bytes(archive)
         return run_gavel("restore", str(self.folder / "backup.tar"),
@@ -187,7 +179,7 @@ class Archive(BackupTest):
             abandoned.sendall(f"GET /api/setup/backup HTTP/1.1\r\nHost: localhost\r\n"
                               f"Cookie: {owner.headers['Cookie']}\r\n\r\n".encode())
             self.assertIn(b" 200 ", abandoned.recv(20))
-        archive = self.download(gavel, owner)
+        archive = download_backup(gavel, owner)
         wait_for(lambda: not (gavel.data_dir / "download").exists(), 10, "the copy is deleted")
 
         other = self.unstarted_platform()
@@ -200,9 +192,10 @@ class Archive(BackupTest):
         self.assertEqual(other.call("GET", "/api/me").json["access"], "accounts")
         setup = read_setup(other, owner)
         self.assertEqual((setup["to_enter"], setup["refusal"]),
-                         (["PUBLIC_URL", "STRIPE_WEBHOOK_SECRET"], "setup_link_needed"))
+                         (["STRIPE_WEBHOOK_SECRET"], "setup_link_needed"))
+        self.assertEqual(setup["address"]["url"], "http://192.168.77.5:8080")
         entered = change_settings(other, setup_session(other), STRIPE_WEBHOOK_SECRET="whsec_1")
-        self.assertEqual(entered["to_enter"], ["PUBLIC_URL"])
+        self.assertEqual(entered["to_enter"], [])
         with open(self.folder / "backup.tar", "rb") as file:
             verified = subprocess.run([gavel.one.executable, "backup", "--verify", "-"], stdin=file,
                                       env=gavel.one.environment, capture_output=True, check=True)
@@ -219,7 +212,7 @@ class Archive(BackupTest):
 
     def test_a_hostile_or_broken_archive_writes_nothing(self):
         gavel = self.platform()
-        good = self.download(gavel, setup_session(gavel))
+        good = download_backup(gavel, setup_session(gavel))
         with tarfile.open(fileobj=io.BytesIO(good)) as archive:
             files = {member.name: archive.extractfile(member).read() for member in archive}
             last_offset = archive.getmembers()[-1].offset

@@ -21,6 +21,7 @@ from harness.accounts import ACCOUNTS, Person, operators_link, people, sign_in, 
 from harness.command import run_gavel
 from harness.fake_stripe import fake_stripe
 from harness.gavel_process import OPERATOR, Platform, die_with_the_test, free_port
+from harness.health import problems_of
 from harness.http_client import HOST, Client
 from harness.mail_server import MailServer, text_of
 from harness.openapi import Description
@@ -208,7 +209,8 @@ class Changes(SetupTest):
             for number in range(3):
                 count = len(accepted)
                 wait_for(lambda: len(accepted) > count + 5, 20, "bids are accepted")
-                change_settings(gavel, owner, STRIPE_WEBHOOK_SECRET=f"whsec_{number}")
+                change_settings(gavel, owner, STRIPE_WEBHOOK_SECRET=f"whsec_{number}",
+                                PUBLIC_URL=f"http://192.168.77.{number + 1}:8080")
         finally:
             is_over.set()
             bidder.join()
@@ -217,7 +219,7 @@ class Changes(SetupTest):
         rows = [row for row in gavel.call("GET", "/api/audit", None, owner.headers).json["rows"]
                 if row["action"] == "PATCH"]
         self.assertEqual(sum(row["count"] for row in rows), 3)
-        self.assertEqual(rows[0]["change"], {"STRIPE_WEBHOOK_SECRET": "set"})
+        self.assertEqual(rows[0]["change"], {"STRIPE_WEBHOOK_SECRET": "set", "PUBLIC_URL": "set"})
         self.assertEqual(Path(f"/proc/{gavel.one.pid}/comm").read_text().strip(),
                          os.path.basename(gavel.one.executable)[:15])
 
@@ -288,23 +290,23 @@ class Changes(SetupTest):
             self.assertEqual(gavel.call("GET", "/api/me").json["access"], "accounts")
         self.assertEqual(setup["address"]["former_url"], WIFI_URL)
 
-    def test_with_separate_services_or_without_storage_the_page_is_read_only(self):
-        for reason, options in (("several_processes", {"separate": True}),
-                                ("in_memory", {"environment": {"AUCTION_LOG": "memory:"}})):
-            gavel = self.platform(**options)
+    def test_without_storage_the_page_is_read_only(self):
+        for separate in (False, True):
+            gavel = self.platform(separate=separate, environment={"AUCTION_LOG": "memory:"})
             owner = setup_session(gavel)
-            self.assertEqual(read_setup(gavel, owner)["read_only"], reason)
+            self.assertEqual(read_setup(gavel, owner)["read_only"], "in_memory")
             self.assert_refused(gavel.call("PATCH", "/api/setup", {"ACCESS": "accounts"},
                                            owner.headers), 409, "setup_read_only")
 
-    def test_a_cluster_is_read_only_and_names_the_machine_without_the_key(self):
+    def test_a_cluster_names_the_machine_without_the_key(self):
         first = self.platform(environment=self.enterContext(fake_stripe()))
         owner = setup_session(first)
         second = self.platform(environment={"JOIN": first.environment["AUCTION_SERVICE_URL"]})
         wait_for(lambda: first.call("GET", "/api/cluster", None, owner.headers).json.get(
             "without_stripe_key") == [f"{HOST}:{second.ports['auction_service']}"], 20, "its name")
         self.assertNotIn("without_stripe_key", first.call("GET", "/api/cluster").json)
-        self.assertEqual(read_setup(first, owner)["read_only"], "several_processes")
+        wait_for(lambda: any(one.startswith("settings_differ: ") for one in problems_of(first)[1]),
+                 20, "the verdict has the difference")
 
     def test_no_secret_is_in_a_response_a_log_or_a_backup(self):
         mails, stripe = self.mail_server(), self.enterContext(fake_stripe())
@@ -329,7 +331,7 @@ class Changes(SetupTest):
             seen.append(answer.body)
         gavel.stop()
         seen += [file.read_bytes() for folder in (self.folder, gavel.folder)
-                 for file in folder.rglob("*") if file.is_file() and file.name != "setup.json"]
+                 for file in folder.rglob("*") if file.is_file()]
         for secret in (PASSWORD, quote(PASSWORD, safe=""), *secrets.values()):
             self.assertNotIn(secret.encode(), b"".join(seen))
 
@@ -435,7 +437,7 @@ class Consequences(SetupTest):
         lot = gavel.create(duration_seconds=8)
         gavel.stop()
         wait_until(lot["closing_time"])
-        # What the first start after a long outage saves.
+        # What release 0.5 saves at the first start after a long outage.
         file, now = gavel.data_dir / "setup.json", int(time.time())
         file.write_text(json.dumps({**json.loads(file.read_text()), "outage_from": now - 600,
                                     "outage_until": now}))

@@ -88,6 +88,7 @@ void HouseSettings::tick() {
 void HouseSettings::read_node() {
     auto state = parts_.node->setup_state();
     if (state && state->setup.revision >= state_.setup.revision) take(std::move(*state));
+    if (needs_sealing_) parts_.host.loop().post(lifetime_.guard([this] { move_own_values(); }));
 }
 
 // Any node answers a poll, perhaps from an old state. Only a difference costs a confirmed read.
@@ -166,7 +167,7 @@ void HouseSettings::put_in_force() {
 void HouseSettings::keep_start_copy() {
     if (const SettingValues wanted = needing_restart(house_); wanted != start_copy_) {
         try {
-            write_start_copy(parts_.settings.secrets_dir, wanted);
+            write_start_copy(parts_.host, parts_.settings.secrets_dir, wanted);
         } catch (const std::runtime_error&) {
             return warn_once("the house's ACCESS and PUBLIC_URL cannot be written to " +
                              parts_.settings.secrets_dir +

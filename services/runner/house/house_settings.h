@@ -32,7 +32,7 @@ class HouseSettings {
 
     explicit HouseSettings(Parts parts);
 
-    // Call whenever AuctionNode::setup_state() may have changed.
+    // Call whenever AuctionNode::setup_state() or the leader may have changed.
     void read_node();
     // Reads all changes that were acknowledged so far. Calls `then` also after a failure.
     void refresh(Task then);

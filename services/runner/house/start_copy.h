@@ -9,9 +9,11 @@
 
 namespace gavel {
 
+class Host;
+
 // A missing or damaged file counts as empty. The process then restarts once it has read the log.
 SettingValues read_start_copy(const std::string& secrets_dir);
 // Throws std::runtime_error.
-void write_start_copy(const std::string& secrets_dir, const SettingValues& values);
+void write_start_copy(Host& host, const std::string& secrets_dir, const SettingValues& values);
 
 }  // namespace gavel

@@ -4,7 +4,7 @@ gavel_program(simulate_server LIGHT
           organiser.cpp people_checks.cpp sim_database.cpp sim_disk.cpp sim_mail_server.cpp
           card_guests.cpp card_payers.cpp doorkeeper.cpp sim_stripe.cpp
           replacement.cpp sim_network.cpp simulate_server.cpp treasurer.cpp world.cpp
-          live_cashier.cpp live_guests.cpp lot_watcher.cpp restoration.cpp saleroom.cpp
+          live_cashier.cpp live_guests.cpp lot_watcher.cpp restoration.cpp saleroom.cpp installer.cpp
           ../planted_mutant.cpp ../seed_runner.cpp
   LINKS gavel_runner ${GAVEL_MALLOC})
 

@@ -330,6 +330,7 @@ std::optional<Finding> World::run() {
         accounts_->begin();
         guests_->begin();
         mail_server_.begin();
+        if (bug_ == PlantedBug::none) installer_.begin();
     }
     for (const auto& client : clients_) client->start();
     for (const auto& subscriber : subscribers_) subscriber->start();
@@ -371,7 +372,8 @@ std::optional<Finding> World::run() {
             if (!client->is_idle()) return false;
         }
         return organiser_.is_idle() && treasurer_.is_idle() && saleroom_.is_idle() &&
-               doorkeeper_.is_idle() && card_guests_.is_idle() && (!guests_ || guests_->are_idle());
+               doorkeeper_.is_idle() && installer_.is_idle() && card_guests_.is_idle() &&
+               (!guests_ || guests_->are_idle());
     };
     while (!finding_ && !is_idle() && queue_.now_us() < over_us + 20 * second_us) {
         queue_.run_until(queue_.now_us() + 100'000);
@@ -384,6 +386,7 @@ std::optional<Finding> World::run() {
     if (!finding_) card_guests_.check();
     if (!finding_) saleroom_.check();
     if (!finding_) doorkeeper_.check();
+    if (!finding_) installer_.check();
     if (!finding_) lot_watcher_->check();
     if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {
         // The other services know only the first members.

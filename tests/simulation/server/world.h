@@ -17,6 +17,7 @@
 #include "tests/simulation/server/doorkeeper.h"
 #include "tests/simulation/server/event_queue.h"
 #include "tests/simulation/server/findings.h"
+#include "tests/simulation/server/installer.h"
 #include "tests/simulation/server/lot_watcher.h"
 #include "tests/simulation/server/operator.h"
 #include "tests/simulation/server/organiser.h"
@@ -242,6 +243,7 @@ class World {
     CardGuests card_guests_{*this};
     Saleroom saleroom_{*this};
     Doorkeeper doorkeeper_{*this};
+    Installer installer_{*this};
 };
 
 }  // namespace gavel::server_simulation

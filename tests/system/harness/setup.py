@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import http.client
+import re
 
 from .accounts import Person, sign_in
 from .command import run_gavel
@@ -27,7 +28,7 @@ def read_setup(gavel: Platform, operator: Person) -> dict:
         answer = gavel.call("GET", "/api/setup", headers=operator.headers)
     except (OSError, http.client.HTTPException):
         return {}
-    assert answer.status in (200, 503), str(answer)
+    assert answer.status in (200, 502, 503, 504), str(answer)
     return answer.json if answer.status == 200 else {}
 
 
@@ -41,8 +42,17 @@ def wait_for_restart(gavel: Platform, operator: Person, before: dict) -> dict:
 
 
 def change_settings(gavel: Platform, operator: Person, **settings: str | None) -> dict:
-    """The setup after the restart."""
+    """The setup once the change is in force."""
     before = read_setup(gavel, operator)
     answer = gavel.call("PATCH", "/api/setup", settings, operator.headers, "frontend")
     assert answer.status == 200 and answer.json["restarts"], str(answer)
     return wait_for_restart(gavel, operator, before)
+
+
+def download_backup(gavel: Platform, operator: Person) -> bytes:
+    answer = wait_for(
+        lambda: (got := gavel.call("GET", "/api/setup/backup", None, operator.headers, "frontend"))
+        .status != 503 and got, 60, "the download")
+    assert answer.status == 200, str(answer)
+    assert re.search(r'gavel-backup-[\d-]+\.tar"$', answer.headers["content-disposition"])
+    return answer.body

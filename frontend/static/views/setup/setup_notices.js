@@ -13,9 +13,11 @@ import { texts } from '../../texts/staff_texts.js';
 import { causeWords } from './causes.js';
 import { actions } from './setup_form.js';
 
+const ADDRESS = { part: 'address', words: texts.setup.enterAddress };
 /** @type {Record<string, { part: string, words: string }>} by the names of settings */
 const TO_ENTER = {
-  PUBLIC_URL: { part: 'address', words: texts.setup.enterAddress },
+  PUBLIC_URL: ADDRESS,
+  FRONTEND_BIND_ADDRESS: ADDRESS,
   MAIL_URL: { part: 'mail', words: texts.setup.enterMail },
   STRIPE_SECRET_KEY: { part: 'cards', words: texts.setup.enterKey },
   STRIPE_WEBHOOK_SECRET: { part: 'cards', words: texts.setup.enterSigning },
@@ -52,7 +54,7 @@ export class SetupNotices {
       [outage, isLost, address.former_url, backup, failure, toEnter, disputed]);
     if (drawn === this.#drawn) return;
     this.#drawn = drawn;
-    const missing = toEnter.flatMap((name) => TO_ENTER[name] ?? []);
+    const missing = [...new Set(toEnter.flatMap((name) => TO_ENTER[name] ?? []))];
     this.#list.replaceChildren(...[
       outage && this.#outage(outage),
       isLost && notice(texts.setup.lost({ url: address.url }),

@@ -1,0 +1,287 @@
+#!/usr/bin/env python3
+"""One whole evening, in each of the four forms in which Gavel runs. A new feature adds its step to
+`Evening`, and so is tested in all of them."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import runpy
+import time
+from urllib.parse import urlsplit
+
+from harness.accounts import change, sign_in
+from harness.command import run_gavel
+from harness.fake_stripe import fake_stripe
+from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, ROOT, SERVICES_HOST, Platform, free_port
+from harness.http_client import HOST, call, url_of
+from harness.machines import files_with, wait_voters
+from harness.mail_server import MailServer, link_in
+from harness.program import extended, main
+from harness.raft_cluster import DEFAULTS
+from harness.raft_test import RaftTest
+from harness.setup import change_settings, download_backup, read_setup, setup_session
+from harness.system_test import SystemTest
+from harness.waiting import wait_for
+from test_postgres import PostgresTest
+
+CLOCK = runpy.run_path(str(ROOT / "tests/releases/recording/clock.py"))
+PASSWORD = "password-of-the-mailbox"
+NEW_TOKEN = "the next secret of the tests' cluster"
+LOT_S, OUTAGE_S = 900, 1_800
+
+
+class Evening:
+    """A form sets `gavel`, to which all requests go, and `machines`, in start_house()."""
+
+    gavel: Platform
+    machines: list[Platform]
+
+    def grow(self):
+        """Adds the machines that join after the first settings."""
+
+    def suffer(self):
+        """The losses of this form in the middle of the sale."""
+
+    def processes(self):
+        return [process for one in self.machines for process in one.processes.values()]
+
+    def folders(self):
+        return [one.folder for one in self.machines]
+
+    def test_the_evening(self):
+        self.allow_fault("received copy [23] of", "a killed process had not recorded the delivery")
+        self.mails = MailServer()
+        self.addCleanup(self.mails.close)
+        self.mails.set_rules(password=PASSWORD)
+        self.stripe = self.enterContext(fake_stripe())
+        self.seen = []  # all responses
+        self.start_house({**DEFAULTS, "STRIPE_URL": self.stripe["STRIPE_URL"]})
+        self.set_up()
+        self.open_the_sale()
+        self.cut_the_power()
+        self.suffer()
+        self.sell_and_pay()
+        self.back_up_and_restore()
+        self.search_for_secrets()
+
+    def ask(self, method, path, body=None, status=200, person=None):
+        """Repeats the request as the dashboard does, while the server restarts or elects."""
+        headers = {**(person or self.owner).headers, "Idempotency-Key": f"key {len(self.seen)}"}
+
+        def answered():
+            try:
+                answer = self.gavel.call(method, "/api" + path, body, headers, "frontend")
+            except (OSError, http.client.HTTPException):
+                return None
+            return answer.status < 502 and answer
+
+        answer = wait_for(answered, 30, f"{method} {path}")
+        self.assert_answer(answer, status)
+        self.seen.append(answer.body)
+        return answer.json if answer.body else None
+
+    def wait_until_settled(self):
+        for machine in self.machines:
+            machine.wait_ready()
+        wait_for(lambda: self.ask("GET", "/cluster")["health"]["state"] == "ok", 30, "all is well")
+
+    def restarts(self):
+        return sum(process.log().count("starting again") for process in self.processes())
+
+    def save(self, part, **settings):
+        tested = self.ask("POST", "/setup/test",
+                          {"part": part, "settings": settings, "email": "desk@example.org"})
+        self.assertIsNone(tested["cause"], tested)
+        return change_settings(self.gavel, self.owner, **settings)
+
+    def set_up(self):
+        self.owner = setup_session(self.gavel)
+        setup = self.save("mail", MAIL_URL=self.mails.url.replace(HOST, f"house:{PASSWORD}@{HOST}"))
+        self.assertEqual(setup["mail"]["server"], urlsplit(self.mails.url).netloc)
+        if "BACKUP_DIR" not in setup["read_only_settings"]:
+            self.save("backup", BACKUP_DIR=str(self.folder / "saved"))
+        self.assertEqual(self.restarts(), 0)
+        wait_for(lambda: self.ask("GET", "/setup")["backup"]["last_good_at"], 60, "the first backup")
+        change_settings(self.gavel, self.owner, ACCESS="accounts")
+        self.grow()
+        wait_for(lambda: self.restarts() == len(self.processes()), 30, "all have taken ACCESS")
+        self.wait_until_settled()
+        setup = self.save("cards", STRIPE_SECRET_KEY=self.stripe["STRIPE_SECRET_KEY"])
+        self.assertEqual(setup["cards"], {"test_mode": True})
+        self.assertEqual(self.restarts(), len(self.processes()))
+
+    def open_the_sale(self):
+        self.sale = self.ask("POST", "/sales", {"name": "Gala", "currency": "GBP"}, 201)["sale"]["id"]
+        self.ask("POST", f"/sales/{self.sale}/open")
+        self.lot = self.ask("POST", "/auctions", {
+            "sale_id": self.sale, "name": "Lamp", "starting_bid": 10, "duration_seconds": LOT_S},
+            201)["auction"]["id"]
+        self.assert_answer(self.gavel.call("POST", "/api/sign_in", {"email": "ann@example.org"}), 202)
+        self.ann = sign_in(self.gavel, link_in(self.mails.mail_to("ann@example.org")), "Ann")
+        change(self.gavel, self.ann, limit=1_000)
+        self.ask("POST", f"/auctions/{self.lot}/bid", {"amount": 60}, person=self.ann)
+        self.assertIsNone(self.ask("GET", "/setup")["outage"])
+
+    def cut_the_power(self):
+        for process in self.processes():
+            process.kill()
+        later = CLOCK["clock_at"](time.time() + OUTAGE_S)
+        for process in self.processes():
+            process.environment |= later
+            process.start()
+            self.addCleanup(CLOCK["remove_shared_memory"], process.pid)
+        outage = wait_for(lambda: self.ask("GET", "/setup")["outage"], 30, "the outage is shown")
+        self.assertAlmostEqual(outage["until"] - outage["from"], OUTAGE_S, delta=120)
+        self.assertEqual(self.ask("POST", "/auctions/extend", {"seconds": OUTAGE_S})["extended"], 1)
+        self.ask("POST", "/setup/dismiss", {"notice": "outage"}, 204)
+        self.wait_until_settled()
+        for machine in self.machines:
+            self.assertIsNone(read_setup(machine, self.owner)["outage"])
+
+    def sell_and_pay(self):
+        for machine in self.machines:
+            self.assertEqual(machine.call("GET", "/api/me").json["access"], "accounts")
+            self.assert_answer(machine.bid(self.lot, "a stranger", 500), 401)
+        self.ask("POST", f"/auctions/{self.lot}/bid", {"amount": 70}, person=self.ann)
+        self.ask("POST", f"/auctions/{self.lot}/close")
+        self.ask("POST", f"/sales/{self.sale}/close")
+        wait_for(lambda: any("Lamp" in mail["Subject"]
+                             for mail in self.mails.mails_to("ann@example.org")), 60, "her win")
+        self.invoice = f"/sales/{self.sale}/invoices/{self.ann.number}"
+        page = urlsplit(self.ask("POST", self.invoice + "/checkout", {}, person=self.ann)["url"])
+        call(page.port, "POST", page.path)
+        self.ask("POST", self.invoice + "/checkout/check", {}, person=self.ann)
+        wait_for(lambda: self.ask("GET", self.invoice)["invoice"]["paid"] == 70, 30, "her payment")
+
+    def back_up_and_restore(self):
+        def is_saved():
+            backup = self.ask("GET", "/setup")["backup"]
+            return (backup["last_good_at"] or 0) > time.time() + OUTAGE_S / 2
+
+        wait_for(is_saved, 60, "the closed sale has its scheduled backup")
+        for machine in self.machines:
+            (self.folder / "backup.tar").write_bytes(download_backup(machine, self.owner))
+        restored = self.unstarted_platform(data_dir=str(self.folder / "restored"))
+        ended = run_gavel("restore", str(self.folder / "backup.tar"), environment=restored.environment)
+        self.assertEqual(ended.status, 0, ended)
+        self.assertNotIn("lacks", ended.stdout)
+        setup = read_setup(restored.start(), self.owner)
+        self.assertEqual(restored.call("GET", "/api" + self.invoice, None, self.ann.headers)
+                         .json["invoice"]["paid"], 70)
+        self.assertEqual((setup["refusal"], setup["mail"], setup["settings"]["ACCESS"]["value"]),
+                         ("setup_link_needed", None, "accounts"))
+        wait_for(lambda: {"MAIL_URL", "STRIPE_SECRET_KEY"} <=
+                 set(read_setup(restored, self.owner)["to_enter"]), 10, "it asks for the secrets")
+        restored.stop()
+
+    def search_for_secrets(self):
+        self.ask("GET", "/audit")
+        ended = run_gavel("export", self.log_url(), "-")
+        self.assertEqual(ended.status, 0, ended)
+        records = json.loads(ended.stdout.partition("\n")[0])["people"]
+        [sealed] = self.sealed_copies()
+        self.assertNotIn(sealed.encode(), b"".join(map(bytes.fromhex, records)))
+        self.assertEqual(files_with(sealed, self.folder), [])
+        self.assertNotEqual(files_with(sealed, *self.folders()), [])
+        for secret in (PASSWORD, self.stripe["STRIPE_SECRET_KEY"]):
+            self.assertNotIn(secret.encode(), b"".join(self.seen))
+            self.assertNotIn(secret.encode().hex(), ended.stdout)
+            self.assertEqual(files_with(secret, self.folder, *self.folders()), [])
+
+    def start_house(self, settings):
+        self.settings = settings
+        self.gavel = self.platform(environment=settings)
+        self.machines = [self.gavel]
+
+    def log_url(self):
+        return self.gavel.log_url
+
+    def sealed_copies(self):
+        """The encrypted secrets, once for each secret of the cluster."""
+        token = {"Gavel-Cluster-Token": self.gavel.one.environment["CLUSTER_TOKEN"]}
+        answer = self.gavel.call("GET", "/house_setup", None, token, "auction_service")
+        return answer.json.get("sealed", "").split()
+
+
+class OneProcess(Evening, SystemTest):
+    needs_log_file = True
+
+
+@extended
+class SeparateServices(Evening, RaftTest):
+    def start_house(self, settings):
+        self.nodes = self.cluster(3, environment=settings)
+        port = free_port(SERVICES_HOST)
+        self.gavel = self.unstarted_platform(
+            separate=True, coordinators=1, auctions=self.nodes.urls,
+            environment={"BACKUP_SERVICE_URL": url_of(port), "BACKUP_SERVICE_PORT": str(port)})
+        self.gavel.add_process("backup_service", {"SERVICE": "backup_service",
+                                                  "BACKUP_DIR": str(self.folder / "saved")})
+        self.machines = [self.gavel.start()]
+
+    def processes(self):
+        return [node.process for node in self.nodes.nodes.values()] + super().processes()
+
+    def folders(self):
+        return [self.nodes.folder, self.gavel.folder]
+
+    def log_url(self):
+        return str(self.nodes.wait_leader().data_dir / "raft.db")
+
+    def sealed_copies(self):
+        answer = self.nodes.wait_leader().call("GET", "/house_setup", None, CLUSTER)
+        return answer.json["sealed"].split()
+
+    def suffer(self):
+        self.gavel.processes["backup_service"].stop()
+        wait_for(lambda: self.ask("GET", "/cluster")["health"] == {
+            "state": "degraded", "problems": [{"code": "backup_service_lost", "subject": ""}]},
+            10, "the loss is reported")
+        self.gavel.start()
+        self.nodes.wait_leader().kill()
+
+
+class SeveralMachines(Evening):
+    """The first machine is set up alone, and is lost. Then the others replace their secret."""
+
+    def grow(self):
+        for _ in range(2):
+            self.machines.append(self.platform(environment=self.settings | self.joining()))
+        self.gavel = self.machines[-1]
+
+    def suffer(self):
+        self.machines.pop(0).kill()
+        for own, other in ((CLUSTER_TOKEN, NEW_TOKEN), (NEW_TOKEN, CLUSTER_TOKEN), (NEW_TOKEN, "")):
+            for machine in self.machines:
+                machine.one.environment |= {"CLUSTER_TOKEN": own, "OTHER_CLUSTER_TOKEN": other}
+                machine.restart()
+            wait_for(lambda: len(self.sealed_copies()) == (2 if other else 1), 30,
+                     "a leader has sealed the secrets again")
+        for machine in self.machines:
+            machine.wait_ready()
+        setup = self.ask("GET", "/setup")
+        self.assertEqual((setup["to_enter"], setup["outage"]), ([], None))
+
+
+@extended
+class RaftMachines(SeveralMachines, SystemTest):
+    needs_log_file = True
+
+    def joining(self):
+        return {"JOIN": self.gavel.environment["AUCTION_SERVICE_URL"],
+                "ACCOUNTS_SERVICE_URL": self.gavel.environment["ACCOUNTS_SERVICE_URL"]}
+
+    def grow(self):
+        super().grow()
+        wait_voters(self.machines)
+
+
+@extended
+class PostgresMachines(SeveralMachines, PostgresTest):
+    def joining(self):
+        return {"AUCTION_LOG": self.gavel.log_url}
+
+
+if __name__ == "__main__":
+    main()
