@@ -102,7 +102,7 @@ class Evening:
         if "BACKUP_DIR" not in setup["read_only_settings"]:
             self.save("backup", BACKUP_DIR=str(self.folder / "saved"))
         self.assertEqual(self.restarts(), 0)
-        wait_for(lambda: self.ask("GET", "/setup")["backup"]["last_good_at"], 60, "the first backup")
+        wait_for(lambda: self.ask("GET", "/setup")["backup"]["last_good_at"], 60, "a backup")
         change_settings(self.gavel, self.owner, ACCESS="accounts")
         self.grow()
         wait_for(lambda: self.restarts() == len(self.processes()), 30, "all have taken ACCESS")
@@ -112,12 +112,14 @@ class Evening:
         self.assertEqual(self.restarts(), len(self.processes()))
 
     def open_the_sale(self):
-        self.sale = self.ask("POST", "/sales", {"name": "Gala", "currency": "GBP"}, 201)["sale"]["id"]
+        created = self.ask("POST", "/sales", {"name": "Gala", "currency": "GBP"}, 201)
+        self.sale = created["sale"]["id"]
         self.ask("POST", f"/sales/{self.sale}/open")
         self.lot = self.ask("POST", "/auctions", {
             "sale_id": self.sale, "name": "Lamp", "starting_bid": 10, "duration_seconds": LOT_S},
             201)["auction"]["id"]
-        self.assert_answer(self.gavel.call("POST", "/api/sign_in", {"email": "ann@example.org"}), 202)
+        asked = self.gavel.call("POST", "/api/sign_in", {"email": "ann@example.org"})
+        self.assert_answer(asked, 202)
         self.ann = sign_in(self.gavel, link_in(self.mails.mail_to("ann@example.org")), "Ann")
         change(self.gavel, self.ann, limit=1_000)
         self.ask("POST", f"/auctions/{self.lot}/bid", {"amount": 60}, person=self.ann)
@@ -163,7 +165,8 @@ class Evening:
         for machine in self.machines:
             (self.folder / "backup.tar").write_bytes(download_backup(machine, self.owner))
         restored = self.unstarted_platform(data_dir=str(self.folder / "restored"))
-        ended = run_gavel("restore", str(self.folder / "backup.tar"), environment=restored.environment)
+        ended = run_gavel("restore", str(self.folder / "backup.tar"),
+                          environment=restored.environment)
         self.assertEqual(ended.status, 0, ended)
         self.assertNotIn("lacks", ended.stdout)
         setup = read_setup(restored.start(), self.owner)

@@ -91,7 +91,8 @@ class OneMachine(SystemTest):
     def test_only_services_reach_the_routes_behind_the_page(self):
         gavel = self.platform(environment={"ADMIN_TOKEN": ADMIN_TOKEN})
         session = "/house_setup/sessions/" + "0" * 64
-        for headers in ({}, {"Authorization": f"Bearer {ADMIN_TOKEN}"}, setup_session(gavel).headers):
+        for headers in ({}, {"Authorization": f"Bearer {ADMIN_TOKEN}"},
+                        setup_session(gavel).headers):
             for method, path in (("GET", "/house_setup"), ("PUT", "/house_setup"), ("PUT", session),
                                  ("GET", "/setup/report"), ("POST", "/setup/test"),
                                  ("GET", "/setup/backup")):
@@ -121,7 +122,8 @@ class SeveralProcesses(SystemTest):
             self.assertEqual((answer.status, answer.code), (409, code))
         gavel.processes["accounts_service"].kill()
         wait_for(lambda: read_setup(gavel, owner)["unknown_parts"] == ["mail"], 10, "it is unknown")
-        self.assert_answer(gavel.call("PATCH", "/api/setup", {"MAIL_URL": None}, owner.headers), 503)
+        answer = gavel.call("PATCH", "/api/setup", {"MAIL_URL": None}, owner.headers)
+        self.assert_answer(answer, 503)
 
     def test_files_that_disagree_stay_in_force_until_an_operator_chooses(self):
         first, second = machines = self.machines(2)
