@@ -47,6 +47,9 @@ DELIBERATE: list[tuple[str, str, str]] = [
           r"documents\[\]\.(lines|taxes): had 1 elements, has 3$",
           r"taxes\[\]\.(net|tax): ",
           r"documents\[\]\.(tax|total): was -?[01]\.0, is -[01]\.03$")),
+    *(("0.5", "Setup with several processes", change) for change in (
+        r"gateway GET /api/setup json\.read_only: was 'several_processes', is None$",
+        r"gateway PATCH /api/setup status: was 409, is \{'status': 200")),
 ]
 
 
