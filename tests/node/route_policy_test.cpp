@@ -182,7 +182,7 @@ class GatewayAt : private ServiceClient {
           gateway_(host_, {.auctions = node_,
                            .bidding = node_,
                            .history = *this,
-                           .notifier = this,
+                           .listed = {{"notifier service", *this}},
                            .accounts = this,
                            .access = AccessMode::accounts,
                            .setup = {.service = this}}) {
