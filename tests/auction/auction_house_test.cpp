@@ -457,6 +457,30 @@ TEST_CASE("a restart neither ends nor prolongs the wait after an outage") {
     CHECK(second.status() == AuctionStatus::ended);
 }
 
+TEST_CASE("a node that has run through an outage holds its auctions once the log has the outage") {
+    for (const bool is_logged : {false, true}) {
+        Owner o;
+        const AuctionId id = o.make(40);
+        o.log.lose_ownership();
+        o.scheduler.advance_ms(70'000);
+        const auto status_after = [&](std::int64_t seconds) {
+            o.apply();
+            o.scheduler.advance_ms(seconds * 1'000);
+            o.apply();
+            return o.book().find(id)->status;
+        };
+        o.log.own(2);
+        CHECK(status_after(1) == AuctionStatus::open);
+        const HouseSetup setup{.outage_until_s = start_us / second_us + 71};
+        if (is_logged) o.submit({.action = ChangeSetup{0, setup}});
+        CHECK(status_after(10) == (is_logged ? AuctionStatus::open : AuctionStatus::ended));
+        o.log.lose_ownership();
+        o.log.own(3);
+        CHECK(status_after(800) == (is_logged ? AuctionStatus::open : AuctionStatus::ended));
+        CHECK(status_after(100) == AuctionStatus::ended);
+    }
+}
+
 TEST_CASE("a new owner ends auctions only after it has applied an entry of its own epoch") {
     Owner o;
     o.make(2);

@@ -20,6 +20,12 @@ constexpr std::int64_t events_check_ms = 100;
 constexpr int events_checks = 100;
 constexpr std::size_t snapshot_step_bytes = 128 * 1024;  // less than a millisecond
 
+// In Unix time; 0: the log has no outage. The log has whole seconds, so this rounds up.
+std::int64_t end_of_logged_outage_us(const AuctionBook& book) {
+    const std::int64_t until_s = book.accounts().setup().outage_until_s;
+    return until_s == 0 ? 0 : (until_s + 1) * 1'000'000;
+}
+
 }  // namespace
 
 AuctionHouse::AuctionHouse(Host& host, Options options,
@@ -301,7 +307,9 @@ void AuctionHouse::withdrawn(std::uint64_t first) {
 
 void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
     applied_.reserve(entries.size());
+    const std::int64_t known_outage_us = end_of_logged_outage_us(live_.book());
     for (const auto& entry : entries) apply_entry(entry);
+    const std::int64_t outage_us = end_of_logged_outage_us(live_.book());
     const std::uint64_t index = live_.book().last_index();
     if (index > feed_->index()) feed_->publish(index);
     clock_.saw_stamp(live_.book().time_us(), live_.book().public_clock().offset_us());
@@ -318,6 +326,11 @@ void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
         }
     }
     lock_queue_.resubmit_unlocked();
+    if (outage_us != known_outage_us && expiry_ && disputed_us() == 0) {
+        const std::int64_t end_us = outage_us - live_.book().public_clock().offset_us();
+        const std::int64_t now_us = clock_.now_us();
+        if (now_us - end_us < limits::short_outage_us) expiry_->hold(std::min(end_us, now_us));
+    }
     watch_time();
 }
 
@@ -398,24 +411,31 @@ void AuctionHouse::note_time_before_start() {
 // The log does not say when an outage began, but it was after the last entry from before this
 // start. Another owner has ended all auctions that had to end while it was there, so only those
 // that ended before this start, and without any owner, are held.
+//
+// A process can also run through an outage, as a node does whose cluster loses its majority. Then
+// only ChangeSetup tells of the outage. So after a long time without commands, overdue auctions
+// wait a few seconds for that entry.
 ExpiryWatch::Hold AuctionHouse::hold_after_outage() const {
+    constexpr std::int64_t report_wait_us = 5'000'000;
+    const AuctionBook& book = live_.book();
+    const std::int64_t now_us = clock_.now_us();
+    const std::int64_t offset_us = book.public_clock().offset_us();
     std::int64_t started_us = clock_.started_us();
     if (started_us - last_before_start_us_ < limits::short_outage_us) {
-        // The log has whole seconds.
-        const std::int64_t logged_s = live_.book().accounts().setup().outage_until_s;
-        const std::int64_t end_us = std::max(options_.earlier_outage_end_us,
-                                             logged_s == 0 ? 0 : (logged_s + 1) * 1'000'000);
-        if (end_us == 0) return {};
-        const std::int64_t offset_us = live_.book().public_clock().offset_us();
-        started_us = std::min(started_us, end_us - offset_us);
+        started_us = std::min(started_us, options_.earlier_outage_end_us - offset_us);
     }
-    const std::int64_t until_us = started_us + limits::hold_after_outage_us;
-    if (clock_.now_us() >= until_us) return {};
-    const auto count_due = [this, started_us](std::int64_t held_us) {
-        return live_.book().due_auctions(started_us, limits::max_ended_at_once, held_us).size();
+    started_us = std::max(started_us, std::min(end_of_logged_outage_us(book) - offset_us, now_us));
+    const auto count_ended = [&book](std::int64_t end_us) {
+        return book.due_auctions(end_us, limits::max_ended_at_once, 0).size() -
+               book.due_auctions(end_us, limits::max_ended_at_once, end_us).size();
     };
-    const std::size_t held = count_due(0) - count_due(started_us);
-    if (held == 0) return {};
+    const std::int64_t until_us = started_us + limits::hold_after_outage_us;
+    const std::size_t held = now_us < until_us ? count_ended(started_us) : 0;
+    if (held == 0) {
+        const bool was_silent = now_us - book.time_us() >= limits::short_outage_us;
+        if (was_silent && count_ended(now_us) > 0) return {now_us, now_us + report_wait_us};
+        return {};
+    }
     service_logger("auction_service")
         ->warn(
             "the end of at least {} auctions has passed during an outage; they end in {} minutes, "
