@@ -94,6 +94,27 @@ std::set<std::string> with_public_nodes(const std::vector<std::string>& hosts,
     return all;
 }
 
+// A machine that has lost its disk can answer at a member's address, as a house of its own. The
+// member then counts as unreachable. The real cluster is the one whose node lists the most members.
+// `answers` has the status and the members of each node.
+void forget_other_clusters(std::vector<SharedProbe::Answer>& answers) {
+    const auto cluster_at = [&](std::size_t i) {
+        return text_member(answers[i].object(), "cluster_id");
+    };
+    std::string real;
+    std::size_t most = 0;
+    for (std::size_t i = 0; i < answers.size(); i += 2) {
+        const std::size_t members = list_in(answers[i + 1].object(), "members").size();
+        if (members <= most) continue;
+        most = members;
+        real = cluster_at(i);
+    }
+    for (std::size_t i = 0; i < answers.size() && !real.empty(); i += 2) {
+        const std::string own = cluster_at(i);
+        if (!own.empty() && own != real) answers[i] = answers[i + 1] = {};
+    }
+}
+
 }  // namespace
 
 void warn_of_public_peers(const std::vector<std::string>& hosts,
@@ -170,6 +191,7 @@ ClusterStatus::ClusterStatus(Scheduler& scheduler, ServiceClient& auctions, Node
 void ClusterStatus::probe(Task then) {
     probe_.read([this, then = std::move(then)](const auto& answers) {
         answers_ = answers;
+        if (!nodes_.empty()) forget_other_clusters(answers_);
         then();
     });
 }

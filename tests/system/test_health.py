@@ -2,6 +2,7 @@
 """Each kind of process stops in turn. Within ten seconds the verdict on health agrees with what a
 create, a bid and a close then do."""
 
+import shutil
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
@@ -130,6 +131,11 @@ class RaftMachines(HealthTest, MachinesTest):
         first, second, third = self.machines(3)
         self.watch(third)
         lost = lose(first)
+        self.expect(lost)
+        self.allow_fault("NEW_HOUSE", "an empty house takes the address of the lost machine")
+        shutil.rmtree(first.data_dir)
+        first.one.start()
+        wait_for(lambda: "NEW_HOUSE" in first.one.log(), 20, "the others call the empty house")
         self.expect(lost)
         self.expect("no_majority", lost, lose(second), failing=ALL)
 
