@@ -30,7 +30,8 @@ int print_status(std::ostream& out, std::ostream& errors) {
                 << '\n';
         }
         if (state != names.begin()) {
-            if (!health.contains("problems")) out << "The problems need the server's secret.\n";
+            if (!health.contains("problems"))
+                out << "The server has refused this secret, so it lists no problems.\n";
             out << "What to do: " << settings.public_url
                 << "/manual/troubleshooting.html#problems-of-the-verdict\n";
         }

@@ -132,7 +132,7 @@ scenario('panels without data are hidden', async (dashboard) => {
     const rows = panel.getByRole('listitem');
     await expectText(rows.nth(0), /^Close Desk\s+2 of 3 voted yes\s+Pending$/);
     for (const summary of await rows.locator('summary').all()) await summary.click();
-    await expectText(rows.nth(0), /auction\s+yes\s+bidding\s+no vote\s+history\s+yes/);
+    await expectText(rows.nth(0), /auction\s+yes\s+bidding\s+no vote recorded\s+history\s+yes/);
     await expectText(rows.nth(1),
       /Aborted\s+auction\s+yes; has confirmed.*\s+history\s+no\s+Reason\s+<b>history<\/b> voted/);
     answers.transactions = { transactions: [

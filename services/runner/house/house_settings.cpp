@@ -129,6 +129,11 @@ void HouseSettings::take(SetupState state) {
     auto [secrets, needs_sealing] = unseal_secrets(parts_.host, cluster_secrets_, state_.sealed);
     opened_ = {state_.setup, std::move(secrets)};
     needs_sealing_ = needs_sealing;
+    if (!state_.sealed.empty() && opened_.secrets.empty() && !missing_secrets().empty()) {
+        warn_once(
+            "the secrets from the page Setup cannot be decrypted; if the cluster's secret has "
+            "changed, set OTHER_CLUSTER_TOKEN to the old one before you enter any of them again");
+    }
 
     // New values must not be combined with old secrets, as in a login at another server.
     const SettingValues before = house_;

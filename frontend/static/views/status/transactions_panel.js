@@ -68,8 +68,10 @@ export class TransactionsPanel {
   }
 }
 
-function noteOf({ votes, refused_by: refuser, started, decided }) {
+function noteOf({ state, votes, refused_by: refuser, started, decided }) {
   if (refuser) return texts.operators.refusedBy({ service: serviceName(refuser) });
+  // If the log aborts at the deadline, it has not heard of the votes that the coordinator has.
+  if (state === 'ABORT') return texts.health.notInTime;
   const given = Object.values(votes ?? {});
   const count = texts.health.votedYes({
     yes: given.filter((vote) => vote === 'commit').length, all: given.length,
