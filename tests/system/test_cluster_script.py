@@ -109,11 +109,12 @@ class ClusterScript(SystemTest):
         running = self.running_services()
         self.assertEqual(running, services_of_compose())
         self.assertEqual(set(running), known - {"auction_service"})  # the nodes replace it
-        # The page has other panels for nodes and transactions.
-        self.assertEqual(set(SERVICES), known - {"raft_node", "two_phase_coordinator"})
+        # Two services serve the page, and /api/cluster tells it about three more.
+        others = {"gateway", "frontend", "raft_node", "two_phase_coordinator", "backup_service"}
         shown = call(self.gateway, "GET", "/api/status").json["services"]
-        self.assertEqual({one["name"].replace(" ", "_") for one in shown},
-                         set(SERVICES) - {"gateway", "frontend"})  # these two serve the page
+        self.assertEqual({one["name"].replace(" ", "_") for one in shown}, known - others)
+        wait_for(lambda: call(self.gateway, "GET", "/api/cluster").json.get("backup_service"), 10,
+                 "the backup service answers")
         self.script.terminate()
         self.assertEqual(self.script.wait(limit_s(60)), 0)
         self.assertEqual(self.running_services(), {})
