@@ -82,6 +82,7 @@ class HouseSetupHandler : public JSONRequestHandler {
         return JSONResponse(200, {{"operators", operators}});
     }
 
+    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
     void change(const JSONRequest& request, const Responder& respond) {
         if (request.body().size() > max_setup_bytes) throw bad_request("the settings are too long");
         SetupState wanted;
@@ -150,6 +151,7 @@ class HouseSetupHandler : public JSONRequestHandler {
             respond(JSONResponse::unavailable("the settings could not be stored on enough disks"));
         }));
     }
+    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
     Attachments& attachments_;
     AuctionHouse& house_;

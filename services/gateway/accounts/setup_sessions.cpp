@@ -19,6 +19,7 @@ constexpr std::int64_t move_again_ms = 1'000;
 
 }  // namespace
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 void SetupSessions::start() {
     if (parts_.cluster_secret.empty()) return;
     try {
@@ -79,6 +80,7 @@ void SetupSessions::move_next() {
                                          lifetime_.guard([this] { move_next(); }));
     });
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 void SetupSessions::find(const JSONRequest& request, const Responder& respond,
                          std::function<void(bool)> then) const {

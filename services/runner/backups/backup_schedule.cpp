@@ -46,7 +46,7 @@ BackupRecord attempt_backup(BackupRecord record, const BackupRecord::House& hous
 }  // namespace
 
 BackupSchedule::BackupSchedule(Parts parts)
-    : parts_(std::move(parts)),
+    : parts_(parts),
       record_path_(parts_.house.settings().data_dir + "/backups.json"),
       data_mount_point_(mount_point_of(parts_.house.settings().data_dir)),
       thread_(parts_.host.make_thread("backups", {})) {

@@ -134,6 +134,7 @@ std::string SetupService::own_name() const {
     return "";
 }
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 void SetupService::ask_processes(const Responder& respond, const UseReports& then) {
     probe_.read([this, respond, then](const std::vector<gateway::SharedProbe::Answer>& answers) {
         SetupReports reports{{parts_.agent.report()}};
@@ -441,5 +442,6 @@ void SetupService::dismiss(const JSONRequest& request, const Responder& respond)
     parts_.house.refresh(lifetime_.guard(
         [this, forget_in_house, respond] { parts_.house.change(forget_in_house, respond); }));
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 }  // namespace gavel
