@@ -7,6 +7,7 @@
 #include "common/base/mutant.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
+#include "services/contract/limits.h"
 
 namespace gavel::auction {
 namespace {
