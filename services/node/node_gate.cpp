@@ -133,6 +133,8 @@ void NodeGate::give_up_on_former_leaders() {
     }
 }
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
+
 // A leader that was cut off from the others may not know yet that another node has taken over. So
 // it confirms its leadership before it answers a linearizable request, and before it sends a
 // refusal that stale state could have caused.
@@ -194,5 +196,6 @@ void NodeGate::read(const JSONRequest& request, const Responder& respond,
     when_confirmed(respond,
                    [this, request, respond, &route] { answer_here(request, respond, route); });
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 }  // namespace gavel
