@@ -38,7 +38,9 @@ class Previews(LargeSaleTest):
         sale = self.preview()
         last = self.add(sale, range(1, 7_001), description="x" * 10_000)[-1]
         self.ask("PATCH", f"/sales/{sale}", {"closes_at": self.end + 5})
-        self.gavel.restart()
+        self.gavel.stop()
+        self.gavel.one.start()
+        self.gavel.wait_ready(60)  # each service reads the 70 MB from the feed
         self.assertEqual(self.ask("GET", f"/auctions/{last}")["auction"]["closing_time"],
                          self.end + 5 + 6_999 * INTERVAL_S)
         wait_for(lambda: self.gavel.call("GET", "/api/history?limit=1").status == 200, 60,

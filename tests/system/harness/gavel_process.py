@@ -223,9 +223,9 @@ class Platform:
         self.wait_ready()
         return self
 
-    def wait_ready(self) -> None:
+    def wait_ready(self, within_s: float = 20) -> None:
         """All services answer and follow the feed."""
-        wait_for(self._ready, 20, "all services are ready")
+        wait_for(self._ready, within_s, "all services are ready")
 
     def _ready(self) -> bool:
         for process in self.processes.values():
