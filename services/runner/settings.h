@@ -119,7 +119,7 @@ enum class Service : std::uint8_t {
 LogSettings read_log_settings(const Environment& environment);
 
 // The other settings of a process.
-struct Settings {
+struct Settings {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered by topic
     Service service = Service::all;
     AccessMode access = AccessMode::open;
     std::string bind_address;
