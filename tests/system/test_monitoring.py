@@ -91,7 +91,7 @@ class ComposeTargets(unittest.TestCase):
     def test_prometheus_reads_each_container_at_the_port_of_its_health_check(self) -> None:
         expected = set()
         for name, block in containers_of_compose().items():
-            if "{SERVICE: " in block:
+            if "{SERVICE: " in block and name != "restore":  # a command, which has no port
                 port = re.findall(r"127\.0\.0\.1:(\d+)/", block)[0]
                 expected.add(("# " if "profiles:" in block else "", name, port))
         listed = re.findall(r"^ +(# )?- (\w+):(\d+)$",
