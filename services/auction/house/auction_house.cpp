@@ -413,7 +413,7 @@ void AuctionHouse::note_time_before_start() {
 // that ended before this start, and without any owner, are held.
 //
 // A process can also run through an outage, as a node does whose cluster loses its majority. Then
-// only ChangeSetup tells of the outage. So after a long time without commands, overdue auctions
+// only ChangeSetup records the outage. So after a long time without commands, overdue auctions
 // wait a few seconds for that entry.
 ExpiryWatch::Hold AuctionHouse::hold_after_outage() const {
     constexpr std::int64_t report_wait_us = 5'000'000;

@@ -37,7 +37,7 @@ std::vector<std::string> chosen_entries(const std::string& folder,
 }
 
 bool is_blocked_volume(const std::string& folder) {
-    std::error_code unreadable;  // reported by whoever opens the data
+    std::error_code unreadable;  // the service reports this error when it opens its data
     return std::filesystem::exists(folder + '/' + volume_block_name, unreadable);
 }
 
