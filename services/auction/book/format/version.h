@@ -26,7 +26,9 @@ namespace gavel::auction {
 // 25: saved cards, consents and charges; orders that are held until they are paid
 // 26: keys that sign bid receipts; salts that depend on the time; restores in journals
 // 27: the settings of the house, setup sessions and outages
-inline constexpr std::uint8_t format_version = 27;
+// 28: payments with their orders and days; reductions, receipts and keys that follow a correction
+//     or a merge; the causes of declined charges, and their consents
+inline constexpr std::uint8_t format_version = 28;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.
