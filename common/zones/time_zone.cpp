@@ -67,4 +67,15 @@ std::string local_time_text(std::int64_t unix_seconds, const std::string& zone,
                         loaded);
 }
 
+std::optional<std::int64_t> noon_of_day(const std::string& day, const std::string& zone) {
+    cctz::time_zone loaded;
+    if (!load_zone(zone, loaded)) loaded = cctz::utc_time_zone();
+    cctz::time_point<cctz::seconds> noon;
+    if (!cctz::parse("%E4Y-%m-%d %H", day + " 12", loaded, &noon) ||
+        cctz::format("%E4Y-%m-%d", noon, loaded) != day) {
+        return std::nullopt;
+    }
+    return noon.time_since_epoch().count();
+}
+
 }  // namespace gavel

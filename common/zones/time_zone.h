@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace gavel {
@@ -10,5 +11,9 @@ bool is_time_zone(const std::string& name);
 
 // A Unix time in this zone, formatted as by std::strftime(). In UTC for an unknown zone.
 std::string local_time_text(std::int64_t unix_seconds, const std::string& zone, const char* format);
+
+// The Unix time of 12:00 on a day like 2026-12-31, in UTC for an unknown zone. Nothing if the text
+// has another form, or the calendar has no such day.
+std::optional<std::int64_t> noon_of_day(const std::string& day, const std::string& zone);
 
 }  // namespace gavel

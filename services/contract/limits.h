@@ -153,8 +153,10 @@ inline constexpr std::size_t max_invoiced_title_bytes = 200;   // of a lot; a lo
 inline constexpr std::size_t parties_published_at_once = 200;  // to PostgreSQL
 
 // Payment providers.
-inline constexpr std::size_t max_provider_id_bytes = 255;                // a longer one: 400
-inline constexpr std::size_t max_return_path_bytes = 200;                // likewise
+inline constexpr std::size_t max_provider_id_bytes = 255;  // a longer one: 400
+inline constexpr std::size_t max_return_path_bytes = 200;  // likewise
+inline constexpr std::size_t max_other_invoices = 10;      // that one payment also pays; more: 400
+inline constexpr std::int64_t max_payment_age_days = 360;  // an earlier received_on: 400
 inline constexpr std::size_t max_provider_payments = 10 * max_payments;  // of a buyer; then 409
 inline constexpr std::size_t max_checkouts = 5'000;          // that are open; a further one: 409
 inline constexpr std::size_t max_checkouts_of_buyer = 10;    // likewise

@@ -20,7 +20,8 @@ gavel_unit_test(ruled_auction_test
   LINKS gavel_auction gavel_host)
 
 gavel_unit_test(sale_test
-  SOURCES ledger_archive_test.cpp items_test.cpp live_test.cpp live_properties_test.cpp
+  SOURCES ledger_archive_test.cpp items_test.cpp payments_test.cpp
+          live_test.cpp live_properties_test.cpp
           sales_test.cpp corrections_test.cpp invoices_test.cpp sale_properties_test.cpp
           lot_fields_test.cpp secret_amounts_test.cpp merging_test.cpp
           gift_receipts_test.cpp reductions_test.cpp guests_test.cpp

@@ -191,6 +191,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{400, "too_fine"}, "fees.lot_fee has more decimals than the currency allows"}};
         case OutcomeCode::above_balance:
             return {{{409, "above_balance"}, "amount is above the open balance"}};
+        case OutcomeCode::same_invoice:
+            return {{{409, "same_invoice"}, "the payment names the same invoice twice"}};
         case OutcomeCode::above_paid:
             return {
                 {{409, "above_paid"},
@@ -200,7 +202,7 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "provider_id belongs to a payment with another amount, buyer or sale"}};
         case OutcomeCode::above_refundable:
             return {{{409, "above_refundable"},
-                     "no single card payment has that amount left to refund. Payments that are "
+                     "no suitable card payment has that amount left to refund. Payments that are "
                      "disputed or were entered at the desk cannot be refunded through Stripe"}};
         case OutcomeCode::too_many_checkouts:
             return {{{409, "too_many_checkouts"}, "too many card pages are open, try again later"}};

@@ -183,8 +183,9 @@ enum class OutcomeCode : std::uint8_t {
     order_paid,  // it is no longer held
     too_many_attempts,
     too_many_lapses,
+    same_invoice,  // a payment names it twice
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::too_many_lapses;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::same_invoice;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -269,6 +270,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::fees_rise:
         case OutcomeCode::fee_too_fine:
         case OutcomeCode::above_balance:
+        case OutcomeCode::same_invoice:
         case OutcomeCode::above_paid:
         case OutcomeCode::provider_id_taken:
         case OutcomeCode::above_refundable:

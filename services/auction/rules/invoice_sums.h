@@ -77,6 +77,8 @@ struct InvoiceLine {
     std::string text = {};     // of a free line
     std::uint32_t order = 0;   // of an item or a gift
     ReducedLine reduces = {};  // of a discount
+    // Unix time. Only for a buyer's donation, shipping or charge, from format 28 on.
+    std::int64_t added_us = 0;
     bool operator==(const InvoiceLine&) const = default;
 };
 

@@ -196,7 +196,7 @@ std::vector<Route> rest_routes() {
          audited(), &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/payments", by_log(desk),
          audited("amount method reduce_price credit provider_id currency line quantity auction_id "
-                 "premium"),
+                 "premium received_on donation other_invoices"),
          &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/checkout", any_account, audited(),
          &InvoicesAPI::write},

@@ -101,14 +101,26 @@ void Treasurer::skip_numbers() {
     });
 }
 
-// No two payments have the same amount.
+// No two payments of a party have the same amount.
 void Treasurer::pay(const std::string& target, bool is_refund) {
     const auto count = static_cast<std::int64_t>(writer_.writes());
     const std::int64_t cents = is_refund ? -1 - count : 200 + count;
     json payment{{"amount", static_cast<double>(cents) / 100}, {"method", "cash"}};
     if (is_refund) payment["reduce_price"] = count % 2 == 0;
     if (target.ends_with("/payouts")) payment["advance"] = count % 2 == 0;
+    std::string other_target;
+    if (!is_refund && target.ends_with("/payments")) {
+        if (count % 5 == 0) payment["received_on"] = "2023-11-01";  // before the simulation begins
+        if (count % 4 == 0) payment["donation"] = 1.5;
+        if (count % 3 == 0) {
+            const std::string other = target.ends_with("/p0/payments") ? "p1" : "p0";
+            payment["other_invoices"] = {{{"bidder", other}, {"amount", payment["amount"]}}};
+            other_target =
+                target.substr(0, target.find("/invoices/")) + "/invoices/" + other + "/payments";
+        }
+    }
     writer_.write("POST", target, payment, [=, this](const json&) {
+        if (!other_target.empty()) paid_cents_[other_target].push_back(cents);
         paid_cents_[target].push_back(cents);
         ++world_.statistics().workload["payments"];
     });

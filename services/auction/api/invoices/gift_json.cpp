@@ -9,6 +9,7 @@
 #include "common/zones/time_zone.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/sums/gift_dates.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/json/house_profile.h"
 #include "services/contract/person.h"
@@ -55,9 +56,10 @@ class ReceiptWriter {
         if (!in_force.empty()) sum = *in_force.back();
         const nlohmann::json issuer = in_force.empty() ? present_profile() : issuer_of(sum);
         if (in_force.size() != 1) sum.number = 0;
-        sum.time_us = paid_in_full_us(sale_, buyer_);
+        const GiftDates dates(sale_, buyer_, 0, sale_.ledger.issues_receipts);
+        sum.time_us = dates.settled_us();
         sum.gifts = gifts_of(sale_, buyer_);
-        for (GiftLine& line : sum.gifts.lines) line.time_us = time_of(line, in_force, sum.time_us);
+        for (GiftLine& line : sum.gifts.lines) line.time_us = time_of(line, in_force, dates);
         identify(out, sum, issuer);
         write_relations(out, sum);
         write_parties(out, sum, issuer);
@@ -71,13 +73,13 @@ class ReceiptWriter {
   private:
     static std::int64_t time_of(const GiftLine& line,
                                 const std::vector<const GiftReceipt*>& in_force,
-                                std::int64_t paid_us) {
+                                const GiftDates& dates) {
         for (const GiftReceipt* const receipt : in_force) {
             for (const GiftLine& certified : receipt->gifts.lines) {
                 if (certified.is_same_line(line)) return certified.time_us;
             }
         }
-        return std::max(paid_us, line.time_us);
+        return dates.time_of(line);
     }
 
     static std::string day_of(std::int64_t time_us, const GiftReceipt& receipt,

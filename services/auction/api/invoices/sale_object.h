@@ -119,7 +119,9 @@ class SaleObject : public JSONObject {
             out.units("amount", payment.units);
             out.text("method", payment_methods.at(static_cast<std::size_t>(payment.method)));
             out.time("time", payment.time_us);
+            if (!payment.received_on.empty()) out.text("received_on", payment.received_on);
             out.text_or_null("by", payment.by);
+            if (payment.order != 0) out.text("order_id", std::to_string(payment.order));
             if (payment.is_advance) out.flag("advance", true);
             if (!payment.provider_id.empty()) out.text("provider_id", payment.provider_id);
             if (cards != nullptr && cards->card_payment(payment.provider_id) != nullptr) {

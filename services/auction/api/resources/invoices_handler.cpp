@@ -13,6 +13,7 @@
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/invoice_json.h"
 #include "services/auction/api/invoices/payment_codes.h"
+#include "services/auction/api/invoices/payment_input.h"
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
@@ -47,24 +48,6 @@ std::string read_invoice_text(const Fields& fields, const char* name) {
     if (!field) return "";
     const nlohmann::json line = normalize_input(field->text());
     return Field{line, name}.text(limits::max_invoice_text_bytes);
-}
-
-// Reads the fields that describe money which has already arrived, such as a bank transfer:
-// `credit`, `provider_id` and `currency`.
-void read_provider_fields(const Fields& fields, const Currency& currency, RecordPayment& payment) {
-    if (const auto credit = fields.find("credit")) payment.is_credit = credit->flag();
-    if (payment.is_credit && payment.units < 0) throw bad_request("credit needs an amount above 0");
-    if (const auto id = fields.find("provider_id")) {
-        payment.provider_id = id->text(limits::max_provider_id_bytes);
-        if (payment.provider_id.empty() || normalize_name(id->text()) != id->text()) {
-            throw bad_request(
-                "provider_id must be one line of text without leading or trailing spaces");
-        }
-    }
-    const auto named = fields.find("currency");
-    if (named && !equal_ignoring_case(named->text(), currency.code)) {
-        throw HTTPError({409, "other_currency"}, "currency must be the sale's, " + currency.code);
-    }
 }
 
 // Returns the total cost of the lots in `ids`, a list like "17,18", with premium and tax. Lots that
@@ -189,6 +172,11 @@ class InvoicesHandler : public JSONRequestHandler {
         return *sale;
     }
 
+    std::string time_zone_of(const Sale& sale) const {
+        if (!sale.details.time_zone.empty()) return sale.details.time_zone;
+        return text_member(parse_json(profile_in(book().settings())), "time_zone");
+    }
+
     CallingAccount caller_of(const JSONRequest& request) const {
         CallingAccount caller =
             find_account(request.caller(), book().accounts(), house_.clock().now_us());
@@ -208,14 +196,17 @@ class InvoicesHandler : public JSONRequestHandler {
                         account_headers(caller));
     }
 
-    // Returns the party in the request's path, spelled as in the lots. A number means an account,
-    // unless the caller is staff and the ledger knows that number only as a free name.
     std::string party_in(const JSONRequest& request) const {
         require_staff_or_own(request);
+        return party_named(request, std::string(request.path_parameter("party")));
+    }
+
+    // Returns the party, spelled as in the lots. A number means an account, unless the caller is
+    // staff and the ledger knows that number only as a free name.
+    std::string party_named(const JSONRequest& request, const std::string& text) const {
         const Sale& sale = sale_in(request);
         const Ledger& ledger = sale.ledger;
-        std::string named =
-            ledger.spelling_of(normalize_name(std::string(request.path_parameter("party"))));
+        std::string named = ledger.spelling_of(normalize_name(text));
         const AccountNumber number = parse_id(named).value_or(account_named(named));
         const bool is_account =
             number != house_account && book().accounts().find(number) != nullptr;
@@ -250,6 +241,10 @@ class InvoicesHandler : public JSONRequestHandler {
         std::string body = std::string("{\"") + paper.name + "\":";
         paper.append(body, *sale, is_known ? sale->ledger.party(party_id) : blank,
                      invoice_context(bidder), Detail::all);
+        if (paper.side == Side::buyer &&
+            book().rules_version() >= Command::rules_with_allocated_payments) {
+            body += R"(,"extended_payments":true)";
+        }
         return JSONResponse::rendered(status, body + '}');
     }
 
@@ -518,7 +513,8 @@ class InvoicesHandler : public JSONRequestHandler {
             fields.allow_only({"amount", "method", option});
         } else {
             fields.allow_only({"amount", "method", option, "credit", "provider_id", "currency",
-                               "line", "quantity", "auction_id", "premium"});
+                               "line", "quantity", "auction_id", "premium", "received_on",
+                               "donation", "other_invoices"});
         }
         RecordPayment payment{sale_in(request).id, party, read_signed_units(fields.at("amount")),
                               read_code<PaymentMethod>(fields.at("method"), payment_methods),
@@ -537,6 +533,14 @@ class InvoicesHandler : public JSONRequestHandler {
             payment.reduces_price = read_reduce_price(fields, payment.reduces);
         }
         read_provider_fields(fields, sale_in(request).details.currency, payment);
+        read_received_day(fields, time_zone_of(sale_in(request)), house_.host().wall_clock_us(),
+                          payment);
+        // The right is checked first, so that an error does not reveal who has bought.
+        const auto find_buyer = [&](const std::string& text) {
+            require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
+            return party_named(request, text);
+        };
+        read_joint_parts(fields, find_buyer, payment);
         submit(request, IsPayout ? statement_paper : invoice_paper, payment, respond);
     }
 

@@ -28,7 +28,7 @@ struct RefundCard {
     SaleId sale_id = 0;
     std::string party;
     std::int64_t units = 0;  // positive
-    std::string payment;     // its provider_id; "": the newest one that is large enough
+    std::string payment;     // its provider_id; "": source_of_refund() chooses it
     bool reduces_price = false;
     ReducedLine reduces = {};  // with reduces_price
     bool operator==(const RefundCard&) const = default;

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/base/money.h"
 #include "services/auction/book/sale/ledger.h"
@@ -44,7 +45,15 @@ struct IssueInvoices {
     bool operator==(const IssueInvoices&) const = default;
 };
 
+// The payment, its donation and the payments of other invoices are all recorded, or none is.
 struct RecordPayment {
+    struct OtherInvoice {
+        std::string party;
+        std::int64_t units = 0;          // positive, and in addition to those of the payment
+        std::int64_t balance_units = 0;  // that the caller has seen; 0: any
+        bool operator==(const OtherInvoice&) const = default;
+    };
+
     SaleId sale_id = 0;
     std::string party;
     std::int64_t units = 0;  // not 0; negative: the money goes the other way
@@ -55,6 +64,11 @@ struct RecordPayment {
     bool is_credit = false;        // a payment that may exceed the balance
     std::string provider_id = {};  // unique in the house; it implies is_credit
     ReducedLine reduces = {};      // with reduces_price
+    // The rest is only for money that a buyer pays.
+    std::string received_on = {};     // like 2026-12-31
+    std::int64_t received_us = 0;     // noon of that day, since the book knows no time zones
+    std::int64_t donation_units = 0;  // the part of `units` that is added to the bill as a donation
+    std::vector<OtherInvoice> others = {};
     bool operator==(const RecordPayment&) const = default;
 };
 

@@ -25,6 +25,9 @@ struct BillingContext {
     std::uint8_t rules_version;
 
     CardTable& cards() const { return billing.cards(); }
+    bool allocates_payments() const {
+        return rules_version >= Command::rules_with_allocated_payments;
+    }
     bool has_complete_documents() const {
         return rules_version >= Command::rules_with_complete_documents;
     }

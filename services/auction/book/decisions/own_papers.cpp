@@ -65,7 +65,11 @@ bool changes_own_papers(const AuctionBook& book, const Command& command) {
         return lot != nullptr && lot->rule_state && is_caller(lot->rule_state->rules.seller);
     };
     const auto is_own = [&]<class T>(const T& action) {
-        if constexpr (OnLedger<T> && !std::is_same_v<T, StartCheckout>) {
+        if constexpr (std::is_same_v<T, RecordPayment>) {
+            return is_caller(action.party) ||
+                   std::ranges::any_of(action.others, is_caller,
+                                       &RecordPayment::OtherInvoice::party);
+        } else if constexpr (OnLedger<T> && !std::is_same_v<T, StartCheckout>) {
             return is_caller(action.party);
         } else if constexpr (std::is_same_v<T, MarkSettlement>) {
             return std::any_of(action.auctions.begin(), action.auctions.end(), has_won);

@@ -62,10 +62,11 @@ void fields(Is<ReducedLine> auto& reduced, auto& codec) {
 
 void fields(Is<InvoiceLine> auto& line, auto& codec) {
     codec(line.kind, line.id, line.units);
-    codec.numbered(field<1, 19>(line.tax),    //
-                   field<2, 21>(line.text),   //
-                   field<3, 21>(line.order),  //
-                   field<4, 22>(line.reduces));
+    codec.numbered(field<1, 19>(line.tax),      //
+                   field<2, 21>(line.text),     //
+                   field<3, 21>(line.order),    //
+                   field<4, 22>(line.reduces),  //
+                   field<5, 28>(line.added_us));
     codec.require(line.kind <= LineKind::gift, "a line of an invoice has an unknown kind");
     // A commission is at most the price, plus the fee for the lot.
     require_units(line.kind == LineKind::commission ? line.units / 2 : line.units,
@@ -79,9 +80,13 @@ void fields(Is<PartyId> auto& id, auto& codec) {
 
 void fields(Is<Payment> auto& payment, auto& codec) {
     codec(payment.units, payment.method, payment.time_us);
-    codec.numbered(field<1, 19>(payment.by),          //
-                   field<2, 21>(payment.is_advance),  //
-                   field<3, 21>(payment.provider_id));
+    codec.numbered(field<1, 19>(payment.by),           //
+                   field<2, 21>(payment.is_advance),   //
+                   field<3, 21>(payment.provider_id),  //
+                   field<4, 28>(payment.order),        //
+                   field<5, 28>(payment.source),       //
+                   field<6, 28>(payment.received_on),  //
+                   field<7, 28>(payment.received_us));
     codec.require(payment.method <= PaymentMethod::other && payment.units != INT64_MIN,
                   "a payment has an unknown method, or is out of range");
 }

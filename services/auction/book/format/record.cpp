@@ -369,14 +369,32 @@ void fields(Is<IssueInvoices> auto& issue, auto& codec) {
     codec.require(issue.side <= Side::consignor, "a document is on an unknown side");
 }
 
+void fields(Is<RecordPayment::OtherInvoice> auto& other, auto& codec) {
+    codec(other.party, other.units);
+    codec.numbered(field<1, 28>(other.balance_units));
+    require_length(other.party, limits::max_bidder_bytes, codec);
+    require_units(other.units, 1, codec);
+}
+
 void fields(Is<RecordPayment> auto& payment, auto& codec) {
     codec(payment.sale_id, payment.party, payment.units, payment.method);
-    codec.numbered(field<1, 19>(payment.is_payout),      //
-                   field<2, 21>(payment.is_advance),     //
-                   field<3, 21>(payment.reduces_price),  //
-                   field<4, 21>(payment.is_credit),      //
-                   field<5, 21>(payment.provider_id),    //
-                   field<6, 22>(payment.reduces));
+    codec.numbered(field<1, 19>(payment.is_payout),       //
+                   field<2, 21>(payment.is_advance),      //
+                   field<3, 21>(payment.reduces_price),   //
+                   field<4, 21>(payment.is_credit),       //
+                   field<5, 21>(payment.provider_id),     //
+                   field<6, 22>(payment.reduces),         //
+                   field<7, 28>(payment.received_on),     //
+                   field<8, 28>(payment.received_us),     //
+                   field<9, 28>(payment.donation_units),  //
+                   field<10, 28>(payment.others));
+    require_time(payment.received_us, codec);
+    require_units(payment.donation_units, 0, codec);
+    codec.require(payment.others.size() <= limits::max_other_invoices,
+                  "a payment is for too many invoices");
+    codec.require((payment.units > 0 && !payment.is_payout) ||
+                      (payment.donation_units == 0 && payment.others.empty()),
+                  "a refund or payout has a donation or other invoices");
     codec.require(!payment.reduces.names_line() || (payment.reduces_price && payment.units < 0),
                   "a payment that is no refund names a line");
     codec.require(payment.provider_id.size() <= limits::max_provider_id_bytes, "an id is too long");
@@ -718,6 +736,10 @@ std::uint64_t fingerprint_of(const Action& action) {
         } else if constexpr (std::same_as<T, AddInvoiceLine>) {
             AddInvoiceLine as_sent = known;
             as_sent.has_no_rate = false;
+            return fingerprint_of_known(as_sent);
+        } else if constexpr (std::same_as<T, RecordPayment>) {
+            RecordPayment as_sent = known;
+            as_sent.received_us = 0;
             return fingerprint_of_known(as_sent);
         } else if constexpr (std::same_as<T, StartCheckout>) {
             StartCheckout as_sent = known;

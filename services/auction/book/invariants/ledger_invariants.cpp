@@ -126,6 +126,16 @@ void check_gift_receipts(const Sale& sale, const Party& buyer, std::uint64_t ind
     assert(is_open || !is_followed || certified == given);
 }
 
+// The order of a payment is one that the same person has paid at once.
+void check_paid_orders(const Sale& sale, const Party& buyer, const AccountTable& accounts) {
+    for (const Payment& payment : buyer.payments) {
+        if (payment.order == 0 || payment.units < 0) continue;
+        const Order& order = sale.ledger.order(payment.order);
+        assert(order.is_prepaid && !order.is_held);
+        assert(accounts.is_one_person(order.bidder, buyer.bidder));
+    }
+}
+
 // A merged account keeps lots or lines only if they are on the paid documents of a past sale, or if
 // its holder's invoice has no room for them.
 void check_merged(const Sale& sale, const Party& party, const AccountTable& accounts) {
@@ -148,6 +158,7 @@ void check_ledger(const AuctionBook& book, const Sale& sale) {
     for (const auto& [id, party] : sale.ledger.parties) {
         check_free_lines(sale, party);
         check_document_numbers(party);
+        check_paid_orders(sale, party, book.accounts());
         check_merged(sale, party, book.accounts());
         if (sale.ledger.issues_receipts) check_gift_receipts(sale, party, book.last_index());
     }

@@ -53,6 +53,13 @@ struct Payment {
     std::string by;           // the account that entered it, like "#7"
     bool is_advance = false;  // of a payout
     std::string provider_id = {};
+    // The rest is empty before format 28.
+    OrderId order = 0;        // that it has paid at once, or whose line it refunds
+    std::string source = {};  // of a refund or lost dispute: the provider_id of the card payment
+    std::string received_on = {};  // the day of its arrival, if the desk has entered one
+    std::int64_t received_us = 0;  // a time on that day
+
+    std::int64_t arrived_us() const { return received_us != 0 ? received_us : time_us; }
     bool operator==(const Payment&) const = default;
 };
 

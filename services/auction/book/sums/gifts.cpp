@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/mutant.h"
+#include "services/auction/book/sums/gift_dates.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
 #include "services/contract/limits.h"
@@ -96,23 +97,8 @@ Gifts gifts_of(const Sale& sale, const Party& buyer) {
     return gifts;
 }
 
-std::int64_t paid_in_full_us(const Sale& sale, const Party& buyer) {
-    const Units total = position_of(sale, buyer).total();
-    std::int64_t since_us = 0;
-    Units paid = 0;
-    for (const Payment& payment : buyer.payments) {
-        paid += payment.units;
-        if (paid < total) {
-            since_us = 0;
-        } else if (since_us == 0) {
-            since_us = payment.time_us;
-        }
-    }
-    return since_us;
-}
-
 std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std::int64_t donated_us,
-                                      bool replaces_all) {
+                                      bool allocates_payments, bool replaces_all) {
     const Gifts now = gifts_of(sale, buyer);
     const bool is_settled = balance_of(sale, buyer) <= 0;
     const Units paid = sum_of(buyer.payments);
@@ -132,12 +118,11 @@ std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std:
         if (!stays) due.replaces.push_back(i);
     }
 
-    const std::int64_t paid_us = paid_in_full_us(sale, buyer);
+    const GiftDates dates(sale, buyer, donated_us, allocates_payments);
     for (GiftLine line : now.lines) {
         const GiftLine* const earlier = find_line(replaced, line);
         if (find_line(kept, line) != nullptr || (earlier == nullptr && !is_settled)) continue;
-        const std::int64_t made_us = line.time_us != 0 ? line.time_us : donated_us;
-        line.time_us = earlier != nullptr ? earlier->time_us : std::max(paid_us, made_us);
+        line.time_us = earlier != nullptr ? earlier->time_us : dates.time_of(line);
         due.gifts.lines.push_back(std::move(line));
     }
     due.gifts.discount = now.discount - kept.discount;

@@ -13,10 +13,6 @@ namespace gavel::auction {
 // house keeps can be a gift.
 Gifts gifts_of(const Sale& sale, const Party& buyer);
 
-// The Unix time of the payment from which on the buyer's payments have covered the present total; 0
-// if they do not. Refunding an overpayment does not change it, so a gift stays in its tax year.
-std::int64_t paid_in_full_us(const Sale& sale, const Party& buyer);
-
 // The next receipt of a buyer.
 struct DueReceipt {
     Gifts gifts;
@@ -26,9 +22,10 @@ struct DueReceipt {
 // further receipt for its new gifts only. Nothing if the receipts in force are right.
 //
 // `donated_us` is the time of a new donation that a credit pays; 0: a payment came after it.
+// `allocates_payments`: as in GiftDates.
 // `replaces_all`: no receipt stays, as after a correction of the name.
 std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std::int64_t donated_us,
-                                      bool replaces_all = false);
+                                      bool allocates_payments, bool replaces_all = false);
 
 // ---- Before format 22, when receipts were computed on each read --------------------------------
 

@@ -5,6 +5,7 @@
 
 #include "common/base/mutant.h"
 #include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/billing/cards/refund_source.h"
 #include "services/auction/book/billing/cards/saving.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/invoices/payments.h"
@@ -47,10 +48,14 @@ RecordPayment by_card(const Sale& sale, const std::string& payer, std::int64_t u
 }
 
 // Records the payment unless its id is already known, since the desk may have entered it by hand.
+// `order` and `source` are as in Payment.
 void enter_once(Sale& sale, const RecordPayment& payment, const BillingContext& context,
-                std::int64_t moved_us) {
-    if (!context.cards().payments.contains(payment.provider_id))
-        enter_payment(sale, payment, context, moved_us);
+                std::int64_t moved_us, OrderId order = 0, const std::string& source = "") {
+    if (context.cards().payments.contains(payment.provider_id)) return;
+    Payment& entered = enter_payment(sale, payment, context, moved_us);
+    if (!context.allocates_payments()) return;
+    if (order != 0) entered.order = order;
+    entered.source = source;
 }
 
 void take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
@@ -97,7 +102,7 @@ void take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
         sale->ledger.change(payer, context.index);
         return;
     }
-    enter_once(*sale, payment, context, charged_us);
+    enter_once(*sale, payment, context, charged_us, checkout.order);
     ProviderPayment& taken = cards.payments[fact.payment];
     taken.is_from_checkout = true;
     taken.is_test = is_dated && !checkout.start.is_live;
@@ -169,7 +174,8 @@ void follow_case(Sale* sale, const CardFact& fact, const BillingContext& context
         const std::int64_t cause_us =
             std::max(known.time_us, time_of_payment(buyer, known.payment));
         enter_once(*sale, refund, of_clerk,
-                   is_first_report ? time_of(fact, cause_us, context) : context.unix_us);
+                   is_first_report ? time_of(fact, cause_us, context) : context.unix_us, 0,
+                   known.payment);
     }
     cards.payments[id].is_test = cards.is_test(known.payment);
 }
@@ -237,12 +243,8 @@ Outcome decide(Sale& sale, const RefundCard& refund, const BillingContext& conte
     CardTable& cards = context.cards();
     if (!sale.details.currency.can_express({refund.units})) return {.code = OutcomeCode::too_fine};
     const Party& buyer = sale.ledger.party(PartyId::of(refund.party));
-    const auto source =
-        std::find_if(buyer.payments.rbegin(), buyer.payments.rend(), [&](const Payment& payment) {
-            return (refund.payment.empty() || refund.payment == payment.provider_id) &&
-                   cards.refundable_units(payment.provider_id) >= refund.units;
-        });
-    if (source == buyer.payments.rend()) return {.code = OutcomeCode::above_refundable};
+    const Payment* const source = source_of_refund(sale, buyer, refund, context);
+    if (source == nullptr) return {.code = OutcomeCode::above_refundable};
     if (refund.units > sum_of(buyer.payments) - cards.pending_refunds(sale.id, buyer)) {
         return {.code = OutcomeCode::above_paid};
     }

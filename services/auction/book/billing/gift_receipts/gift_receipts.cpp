@@ -73,7 +73,8 @@ void follow_changes(Sale& sale, const BillingContext& context) {
         if (was_open && !buyer.was_open && sum_of(buyer.payments) > 0) {
             paid.push_back(message_about_payments(buyer));
         }
-        if (auto due = due_receipt(sale, buyer, was_open ? 0 : context.unix_us)) {
+        if (auto due = due_receipt(sale, buyer, was_open ? 0 : context.unix_us,
+                                   context.allocates_payments())) {
             receipts.push_back(issue_receipt(sale, buyer, std::move(*due), true, context));
         }
     }
@@ -84,7 +85,7 @@ void follow_changes(Sale& sale, const BillingContext& context) {
 Outcome replace_receipts(Sale& sale, const std::string& buyer, const BillingContext& context) {
     const Party& known = sale.ledger.party(PartyId::of(buyer));
     if (known.receipts.size() >= limits::max_documents) return {.code = OutcomeCode::invoice_full};
-    std::optional<DueReceipt> due = due_receipt(sale, known, 0, true);
+    std::optional<DueReceipt> due = due_receipt(sale, known, 0, context.allocates_payments(), true);
     if (!due) return {.code = OutcomeCode::nothing_to_replace};
     Party& changed = sale.ledger.change(buyer, context.index);
     // A deleted account has no current name, so the new receipt keeps the old addressee.

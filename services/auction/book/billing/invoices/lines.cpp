@@ -62,6 +62,9 @@ void add_lines(Sale& sale, Party& buyer, std::vector<InvoiceLine> lines,
     bool has_discount = false;
     for (InvoiceLine& line : lines) {
         line.id = ++buyer.last_free_line;
+        if (context.allocates_payments() && line.kind != LineKind::discount) {
+            line.added_us = context.unix_us;
+        }
         has_discount = has_discount || line.kind == LineKind::discount;
         count_reduction(sale, buyer, line, 1, context);
         buyer.free_lines.push_back(std::move(line));

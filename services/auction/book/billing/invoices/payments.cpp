@@ -11,6 +11,7 @@
 #include "services/auction/book/billing/invoices/lines.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
 namespace {
@@ -34,6 +35,92 @@ void keep_provider_id(CardTable& cards, const RecordPayment& payment) {
     }
 }
 
+std::optional<OutcomeCode> refusal_of_payment(const Sale& sale, const RecordPayment& payment,
+                                              const BillingContext& context) {
+    const CardTable& cards = context.cards();
+    if (!sale.details.currency.can_express({payment.units})) return OutcomeCode::too_fine;
+    const Party& known = sale.ledger.party(PartyId::of(payment.party));
+    const auto& earlier = payment.is_payout ? known.payouts : known.payments;
+    const Units paid = sum_of(earlier);
+    const Units balance =
+        (payment.is_payout ? proceeds_of(sale, known).total() : position_of(sale, known).total()) +
+        payment.donation_units - paid;
+    const bool has_moved = !payment.provider_id.empty();
+    if (payment.units > 0 && !payment.is_payout && !has_moved && known.has_pending_charge() &&
+        !mutated("cash_ignores_charges")) {
+        return OutcomeCode::charge_pending;
+    }
+    const bool may_exceed = payment.is_advance || payment.is_credit || has_moved ||
+                            (context.has_complete_documents() && is_reversal(payment, earlier));
+    if (payment.units > 0 && payment.units > balance && !may_exceed) {
+        return OutcomeCode::above_balance;
+    }
+    const Units promised = has_moved ? 0 : cards.pending_refunds(sale.id, known);
+    // A consignor whose fees exceed the prices pays the house.
+    const Units returnable = payment.is_payout ? std::max(paid, -balance) : paid - promised;
+    if (payment.units < 0 && -payment.units > returnable) return OutcomeCode::above_paid;
+    const Discounts discounts =
+        payment.reduces.names_line() && !has_moved
+            ? discounts_for_payment(sale, with_pending_refunds(sale, known, cards), payment)
+            : discounts_for_payment(sale, known, payment);
+    if (discounts.code != OutcomeCode::accepted) return discounts.code;
+    const std::size_t lines = known.free_lines.size() + discounts.lines.size();
+    if (earlier.size() >= (has_moved ? limits::max_provider_payments : limits::max_payments) ||
+        (payment.reduces_price && lines > limits::max_free_lines)) {
+        return OutcomeCode::invoice_full;
+    }
+    return std::nullopt;
+}
+
+RecordPayment part_for(const RecordPayment::OtherInvoice& other, const RecordPayment& whole) {
+    return {.sale_id = whole.sale_id,
+            .party = other.party,
+            .units = other.units,
+            .method = whole.method,
+            .received_on = whole.received_on,
+            .received_us = whole.received_us};
+}
+
+// Each invoice may occur only once, so that no part can invalidate the checks of another.
+std::optional<OutcomeCode> refusal_of_other_invoices(const Sale& sale, const RecordPayment& payment,
+                                                     const BillingContext& context) {
+    std::set<PartyId> seen{PartyId::of(payment.party)};
+    for (const RecordPayment::OtherInvoice& other : payment.others) {
+        const PartyId id = PartyId::of(other.party);
+        if (!seen.insert(id).second) return OutcomeCode::same_invoice;
+        const Units balance = balance_of(sale, sale.ledger.party(id));
+        if (other.balance_units != 0 && other.balance_units != balance) return OutcomeCode::changed;
+        if (other.units > balance) return OutcomeCode::above_balance;
+        if (auto code = refusal_of_payment(sale, part_for(other, payment), context)) return code;
+    }
+    return std::nullopt;
+}
+
+// Adding the donation is the last step that can be refused, and the first that changes anything.
+// REQUIRES: refusal_of_payment() has accepted the payment.
+Outcome record_for_buyers(Sale& sale, const RecordPayment& payment, const BillingContext& context) {
+    const CardCase* const charged = context.cards().unassigned(payment.provider_id);
+    if (charged != nullptr && charged->currency == sale.details.currency &&
+        charged->units != payment.units) {
+        return {.code = OutcomeCode::provider_id_taken};
+    }
+    if (const auto code = refusal_of_other_invoices(sale, payment, context)) return {.code = *code};
+    if (payment.donation_units != 0) {
+        const AddInvoiceLine donation{
+            sale.id, payment.party, LineKind::donation, {payment.donation_units}};
+        Outcome added = decide(sale, donation, context);
+        if (added.code != OutcomeCode::accepted) return added;
+        // If only the donation has opened the invoice, the payment still counts as settling it.
+        Party& donor = sale.ledger.change(payment.party, context.index);
+        donor.was_open = balance_of(sale, donor) > 0;
+    }
+    enter_payment(sale, payment, context, charged != nullptr ? charged->time_us : context.unix_us);
+    for (const RecordPayment::OtherInvoice& other : payment.others) {
+        enter_payment(sale, part_for(other, payment), context, context.unix_us);
+    }
+    return {.code = OutcomeCode::accepted};
+}
+
 }  // namespace
 
 std::optional<OutcomeCode> outcome_if_repeated(const RecordPayment& payment,
@@ -48,49 +135,9 @@ std::optional<OutcomeCode> outcome_if_repeated(const RecordPayment& payment,
 }
 
 Outcome decide(Sale& sale, const RecordPayment& payment, const BillingContext& context) {
-    const CardTable& cards = context.cards();
     if (const auto code = outcome_if_repeated(payment, context)) return {.code = *code};
-    if (!sale.details.currency.can_express({payment.units})) return {.code = OutcomeCode::too_fine};
-    const Party& known = sale.ledger.party(PartyId::of(payment.party));
-    const auto& earlier = payment.is_payout ? known.payouts : known.payments;
-    const Units paid = sum_of(earlier);
-    const Units balance =
-        (payment.is_payout ? proceeds_of(sale, known).total() : position_of(sale, known).total()) -
-        paid;
-    const bool has_moved = !payment.provider_id.empty();
-    if (payment.units > 0 && !payment.is_payout && !has_moved && known.has_pending_charge() &&
-        !mutated("cash_ignores_charges")) {
-        return {.code = OutcomeCode::charge_pending};
-    }
-    const bool may_exceed = payment.is_advance || payment.is_credit || has_moved ||
-                            (context.has_complete_documents() && is_reversal(payment, earlier));
-    if (payment.units > 0 && payment.units > balance && !may_exceed) {
-        return {.code = OutcomeCode::above_balance};
-    }
-    const Units promised = has_moved ? 0 : cards.pending_refunds(sale.id, known);
-    // A consignor whose fees exceed the prices pays the house.
-    const Units returnable = payment.is_payout ? std::max(paid, -balance) : paid - promised;
-    if (payment.units < 0 && -payment.units > returnable) return {.code = OutcomeCode::above_paid};
-    const Discounts discounts =
-        payment.reduces.names_line() && !has_moved
-            ? discounts_for_payment(sale, with_pending_refunds(sale, known, cards), payment)
-            : discounts_for_payment(sale, known, payment);
-    if (discounts.code != OutcomeCode::accepted) return {.code = discounts.code};
-    const std::size_t lines = known.free_lines.size() + discounts.lines.size();
-    if (earlier.size() >= (has_moved ? limits::max_provider_payments : limits::max_payments) ||
-        (payment.reduces_price && lines > limits::max_free_lines)) {
-        return {.code = OutcomeCode::invoice_full};
-    }
-    if (!payment.is_payout) {
-        const CardCase* const charged = cards.unassigned(payment.provider_id);
-        if (charged != nullptr && charged->currency == sale.details.currency &&
-            charged->units != payment.units) {
-            return {.code = OutcomeCode::provider_id_taken};
-        }
-        enter_payment(sale, payment, context,
-                      charged != nullptr ? charged->time_us : context.unix_us);
-        return {.code = OutcomeCode::accepted};
-    }
+    if (const auto code = refusal_of_payment(sale, payment, context)) return {.code = *code};
+    if (!payment.is_payout) return record_for_buyers(sale, payment, context);
     Party& party = sale.ledger.change(payment.party, context.index);
     party.payouts.push_back(
         {payment.units, payment.method, context.unix_us, context.caller, payment.is_advance});
@@ -101,8 +148,8 @@ Outcome decide(Sale& sale, const RecordPayment& payment, const BillingContext& c
     return {.code = OutcomeCode::accepted};
 }
 
-void enter_payment(Sale& sale, const RecordPayment& payment, const BillingContext& context,
-                   std::int64_t moved_us) {
+Payment& enter_payment(Sale& sale, const RecordPayment& payment, const BillingContext& context,
+                       std::int64_t moved_us) {
     Party& party = sale.ledger.change(payment.party, context.index);
     const bool was_open = balance_of(sale, party) > 0;
     Discounts discounts = discounts_for_payment(sale, party, payment);
@@ -111,20 +158,25 @@ void enter_payment(Sale& sale, const RecordPayment& payment, const BillingContex
     const auto later =
         std::find_if(party.payments.begin(), party.payments.end(),
                      [moved_us](const Payment& one) { return one.time_us > moved_us; });
-    party.payments.insert(
+    Payment& entered = *party.payments.insert(
         moved_us < context.unix_us ? later : party.payments.end(),
         {payment.units, payment.method, moved_us, context.caller, false, payment.provider_id});
+    entered.received_on = payment.received_on;
+    entered.received_us = std::min(payment.received_us, context.unix_us);
     keep_provider_id(context.cards(), payment);
     if (payment.units > 0) {
         if (was_open) note_if_paid(sale, party, context);
-        return;
+        return entered;
     }
+    const InvoiceLine* const refunded = find_reduced(party.free_lines, payment.reduces);
+    if (refunded != nullptr && context.allocates_payments()) entered.order = refunded->order;
     add_lines(sale, party, std::move(discounts.lines), context);
     // After a refund, only the balance determines which lots are paid, so the marks are cleared.
     for (const AuctionId id : party.bought) {
         LedgerLot& lot = sale.ledger.lots.at(id);
         lot.marked_units = lot.marked_us = 0;
     }
+    return entered;
 }
 
 // Marking lots as paid records one payment for each buyer, which covers all of that buyer's lots in

@@ -18,8 +18,8 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
 std::optional<OutcomeCode> outcome_if_repeated(const RecordPayment& payment,
                                                const BillingContext& context);
 // Records a buyer's payment, without checks. `moved_us` is the Unix time at which the money moved,
-// now or earlier.
-void enter_payment(Sale& sale, const RecordPayment& payment, const BillingContext& context,
-                   std::int64_t moved_us);
+// now or earlier. Returns the new entry.
+Payment& enter_payment(Sale& sale, const RecordPayment& payment, const BillingContext& context,
+                       std::int64_t moved_us);
 
 }  // namespace gavel::auction

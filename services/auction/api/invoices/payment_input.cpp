@@ -1,0 +1,95 @@
+#include "services/auction/api/invoices/payment_input.h"
+
+#include <optional>
+
+#include "common/base/text.h"
+#include "common/zones/time_zone.h"
+#include "services/contract/limits.h"
+#include "services/contract/names.h"
+
+namespace gavel::auction {
+namespace {
+
+HTTPError unfit_day(const std::string& message) {
+    return {{400, "payment_day"}, message};
+}
+
+// Finds a field that a refund must not have.
+std::optional<Field> find_for_income(const Fields& fields, const char* name,
+                                     const RecordPayment& payment) {
+    auto field = fields.find(name);
+    if (field && payment.units < 0) throw bad_request(field->name + " needs an amount above 0");
+    return field;
+}
+
+RecordPayment::OtherInvoice read_other_invoice(const Field& entry, const FindBuyer& find_buyer) {
+    const Fields fields(entry);
+    fields.allow_only({"bidder", "amount", "balance"});
+    const auto balance = fields.find("balance");
+    return {find_buyer(fields.at("bidder").text(limits::max_bidder_bytes)),
+            fields.at("amount").money().units, balance ? balance->money().units : 0};
+}
+
+}  // namespace
+
+void read_provider_fields(const Fields& fields, const Currency& currency, RecordPayment& payment) {
+    if (const auto credit = fields.find("credit")) payment.is_credit = credit->flag();
+    if (payment.is_credit && payment.units < 0) throw bad_request("credit needs an amount above 0");
+    if (const auto id = fields.find("provider_id")) {
+        payment.provider_id = id->text(limits::max_provider_id_bytes);
+        if (payment.provider_id.empty() || normalize_name(id->text()) != id->text()) {
+            throw bad_request(
+                "provider_id must be one line of text without leading or trailing spaces");
+        }
+    }
+    const auto named = fields.find("currency");
+    if (named && !equal_ignoring_case(named->text(), currency.code)) {
+        throw HTTPError({409, "other_currency"}, "currency must be the sale's, " + currency.code);
+    }
+}
+
+void read_received_day(const Fields& fields, const std::string& zone, std::int64_t unix_us,
+                       RecordPayment& payment) {
+    const auto given = find_for_income(fields, "received_on", payment);
+    if (!given) return;
+    const std::string& day = given->text();
+    const auto noon = noon_of_day(day, zone);
+    if (!noon) throw unfit_day("received_on must be a day like 2026-12-31");
+    const auto days_ago = [&](std::int64_t days) {
+        return local_time_text(unix_us / 1'000'000 - days * 86'400, zone, "%Y-%m-%d");
+    };
+    if (day > days_ago(0)) {
+        throw unfit_day("received_on is in the future: in the sale's time zone, today is " +
+                        days_ago(0));
+    }
+    if (day < days_ago(limits::max_payment_age_days) || *noon <= 0) {
+        throw unfit_day("received_on is more than " + std::to_string(limits::max_payment_age_days) +
+                        " days ago");
+    }
+    payment.received_on = day;
+    payment.received_us = *noon * 1'000'000;
+}
+
+void read_joint_parts(const Fields& fields, const FindBuyer& find_buyer, RecordPayment& payment) {
+    if (const auto donation = find_for_income(fields, "donation", payment)) {
+        payment.donation_units = donation->money().units;
+        if (payment.donation_units > payment.units) {
+            throw bad_request("donation is a part of amount, so it cannot be larger");
+        }
+    }
+    const auto others = find_for_income(fields, "other_invoices", payment);
+    if (!others) return;
+    if (!others->value.is_array() || others->value.size() > limits::max_other_invoices) {
+        throw bad_request("other_invoices must be a list of at most " +
+                          std::to_string(limits::max_other_invoices) + " entries");
+    }
+    if (!others->value.empty() && fields.find("provider_id")) {
+        throw bad_request("a provider_id belongs to one invoice: leave out other_invoices");
+    }
+    for (const nlohmann::json& entry : others->value) {
+        const std::string name = "other_invoices[" + std::to_string(payment.others.size()) + ']';
+        payment.others.push_back(read_other_invoice({entry, name}, find_buyer));
+    }
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,164 @@
+#include "services/auction/book/sums/allocation.h"
+
+#include <algorithm>
+#include <numeric>
+#include <tuple>
+
+#include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/reductions.h"
+
+namespace gavel::auction {
+namespace {
+
+class PaymentAllocator {
+  public:
+    PaymentAllocator(const Sale& sale, const Party& buyer)
+        : sale_(sale), buyer_(buyer), payments_(buyer.payments) {}
+
+    Allocation run() {
+        for (const Payment& payment : payments_) {
+            result_.uses.push_back({payment.order, 0, std::max<Units>(payment.units, 0)});
+        }
+        const Charges position = position_of(sale_, buyer_);
+        unpaid_ = position.total();
+        for (const InvoiceLine& line : position.lines) add_line(line);
+        std::stable_sort(result_.lines.begin(), result_.lines.end(),
+                         [](const Line& a, const Line& b) { return a.added_us < b.added_us; });
+
+        for (std::size_t i = 0; i < payments_.size(); ++i) {
+            if (payments_[i].units < 0) deduct_refund(i);
+        }
+        std::vector<std::size_t> by_arrival(payments_.size());
+        std::iota(by_arrival.begin(), by_arrival.end(), 0);
+        std::stable_sort(by_arrival.begin(), by_arrival.end(), [this](auto a, auto b) {
+            return payments_[a].arrived_us() < payments_[b].arrived_us();
+        });
+        for (const std::size_t payment : by_arrival) pay_own_lines(payment);
+        for (const std::size_t payment : by_arrival) pay_other_lines(payment);
+        return result_;
+    }
+
+  private:
+    using Line = Allocation::Line;
+
+    static bool is_near(Units a, Units b, std::int64_t tolerance) {
+        return a - b <= tolerance && b - a <= tolerance;
+    }
+
+    std::int64_t time_of(const InvoiceLine& line) const {
+        if (is_of_lot(line.kind)) return sale_.ledger.lots.at(line.id).ended_us;
+        return line.order != 0 ? sale_.ledger.order(line.order).time_us : line.added_us;
+    }
+
+    // In a position, a premium directly follows the hammer price of its lot.
+    void add_line(const InvoiceLine& charged) {
+        if (charged.kind == LineKind::discount) return;
+        if (charged.kind != LineKind::premium) {
+            result_.lines.push_back({charged.kind, charged.id, charged.order, time_of(charged)});
+        }
+        const std::int64_t step = sale_.details.currency.smallest_units();
+        const auto gross = [&](Units net) { return net + tax_on(net, charged.tax, step); };
+        Line& line = result_.lines.back();
+        line.open += gross(charged.units - reduction_of(buyer_, charged));
+        if (charged.tax != 0) line.tolerance += step;
+        if (line.order != 0 && sale_.ledger.order(line.order).is_prepaid) {
+            match_older_payment(line, gross(charged.units));
+        }
+    }
+
+    // Before format 28, a payment did not store its order. It is recognised as the provider's first
+    // payment of the order's price since the order was placed.
+    void match_older_payment(const Line& line, Units price) {
+        const auto is_known = [&line](const Payment& payment) {
+            return payment.units > 0 && payment.order == line.order;
+        };
+        if (std::any_of(payments_.begin(), payments_.end(), is_known)) return;
+        for (std::size_t i = 0; i < payments_.size(); ++i) {
+            const Payment& payment = payments_[i];
+            if (result_.uses[i].order == 0 && !payment.provider_id.empty() &&
+                payment.time_us >= line.added_us && is_near(payment.units, price, line.tolerance)) {
+                result_.uses[i].order = line.order;
+                return;
+            }
+        }
+    }
+
+    // Takes the refund from the payment that fits it best, and from the next best if that is not
+    // enough. An equal amount indicates that the desk has reversed that payment.
+    void deduct_refund(std::size_t position) {
+        const Payment& refund = payments_[position];
+        const auto fit = [&](std::size_t i) {
+            const Allocation::Use& use = result_.uses[i];
+            const bool is_source = refund.source.empty()
+                                       ? refund.order != 0 && refund.order == use.order
+                                       : refund.source == payments_[i].provider_id;
+            return std::tuple(use.left > 0, is_source, i < position, use.order == 0,
+                              use.left == -refund.units, i);
+        };
+        for (Units rest = -refund.units; rest > 0;) {
+            std::size_t best = 0;
+            for (std::size_t i = 1; i < payments_.size(); ++i) {
+                if (fit(i) > fit(best)) best = i;
+            }
+            const Units part = std::min(rest, result_.uses[best].left);
+            if (part == 0) return;
+            result_.uses[best].left -= part;
+            rest -= part;
+        }
+    }
+
+    // Returns the amount that the line has taken.
+    Units spend(std::size_t payment, Line& line) {
+        const Units part = std::min({result_.uses[payment].left, line.open, unpaid_});
+        if (part <= 0 || line.is_paid()) return 0;
+        result_.uses[payment].left -= part;
+        line.open -= part;
+        unpaid_ -= part;
+        line.paid_by.push_back(payment);
+        result_.settled_us = std::max(result_.settled_us, payments_[payment].arrived_us());
+        return part;
+    }
+
+    void pay_own_lines(std::size_t payment) {
+        Allocation::Use& use = result_.uses[payment];
+        for (Line& line : result_.lines) {
+            if (use.order != 0 && line.order == use.order) {
+                use.for_order = spend(payment, line);
+            } else if (is_of_lot(line.kind) &&
+                       sale_.ledger.lots.at(line.id).marked_us == payments_[payment].time_us) {
+                spend(payment, line);
+            }
+        }
+    }
+
+    void pay_other_lines(std::size_t payment) {
+        for (Line& line : result_.lines) {
+            if (line.added_us <= payments_[payment].time_us &&
+                is_near(line.open, result_.uses[payment].left, line.tolerance)) {
+                spend(payment, line);
+            }
+        }
+        for (Line& line : result_.lines) spend(payment, line);
+    }
+
+    const Sale& sale_;
+    const Party& buyer_;
+    const std::vector<Payment>& payments_;
+    Units unpaid_ = 0;  // of the total, which includes the discounts on the whole bill
+    Allocation result_;
+};
+
+}  // namespace
+
+const Allocation::Line* Allocation::find(bool is_lot, std::uint64_t id) const {
+    const auto found = std::find_if(lines.begin(), lines.end(), [&](const Line& line) {
+        return is_of_lot(line.kind) == is_lot && line.id == id;
+    });
+    return found == lines.end() ? nullptr : &*found;
+}
+
+Allocation allocation_of(const Sale& sale, const Party& buyer) {
+    return PaymentAllocator(sale, buyer).run();
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "services/auction/book/sale/sale.h"
+
+// Which of a buyer's payments has paid for which line of her invoice. The dates of gifts and the
+// sources of refunds follow from it, so a changed result needs a new version of the format.
+namespace gavel::auction {
+
+struct Allocation {
+    // A free line, or a lot together with its premium.
+    struct Line {
+        LineKind kind = LineKind::hammer;
+        std::uint64_t id = 0;
+        OrderId order = 0;
+        std::int64_t added_us = 0;  // 0 for a line without an order from before format 28
+        Units open = 0;             // with tax, after the discounts that name it
+        // Tax is rounded once for the whole bill, so this much may stay open on a paid line.
+        std::int64_t tolerance = 0;
+        std::vector<std::size_t> paid_by = {};  // positions in Party::payments
+
+        bool is_paid() const { return open <= tolerance; }
+    };
+    // What has become of a payment.
+    struct Use {
+        OrderId order = 0;    // for which it was made
+        Units for_order = 0;  // the part that this order still costs
+        Units left = 0;       // the part that is neither returned nor spent
+    };
+
+    std::vector<Line> lines;      // the oldest first
+    std::vector<Use> uses;        // one for each of Party::payments
+    std::int64_t settled_us = 0;  // the arrival of the last payment that the bill has needed
+
+    // Null if the invoice has no such line.
+    const Line* find(bool is_lot, std::uint64_t id) const;
+};
+
+// Money that went back is deducted first. Then a payment pays for
+// 1. the order or the marked lots for which it was made,
+// 2. otherwise a line that was already on the bill and lacks exactly this amount,
+// 3. otherwise the oldest open lines.
+Allocation allocation_of(const Sale& sale, const Party& buyer);
+
+}  // namespace gavel::auction
