@@ -230,6 +230,7 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
                            : is_order ? "card.orderPaid"
                                       : "card.charged") +
                        "\n\n";
+    if (has_failed && card.contains("problem")) text += say("card.saveAnother") + "\n\n";
     if (is_order) {
         for (const auto& line : invoice.at("lines")) {
             if (line.value("order_id", "") == text_member(paper, "order")) {

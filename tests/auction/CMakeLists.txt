@@ -29,7 +29,8 @@ gavel_unit_test(sale_test
           dishonest_house_test.cpp
   LINKS gavel_auction_house)
 
-gavel_unit_test(cards_test SOURCES cards_test.cpp saved_cards_test.cpp LINKS gavel_auction_cards)
+gavel_unit_test(cards_test SOURCES cards_test.cpp saved_cards_test.cpp card_refusals_test.cpp
+  LINKS gavel_auction_cards)
 
 # scripts/test --label book
 set(book_tests auction_test ruled_auction_test sale_test cards_test)

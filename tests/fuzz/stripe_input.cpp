@@ -33,7 +33,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     saving.purpose = Checkout::Purpose::saving;
     stripe.follow(saving, {}, true, 0);
     stripe.delete_card("key", {1, "cs_1"});
-    stripe.charge(fresh, {}, {});
+    stripe.check_card(1, {"key", "cs_1"}, "2030-07");
+    stripe.charge(fresh, {}, {"cus_1", "pm_1", "", Stripe::Earlier::none, 0, "cs_1"});
     for (const char* const obstacle : {"", "restored"}) {
         stripe.charge(opened, {}, {"cus_1", "pm_1", obstacle});
     }

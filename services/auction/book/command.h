@@ -550,6 +550,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_signed_receipts = 26;
     static constexpr std::uint8_t rules_with_house_setup = 27;
     static constexpr std::uint8_t rules_with_allocated_payments = 28;
+    static constexpr std::uint8_t rules_with_card_states = 28;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

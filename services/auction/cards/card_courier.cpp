@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "services/auction/book/sums/positions.h"
 #include "services/contract/limits.h"
 
 // The part of CardCourier that decides when a job runs.
@@ -30,9 +31,27 @@ constexpr std::int64_t min_run_interval_us = 100'000;
 constexpr int most_doublings = 16;
 constexpr std::int64_t awaited_charge_us = 400'000;
 constexpr std::int64_t unseen_page_us = 30 * one_second_us;
+constexpr std::size_t card_checks_at_once = 6;
 
 bool is_own_pending_refund(const CardCase& one) {
     return one.is_pending_refund() && !one.key.empty();
+}
+
+// Returns a card that the key cannot find, although its guest has agreed to charges in a sale that
+// is not closed, or in which she still owes money. Null if there is none.
+const SavedCard* needed_unknown_card(const AuctionBook& book) {
+    for (const auto& [id, sale] : book.sales().all()) {
+        if (sale.has_archived_ledger()) continue;
+        for (const auto& [account, consent] : sale.card_consents) {
+            const SavedCard* const card = book.accounts().cards().find(account);
+            if (card == nullptr || card->state != CardState::unknown) continue;
+            if (sale.state != SaleState::closed ||
+                balance_of(sale, sale.ledger.party({account})) > 0) {
+                return card;
+            }
+        }
+    }
+    return nullptr;
 }
 
 }  // namespace
@@ -52,6 +71,16 @@ void CardCourier::set_settings(StripeSettings settings) {
     if (is_on() && !is_ticking_) tick();
 }
 
+// Another account's key makes no call fail until a card is charged, so this problem is derived
+// from the book. It ends by itself in a house that has moved to the other account for good.
+CardStatus CardCourier::status() const {
+    CardStatus all = status_;
+    if (const SavedCard* const card = was_owner_ ? needed_unknown_card(book()) : nullptr) {
+        all.note_unknown_cards(card->state_since_us);
+    }
+    return all;
+}
+
 void CardCourier::Waiter::end() {
     if (then) std::exchange(then, {})(refusal);
 }
@@ -62,6 +91,10 @@ std::int64_t CardCourier::unix_us() const {
 
 bool CardCourier::has_dated_cards() const {
     return house_.rules_version() >= Command::rules_with_dated_cards;
+}
+
+bool CardCourier::has_card_states() const {
+    return house_.rules_version() >= Command::rules_with_card_states;
 }
 
 std::int64_t CardCourier::deadline() const {
@@ -84,6 +117,7 @@ void CardCourier::attend(SaleId sale, const std::string& party, bool with_list,
 }
 
 void CardCourier::test(Attended then) {
+    checked_month_.clear();
     plan();
     status_.set_test(CardStatus::Test::running);
     const auto waiter = std::make_shared<Waiter>(Waiter{std::move(then)});
@@ -167,6 +201,21 @@ void CardCourier::want_of_buyer(const std::string& key, SaleId id, const std::st
     job.party = sale != nullptr ? payer_of(*sale, party, book().accounts()) : party;
 }
 
+void CardCourier::want_card_checks() {
+    if (const std::string month = card_month(unix_us()); month != checked_month_) {
+        checked_month_ = month;
+        ++check_round_;
+        for (const auto& [account, card] : book().accounts().cards().by_account) {
+            if (card.state < CardState::deleted) unchecked_.insert(account);
+        }
+    }
+    std::size_t count = 0;
+    for (const AccountNumber account : unchecked_) {
+        if (++count > card_checks_at_once) break;
+        want(std::string(saved_prefix) + name_of_account(account), check_round_);
+    }
+}
+
 void CardCourier::plan() {
     const bool is_owner = is_on() && house_.is_caught_up_owner();
     for (auto& [key, job] : jobs_) {
@@ -194,10 +243,12 @@ void CardCourier::plan() {
         has_test_cards_ =
             settings().is_live() && (has_test_cards_ || !was_owner_) && saved.has_test_cards();
         if (has_test_cards_) want(live_job, 0);
+        if (has_card_states()) want_card_checks();
         want(changes_job, last_us);
         if (cards().unsearched && has_dated_cards()) want(search_job, 0);
     } else {
         status_ = {};
+        checked_month_.clear();
         changes_since_seconds_ = -1;
     }
     was_owner_ = is_owner;
@@ -208,11 +259,13 @@ void CardCourier::plan() {
     });
 }
 
-// The list of changes serves all guests with one call, so it comes first. Urgent jobs follow.
+// The list of changes serves all guests with one call, so it comes first. Urgent jobs follow, and
+// the checks of saved cards come last.
 void CardCourier::start_due_jobs() {
     const std::int64_t now_us = house_.scheduler().now_us();
     const auto rank = [](const auto& entry) {
-        return std::tuple(entry.first != changes_job, !entry.second.is_urgent, entry.second.due_us);
+        return std::tuple(entry.first != changes_job, !entry.second.is_urgent,
+                          entry.first.starts_with(saved_prefix), entry.second.due_us);
     };
     while (!awaits_budget_ && (!idle_.empty() || threads_.size() < limits::stripe_calls_at_once)) {
         auto next = jobs_.end();
@@ -251,7 +304,7 @@ std::int64_t CardCourier::pause_after(const std::string& key, const Job& job) co
         return cards().first_checkout_us == 0 && job.failures == 0 ? most_poll_us : poll_us;
     }
     const auto found = cards().checkouts.find(key);
-    if (key.starts_with(retired_prefix)) return poll_us;
+    if (key.starts_with(retired_prefix) || key.starts_with(saved_prefix)) return poll_us;
     if (found == cards().checkouts.end()) return gets_changes() ? check_again_us : poll_us;
     if (found->second.is_unknown) return check_again_us;
     if (found->second.purpose == Checkout::Purpose::charge) return poll_us;
@@ -285,6 +338,13 @@ void CardCourier::finish(const std::string& key, const Stripe::Report& report, W
     job.due_us = std::min(job.due_us, report.has_failed ? now_us : now_us + pause_us);
     if (key == changes_job && job.failures == most_missed_lists) {
         for (auto& [other_key, other] : jobs_) other.due_us = std::min(other.due_us, now_us);
+    }
+    if (key.starts_with(saved_prefix) && !report.has_failed && job.run_version == check_round_) {
+        const AccountNumber account = account_named(key.substr(saved_prefix.size()));
+        unchecked_.erase(account);
+        // A merge may have moved the card during the check.
+        if (book().accounts().is_merged(account))
+            unchecked_.insert(book().accounts().holder_of(account));
     }
     const auto page = cards().checkouts.find(key);
     if (page != cards().checkouts.end() && page->second.purpose == Checkout::Purpose::charge) {

@@ -41,7 +41,7 @@ class CardCourier {
         return is_on() && house_.rules_version() >= Command::rules_with_saved_cards;
     }
     // Empty unless this node owns the log.
-    const CardStatus& status() const { return status_; }
+    CardStatus status() const;
     // The steady time until which a request that begins now may wait for Stripe.
     std::int64_t deadline() const;
 
@@ -68,12 +68,13 @@ class CardCourier {
         std::int64_t calls = 1;                 // how many calls it usually makes
     };
 
-    // The schedule for a checkout, a pending refund, a retired card, or a task for the whole Stripe
-    // account. Times are from the steady clock.
+    // The schedule for a checkout, a pending refund, a saved or retired card, or a task for the
+    // whole Stripe account. Times are from the steady clock.
     struct Job {
         SaleId sale = 0;
         std::string party;
-        std::uint64_t version = 0;  // of its part of the book
+        std::uint64_t version = 0;      // of its part of the book
+        std::uint64_t run_version = 0;  // `version` at the start of its last run
         std::int64_t quiet_since_us = 0;
         std::int64_t not_before_us = 0;
         std::int64_t due_us = 0;
@@ -92,6 +93,7 @@ class CardCourier {
     const CardTable& cards() const { return book().billing().cards(); }
     std::int64_t unix_us() const;
     bool has_dated_cards() const;
+    bool has_card_states() const;
 
     // These decide when jobs run.
     void tick();
@@ -99,6 +101,7 @@ class CardCourier {
     Job& want(const std::string& key, std::uint64_t version);
     void want_of_buyer(const std::string& key, SaleId id, const std::string& party,
                        bool is_stopped = false);
+    void want_card_checks();
     void urge(Job& job);
     void urge_about(const std::set<std::string>& ids, const std::set<std::string>& payments);
     void add_waiter(Job& job, const std::shared_ptr<Waiter>& waiter);
@@ -114,6 +117,7 @@ class CardCourier {
     Work work_on_checkout(const std::string& key, const Checkout& checkout) const;
     Work work_on_charge(const std::string& key, const Checkout& charge, const Job& job) const;
     Work work_on_retired(const std::string& key, const RetiredCard& card) const;
+    Work work_on_saved(AccountNumber account) const;
     // True if the checkout is stopped, or is for an order whose buyer is suspended or deleted.
     bool is_withdrawn(const Checkout& checkout) const;
     bool has_open_page(const Sale& sale, const std::string& buyer) const;
@@ -122,6 +126,8 @@ class CardCourier {
     void run(const std::string& key, Work work);
     void take_report(const std::string& key, Stripe::Report& report);
     void take_changes(const Stripe::Report& report);
+    // True if the fact of a charge contradicts what the book knows about the key and the card.
+    bool shows_other_key(const CardFact& fact) const;
     // Completes the fact with data from the book. Returns false if it must not enter the log.
     bool prepare(CardFact& fact) const;
     void log_facts(const std::string& key, Stripe::Report report, const Waiters& waiters);
@@ -139,6 +145,7 @@ class CardCourier {
     static constexpr const char* test_job = " test";
     static constexpr const char* live_job = " live";
     static constexpr std::string_view retired_prefix = "retired ";  // followed by the card's key
+    static constexpr std::string_view saved_prefix = "saved ";  // followed by the account's name
 
     AuctionHouse& house_;
     People& people_;
@@ -151,6 +158,10 @@ class CardCourier {
     bool was_owner_ = false;       // at the last plan()
     bool has_test_cards_ = false;  // with a live key; checked when this node becomes the owner
     std::int64_t open_pages_ = 0;
+    // All saved cards are checked in a round: with a new owner or key, in a test, and each month.
+    std::uint64_t check_round_ = 0;
+    std::string checked_month_;  // card_month() at the round's start; "": a new round is due
+    std::set<AccountNumber> unchecked_;
     // Where the next list of changes starts, on Stripe's clock. Negative until the first list.
     std::int64_t changes_since_seconds_ = -1;
     std::set<std::string> seen_events_;  // ids of the events since that time

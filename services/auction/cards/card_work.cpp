@@ -100,6 +100,8 @@ CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Chec
         state.customer = word_in(card, "customer");
         state.method = word_in(card, "method");
         if (card.is_null()) state.obstacle = charge_reason::no_card;
+        const SavedCard& saved = book().accounts().cards().by_account.at(account);
+        if (saved.key == charge.card) state.card_session = saved.session;
     }
     if (charge.is_found) state.earlier = Stripe::Earlier::unknown;
     return {[charge, state, marks = marks_of(key, charge, book(), house_.log_id())](
@@ -118,6 +120,14 @@ CardCourier::Work CardCourier::work_on_retired(const std::string& key,
         return {};
     }
     return {[key, card](Stripe& stripe) { stripe.delete_card(key, card); }, 2};
+}
+
+CardCourier::Work CardCourier::work_on_saved(AccountNumber account) const {
+    const SavedCard* const saved = book().accounts().cards().find(account);
+    if (saved == nullptr) return {};
+    return {[account, card = *saved, month = card_month(unix_us())](Stripe& stripe) {
+        stripe.check_card(account, card, month);
+    }};
 }
 
 bool CardCourier::uses_saved_cards() const {
@@ -142,6 +152,9 @@ CardCourier::Work CardCourier::work_for(const std::string& key, const Job& job) 
         return {[now_us = unix_us(), with_saved_cards = uses_saved_cards()](Stripe& stripe) {
             stripe.test(now_us, with_saved_cards);
         }};
+    }
+    if (key.starts_with(saved_prefix)) {
+        return work_on_saved(account_named(key.substr(saved_prefix.size())));
     }
     if (key.starts_with(retired_prefix)) {
         const auto& retired = book().accounts().cards().retired;
@@ -177,6 +190,7 @@ CardCourier::Work CardCourier::work_for(const std::string& key, const Job& job) 
 void CardCourier::run(const std::string& key, Work work) {
     Job& job = jobs_.at(key);
     job.is_running = true;
+    job.run_version = job.version;
     job.is_urgent = false;
     job.due_us = INT64_MAX;
     if (idle_.empty())
@@ -213,7 +227,7 @@ void CardCourier::take_report(const std::string& key, Stripe::Report& report) {
     for (const StripeCall& call : report.calls) {
         const bool is_single = CardStatus::is_single_refusal(call) && job.failures == 0 && !is_test;
         if (status_.note(call, unix_us()) || is_single) log_call(call);
-        if (call.status == 429) budget_.back_off(house_.scheduler().now_us());
+        if (call.cause == StripeCause::rate_limit) budget_.back_off(house_.scheduler().now_us());
         const bool moves_money =
             call.name == "refunds.create" || call.name == "paymentIntents.confirm";
         if (moves_money && call.may_have_arrived && !call.is_refusal()) {
@@ -221,7 +235,9 @@ void CardCourier::take_report(const std::string& key, Stripe::Report& report) {
         }
     }
     if (is_test) {
-        const auto is_limited = [](const StripeCall& call) { return call.status == 429; };
+        const auto is_limited = [](const StripeCall& call) {
+            return call.cause == StripeCause::rate_limit;
+        };
         const bool has_passed = status_.problems().empty() &&
                                 std::none_of(report.calls.begin(), report.calls.end(), is_limited);
         status_.set_test(has_passed ? CardStatus::Test::passed : CardStatus::Test::failed);
@@ -252,6 +268,18 @@ void CardCourier::take_changes(const Stripe::Report& report) {
     if (!ids.empty()) urge_about(ids, payments);
 }
 
+bool CardCourier::shows_other_key(const CardFact& fact) const {
+    const auto charge = cards().checkouts.find(fact.key);
+    if (charge == cards().checkouts.end()) return false;
+    const SavedCard* const card =
+        book().accounts().cards().find(account_named(charge->second.start.party));
+    if (card == nullptr || card->key != charge->second.card) return false;
+    // During a round, a card that is still to be checked is expected to have an outdated state.
+    if (unchecked_.contains(account_named(charge->second.start.party))) return false;
+    return card->state == CardState::unknown ? fact.kind == CardFact::Kind::opened
+                                             : fact.card_state == CardState::unknown;
+}
+
 bool CardCourier::prepare(CardFact& fact) const {
     const ProviderPayment* const payment = cards().card_payment(fact.payment);
     if (fact.is_of_case() && payment != nullptr) {
@@ -272,6 +300,10 @@ bool CardCourier::prepare(CardFact& fact) const {
         fact = {fact.sale_id, fact.kind,  fact.key,    fact.id,
                 fact.payment, fact.units, fact.status, fact.text};
     }
+    if (!has_card_states()) {
+        fact.decline_code.clear();
+        fact.card_state.reset();
+    }
     if (fact.is_charge && !takes_saved_cards()) return false;
     return cards().is_changed_by(fact, has_dated_cards(), book().accounts().cards());
 }
@@ -281,7 +313,12 @@ void CardCourier::log_facts(const std::string& key, Stripe::Report report, const
     while (!report.facts.empty()) {
         CardFact fact = std::move(report.facts.back());
         report.facts.pop_back();
+        if (!report.card.empty()) {
+            fact.card_state =
+                state_by_date(word_in(parse_json(report.card), "expires"), card_month(unix_us()));
+        }
         if (!prepare(fact)) continue;
+        if (shows_other_key(fact)) checked_month_.clear();
         const bool is_paid = fact.kind == CardFact::Kind::paid;
         const auto ended = cards().checkouts.find(fact.key);
         const bool is_page =

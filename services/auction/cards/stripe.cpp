@@ -149,7 +149,7 @@ json Stripe::read_session(const std::string& id) {
     const std::string path = "/v1/checkout/sessions/" + id;
     json session = calls_.send(
         {"charges.retrieve", "GET", path + "?expand%5B0%5D=payment_intent.latest_charge", true});
-    if (calls_.last().status != 403) return session;
+    if (calls_.last().cause != StripeCause::permission) return session;
     return calls_.send({"sessions.retrieve", "GET", path, true});
 }
 
@@ -363,7 +363,7 @@ void Stripe::test(std::int64_t unix_us, bool with_saved_cards) {
                             unix_us};
     const std::string id =
         word_in(create_session(checkout, {"test", "test", "0", "0", "0"}, ""), "id");
-    if (calls_.last().status == 0 || calls_.last().status == 401) return;
+    if (calls_.last().status == 0 || calls_.last().cause == StripeCause::key) return;
     if (!id.empty()) {
         expire_session(id);
         read_session(id);

@@ -15,6 +15,11 @@ namespace gavel::auction {
 // Gavel expires a page at this age.
 std::int64_t seconds_open(const Checkout& page);
 
+// The earliest month, like "2030-07", that has not ended in every time zone at this Unix time.
+std::string card_month(std::int64_t unix_us);
+// `expiry` is the last month in which a card is valid; "": it has no date.
+CardState state_by_date(const std::string& expiry, const std::string& month);
+
 // Does one job at Stripe, and turns the responses into facts for the log. Every job blocks, and can
 // be repeated at any time, also by another node. One thread at a time. Borrows the settings.
 class Stripe {
@@ -44,6 +49,7 @@ class Stripe {
         std::string obstacle;  // "": it may be made; else a charge_reason
         Earlier earlier = Earlier::unknown;
         std::int64_t age_seconds = 0;
+        std::string card_session = {};  // SavedCard::session; "": the card was replaced
     };
 
     Stripe(const StripeSettings& settings, std::stop_token cancelled)
@@ -57,6 +63,8 @@ class Stripe {
                 std::int64_t age_seconds);
     // Takes one step: creates the payment, or confirms it, or cancels it if it has an obstacle.
     void charge(const Checkout& checkout, const SessionMarks& marks, const ChargeState& state);
+    // Reads the state of an account's saved card. `month` is card_month() of the present time.
+    void check_card(AccountNumber account, const SavedCard& card, const std::string& month);
     // Deletes the card's customer, and with it the card.
     void delete_card(const std::string& key, const RetiredCard& card);
     // These three list the objects that were created in the Stripe account since a Unix time.
@@ -95,6 +103,9 @@ class Stripe {
     void add_saved_card(const nlohmann::json& session, CardFact fact);
     void create_payment(const Checkout& checkout, const SessionMarks& marks,
                         const ChargeState& state);
+    // Enters the reason into the fact of a charge whose creation the last call has refused.
+    // Returns false if the job must be repeated.
+    bool explain_refusal(CardFact& fact, const std::string& card_session);
     nlohmann::json read_payment(const std::string& id);
     nlohmann::json cancel_payment(const std::string& id);
     void add_result(const Checkout& checkout, const nlohmann::json& payment, CardFact fact);

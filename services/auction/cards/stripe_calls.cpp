@@ -100,6 +100,7 @@ nlohmann::json StripeCalls::send(const Request& request) {
     // Any other response comes from a proxy, or from the sign-in page of a wireless network.
     const bool is_from_stripe = response.status == 200 ? body.is_object() : error.is_object();
     if (response.failure != WebResponse::Failure::none || !is_from_stripe) {
+        call.cause = StripeCause::outage;
         call.code = "no_answer";
         call.message = response.failure != WebResponse::Failure::none
                            ? gavel::to_string(response.failure)
@@ -111,6 +112,8 @@ nlohmann::json StripeCalls::send(const Request& request) {
     if (call.status == 200) return body;
     call.code = code_of_error(error);
     if (call.code.empty()) call.code = "status_" + std::to_string(call.status);
+    call.cause = cause_of(call, error);
+    call.decline_code = word_in(error, "decline_code");
     call.message = message_in(error, settings_.secret_key);
     return {};
 }

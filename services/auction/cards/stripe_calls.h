@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "services/auction/cards/stripe_errors.h"
 #include "services/auction/cards/stripe_settings.h"
 
 namespace gavel::auction {
@@ -19,14 +20,16 @@ struct StripeCall {
     std::string code = {};     // "": it has succeeded
     std::string message = {};  // Stripe's, without any key
     std::string request_id = {};
-    // The call refers to one session, payment or refund, so a 400 or 404 says nothing about the
-    // setup.
+    // The call refers to one session, payment or refund, which may be the cause of a refusal.
     bool is_about_object = false;
     bool may_have_arrived = true;
+    StripeCause cause = StripeCause::none;
+    std::string decline_code = {};
 
     // The call has had no effect, and a repetition would have none.
-    bool is_refusal() const { return status >= 400 && status <= 404; }
-    bool is_missing() const { return code == "resource_missing"; }
+    bool is_refusal() const { return cause >= StripeCause::key; }
+    bool refuses_house() const { return is_refusal() && cause <= StripeCause::account; }
+    bool is_missing() const { return cause == StripeCause::missing; }
 };
 
 // Null if there is no such member.

@@ -1,14 +1,16 @@
+#include <chrono>
 #include <utility>
 
 #include "common/base/json.h"
 #include "common/http/url.h"
 #include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/tables/account_table.h"
 #include "services/auction/cards/stripe.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_objects.h"
 #include "services/contract/limits.h"
 
-// The part of Stripe that saves, charges and deletes cards.
+// The part of Stripe that saves, checks, charges and deletes cards.
 //
 // A charge has two steps. Creating a PaymentIntent moves no money, and Gavel confirms it only after
 // its id is in the log. A PaymentIntent succeeds at most once, and Stripe detaches its card if the
@@ -22,12 +24,16 @@ using nlohmann::json;
 constexpr const char* payments_path = "/v1/payment_intents";
 constexpr const char* needs_cardholder = "authentication_required";
 
+std::string month_text(std::int64_t year, unsigned month) {
+    return std::to_string(year) + (month < 10 ? "-0" : "-") + std::to_string(month);
+}
+
 // Like "2030-07"; "" if the card has no date.
 std::string expiry_of(const json& card) {
     const json& year = member_of(card, "exp_year");
     const json& month = member_of(card, "exp_month");
     if (!year.is_number_unsigned() || !month.is_number_unsigned()) return "";
-    return json_text(year) + (month < 10U ? "-0" : "-") + json_text(month);
+    return month_text(year.get<std::int64_t>(), month.get<unsigned>());
 }
 
 void fail_by_card(CardFact& fact, std::string code) {
@@ -35,7 +41,46 @@ void fail_by_card(CardFact& fact, std::string code) {
     fact.text = std::move(code);
 }
 
+void decline(CardFact& fact, const std::string& code, const std::string& decline_code) {
+    fail_by_card(fact, code.empty() || is_code_of_house(code) ? "card_declined" : code);
+    fact.decline_code = decline_code;
+    if (is_final_decline(code) || is_final_decline(decline_code)) {
+        fact.card_state = CardState::blocked;
+    }
+}
+
+// Enters the result of a charge that Stripe has refused in this call.
+void end_by_refusal(CardFact& fact, const StripeCall& call) {
+    if (call.cause == StripeCause::card) return decline(fact, call.code, call.decline_code);
+    fact.text = call.refuses_house()                ? charge_reason::card_refused
+                : call.is_missing()                 ? charge_reason::card_unknown
+                : call.cause == StripeCause::amount ? charge_reason::card_amount
+                                                    : call.code;
+}
+
+const json& method_in(const json& session) {
+    return member_of(member_of(session, "setup_intent"), "payment_method");
+}
+
+// The card was removed from its customer, and can never be charged again.
+bool is_detached(const json& method) {
+    return method.contains("customer") && method.at("customer").is_null();
+}
+
 }  // namespace
+
+std::string card_month(std::int64_t unix_us) {
+    namespace chrono = std::chrono;
+    constexpr chrono::hours westmost_zone{-12};
+    const auto time =
+        chrono::sys_seconds(chrono::seconds(unix_us / stripe_second_us)) + westmost_zone;
+    const chrono::year_month_day day(chrono::floor<chrono::days>(time));
+    return month_text(static_cast<int>(day.year()), static_cast<unsigned>(day.month()));
+}
+
+CardState state_by_date(const std::string& expiry, const std::string& month) {
+    return !expiry.empty() && expiry < month ? CardState::expired : CardState::usable;
+}
 
 // ---- Saving and deleting -----------------------------------------------------------------------
 
@@ -47,7 +92,7 @@ json Stripe::read_saving(const std::string& id) {
 
 void Stripe::add_saved_card(const json& session, CardFact fact) {
     const json& setup = member_of(session, "setup_intent");
-    const json& method = member_of(setup, "payment_method");
+    const json& method = method_in(session);
     const json& card = member_of(method, "card");
     const json saved{{"customer", word_in(session, "customer")},
                      {"method", word_in(method, "id")},
@@ -64,6 +109,23 @@ void Stripe::add_saved_card(const json& session, CardFact fact) {
         report_.card = json_text(saved);
     }
     report_.facts.push_back(std::move(fact));
+}
+
+// Nobody can delete a session, so a key that cannot find it belongs to another Stripe account.
+void Stripe::check_card(AccountNumber account, const SavedCard& card, const std::string& month) {
+    const json session = read_saving(card.session);
+    const bool is_unknown = calls_.last().is_missing();
+    report_.has_failed = !is_unknown && word_in(session, "id") != card.session;
+    if (report_.has_failed) return;
+    const json& method = method_in(session);
+    const CardState state = is_unknown ? CardState::unknown
+                            : is_detached(method)
+                                ? CardState::deleted
+                                : state_by_date(expiry_of(member_of(method, "card")), month);
+    report_.facts.push_back({.kind = CardFact::Kind::checked,
+                             .key = card.key,
+                             .party = name_of_account(account),
+                             .card_state = state});
 }
 
 // The account's record may have been erased by now, so the customer's id is read from the session
@@ -105,18 +167,35 @@ void Stripe::create_payment(const Checkout& checkout, const SessionMarks& marks,
                           "id");
         if (calls_.last().status != 500) break;
     }
-    const StripeCall& call = calls_.last();
     if (!fact.id.empty()) {
         fact.kind = CardFact::Kind::opened;
-    } else if (call.status == 401 || call.status == 403 || call.status == 500) {
+    } else if (calls_.last().status == 500) {
         fact.text = charge_reason::card_refused;  // it is not the guest's fault
-    } else if (call.is_refusal()) {
-        fail_by_card(fact, call.code);
-    } else {
+    } else if (!calls_.last().is_refusal() || !explain_refusal(fact, state.card_session)) {
         report_.has_failed = true;
         return;
     }
     report_.facts.push_back(std::move(fact));
+}
+
+// The error does not show whether one card was deleted in Stripe's dashboard, or the key has lost
+// all cards. The session in which the card was saved does.
+bool Stripe::explain_refusal(CardFact& fact, const std::string& card_session) {
+    const StripeCall refusal = calls_.last();
+    end_by_refusal(fact, refusal);
+    const bool may_be_gone = refusal.is_missing() || refusal.cause == StripeCause::object ||
+                             refusal.cause == StripeCause::account;
+    if (!may_be_gone || card_session.empty()) return true;
+    const json session = read_saving(card_session);
+    if (calls_.last().is_missing()) {
+        fact.card_state = CardState::unknown;
+    } else if (session.is_null()) {
+        return calls_.last().is_refusal();
+    } else if (refusal.is_missing() || is_detached(method_in(session))) {
+        fact.card_state = CardState::deleted;
+    }
+    if (fact.card_state) fact.text = charge_reason::card_unknown;
+    return true;
 }
 
 json Stripe::read_payment(const std::string& id) {
@@ -143,15 +222,19 @@ void Stripe::charge(const Checkout& checkout, const SessionMarks& marks, const C
                 : calls_.send({"paymentIntents.confirm", "POST",
                                payments_path + ('/' + id) + "/confirm", true, "off_session=true"});
         const StripeCall call = calls_.last();
-        if (call.status == 402) {
-            fail_by_card(fact, call.code);
+        if (call.cause == StripeCause::card) {
+            end_by_refusal(fact, call);
             return report_.facts.push_back(std::move(fact));
         }
-        // After a 400, another node may have confirmed or cancelled the payment first, so read it.
-        // If it is still unconfirmed, Stripe has refused it permanently.
-        if (call.status == 400) payment = read_payment(id);
-        if (call.status == 400 && word_in(payment, "status") == "requires_confirmation") {
-            fail_by_card(fact, call.code);
+        // Another node may have confirmed or cancelled the payment first, so read it. If it is
+        // still unconfirmed, the charge ends once it is cancelled. A key that may not confirm
+        // cannot cancel either, so the charge then waits for a better one.
+        if (call.is_refusal() && call.cause != StripeCause::key &&
+            call.cause != StripeCause::permission) {
+            payment = read_payment(id);
+        }
+        if (call.is_refusal() && word_in(payment, "status") == "requires_confirmation") {
+            if (state.obstacle.empty()) end_by_refusal(fact, call);
             payment = cancel_payment(id);
         }
     }
@@ -181,8 +264,12 @@ void Stripe::add_result(const Checkout& checkout, const json& payment, CardFact 
                                                                                 : "";
         fact.kind = fact.text.empty() ? CardFact::Kind::paid : CardFact::Kind::mismatch;
     } else if (status == "requires_payment_method") {
-        const std::string code = code_of_error(member_of(payment, "last_payment_error"));
-        fail_by_card(fact, code.empty() ? "card_declined" : code);
+        const json& error = member_of(payment, "last_payment_error");
+        if (is_card_error(error)) {
+            decline(fact, code_of_error(error), word_in(error, "decline_code"));
+        } else {
+            fact.text = charge_reason::card_refused;
+        }
     } else if (status != "canceled") {
         report_.has_failed = status != "processing";
         return;
@@ -216,7 +303,7 @@ bool Stripe::list_charges(std::int64_t since_seconds) {
             limits::max_stripe_pages, add)) {
         return true;
     }
-    if (calls_.last().status != 403) return false;
+    if (calls_.last().cause != StripeCause::permission) return false;
     calls_.forget_last();
     return true;
 }

@@ -27,8 +27,8 @@ const char* code_of(MailConnection::Cause cause) {
 }
 
 const char* code_of(const auction::StripeCall& call, WebResponse::Failure failure) {
-    if (call.status == 401) return "key_refused";
-    if (call.status == 403) return "permission_missing";
+    if (call.cause == auction::StripeCause::key) return "key_refused";
+    if (call.cause == auction::StripeCause::permission) return "permission_missing";
     if (failure == WebResponse::Failure::untrusted) return "untrusted_certificate";
     return call.status == 0 ? "no_connection" : "other";
 }
@@ -57,9 +57,10 @@ Diagnosis test_stripe_key(const Settings& settings, const std::stop_token& cance
         return response;
     };
     auction::Stripe stripe(observed, cancelled);
-    stripe.test(LinuxHost().wall_clock_us(), false);
+    stripe.test(LinuxHost().wall_clock_us(), true);
     for (const auction::StripeCall& call : stripe.take_report().calls) {
-        const bool has_failed = auction::CardStatus().note(call, 0) || call.status == 429;
+        const bool has_failed =
+            auction::CardStatus().note(call, 0) || call.cause == auction::StripeCause::rate_limit;
         if (has_failed) return {code_of(call, failure), call.message};
     }
     return {};

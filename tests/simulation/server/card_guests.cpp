@@ -162,7 +162,7 @@ void CardGuests::save_card(Guest& guest) {
     const auto finish = [this, &guest](const json& answer) {
         EventQueue& queue = world_.queue();
         const char* const failure = queue.happens(0.8)   ? ""
-                                    : queue.happens(0.5) ? "card_declined"
+                                    : queue.happens(0.5) ? "stolen_card"
                                                          : "authentication_required";
         world_.stripe().save_card(answer["url"], failure);
         if (rival_.is_idle())
@@ -225,6 +225,21 @@ void CardGuests::check_guest(std::size_t which) const {
     }
 }
 
+// A failed charge asks the guest to pay. Whatever happens to the house's key or account, that needs
+// a decline by her bank, or a bill above her consent.
+void CardGuests::check_blame(const Guest& guest, const json& charges) const {
+    const auto blames = [&guest](const json& charge) {
+        return charge["account"] == guest.number && charge["status"] == "failed" &&
+               charge["reason"] != "above_consent";
+    };
+    if (std::cmp_greater(std::count_if(charges.begin(), charges.end(), blames),
+                         world_.stripe().declines_of(guest.number))) {
+        world_.report(Check::charges_are_agreed,
+                      name_of_account(guest.number) +
+                          " is blamed for a refusal of the house: " + json_text(charges));
+    }
+}
+
 void CardGuests::check() const {
     if (!is_idle()) return world_.report(Check::progress, "a guest of the online sale waits");
     if (guests_.empty()) return;
@@ -232,6 +247,7 @@ void CardGuests::check() const {
     const auto list = world_.read("g1:8000", "/api/sales/" + sale_ + "/charges");
     const auto ticket = world_.read("g1:8000", "/api/sales/" + sale_ + "/items/1");
     if (!list || !ticket) return;
+    for (const Guest& guest : guests_) check_blame(guest, (*list)["charges"]);
     if ((*ticket)["item"]["left"] < 0) {
         world_.report(Check::invoices_add_up, "tickets are oversold: " + json_text(*ticket));
     }

@@ -57,6 +57,7 @@ class CardGuests {
     void buy_ticket(const Guest& guest);
     void take_last_tickets(const std::string& orders);
     void check_guest(std::size_t which) const;
+    void check_blame(const Guest& guest, const nlohmann::json& charges) const;
     std::string invoice_of(const Guest& guest) const;
 
     World& world_;

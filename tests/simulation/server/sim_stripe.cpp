@@ -21,8 +21,13 @@ WebResponse stripe_error(int status) {
     return {.status = status, .body = R"({"error":{}})"};
 }
 
+WebResponse stripe_refusal(int status, const char* code) {
+    const json error{{"type", "invalid_request_error"}, {"code", code}};
+    return {.status = status, .body = json_text(json{{"error", error}})};
+}
+
 WebResponse stripe_missing(int status) {
-    return {.status = status, .body = R"({"error":{"code":"resource_missing"}})"};
+    return stripe_refusal(status, "resource_missing");
 }
 
 std::map<std::string, std::string> stripe_form(const std::string& text) {
@@ -56,6 +61,11 @@ void SimStripe::begin() {
         refuses_from_us_ = queue.random(World::healed_us);
         refuses_only_refunds_ = queue.happens(0.7);
     }
+    if (queue.happens(0.5)) {
+        paused_from_us_ = queue.random(World::healed_us);
+        paused_until_us_ = paused_from_us_ + queue.between(10, 40) * World::second_us;
+        pauses_only_confirmations_ = queue.happens(0.5);
+    }
     if (!queue.happens(0.25)) return;
     world_.script().after(queue.random(World::healed_us), [this] {
         ++world_.statistics().faults["Stripe's account changes"];
@@ -70,6 +80,16 @@ int SimStripe::refusal_of(const WebRequest& request) const {
     if (world_.is_healed() || world_.queue().now_us() < refuses_from_us_) return 0;
     if (!refuses_only_refunds_) return 401;
     return request.url.target.starts_with("/v1/refunds") ? 403 : 0;
+}
+
+bool SimStripe::is_paused_for(const WebRequest& request) const {
+    const std::int64_t now_us = world_.queue().now_us();
+    if (world_.is_healed() || now_us < paused_from_us_ || now_us >= paused_until_us_) return false;
+    const std::string& target = request.url.target;
+    if (target.ends_with("/confirm")) return true;
+    return !pauses_only_confirmations_ &&
+           (target == "/v1/payment_intents" || target == "/v1/refunds" ||
+            request.body.starts_with("mode=payment"));
 }
 
 bool SimStripe::is_of_former_account(const std::string& id) const {
@@ -160,13 +180,14 @@ WebResponse SimStripe::create_payment(Form form) {
 WebResponse SimStripe::confirm(json& payment) {
     const json& customer = objects_.at(payment["customer"]);
     if (payment["status"] != "requires_confirmation" || customer["status"] != "kept") {
-        return stripe_error(400);
+        return stripe_refusal(400, "payment_intent_unexpected_state");
     }
     if (const json& failure = customer["failure"]; !failure.get<std::string>().empty()) {
-        payment.update(
-            {{"status", "requires_payment_method"}, {"last_payment_error", {{"code", failure}}}});
+        const json error{
+            {"type", "card_error"}, {"code", "card_declined"}, {"decline_code", failure}};
+        payment.update({{"status", "requires_payment_method"}, {"last_payment_error", error}});
         ++world_.statistics().workload["declined charges"];
-        return {.status = 402, .body = json_text(json{{"error", {{"code", failure}}}})};
+        return {.status = 402, .body = json_text(json{{"error", error}})};
     }
     payment.update({{"status", "succeeded"}, {"amount_received", payment["amount"]}});
     ++world_.statistics().workload["charges of saved cards"];
@@ -183,6 +204,12 @@ WebResponse SimStripe::list_events(Form query) const {
 }
 
 WebResponse SimStripe::execute(const WebRequest& request) {
+    if (is_paused_for(request)) {
+        ++world_.statistics().faults["Stripe's account is paused"];
+        world_.trace("FAULT Stripe's account is paused");
+        return world_.queue().happens(0.5) ? stripe_error(400)
+                                           : stripe_refusal(402, "testmode_charges_only");
+    }
     std::string path = request.url.target;
     if (const std::size_t mark = path.find('?'); mark != std::string::npos) {
         const Form query = stripe_form(path.substr(mark + 1));
@@ -211,6 +238,8 @@ WebResponse SimStripe::execute(const WebRequest& request) {
     if (act == "expire" || act == "cancel") {
         const bool can_end = status == "open" || status == "requires_confirmation" ||
                              status == "requires_payment_method";
+        if (!can_end && act == "cancel")
+            return stripe_refusal(400, "payment_intent_unexpected_state");
         if (!can_end) return stripe_error(400);
         status = act == "expire" ? "expired" : "canceled";
     } else if (request.method == "DELETE") {
@@ -246,7 +275,7 @@ WebResponse SimStripe::refund(const std::string& payment, std::int64_t cents,
             world_.report(Check::payments_are_kept, key + " is refunded twice");
         }
     }
-    if (cents > rest) return stripe_error(400);
+    if (cents > rest) return stripe_refusal(400, "amount_too_large");
     ++world_.statistics().workload["card refunds"];
     const json& made = add("re", {{"payment_intent", payment},
                                   {"amount", cents},
@@ -313,6 +342,15 @@ std::vector<std::int64_t> SimStripe::payments_of(const std::string& sale, std::u
         }
     }
     return cents;
+}
+
+std::size_t SimStripe::declines_of(std::uint64_t account) const {
+    std::size_t count = 0;
+    for (const auto& [id, object] : objects_) {
+        if (!object.contains("last_payment_error")) continue;
+        if (object["metadata"]["gavel_buyer"] == std::to_string(account)) ++count;
+    }
+    return count;
 }
 
 std::size_t SimStripe::customers() const {

@@ -16,7 +16,8 @@ class World;
 
 // A payment provider with Stripe's API. Until the faults end it is slow, loses requests and
 // responses, answers 429, or 500 with and without an effect, and may refuse the key or its refunds
-// for good. The key may also pass to another account, which knows nothing of the first.
+// for good. The key may also pass to another account, which knows nothing of the first, and the
+// account may be paused for a while.
 class SimStripe {
   public:
     static constexpr const char* secret_key = "sk_live_simulated_key";
@@ -30,7 +31,7 @@ class SimStripe {
     WebResponse take(const WebRequest& request);
 
     // The guest saves a card on this page, unless it has expired. Charges of the card fail with
-    // this code; "": they succeed.
+    // this decline code; "": they succeed.
     void save_card(const std::string& url, const std::string& failure);
     // Returns the id of the payment; "" if the page has expired, or is paid.
     std::string pay(const std::string& url);
@@ -44,6 +45,8 @@ class SimStripe {
                                           bool only_charges) const;
     // Nobody refunds or disputes the payments of this account.
     void leave_alone(std::uint64_t account) { left_alone_.insert(std::to_string(account)); }
+    // How many charges of this account's cards the bank has declined.
+    std::size_t declines_of(std::uint64_t account) const;
     std::size_t customers() const;
     bool has_changed_account() const { return account_ != 0; }
     // The house can no longer learn what becomes of this object.
@@ -55,6 +58,8 @@ class SimStripe {
     bool has_fault(double probability, const char* fault);
     // 0 if the key may make this call.
     int refusal_of(const WebRequest& request) const;
+    // True if the account is paused, and this call would move money.
+    bool is_paused_for(const WebRequest& request) const;
     bool is_known(const std::string& id) const;
     WebResponse open_session(Form form);
     WebResponse create_payment(Form form);
@@ -70,6 +75,9 @@ class SimStripe {
     bool is_in_use_ = false;
     std::int64_t refuses_from_us_ = INT64_MAX;
     bool refuses_only_refunds_ = false;
+    std::int64_t paused_from_us_ = INT64_MAX;
+    std::int64_t paused_until_us_ = 0;
+    bool pauses_only_confirmations_ = false;
     int account_ = 0;
     std::map<std::string, nlohmann::json> objects_;
     std::set<std::string> left_alone_;

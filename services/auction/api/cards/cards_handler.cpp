@@ -53,7 +53,7 @@ class CardsHandler : public JSONRequestHandler {
 
     Response status() const {
         constexpr std::array tests = {"none", "running", "passed", "failed"};
-        const CardStatus& state = courier_.status();
+        const CardStatus state = courier_.status();
         const CardTable& cards = house_.live().book().billing().cards();
         std::string body;
         {

@@ -12,6 +12,7 @@
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/cards/stripe_errors.h"
 #include "services/auction/json/input_fields.h"
 
 namespace gavel::auction {
@@ -52,20 +53,28 @@ std::vector<ChargeCards::Wanted> read_charges(const json& object) {
 
 // Returns why a bill is left out when all cards are charged at once, or "" if it is included. This
 // adds to `obstacle` the cases that the desk can still charge one by one at the checkout: a card
-// that has failed before, and a debt that a refund may have reopened.
+// that Stripe cannot find or that has failed before, and a debt that a refund may have reopened.
 std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::string obstacle) {
     const CardCharge* const last = last_charge(buyer);
     if (last != nullptr && last->status == CardCharge::Status::failed) {
         if (last->reason == charge_reason::above_consent) {
             if (obstacle == last->reason) return "link_sent";
-        } else if (last->card == card.key) {
+        } else if (last->card == card.key && !is_code_of_house(last->reason)) {
             return "failed_before";
         }
     }
+    const bool is_lost = card.state == CardState::unknown || card.state == CardState::deleted;
+    if (is_lost && obstacle.empty()) return charge_reason::card_unknown;
     const bool is_refunded = std::any_of(buyer.payments.begin(), buyer.payments.end(),
                                          [](const Payment& payment) { return payment.units < 0; });
     if (is_refunded && obstacle.empty()) return "refunded";
     return obstacle;
+}
+
+// Only the staff's lists have this member, and invoices do not: Stripe advises against telling a
+// buyer that her card counts as stolen.
+void add_decline_code(SaleObject& row, const CardCharge& charge) {
+    if (!charge.decline_code.empty()) row.text("decline_code", charge.decline_code);
 }
 
 // Writes the charges of a sale, or a preview of those that are due. The list is written in pieces,
@@ -122,8 +131,10 @@ class ChargeList {
             if (query_.batch != 0 && charge.index != query_.batch) continue;
             ++counts_.at(static_cast<std::size_t>(charge.status));
             if (charge.status == CardCharge::Status::succeeded) sum_ += charge.units;
-            add_row(out, sale, buyer,
-                    [&](SaleObject& row, const json&) { add_charge(row, charge); });
+            add_row(out, sale, buyer, [&](SaleObject& row, const json&) {
+                add_charge(row, charge);
+                add_decline_code(row, charge);
+            });
         }
     }
 
@@ -144,6 +155,10 @@ class ChargeList {
             add_saved_card(row, "card", book_->accounts(), number, person);
             row.units("card_consent", agreed_units(sale, book_->accounts(), number));
             row.text_or_null("obstacle", obstacle);
+            if (const CardCharge* const last = last_charge(buyer);
+                last != nullptr && last->card == card->key) {
+                add_decline_code(row, *last);
+            }
             if (has_lines_of_desk(buyer)) row.flag("has_desk_lines", true);
         });
     }

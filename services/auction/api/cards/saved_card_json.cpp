@@ -54,6 +54,10 @@ void add_saved_card(JSONMembers& members, const char* name, const AccountTable& 
         card.text(field, word_in(known, field));
     }
     if (!saved->is_live) card.flag("test", true);
+    constexpr std::array states = {"usable", "expired", "unknown", "deleted", "blocked"};
+    if (saved->state != CardState::usable) {
+        card.text("problem", states.at(static_cast<std::size_t>(saved->state)));
+    }
 }
 
 void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller,
@@ -75,6 +79,8 @@ void add_charge(SaleObject& row, const CardCharge& charge) {
     row.text("batch", std::to_string(charge.index));
     row.time("time", charge.time_us);
     row.text_or_null("by", charge.by);
+    if (charge.consent_units != 0) row.units("consent_up_to", charge.consent_units);
+    if (charge.consent_us != 0) row.time("consent_time", charge.consent_us);
 }
 
 std::string obstacle_to_balance(const Sale& sale, const Party& buyer, const AuctionBook& book,

@@ -7,6 +7,7 @@
 
 #include "services/auction/book/auction.h"
 #include "services/auction/book/sale/card_case.h"
+#include "services/auction/book/sale/card_state.h"
 #include "services/contract/account.h"
 
 // The actions on card payments and saved cards (services/auction/cards/README.md). Times are Unix
@@ -59,6 +60,8 @@ struct CardFact {
         saved,      // a card; with the status `failed`, the account's record has no room for it
         deleted,    // a retired card
         live_mode,  // the provider is no longer in test mode, so test cards are worthless
+        // From format 28 on:
+        checked,  // the saved card with this key, of the account `party`, has `card_state`
     };
 
     SaleId sale_id = 0;
@@ -76,6 +79,9 @@ struct CardFact {
     bool is_live = false;                   // likewise
     bool is_inquiry = false;
     bool is_charge = false;  // the found payment is a charge of a saved card
+    // The rest is empty before format 28.
+    std::string decline_code = {};             // the bank's reason for a failed charge
+    std::optional<CardState> card_state = {};  // of the card that was saved, charged or checked
 
     bool is_of_case() const { return kind == Kind::refund || kind == Kind::dispute; }
     bool operator==(const CardFact&) const = default;

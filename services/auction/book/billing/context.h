@@ -32,6 +32,7 @@ struct BillingContext {
         return rules_version >= Command::rules_with_complete_documents;
     }
     bool has_saved_cards() const { return rules_version >= Command::rules_with_saved_cards; }
+    bool has_card_states() const { return rules_version >= Command::rules_with_card_states; }
     // The key of this entry's call to the provider. It includes the time, because after a
     // restore the same index can belong to another entry.
     std::string intention_key() const {

@@ -13,7 +13,7 @@ Outcome AuctionBook::decide(const RemoveCard& removal, const Command&) {
 
 // Any session of the account may lower or end a consent, except while a pending charge relies on
 // it.
-Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command&) {
+Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command& command) {
     const auto outcome = [&consent](OutcomeCode code) {
         return Outcome{.code = code, .sale_id = consent.sale_id};
     };
@@ -28,15 +28,20 @@ Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command&) {
     if (consent.units < before && sale->ledger.party({consent.account}).has_pending_charge()) {
         return outcome(OutcomeCode::charge_pending);
     }
+    const bool is_trusted = card == nullptr || card->trusts(consent.credential, consent.is_proved);
+    const std::int64_t agreed_us =
+        command.rules_version >= Command::rules_with_card_states ? clock_.at(time_us_) : 0;
     if (consent.units == 0) {
         sale->card_consents.erase(consent.account);
     } else if (consent.units <= before) {
-        sale->card_consents.at(consent.account).units = consent.units;
-    } else if (card == nullptr || card->trusts(consent.credential, consent.is_proved)) {
+        CardConsent& lowered = sale->card_consents.at(consent.account);
+        lowered.units = consent.units;
+        if (is_trusted) lowered.time_us = agreed_us;
+    } else if (is_trusted) {
         const bool is_for_any_card =
             consent.is_proved && (card == nullptr || !card->has_new_sign_in);
-        sale->card_consents[consent.account] = {consent.units,
-                                                is_for_any_card ? 0 : consent.credential};
+        sale->card_consents[consent.account] = {
+            consent.units, is_for_any_card ? 0 : consent.credential, agreed_us};
     } else {
         return outcome(OutcomeCode::desk_session);
     }

@@ -25,21 +25,27 @@ void fields(Is<GiveUpRefund> auto& wish, auto& codec) {
 
 void fields(Is<CardFact> auto& fact, auto& codec) {
     codec(fact.sale_id, fact.kind, fact.key, fact.id, fact.payment, fact.units, fact.status);
-    codec.numbered(field<1, 21>(fact.text),        //
-                   field<2, 22>(fact.time_us),     //
-                   field<3, 22>(fact.currency),    //
-                   field<4, 22>(fact.party),       //
-                   field<5, 22>(fact.is_live),     //
-                   field<6, 22>(fact.is_inquiry),  //
-                   field<7, 25>(fact.is_charge));
+    codec.numbered(field<1, 21>(fact.text),          //
+                   field<2, 22>(fact.time_us),       //
+                   field<3, 22>(fact.currency),      //
+                   field<4, 22>(fact.party),         //
+                   field<5, 22>(fact.is_live),       //
+                   field<6, 22>(fact.is_inquiry),    //
+                   field<7, 25>(fact.is_charge),     //
+                   field<8, 28>(fact.decline_code),  //
+                   field<9, 28>(fact.card_state));
     if constexpr (!std::remove_reference_t<decltype(codec)>::reads) {
         if (fact.kind > CardFact::Kind::dispute) codec.need(22);
         if (fact.kind > CardFact::Kind::searched) codec.need(25);
+        if (fact.kind > CardFact::Kind::live_mode) codec.need(28);
     }
     require_units(fact.units, fact.kind == CardFact::Kind::found ? 1 : 0, codec);
-    const auto last = codec.version < 25 ? CardFact::Kind::searched : CardFact::Kind::live_mode;
+    const auto last = codec.version < 25   ? CardFact::Kind::searched
+                      : codec.version < 28 ? CardFact::Kind::live_mode
+                                           : CardFact::Kind::checked;
     codec.require(fact.kind <= last && fact.status <= CardCase::Status::failed,
                   "a provider's report has an unknown kind or status");
+    codec.require(fact.card_state <= CardState::blocked, "a card has an unknown state");
 }
 
 // ---- Saved cards -------------------------------------------------------------------------------

@@ -93,12 +93,16 @@ void fields(Is<Payment> auto& payment, auto& codec) {
 
 void fields(Is<CardCharge> auto& charge, auto& codec) {
     codec(charge.status, charge.units, charge.index, charge.time_us);
-    codec.numbered(field<1, 25>(charge.by),      //
-                   field<2, 25>(charge.card),    //
-                   field<3, 25>(charge.reason),  //
-                   field<4, 25>(charge.payment));
+    codec.numbered(field<1, 25>(charge.by),             //
+                   field<2, 25>(charge.card),           //
+                   field<3, 25>(charge.reason),         //
+                   field<4, 25>(charge.payment),        //
+                   field<5, 28>(charge.decline_code),   //
+                   field<6, 28>(charge.consent_units),  //
+                   field<7, 28>(charge.consent_us));
     codec.require(charge.status <= CardCharge::Status::given_up, "a charge has an unknown status");
     require_units(charge.units, 1, codec);
+    require_units(charge.consent_units, 0, codec);
 }
 
 void fields(Is<LotLabel> auto& label, auto& codec) {

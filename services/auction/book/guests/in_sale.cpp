@@ -20,7 +20,8 @@ bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumbe
     }
     const AccountNumber holder = accounts.holder_of(number);
     const Guest* const guest = sale.guests.find(holder);
-    return (guest == nullptr || !guest->limit_units) && agreed_units(sale, accounts, holder) > 0;
+    return (guest == nullptr || !guest->limit_units) && agreed_units(sale, accounts, holder) > 0 &&
+           accounts.cards().by_account.at(holder).state == CardState::usable;
 }
 
 std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {

@@ -17,8 +17,8 @@ class AccountTable;
 // The total that the holder has agreed to in this sale; 0 without a saved card or a consent to it.
 std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, AccountNumber holder);
 
-// True if the sale's `card_limit` applies to the account. That requires a saved card and a consent,
-// a lower limit of the account's own, and no limit in its entry on the guest list.
+// True if the sale's `card_limit` applies to the account. That requires a usable card and a
+// consent, a lower limit of the account's own, and no limit in its entry on the guest list.
 bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
 // The house has given the account a limit or a role. A saved card or a ticket is no approval.

@@ -63,6 +63,17 @@ void check_undecided(const CardTable& cards, const Sale& sale) {
     }
 }
 
+// A charge that has kept its consent stays within it, and only a failed one has a decline code.
+void check_charges(const Sale& sale) {
+    for (const auto& [id, buyer] : sale.ledger.parties) {
+        for (const CardCharge& charge : buyer.charges) {
+            if (charge.status == CardCharge::Status::failed) continue;
+            assert(charge.consent_units == 0 || charge.units <= charge.consent_units);
+            assert(charge.decline_code.empty());
+        }
+    }
+}
+
 void check_cases(const CardTable& cards, const Sale& sale) {
     std::set<std::string> ids;
     for (const CardCase& one : cards.cases_of(sale.id)) {
@@ -87,6 +98,7 @@ void check_cards(const CardTable& cards, const Sale& sale) {
     check_provider_ids(cards, sale);
     check_checkouts(cards, sale);
     check_undecided(cards, sale);
+    check_charges(sale);
     check_cases(cards, sale);
 }
 

@@ -81,6 +81,11 @@ struct CardCharge {
     std::string card = {};  // SavedCard::key
     std::string reason = {};
     std::string payment = {};  // its provider_id
+    // The rest is empty before format 28.
+    std::string decline_code = {};  // the bank's reason, which only the staff may read
+    // The CardConsent at the time of the request. It is the house's evidence in a dispute.
+    std::int64_t consent_units = 0;
+    std::int64_t consent_us = 0;
 
     bool is_undecided() const { return status == Status::pending || status == Status::given_up; }
     bool operator==(const CardCharge&) const = default;

@@ -57,6 +57,7 @@ struct CardConsent {
     std::int64_t units = 0;
     // If not 0, the consent holds only for a card that this credential has saved.
     std::uint64_t credential = 0;
+    std::int64_t time_us = 0;  // the Unix time at which the guest last agreed; 0 before format 28
     bool operator==(const CardConsent&) const = default;
 };
 

@@ -66,8 +66,11 @@ void fields(Is<CardTable> auto& table, auto& codec) {
 
 void fields(Is<SavedCard> auto& card, auto& codec) {
     codec(card.key, card.session, card.credential);
-    codec.numbered(field<1, 25>(card.is_live),  //
-                   field<2, 25>(card.has_new_sign_in));
+    codec.numbered(field<1, 25>(card.is_live),          //
+                   field<2, 25>(card.has_new_sign_in),  //
+                   field<3, 28>(card.state),            //
+                   field<4, 28>(card.state_since_us));
+    codec.require(card.state <= CardState::blocked, "a card has an unknown state");
 }
 
 void fields(Is<RetiredCard> auto& card, auto& codec) {
@@ -77,7 +80,8 @@ void fields(Is<RetiredCard> auto& card, auto& codec) {
 
 void fields(Is<CardConsent> auto& consent, auto& codec) {
     codec(consent.units);
-    codec.numbered(field<1, 25>(consent.credential));
+    codec.numbered(field<1, 25>(consent.credential),  //
+                   field<2, 28>(consent.time_us));
     require_units(consent.units, 1, codec);
 }
 

@@ -196,6 +196,10 @@ bool CardTable::is_changed_by(const CardFact& fact, bool is_dated, const SavedCa
     if (fact.kind == CardFact::Kind::searched) return unsearched.has_value();
     if (fact.kind == CardFact::Kind::deleted) return saved.retired.contains(fact.key);
     if (fact.kind == CardFact::Kind::live_mode) return saved.has_test_cards();
+    if (fact.kind == CardFact::Kind::checked) {
+        return fact.card_state &&
+               saved.can_change_state(account_named(fact.party), fact.key, *fact.card_state);
+    }
     if (fact.is_of_case()) {
         if (card_payment(fact.payment) == nullptr) return false;
         const std::vector<CardCase>& all = cases_of(fact.sale_id);

@@ -36,6 +36,22 @@ void SavedCards::note_new_sign_in(AccountNumber account) {
     if (find(account) != nullptr) by_account.at(account).has_new_sign_in = true;
 }
 
+bool SavedCards::can_change_state(AccountNumber account, const std::string& key,
+                                  CardState state) const {
+    const SavedCard* const card = find(account);
+    return card != nullptr && card->key == key && card->state != state &&
+           card->state < CardState::deleted;
+}
+
+bool SavedCards::change_state(AccountNumber account, const std::string& key, CardState state,
+                              std::int64_t unix_us) {
+    if (!can_change_state(account, key, state)) return false;
+    SavedCard& card = by_account.at(account);
+    card.state = state;
+    card.state_since_us = unix_us;
+    return true;
+}
+
 bool SavedCards::has_test_cards() const {
     return std::any_of(by_account.begin(), by_account.end(),
                        [](const auto& entry) { return !entry.second.is_live; });

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "services/auction/book/sale/card_state.h"
 #include "services/contract/account.h"
 
 // The cards that guests have saved at the provider (services/auction/cards/README.md). A
@@ -20,6 +21,8 @@ struct SavedCard {
     // Since the card was saved, the account's email address has changed or another account was
     // merged into it. The desk could have arranged either in order to sign in as the guest.
     bool has_new_sign_in = false;
+    CardState state = CardState::usable;
+    std::int64_t state_since_us = 0;  // Unix time; 0: it has always been usable
 
     // The desk can sign in as any guest, so not every session of the account may give consent.
     bool trusts(std::uint64_t other_credential, bool is_proved) const {
@@ -49,6 +52,11 @@ struct SavedCards {
     // `into` takes over the card of `account`, unless it has one.
     void join(AccountNumber account, AccountNumber into);
     void note_new_sign_in(AccountNumber account);
+    // True if the account still has the card with this key, in another state that is not final.
+    bool can_change_state(AccountNumber account, const std::string& key, CardState state) const;
+    // Does nothing, and returns false, unless can_change_state().
+    bool change_state(AccountNumber account, const std::string& key, CardState state,
+                      std::int64_t unix_us);
     bool has_test_cards() const;
     void retire_test_cards();
     bool operator==(const SavedCards&) const = default;

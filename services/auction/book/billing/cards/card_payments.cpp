@@ -325,6 +325,7 @@ Outcome decide(Sale* sale, const CardFact& fact, const BillingContext& context) 
         case CardFact::Kind::searched: cards.unsearched.reset(); break;
         case CardFact::Kind::deleted: context.accounts.cards().retired.erase(fact.key); break;
         case CardFact::Kind::live_mode: context.accounts.cards().retire_test_cards(); break;
+        case CardFact::Kind::checked: note_card_state(fact.party, fact.key, fact, context); break;
         case CardFact::Kind::saved:
         case CardFact::Kind::ended:
         case CardFact::Kind::paid:

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/mutant.h"
+#include "services/auction/book/billing/cards/saving.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
@@ -60,6 +61,25 @@ std::optional<OutcomeCode> refusal_to_charge(const Sale& sale, const ChargeCards
         if (has_lines_of_desk(sale.ledger.party({one.account}))) return OutcomeCode::needs_operator;
     }
     return std::nullopt;
+}
+
+// Skips the charges of a request that have no payment at the provider yet. A charge that has one
+// may already be confirmed, so it must wait for its own result.
+void stop_batch(Sale& sale, std::uint64_t batch, const BillingContext& context) {
+    auto& checkouts = context.cards().checkouts;
+    for (auto entry = checkouts.begin(); entry != checkouts.end();) {
+        const Checkout& other = entry->second;
+        if (other.index != batch || !other.session.empty() || !other.is_offered()) {
+            ++entry;
+            continue;
+        }
+        for (CardCharge& charge : sale.ledger.change(other.start.party, context.index).charges) {
+            if (charge.status != ChargeStatus::pending) continue;
+            charge.status = ChargeStatus::skipped;
+            charge.reason = charge_reason::card_refused;
+        }
+        entry = checkouts.erase(entry);
+    }
 }
 
 }  // namespace
@@ -141,6 +161,11 @@ Outcome decide(Sale* sale, const ChargeCards& wanted, const BillingContext& cont
                  .purpose = Checkout::Purpose::charge,
                  .card = charge.card};
         }
+        if (charge.status != ChargeStatus::skipped && context.has_card_states()) {
+            const CardConsent& consent = sale->card_consents.at(one.account);
+            charge.consent_units = consent.units;
+            charge.consent_us = consent.time_us;
+        }
         add_charge(sale->ledger.change(party, context.index), std::move(charge));
     }
     queue_messages(Notice::Kind::charge_failed, *sale, std::move(asked_to_pay), context);
@@ -182,6 +207,14 @@ std::string end_charge(Sale& sale, const Checkout& checkout, const CardFact& fac
         return one.index == checkout.index && one.is_undecided();
     };
     if (checkout.is_found && !is_paid) return "";
+    // A card that has just become unknown shows that the key has changed. One that was unknown
+    // before says nothing about the other cards of the batch.
+    const bool has_other_key =
+        note_card_state(checkout.start.party, checkout.card, fact, context) &&
+        fact.card_state == CardState::unknown;
+    if (has_other_key || (fact.text == charge_reason::card_refused && context.has_card_states())) {
+        stop_batch(sale, checkout.index, context);
+    }
     Party& buyer = sale.ledger.change(checkout.start.party, context.index);
     const auto known = std::find_if(buyer.charges.begin(), buyer.charges.end(), is_its);
     // If the charge was found by the search after a restore, the ledger has lost it, so it is added
@@ -199,6 +232,7 @@ std::string end_charge(Sale& sale, const Checkout& checkout, const CardFact& fac
     } else if (charge.status == ChargeStatus::pending && fact.status == CardCase::Status::failed) {
         charge.status = ChargeStatus::failed;
         charge.reason = fact.text;
+        charge.decline_code = fact.decline_code;
         queue_messages(Notice::Kind::charge_failed, sale, message, context);
     } else {
         charge.reason = charge.status == ChargeStatus::given_up ? charge_reason::given_up

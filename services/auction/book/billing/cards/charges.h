@@ -13,7 +13,8 @@ Outcome decide(Sale* sale, const ChargeCards& wanted, const BillingContext& cont
 Outcome decide(Sale* sale, const GiveUpCharges& wish, const BillingContext& context);
 Outcome decide(const ConfirmRestore&, const BillingContext& context);
 
-// Records the result of a charge. Returns the account that requested the charge.
+// Records the result of a charge, and stops its batch if the provider has refused the house.
+// Returns the account that requested the charge.
 std::string end_charge(Sale& sale, const Checkout& checkout, const CardFact& fact, bool is_paid,
                        const BillingContext& context);
 
@@ -26,7 +27,8 @@ inline constexpr const char* above_consent = "above_consent";
 inline constexpr const char* charge_pending = "charge_pending";
 inline constexpr const char* card_mismatch = "card_mismatch";
 inline constexpr const char* card_amount = "card_amount";
-inline constexpr const char* card_refused = "card_refused";
+inline constexpr const char* card_refused = "card_refused";  // the provider refuses the house
+inline constexpr const char* card_unknown = "card_unknown";  // the provider cannot find the card
 inline constexpr const char* disputed = "disputed";
 inline constexpr const char* too_many_charges = "too_many_charges";
 inline constexpr const char* given_up = "given_up";

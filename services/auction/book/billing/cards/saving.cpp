@@ -42,6 +42,14 @@ void end_saving(const Checkout& checkout, const CardFact& fact, const BillingCon
         return;
     }
     cards.keep(holder, {fact.key, fact.id, checkout.start.is_live, checkout.credential});
+    note_card_state(checkout.start.party, fact.key, fact, context);
+}
+
+bool note_card_state(const std::string& party, const std::string& key, const CardFact& fact,
+                     const BillingContext& context) {
+    const AccountNumber holder = context.accounts.holder_of(account_named(party));
+    return fact.card_state &&
+           context.accounts.cards().change_state(holder, key, *fact.card_state, context.unix_us);
 }
 
 }  // namespace gavel::auction

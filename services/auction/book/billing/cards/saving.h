@@ -2,10 +2,11 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "services/auction/book/billing/context.h"
 
-// Opens and ends the page on which a guest saves a card.
+// Opens and ends the page on which a guest saves a card, and records what becomes of the card.
 namespace gavel::auction {
 
 Outcome decide(const SaveCard& save, const BillingContext& context);
@@ -15,5 +16,9 @@ bool can_have_card(const AccountTable& accounts, AccountNumber number);
 std::optional<OutcomeCode> refusal_to_save(const SaveCard& save, const AccountTable& accounts,
                                            const CardTable& cards, std::int64_t unix_us);
 void end_saving(const Checkout& checkout, const CardFact& fact, const BillingContext& context);
+// Gives the party's card with this key the state that the fact reports, if it reports one. Returns
+// whether the state has changed.
+bool note_card_state(const std::string& party, const std::string& key, const CardFact& fact,
+                     const BillingContext& context);
 
 }  // namespace gavel::auction
