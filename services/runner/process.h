@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/host/host.h"
@@ -75,10 +76,6 @@ class Process {
     void make_history_service();
     void make_listed_service(const ListedService& listed);
     void make_accounts_service();
-    void follow_house_settings();
-    void apply_settings(SetupPart changed, const Settings& now);
-    gateway::SetupLinks make_setup_service();
-    gateway::ClusterStatus::Nodes other_setup_agents();
     void make_gateway();
     void make_frontend();
     void make_coordinator();
@@ -120,6 +117,15 @@ class Process {
     void wait_until(const std::function<bool()>& condition, int checks,
                     const std::function<void()>& then);
     void end_at_once(const std::string& why);
+
+    // process_setup.cpp
+    void follow_house_settings();
+    void apply_settings(SetupPart changed, const Settings& now);
+    // Both are null without a mail server.
+    static std::pair<Mailer::Send, std::shared_ptr<RefreshToken>> connect_mail(
+        const Settings& settings);
+    gateway::SetupLinks make_setup_service();
+    gateway::ClusterStatus::Nodes other_setup_agents();
 
     Host& host_;
     Scheduler& loop_;
