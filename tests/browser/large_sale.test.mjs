@@ -104,6 +104,19 @@ scenario('new and edited lots are counted and found, and a pause is shown',
     await expectNamed(dashboard, [ids.at(-1)]);
   });
 
+scenario('a sale that has opened while the page followed another one is shown as open',
+  async (dashboard, { ids }) => {
+    const { page } = dashboard;
+    const { sale } = await post('sales', { name: 'Market', currency: 'GBP' });
+    await operator.createAuction({ name: 'Walnut desk', starting_bid: 1, sale_id: sale.id });
+    await page.reload();
+    await expectNamed(dashboard, [ids[0]]);
+    await post(`sales/${sale.id}/open`);
+    await dashboard.go(`#/sales/${sale.id}`);
+    await expectText(page.locator('.card-name'), 'Walnut desk');
+    await expectCount(page.getByText('bidding has not opened yet').filter({ visible: true }), 0);
+  });
+
 scenario('the page of a lot has each bid, and the list follows a lot that the guest leads',
   async (dashboard, { saleId, ids, rival }) => {
     const id = ids.at(-1);

@@ -48,7 +48,10 @@ export class Scope {
   }
 
   #widen() {
+    const { sales, stream } = this.#model;
+    // The stream of one sale has not shown what happened to the others.
+    if (stream.saleId !== null) sales.refreshSoon(false);
     this.#isWide = true;
-    this.#model.stream.follow(null);
+    stream.follow(null);
   }
 }

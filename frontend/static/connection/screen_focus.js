@@ -63,7 +63,7 @@ export class ScreenFocus {
   }
 
   #apply() {
-    const { stream } = this.#model;
+    const { sales, stream } = this.#model;
     let wanted = this.#wanted();
     if (wanted === null || document.hidden) {
       this.#turn.giveUp();
@@ -72,6 +72,10 @@ export class ScreenFocus {
       return;
     } else if (!this.#turn.isOwn) {
       wanted = null;
+    }
+    // A narrow stream has not shown what happened to other sales.
+    if (stream.isNarrow && this.#focus?.saleId && this.#focus.saleId !== sales.current?.id) {
+      sales.refreshSoon(false);
     }
     if (wanted === null) {
       stream.widen();
