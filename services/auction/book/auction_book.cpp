@@ -158,8 +158,7 @@ Applied AuctionBook::take_effect(const Command& command) {
                 const BillingContext context = billing_context(command);
                 const Debt debt = debt_of(
                     *sale, lot == sale->ledger.lots.end() ? PartyId() : lot->second.buyer, context);
-                note_result(*sale, auction, accounts_, last_index_, clock_.at(time_us_),
-                            command.rules_version);
+                note_result(*sale, auction, context);
                 note_if_cleared(*sale, debt, context);
             }
         }

@@ -411,6 +411,7 @@ struct ChangePeople {
         AccountNumber account = house_account;  // house_account: a new bidder with the limit 0
         Digest record{};
         bool has_new_address = false;  // the account's mailed links end
+        bool lacks_name = false;       // the record contains no name; from format 28 on
         bool operator==(const Change&) const = default;
     };
     // AccountTable::people_version() of the records that the sender has compared the new ones with.
@@ -551,6 +552,8 @@ struct Command {
     static constexpr std::uint8_t rules_with_house_setup = 27;
     static constexpr std::uint8_t rules_with_allocated_payments = 28;
     static constexpr std::uint8_t rules_with_card_states = 28;
+    static constexpr std::uint8_t rules_with_absorbed_discounts = 28;
+    static constexpr std::uint8_t rules_with_separate_receipts = 28;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

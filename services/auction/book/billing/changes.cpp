@@ -70,17 +70,23 @@ void note_lot(Ledger& ledger, const Auction& auction, const AccountTable& accoun
 
 }  // namespace
 
-void note_result(Sale& sale, const Auction& auction, const AccountTable& accounts,
-                 std::uint64_t index, std::int64_t now_us, std::uint8_t rules_version) {
+void note_result(Sale& sale, const Auction& auction, const BillingContext& context) {
     Ledger& ledger = sale.ledger;
     const auto lot = ledger.lots.find(auction.id);
-    const auto former =
-        lot == ledger.lots.end() ? ledger.parties.end() : ledger.parties.find(lot->second.buyer);
-    note_lot(ledger, auction, accounts, index, now_us, rules_version);
-    if (rules_version >= Command::rules_with_complete_documents && former != ledger.parties.end() &&
-        former->second.changed_index == index) {
-        shrink_discounts(sale, former->second);
+    const bool is_known = lot != ledger.lots.end();
+    const auto former = is_known ? ledger.parties.find(lot->second.buyer) : ledger.parties.end();
+    const std::int64_t former_price = is_known ? lot->second.price_units : 0;
+    note_lot(ledger, auction, context.accounts, context.index, context.unix_us,
+             context.rules_version);
+    if (!context.has_complete_documents() || former == ledger.parties.end() ||
+        former->second.changed_index != context.index) {
+        return;
     }
+    if (context.rules_version >= Command::rules_with_absorbed_discounts &&
+        lot->second.buyer == former->first && lot->second.price_units < former_price) {
+        absorb_discounts(sale, former->second, auction.id, former_price, context.cards());
+    }
+    shrink_discounts(sale, former->second);
 }
 
 void change_details(Sale& sale, SaleDetails details, std::uint64_t index,

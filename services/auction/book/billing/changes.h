@@ -2,15 +2,14 @@
 
 #include <cstdint>
 
+#include "services/auction/book/billing/context.h"
 #include "services/auction/book/sale/sale.h"
-#include "services/auction/book/tables/account_table.h"
 
 // How a ledger follows the changes of its sale and its lots.
 namespace gavel::auction {
 
-// After a change of a lot that is over. `now_us` is Unix time.
-void note_result(Sale& sale, const Auction& auction, const AccountTable& accounts,
-                 std::uint64_t index, std::int64_t now_us, std::uint8_t rules_version);
+// After a change of a lot that is over.
+void note_result(Sale& sale, const Auction& auction, const BillingContext& context);
 
 // Gives the sale these details. Its issued documents keep the former name and time zone.
 void change_details(Sale& sale, SaleDetails details, std::uint64_t index,

@@ -124,6 +124,49 @@ void fit_discounts_to_rates(const Sale& sale, Party& buyer) {
                   [](const InvoiceLine& line) { return is_for_bill(line) && line.units == 0; });
 }
 
+// `fall` is a line of a lot, whose units are the amount by which it has fallen. Returns the part of
+// that amount which no discount had anticipated.
+std::int64_t absorb_given(Party& buyer, InvoiceLine fall) {
+    auto& lines = buyer.free_lines;
+    // If the invoice charges nothing but this lot, a discount on the whole bill is one on the lot.
+    const bool is_whole_bill = buyer.bought.size() == 1 &&
+                               std::all_of(lines.begin(), lines.end(), [](const InvoiceLine& line) {
+                                   return line.kind == LineKind::discount;
+                               });
+    const auto absorb = [&fall](InvoiceLine& discount) {
+        const std::int64_t part = std::min(fall.units, -discount.units);
+        discount.units += part;
+        fall.units -= part;
+    };
+    for (InvoiceLine& line : lines) {
+        if (is_named_by(fall, line.reduces)) absorb(line);
+    }
+    for (InvoiceLine& line : lines) {
+        if (is_whole_bill && is_for_bill(line) && (buyer.is_exempt || line.tax == fall.tax)) {
+            absorb(line);
+        }
+    }
+    std::erase_if(lines, has_no_effect);
+    return fall.units;
+}
+
+// A pending refund that the fall covers only returns money. If it is covered in part, it becomes a
+// refund on the whole bill, which gives no discount for the part that returns an overpayment.
+void absorb_pending(const Sale& sale, const Party& buyer, InvoiceLine fall, CardTable& cards) {
+    if (!cards.cases.contains(sale.id)) return;
+    if (buyer.is_exempt) fall.tax = 0;
+    Units gross = with_tax({fall}, sale.details.currency.smallest_units()).total();
+    for (CardCase& refund : cards.cases.at(sale.id)) {
+        if (gross <= 0 || !refund.is_pending_refund() || !is_named_by(fall, refund.reduces) ||
+            buyer.payment_of_provider(refund.payment) == nullptr) {
+            continue;
+        }
+        refund.reduces = {};
+        refund.reduces_price = refund.units > gross;
+        gross -= refund.units;
+    }
+}
+
 }  // namespace
 
 Discounts discounts_for_line(const Sale& sale, const Party& buyer, const AddInvoiceLine& add) {
@@ -211,6 +254,23 @@ Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards
         buyer.free_lines.insert(buyer.free_lines.end(), due.lines.begin(), due.lines.end());
     }
     return buyer;
+}
+
+void absorb_discounts(const Sale& sale, Party& buyer, AuctionId lot, std::int64_t former_price,
+                      CardTable& cards) {
+    const Fees& fees = sale.details.fees;
+    const LedgerLot& now = sale.ledger.lots.at(lot);
+    const auto premium_on = [&](std::int64_t price) {
+        return fee_on(price, fees.premium, sale.details.currency.smallest_units());
+    };
+    const auto absorb = [&](InvoiceLine fall) {
+        fall.units = absorb_given(buyer, fall);
+        absorb_pending(sale, buyer, fall, cards);
+    };
+    absorb({LineKind::hammer, lot, former_price - now.price_units,
+            now.hammer_tax.value_or(fees.hammer_tax)});
+    absorb({LineKind::premium, lot, premium_on(former_price) - premium_on(now.price_units),
+            fees.premium_tax});
 }
 
 void shrink_discounts(const Sale& sale, Party& buyer) {

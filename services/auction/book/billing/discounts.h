@@ -34,6 +34,12 @@ Discounts discounts_for_payment(const Sale& sale, const Party& buyer, const Reco
 // The buyer with the discounts that pending refunds to cards will give on single lines.
 Party with_pending_refunds(const Sale& sale, Party buyer, const CardTable& cards);
 
+// Call it when the buyer keeps a lot at a lower price. The new price already contains the
+// reductions that she was given on the lot, so they shrink by as much as its price and its premium
+// have fallen. This includes the reductions that pending refunds to cards would give.
+void absorb_discounts(const Sale& sale, Party& buyer, AuctionId lot, std::int64_t former_price,
+                      CardTable& cards);
+
 // Shrinks or removes the buyer's discounts, the newest first, until neither a line nor the total is
 // negative.
 void shrink_discounts(const Sale& sale, Party& buyer);
