@@ -13,7 +13,7 @@
 namespace gavel::auction {
 
 // An open sale with five seats at 100 that are worth 60, and an appeal. The accounts #1 to #3 are
-// guests. Amounts are whole pounds.
+// guests with names. Amounts are whole pounds.
 struct GalaBook : SaleBook {
     static constexpr ItemId seat = 1;
     static constexpr ItemId appeal = 2;
@@ -22,7 +22,12 @@ struct GalaBook : SaleBook {
     explicit GalaBook(std::uint8_t format = format_version, Percent seat_tax = 0, Fees fees = {}) {
         rules_version = format;
         apply({.action = CreateAccounts{3, {Role::bidder, any_amount}}});
+        for (const AccountNumber number : {1, 2, 3}) set_record(number, true);
         begin(false, seat_tax, std::move(fees));
+    }
+    void set_record(AccountNumber number, bool has_name) {
+        apply({.action = ChangePeople{book.accounts().people_version(),
+                                      {{number, gavel::sha256_of({"record"}), false, !has_name}}}});
     }
     void begin(bool is_rehearsal, Percent seat_tax = 0, Fees fees = {}) {
         id = sale({.name = "Gala",

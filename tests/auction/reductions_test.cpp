@@ -86,7 +86,9 @@ TEST_CASE("reductions: a discount on a lot has its rate, shrinks with its price 
     g.done(g.discount(0, {ReducedLine::Of::premium, lot}));
     CHECK(g.balance() == 560);
     g.done(award(lot, "#1", 100, true));
-    CHECK(g.balance() == 500);
+    CHECK(g.balance() == 560);
+    g.done(award(lot, "#1", 40, true));
+    CHECK(g.balance() == 548);
     g.done(award(lot, "#2", 300));
     CHECK(g.party().free_lines.size() == 1);
 }
@@ -201,6 +203,8 @@ TEST_CASE("reductions: in random histories the receipts stay within what is paid
         std::vector<AuctionId> lots{g.sell_lot(100, 30, "#3")};
         for (int step = 0; step < 90; ++step) {
             if (step == 20) g.rules_version = format_version;
+            if (step >= 20 && step % 10 == 0) g.set_record(1, below(3) != 0);
+            g.now_us += 1;
             const std::string guest = g.book.accounts().holder_named(below(3) == 0 ? "#2" : "#1");
             const Party& buyer = g.party(guest);
             const AuctionId lot = lots[below(static_cast<std::uint32_t>(lots.size()))];

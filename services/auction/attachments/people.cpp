@@ -15,6 +15,12 @@ namespace {
 
 using nlohmann::json;
 
+constexpr std::int64_t report_nameless_ms = 1'000;
+
+bool lacks_name(const json& person) {
+    return text_member(person, "name").empty();
+}
+
 HTTPError try_again(const std::string& why) {
     return {503, why + ", try again", {{"Retry-After", "1"}}};
 }
@@ -82,10 +88,15 @@ void People::index_some() {
     for (std::size_t i = 0; i < limits::people_indexed_at_once && !unindexed_.empty(); ++i) {
         const AccountNumber account = unindexed_.front();
         unindexed_.pop_front();
-        for (const std::string& identity : identities_of(of(account))) {
-            owners_.add(identity, account);
+        const json person = of(account);
+        for (const std::string& identity : identities_of(person)) owners_.add(identity, account);
+        const Account* const known = house_.live().book().accounts().find(account);
+        if (account != house_account && known != nullptr && known->has_name() &&
+            lacks_name(person)) {
+            unreported_.insert(account);
         }
     }
+    report_nameless_later();
     if (unindexed_.empty() && incomplete_.empty()) return;
     // The callbacks append commands, which is not allowed while the log is being applied. So they
     // run in a later turn of the event loop.
@@ -110,6 +121,34 @@ void People::change(Change change, Done done) {
     }
     waiting_.push_back({std::move(change), std::move(done)});
     write_next();
+}
+
+void People::report_nameless_later() {
+    if (unreported_.empty() || std::exchange(will_report_, true)) return;
+    house_.scheduler().call_after_ms(report_nameless_ms, lifetime_.guard([this] {
+        will_report_ = false;
+        report_nameless();
+        report_nameless_later();
+    }));
+}
+
+// The outcome needs no check, because an account stays on the list until the book agrees.
+void People::report_nameless() {
+    const AuctionBook& book = house_.live().book();
+    if (book.rules_version() < Command::rules_with_separate_receipts || !is_complete()) return;
+    ChangePeople report{book.accounts().people_version()};
+    for (auto next = unreported_.begin();
+         next != unreported_.end() && report.changes.size() < limits::max_changed_people;) {
+        const Account* const account = book.accounts().find(*next);
+        if (account == nullptr || !account->has_name() || !lacks_name(of(*next))) {
+            next = unreported_.erase(next);
+        } else {
+            report.changes.push_back(
+                {.account = *next++, .record = account->record, .lacks_name = true});
+        }
+    }
+    if (report.changes.empty() || is_writing_ || !house_.is_caught_up_owner()) return;
+    house_.submit({.action = std::move(report)}, [](SubmitError, const Outcome*) {});
 }
 
 // Changes that arrive in one turn of the loop share a batch.
@@ -217,7 +256,9 @@ void People::add_record(Batch& batch, AccountNumber account, const json& person,
         std::to_string(batch.command.version + 1) + ' ' +
         base64url(house_.host().random_bytes(limits::salt_bytes)) + ' ' + json_text(person)));
     batch.bytes += batch.records.back().bytes->size();
-    batch.command.changes.push_back({account, batch.records.back().sha256, has_new_address});
+    const bool reports_names = house_.rules_version() >= Command::rules_with_separate_receipts;
+    batch.command.changes.push_back({account, batch.records.back().sha256, has_new_address,
+                                     reports_names && lacks_name(person)});
 }
 
 json People::changed_person(const Change& change) {

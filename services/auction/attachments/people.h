@@ -83,6 +83,10 @@ class People {
 
     nlohmann::json stored(AccountNumber account) const;
     void index_some();
+    // Entries before format 28 did not say whether a record has a name. Once the log has that
+    // format, its owner tells the book which of these records have none.
+    void report_nameless();
+    void report_nameless_later();
     void write_next();
     void decide_waiting();
     // False if the change must wait for the next batch. Throws HTTPError.
@@ -98,7 +102,9 @@ class People {
     AuctionHouse& house_;
     IdentityIndex owners_;
     std::deque<AccountNumber> unindexed_;
-    bool is_indexing_ = false;  // a step of indexing is scheduled
+    bool is_indexing_ = false;            // a step of indexing is scheduled
+    std::set<AccountNumber> unreported_;  // the book may wrongly assume that they have names
+    bool will_report_ = false;
     WaitingReads incomplete_;
     std::deque<Waiting> waiting_;
     bool is_writing_ = false;

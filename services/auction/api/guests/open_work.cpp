@@ -8,6 +8,7 @@
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/contract/names.h"
 
@@ -53,6 +54,10 @@ void OpenWork::read_party(const Sale& sale, const Party& party) {
     if (balance < 0) credit_.add(-balance);
     for (const AuctionId id : party.bought) {
         if (sale.ledger.lots.at(id).collected_us == 0) uncollected_.add(0);
+    }
+    if (!party.waiting_receipts.empty()) {
+        unnamed_givers_.push_back(account_named(party.bidder));
+        waiting_gifts_ += waiting_gift(party);
     }
     if (!party.has_statement()) return;
     const Units due = proceeds_of(sale, party).total() - sum_of(party.payouts);
@@ -147,6 +152,19 @@ void OpenWork::add_card_cases(std::string& out, const AuctionBook& book, const S
     add_count(entry, "card_case", count);
 }
 
+void OpenWork::add_unnamed_givers(std::string& out, const AuctionBook& book,
+                                  const Sale& sale) const {
+    if (unnamed_givers_.empty()) return;
+    SaleObject entry(out, sale);
+    add_count(entry, "unnamed_giver", std::ssize(unnamed_givers_));
+    entry.units("amount", waiting_gifts_);
+    entry.list("givers", examples_of(unnamed_givers_), [&](SaleObject& row, AccountNumber number) {
+        const AccountNumber holder = book.accounts().holder_of(number);
+        row.number("account", static_cast<std::int64_t>(holder));
+        row.text_or_null("paddle", paddle_in(&sale, book.accounts(), holder));
+    });
+}
+
 std::string OpenWork::finish(const AuctionBook& book, const Sale& sale) const {
     std::string out = R"({"open_work":[)";
     const auto add_sum = [&](const char* kind, const Sum& sum) {
@@ -165,6 +183,7 @@ std::string OpenWork::finish(const AuctionBook& book, const Sale& sale) const {
     add_sum("unpaid_consignor", unpaid_consignors_);
     add_sum("credit", credit_);
     add_card_cases(out, book, sale);
+    add_unnamed_givers(out, book, sale);
     return out + "]}";
 }
 

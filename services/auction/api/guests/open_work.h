@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "services/auction/book/auction_book.h"
 
@@ -35,6 +36,7 @@ class OpenWork {
     void add_unknown_paddles(std::string& out, const AuctionBook& book, const Sale& sale) const;
     void add_waiting_guests(std::string& out, const AuctionBook& book, const Sale& sale) const;
     void add_card_cases(std::string& out, const AuctionBook& book, const Sale& sale) const;
+    void add_unnamed_givers(std::string& out, const AuctionBook& book, const Sale& sale) const;
 
     AccountNumber only_;
     PartyId last_read_;
@@ -44,6 +46,8 @@ class OpenWork {
     Sum failed_charges_;
     Sum uncollected_;
     Sum unpaid_consignors_;
+    Units waiting_gifts_ = 0;
+    std::vector<AccountNumber> unnamed_givers_;
 };
 
 }  // namespace gavel::auction

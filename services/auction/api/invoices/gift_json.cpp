@@ -71,13 +71,13 @@ class ReceiptWriter {
     }
 
   private:
-    static std::int64_t time_of(const GiftLine& line,
-                                const std::vector<const GiftReceipt*>& in_force,
-                                const GiftDates& dates) {
+    std::int64_t time_of(const GiftLine& line, const std::vector<const GiftReceipt*>& in_force,
+                         const GiftDates& dates) const {
         for (const GiftReceipt* const receipt : in_force) {
-            for (const GiftLine& certified : receipt->gifts.lines) {
-                if (certified.is_same_line(line)) return certified.time_us;
-            }
+            if (const GiftLine* const same = receipt->gifts.find(line)) return same->time_us;
+        }
+        for (const Gifts& waiting : buyer_.waiting_receipts) {
+            if (const GiftLine* const same = waiting.find(line)) return same->time_us;
         }
         return dates.time_of(line);
     }
@@ -179,6 +179,7 @@ class ReceiptWriter {
 void add_gift_receipts(SaleObject& invoice, const Sale& sale, const Party& buyer,
                        const InvoiceContext& context) {
     const ReceiptWriter writer(sale, buyer, context);
+    if (!buyer.waiting_receipts.empty()) invoice.units("waiting_gift", waiting_gift(buyer));
     if (writer.all().empty()) return;
     invoice.list("gift_receipts", writer.all(),
                  [&writer](SaleObject& out, const GiftReceipt& one) { writer.write(out, one); });

@@ -11,7 +11,7 @@ namespace gavel::auction {
 
 class SaleObject;
 
-// Adds `gift_receipts`, if the buyer has any.
+// Adds `gift_receipts` and `waiting_gift`, if the buyer has any.
 void add_gift_receipts(SaleObject& invoice, const Sale& sale, const Party& buyer,
                        const InvoiceContext& context);
 // Appends the sum of the receipts in force, formatted as a single receipt.

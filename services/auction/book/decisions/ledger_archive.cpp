@@ -50,6 +50,9 @@ void AuctionBook::archive_old_ledger(std::vector<LeftAuction>& left) {
     sales_.rest(*sale, time_us_);
     if (sale->ledger.parties.empty() || !report_of(*sale).open_balances.empty()) return;
     if (billing_.cards().has_order_or_charge_in(sale->id)) return;
+    for (const auto& [id, party] : sale->ledger.parties) {
+        if (!party.waiting_receipts.empty()) return;
+    }
     std::string state = write_ledger(sale->ledger);
     if (state.size() > limits::max_archived_ledger_bytes) return;
 

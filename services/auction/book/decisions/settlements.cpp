@@ -2,6 +2,8 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <variant>
+#include <vector>
 
 #include "common/base/mutant.h"
 #include "services/auction/book/auction_book.h"
@@ -30,6 +32,17 @@ bool has_no_bidders(const Auction& auction) {
            current_result(auction).kind == AuctionResult::Kind::unsold;
 }
 
+// The accounts that the action may give a name, or delete.
+std::vector<AccountNumber> accounts_renamed_by(const Action& action) {
+    if (const auto* const both = std::get_if<MergeAccounts>(&action)) return {both->into};
+    if (const auto* const change = std::get_if<SetAccount>(&action)) return {change->account};
+    std::vector<AccountNumber> numbers;
+    if (const auto* const people = std::get_if<ChangePeople>(&action)) {
+        for (const auto& change : people->changes) numbers.push_back(change.account);
+    }
+    return numbers;
+}
+
 }  // namespace
 
 BillingContext AuctionBook::billing_context(const Command& command) {
@@ -53,7 +66,12 @@ void AuctionBook::begin_receipts(const Command& command) {
 }
 
 void AuctionBook::follow_ledgers(const Command& command) {
+    const std::vector<AccountNumber> renamed = accounts_renamed_by(command.action);
     for (const auto& [id, sale] : sales_.all()) {
+        if (sale.has_archived_ledger()) continue;
+        for (const AccountNumber account : renamed) {
+            end_wait_for_name(*sales_.find_mutable(id), account, billing_context(command));
+        }
         if (!sale.ledger.issues_receipts || !sale.ledger.is_changed_by(last_index_)) continue;
         follow_changes(*sales_.find_mutable(id), billing_context(command));
     }

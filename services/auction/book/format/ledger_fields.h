@@ -145,31 +145,40 @@ void fields(Is<GiftLine> auto& line, auto& codec) {
     require_units(line.gift, 0, codec);
 }
 
+void fields(Is<Gifts> auto& gifts, auto& codec) {
+    codec(gifts.lines);
+    wide_field(gifts.discount, codec);
+    codec.numbered(field<1, 28>(gifts.discount_lines));
+}
+
 void fields(Is<GiftReceipt> auto& receipt, auto& codec) {
     codec(receipt.number, receipt.time_us, receipt.gifts.lines, receipt.bidder,
           receipt.people_version, receipt.profile, receipt.sale_name, receipt.time_zone);
     wide_field(receipt.gifts.discount, codec);
-    codec.numbered(field<1, 22>(receipt.replaced_by));
+    codec.numbered(field<1, 22>(receipt.replaced_by),  //
+                   field<2, 28>(receipt.gifts.discount_lines));
 }
 
 void fields(Is<Party> auto& party, auto& codec) {
     codec(party.bidder, party.changed_index);
-    codec.numbered(field<1, 19>(party.bought),          //
-                   field<2, 19>(party.free_lines),      //
-                   field<3, 19>(party.last_free_line),  //
-                   field<4, 19>(party.is_exempt),       //
-                   field<5, 19>(party.documents),       //
-                   field<6, 19>(party.payments),        //
-                   field<7, 19>(party.consigned),       //
-                   field<8, 19>(party.commission),      //
-                   field<9, 19>(party.payouts),         //
-                   field<10, 21>(party.exemption),      //
-                   field<11, 21>(party.fee_lines),      //
-                   field<12, 21>(party.statements),     //
-                   field<13, 22>(party.receipts),       //
-                   field<14, 22>(party.was_open),       //
-                   field<15, 25>(party.charges),        //
-                   field<16, 25>(party.own_donations));
+    codec.numbered(field<1, 19>(party.bought),                  //
+                   field<2, 19>(party.free_lines),              //
+                   field<3, 19>(party.last_free_line),          //
+                   field<4, 19>(party.is_exempt),               //
+                   field<5, 19>(party.documents),               //
+                   field<6, 19>(party.payments),                //
+                   field<7, 19>(party.consigned),               //
+                   field<8, 19>(party.commission),              //
+                   field<9, 19>(party.payouts),                 //
+                   field<10, 21>(party.exemption),              //
+                   field<11, 21>(party.fee_lines),              //
+                   field<12, 21>(party.statements),             //
+                   field<13, 22>(party.receipts),               //
+                   field<14, 22>(party.was_open),               //
+                   field<15, 25>(party.charges),                //
+                   field<16, 25>(party.own_donations),          //
+                   field<17, 28>(party.has_separate_receipts),  //
+                   field<18, 28>(party.waiting_receipts));
 }
 
 template <class Codec>

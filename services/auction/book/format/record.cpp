@@ -595,8 +595,10 @@ void fields(Is<ChangeSetup> auto& change, auto& codec) {
 
 void fields(Is<ChangePeople> auto& people, auto& codec) {
     codec(people.version, people.ends_upgrade);
-    codec.list(people.changes,
-               [&](auto& change) { codec(change.account, change.record, change.has_new_address); });
+    codec.list(people.changes, [&](auto& change) {
+        codec(change.account, change.record, change.has_new_address);
+        codec.numbered(field<1, 28>(change.lacks_name));
+    });
     codec.require(people.changes.size() <= limits::max_changed_people,
                   "too many people are changed at once");
 }

@@ -105,9 +105,15 @@ void check_orders(const Sale& sale, const AccountTable& accounts) {
 }
 
 // The receipts in force certify each line at most once, and never more than was paid or given. For
-// a settled invoice, they certify all of its gifts.
-void check_gift_receipts(const Sale& sale, const Party& buyer, std::uint64_t index) {
-    Units certified = 0;
+// a settled invoice, they and the waiting ones certify all of its gifts, unless the giver is
+// deleted.
+void check_gift_receipts(const Sale& sale, const Party& buyer, const AuctionBook& book) {
+    const Account* const giver =
+        book.accounts().find(book.accounts().holder_of(account_named(buyer.bidder)));
+    const bool is_deleted = giver != nullptr && giver->state == AccountState::deleted;
+    assert(buyer.waiting_receipts.empty() ||
+           (giver != nullptr && !giver->has_name() && !is_deleted));
+    Units certified = waiting_gift(buyer);
     std::set<std::pair<LineKind, std::uint64_t>> lines;
     for (const GiftReceipt& receipt : buyer.receipts) {
         if (!receipt.is_in_force()) continue;
@@ -121,9 +127,23 @@ void check_gift_receipts(const Sale& sale, const Party& buyer, std::uint64_t ind
     const bool is_open = balance_of(sale, buyer) > 0;
     assert(buyer.was_open == is_open);
     assert(certified <= given && certified <= std::max<Units>(sum_of(buyer.payments), 0));
-    const bool is_followed = sale.ledger.last_change_of(PartyId::of(buyer.bidder)) == index &&
-                             buyer.receipts.size() < limits::max_documents;
-    assert(is_open || !is_followed || certified == given);
+    const bool is_followed =
+        sale.ledger.last_change_of(PartyId::of(buyer.bidder)) == book.last_index() &&
+        buyer.receipts.size() + buyer.waiting_receipts.size() < limits::max_documents;
+    assert(is_open || !is_followed || is_deleted || certified == given);
+}
+
+// A correction keeps the date of each gift. A merge gives all removed lines the id 0.
+void check_dates_of_gifts(const Party& buyer) {
+    std::map<std::uint64_t, const Gifts*> by_number;
+    for (const GiftReceipt& receipt : buyer.receipts) by_number[receipt.number] = &receipt.gifts;
+    for (const GiftReceipt& receipt : buyer.receipts) {
+        if (receipt.replaced_by == 0) continue;
+        for (const GiftLine& line : receipt.gifts.lines) {
+            const GiftLine* const next = by_number.at(receipt.replaced_by)->find(line);
+            assert(line.id == 0 || next == nullptr || next->time_us == line.time_us);
+        }
+    }
 }
 
 // The order of a payment is one that the same person has paid at once.
@@ -160,7 +180,8 @@ void check_ledger(const AuctionBook& book, const Sale& sale) {
         check_document_numbers(party);
         check_paid_orders(sale, party, book.accounts());
         check_merged(sale, party, book.accounts());
-        if (sale.ledger.issues_receipts) check_gift_receipts(sale, party, book.last_index());
+        if (sale.ledger.issues_receipts) check_gift_receipts(sale, party, book);
+        check_dates_of_gifts(party);
     }
 }
 

@@ -33,7 +33,28 @@ struct GiftLine {
 struct Gifts {
     std::vector<GiftLine> lines;
     Units discount = 0;  // for the whole bill; positive
+    // The ids of the invoice's discounts from which `discount` was taken; empty before format 28.
+    std::vector<std::uint64_t> discount_lines = {};
 
+    void add(const Gifts& more) {
+        lines.insert(lines.end(), more.lines.begin(), more.lines.end());
+        discount += more.discount;
+        discount_lines.insert(discount_lines.end(), more.discount_lines.begin(),
+                              more.discount_lines.end());
+    }
+    // Null if it has no such line.
+    const GiftLine* find(const GiftLine& wanted) const {
+        for (const GiftLine& line : lines) {
+            if (line.is_same_line(wanted)) return &line;
+        }
+        return nullptr;
+    }
+    // What the buyer pays for the lines, without tax and premium.
+    Units cost() const {
+        Units sum = -discount;
+        for (const GiftLine& line : lines) sum += line.units;
+        return sum;
+    }
     Units gift() const {
         Units sum = -discount;
         for (const GiftLine& line : lines) sum += line.gift;

@@ -166,6 +166,11 @@ struct Party {
     // that consent.
     std::vector<CardCharge> charges = {};
     std::int64_t own_donations = 0;  // that the buyer has added herself, from format 25 on
+    // A command of format 28 or later has changed the invoice. Until then its gifts are computed as
+    // they were when its receipts were issued.
+    bool has_separate_receipts = false;
+    // The contents of the receipts that will be issued when the buyer's account has a name.
+    std::vector<Gifts> waiting_receipts = {};
 
     bool has_pending_charge() const {
         for (const CardCharge& charge : charges) {

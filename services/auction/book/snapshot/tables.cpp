@@ -12,12 +12,13 @@ namespace gavel::auction {
 
 void fields(Is<Account> auto& account, auto& codec) {
     codec(account.rights, account.state);
-    codec.numbered(field<1, 18>(account.record),            //
-                   field<2, 18>(account.revocations),       //
-                   field<3, 18>(account.is_public),         //
-                   field<4, 19>(account.is_consignor),      //
-                   field<5, 19>(account.invoiced_version),  //
-                   field<6, 25>(account.is_public_if_approved));
+    codec.numbered(field<1, 18>(account.record),                 //
+                   field<2, 18>(account.revocations),            //
+                   field<3, 18>(account.is_public),              //
+                   field<4, 19>(account.is_consignor),           //
+                   field<5, 19>(account.invoiced_version),       //
+                   field<6, 25>(account.is_public_if_approved),  //
+                   field<7, 28>(account.record_lacks_name));
     codec.require(account.state <= AccountState::deleted, "an account has an unknown state");
 }
 

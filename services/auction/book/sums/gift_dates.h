@@ -13,7 +13,7 @@ std::int64_t paid_in_full_us(const Sale& sale, const Party& buyer);
 // The Unix times for which the gifts on a settled invoice are certified. Borrows the buyer.
 class GiftDates {
   public:
-    // `donated_us` is as in due_receipt(). Without `allocates_payments`, as before format 28, all
+    // `donated_us` is as in due_receipts(). Without `allocates_payments`, as before format 28, all
     // gifts count as paid with the whole bill.
     GiftDates(const Sale& sale, const Party& buyer, std::int64_t donated_us,
               bool allocates_payments);

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "common/base/mutant.h"
 #include "services/auction/book/sums/gift_dates.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
@@ -20,6 +19,25 @@ std::int64_t passed_on(const Sale& sale, const LedgerLot& lot) {
     const Tiers& tiers = commission_of(sale, sale.ledger.party(lot.consignor));
     return lot.price_units - commission_on(lot.price_units, tiers, sale.details.fees,
                                            sale.details.currency.smallest_units());
+}
+
+// Returns the part of an order's remaining amount that pays for the units which the buyer still
+// has. The rest is a fee that the house has kept of the returned units.
+std::int64_t cost_of_kept_units(const Sale& sale, const Party& buyer, const InvoiceLine& line) {
+    const std::int64_t step = sale.details.currency.smallest_units();
+    std::int64_t quantity = sale.ledger.order(line.order).quantity;
+    std::int64_t charged = line.units;
+    std::int64_t cost = line.units;
+    for (const InvoiceLine& discount : buyer.free_lines) {
+        if (!is_named_by(line, discount.reduces)) continue;
+        const std::int64_t returned = discount.reduces.quantity;
+        if (returned >= quantity) return 0;
+        cost -= static_cast<std::int64_t>(Units{cost} * returned / quantity) / step * step;
+        quantity -= returned;
+        charged += discount.units;
+        cost = std::min(cost, charged);
+    }
+    return cost;
 }
 
 Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors) {
@@ -39,7 +57,10 @@ Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors)
             if (leaves_out_consignors) not_kept = passed_on(sale, lot);
         } else if (charged.order != 0) {
             const Order& order = sale.ledger.order(charged.order);
-            if (order.standing_quantity() == 0 && order.standing_amount() == 0) continue;
+            if (order.standing_quantity() == 0 &&
+                (buyer.has_separate_receipts || order.standing_amount() == 0)) {
+                continue;
+            }
             line.time_us = order.time_us;
             if (charged.kind == LineKind::item) {
                 line.text = text_of_units(sale.ledger, charged, order.standing_quantity());
@@ -52,39 +73,15 @@ Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors)
         } else if (charged.kind != LineKind::donation) {
             continue;
         }
-        line.units -= reduction_of(buyer, charged);
+        line.units = charged.kind == LineKind::item && buyer.has_separate_receipts
+                         ? cost_of_kept_units(sale, buyer, charged)
+                         : charged.units - reduction_of(buyer, charged);
         if (line.value) {
             line.gift = std::max<std::int64_t>(line.units - std::max(*line.value, not_kept), 0);
         }
         gifts.lines.push_back(std::move(line));
     }
     return gifts;
-}
-
-// What the buyer has paid for the lines, without tax and premium.
-Units cost_of(const Gifts& gifts) {
-    Units cost = -gifts.discount;
-    for (const GiftLine& line : gifts.lines) cost += line.units;
-    return cost;
-}
-
-const GiftLine* find_line(const Gifts& gifts, const GiftLine& wanted) {
-    const auto found = std::find_if(gifts.lines.begin(), gifts.lines.end(),
-                                    [&](const GiftLine& one) { return one.is_same_line(wanted); });
-    return found == gifts.lines.end() ? nullptr : &*found;
-}
-
-bool has_unchanged_lines(const Gifts& certified, const Gifts& now) {
-    return std::all_of(certified.lines.begin(), certified.lines.end(), [&](const GiftLine& line) {
-        const GiftLine* const same = find_line(now, line);
-        return same != nullptr && same->units == line.units && same->value == line.value &&
-               same->gift == line.gift;
-    });
-}
-
-void add_to(Gifts& sum, const Gifts& more) {
-    sum.lines.insert(sum.lines.end(), more.lines.begin(), more.lines.end());
-    sum.discount += more.discount;
 }
 
 }  // namespace
@@ -97,8 +94,22 @@ Gifts gifts_of(const Sale& sale, const Party& buyer) {
     return gifts;
 }
 
-std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std::int64_t donated_us,
-                                      bool allocates_payments, bool replaces_all) {
+bool has_unchanged_lines(const Gifts& certified, const Gifts& now) {
+    return std::all_of(certified.lines.begin(), certified.lines.end(), [&](const GiftLine& line) {
+        const GiftLine* const same = now.find(line);
+        return same != nullptr && same->units == line.units && same->value == line.value &&
+               same->gift == line.gift;
+    });
+}
+
+Units waiting_gift(const Party& buyer) {
+    Units sum = 0;
+    for (const Gifts& gifts : buyer.waiting_receipts) sum += gifts.gift();
+    return sum;
+}
+
+std::optional<DueReceipt> joint_receipt(const Sale& sale, const Party& buyer,
+                                        std::int64_t donated_us, bool replaces_all) {
     const Gifts now = gifts_of(sale, buyer);
     const bool is_settled = balance_of(sale, buyer) <= 0;
     const Units paid = sum_of(buyer.payments);
@@ -112,27 +123,28 @@ std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std:
         const bool is_right = has_unchanged_lines(certified, now) &&
                               kept.discount + certified.discount <= now.discount &&
                               kept.gift() + certified.gift() <= now.gift() &&
-                              (is_settled || cost_of(kept) + cost_of(certified) <= paid);
-        const bool stays = (is_right && !replaces_all) || mutated("receipts_are_never_corrected");
-        add_to(stays ? kept : replaced, certified);
+                              (is_settled || kept.cost() + certified.cost() <= paid);
+        const bool stays = is_right && !replaces_all;
+        (stays ? kept : replaced).add(certified);
         if (!stays) due.replaces.push_back(i);
     }
 
-    const GiftDates dates(sale, buyer, donated_us, allocates_payments);
+    const GiftDates dates(sale, buyer, donated_us, false);
     for (GiftLine line : now.lines) {
-        const GiftLine* const earlier = find_line(replaced, line);
-        if (find_line(kept, line) != nullptr || (earlier == nullptr && !is_settled)) continue;
+        const GiftLine* const earlier = replaced.find(line);
+        if (kept.find(line) != nullptr || (earlier == nullptr && !is_settled)) continue;
         line.time_us = earlier != nullptr ? earlier->time_us : dates.time_of(line);
         due.gifts.lines.push_back(std::move(line));
     }
     due.gifts.discount = now.discount - kept.discount;
-    const bool is_paid = is_settled || cost_of(kept) + cost_of(due.gifts) <= paid;
+    const bool is_paid = is_settled || kept.cost() + due.gifts.cost() <= paid;
     // When the buyer has the maximum number of receipts, no new gifts are certified, but earlier
     // receipts can still be withdrawn.
     if (!is_paid || due.gifts.gift() == 0 || buyer.receipts.size() >= limits::max_documents) {
         due.gifts = {};
     }
     if (due.gifts.lines.empty() && due.replaces.empty()) return std::nullopt;
+    if (!due.replaces.empty()) due.named_as = due.replaces.back();
     return due;
 }
 

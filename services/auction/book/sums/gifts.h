@@ -10,22 +10,30 @@
 namespace gavel::auction {
 
 // The gifts on the invoice as it is now, paid or not. For a consigned lot, only the part that the
-// house keeps can be a gift.
+// house keeps can be a gift. A fee that the house keeps of returned units is not a gift.
 Gifts gifts_of(const Sale& sale, const Party& buyer);
 
-// The next receipt of a buyer.
+// True if each certified line is among the present ones, with the same amounts.
+bool has_unchanged_lines(const Gifts& certified, const Gifts& now);
+
+// The sum of the gifts whose receipts wait for the buyer's name.
+Units waiting_gift(const Party& buyer);
+
+// A receipt that a buyer must get (due_receipts.h).
 struct DueReceipt {
     Gifts gifts;
-    std::vector<std::size_t> replaces;  // positions in Party::receipts
+    std::vector<std::size_t> replaces = {};  // positions in Party::receipts
+    // The position of the receipt whose name and address it keeps. Otherwise a small refund would
+    // be enough to get a receipt for the same gift in a second name.
+    std::optional<std::size_t> named_as = {};
 };
-// A receipt stays in force as long as its lines are unchanged and paid. A settled invoice gets a
-// further receipt for its new gifts only. Nothing if the receipts in force are right.
-//
-// `donated_us` is the time of a new donation that a credit pays; 0: a payment came after it.
-// `allocates_payments`: as in GiftDates.
+
+// ---- Before format 28, when one receipt replaced all wrong ones ---------------------------------
+
+// Nothing if the receipts in force are right. `donated_us` is as in due_receipts().
 // `replaces_all`: no receipt stays, as after a correction of the name.
-std::optional<DueReceipt> due_receipt(const Sale& sale, const Party& buyer, std::int64_t donated_us,
-                                      bool allocates_payments, bool replaces_all = false);
+std::optional<DueReceipt> joint_receipt(const Sale& sale, const Party& buyer,
+                                        std::int64_t donated_us, bool replaces_all = false);
 
 // ---- Before format 22, when receipts were computed on each read --------------------------------
 

@@ -246,6 +246,7 @@ Outcome AccountTable::apply(const ChangePeople& people, const Context&) {
         const bool is_new = change.account == house_account;
         const AccountNumber number = is_new ? add_account({Role::bidder, 0}) : change.account;
         accounts_[number].record = change.record;
+        accounts_[number].record_lacks_name = change.lacks_name;
         accounts_[number].revocations += change.has_new_address ? 1 : 0;
         if (change.has_new_address) cards_.note_new_sign_in(number);
     }

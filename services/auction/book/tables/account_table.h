@@ -38,8 +38,12 @@ struct Account {
     // It has given at once and wants to be named. Strangers can do that, so the name is public
     // only while the house has approved the account.
     bool is_public_if_approved = false;
+    bool record_lacks_name = false;  // see ChangePeople::Change::lacks_name
 
     bool has_record() const { return record != Digest(); }
+    bool has_name() const {
+        return state != AccountState::deleted && has_record() && !record_lacks_name;
+    }
     bool is_active_operator() const {
         return rights.role == Role::manager && state == AccountState::active;
     }

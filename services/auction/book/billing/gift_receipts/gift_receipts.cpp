@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/mutant.h"
 #include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/sums/due_receipts.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 
@@ -17,7 +19,18 @@ bool has_open_balance(const Sale& sale, const Party& buyer) {
     return balance_of(sale, buyer) > 0;
 }
 
-InvoiceMessage issue_receipt(Sale& sale, Party& buyer, DueReceipt due, bool keeps_addressee,
+// The account whose name a new receipt shows. Null for a guest without an account, whose name is in
+// the ledger.
+const Account* giver_behind(const Party& buyer, const AccountTable& accounts) {
+    const AccountNumber number = account_named(buyer.bidder);
+    return number == 0 ? nullptr : accounts.find(accounts.holder_of(number));
+}
+
+bool separates_receipts(const BillingContext& context) {
+    return context.rules_version >= Command::rules_with_separate_receipts;
+}
+
+InvoiceMessage issue_receipt(Sale& sale, Party& buyer, DueReceipt due,
                              const BillingContext& context) {
     GiftReceipt next{.number = context.billing.take_receipt_number(sale),
                      .time_us = context.unix_us,
@@ -29,17 +42,53 @@ InvoiceMessage issue_receipt(Sale& sale, Party& buyer, DueReceipt due, bool keep
     for (const std::size_t replaced : due.replaces) {
         buyer.receipts[replaced].replaced_by = next.number;
     }
-    // The replacement keeps the addressee of the replaced receipt. Otherwise a small refund would
-    // be enough to get a receipt for the same gift in a second name.
-    if (keeps_addressee && !due.replaces.empty()) {
-        next.bidder = buyer.receipts[due.replaces.back()].bidder;
-        next.people_version = buyer.receipts[due.replaces.back()].people_version;
+    if (due.named_as) {
+        next.bidder = buyer.receipts[*due.named_as].bidder;
+        next.people_version = buyer.receipts[*due.named_as].people_version;
     } else {
-        next.people_version = keep_name(sale, buyer, context);
+        // A merged account can remain a party of a past sale, but only its holder has a name.
+        if (buyer.has_separate_receipts) next.bidder = context.accounts.holder_named(buyer.bidder);
+        next.people_version = keep_name(sale, {next.bidder}, context);
     }
     buyer.changed_index = sale.ledger.changed_index = context.index;
     const GiftReceipt& issued = buyer.receipts.emplace_back(std::move(next));
     return message_about(buyer, issued.number, issued.gifts.gift());
+}
+
+// Issues the buyer's due receipts, and appends their messages. Those that would have no name wait
+// for it, unless the account is deleted and will never have one.
+void issue_due_receipts(Sale& sale, Party& buyer, std::int64_t donated_us,
+                        std::vector<InvoiceMessage>& messages, const BillingContext& context) {
+    if (!buyer.has_separate_receipts ||
+        (buyer.receipts.size() > 1 && mutated("corrections_join_givers"))) {
+        if (auto due = joint_receipt(sale, buyer, donated_us)) {
+            messages.push_back(issue_receipt(sale, buyer, std::move(*due), context));
+        }
+        return;
+    }
+    std::vector<DueReceipt> all = due_receipts(sale, buyer, donated_us);
+    buyer.waiting_receipts.clear();
+    const Account* const giver = giver_behind(buyer, context.accounts);
+    for (DueReceipt& due : all) {
+        if (due.named_as || giver == nullptr || giver->has_name()) {
+            messages.push_back(issue_receipt(sale, buyer, std::move(due), context));
+        } else if (giver->state != AccountState::deleted) {
+            buyer.waiting_receipts.push_back(std::move(due.gifts));
+        }
+    }
+}
+
+// If the account has no current name, the new receipts keep the old addressees.
+std::vector<DueReceipt> due_replacements(const Sale& sale, const Party& buyer,
+                                         const BillingContext& context) {
+    const Account* const giver = giver_behind(buyer, context.accounts);
+    if (separates_receipts(context)) {
+        return replacements(buyer, giver == nullptr || giver->has_name());
+    }
+    std::optional<DueReceipt> due = joint_receipt(sale, buyer, 0, true);
+    if (!due) return {};
+    if (giver == nullptr || giver->state != AccountState::deleted) due->named_as.reset();
+    return {std::move(*due)};
 }
 
 }  // namespace
@@ -68,33 +117,48 @@ void follow_changes(Sale& sale, const BillingContext& context) {
     std::vector<InvoiceMessage> receipts;
     for (auto& [id, buyer] : ledger.parties) {
         if (std::max(buyer.changed_index, ledger.fees_index) != context.index) continue;
+        if (separates_receipts(context)) buyer.has_separate_receipts = true;
         const bool was_open = std::exchange(buyer.was_open, has_open_balance(sale, buyer));
         if (buyer.payments.empty()) continue;
         if (was_open && !buyer.was_open && sum_of(buyer.payments) > 0) {
             paid.push_back(message_about_payments(buyer));
         }
-        if (auto due = due_receipt(sale, buyer, was_open ? 0 : context.unix_us,
-                                   context.allocates_payments())) {
-            receipts.push_back(issue_receipt(sale, buyer, std::move(*due), true, context));
-        }
+        issue_due_receipts(sale, buyer, was_open ? 0 : context.unix_us, receipts, context);
     }
     queue_messages(Notice::Kind::invoice_paid, sale, std::move(paid), context);
     queue_messages(Notice::Kind::gift_receipt, sale, std::move(receipts), context);
 }
 
+void end_wait_for_name(Sale& sale, AccountNumber account, const BillingContext& context) {
+    for (const AccountNumber number : context.accounts.numbers_of(account)) {
+        const Party& buyer = sale.ledger.party({number});
+        if (buyer.waiting_receipts.empty()) continue;
+        const Account* const giver = giver_behind(buyer, context.accounts);
+        if (giver != nullptr && (giver->has_name() || giver->state == AccountState::deleted)) {
+            sale.ledger.change(buyer.bidder, context.index);
+        }
+    }
+}
+
 Outcome replace_receipts(Sale& sale, const std::string& buyer, const BillingContext& context) {
     const Party& known = sale.ledger.party(PartyId::of(buyer));
     if (known.receipts.size() >= limits::max_documents) return {.code = OutcomeCode::invoice_full};
-    std::optional<DueReceipt> due = due_receipt(sale, known, 0, context.allocates_payments(), true);
-    if (!due) return {.code = OutcomeCode::nothing_to_replace};
-    Party& changed = sale.ledger.change(buyer, context.index);
-    // A deleted account has no current name, so the new receipt keeps the old addressee.
-    const Account* const account =
-        context.accounts.find(context.accounts.holder_of(account_named(buyer)));
-    const bool is_deleted = account != nullptr && account->state == AccountState::deleted;
-    queue_messages(Notice::Kind::gift_receipt, sale,
-                   {issue_receipt(sale, changed, std::move(*due), is_deleted, context)}, context);
-    return {.code = OutcomeCode::accepted, .affected = 1};
+    std::vector<InvoiceMessage> messages;
+    // Receipts of an earlier format are corrected first, so that no wrong amount is issued again.
+    if (separates_receipts(context) && !known.has_separate_receipts &&
+        joint_receipt(sale, known, 0, true)) {
+        Party& changed = sale.ledger.change(buyer, context.index);
+        changed.has_separate_receipts = true;
+        issue_due_receipts(sale, changed, 0, messages, context);
+    }
+    for (DueReceipt& due : due_replacements(sale, known, context)) {
+        messages.push_back(
+            issue_receipt(sale, sale.ledger.change(buyer, context.index), std::move(due), context));
+    }
+    if (messages.empty()) return {.code = OutcomeCode::nothing_to_replace};
+    const auto count = static_cast<std::uint32_t>(messages.size());
+    queue_messages(Notice::Kind::gift_receipt, sale, std::move(messages), context);
+    return {.code = OutcomeCode::accepted, .affected = count};
 }
 
 }  // namespace gavel::auction

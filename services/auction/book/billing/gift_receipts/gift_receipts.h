@@ -14,7 +14,10 @@ void begin_receipts(Sale& sale, const BillingContext& context);
 // After each entry: announces the invoices that it has settled, and issues the gift receipts and
 // corrections that have become due.
 void follow_changes(Sale& sale, const BillingContext& context);
-// Replaces the buyer's receipts in force with one in her current name.
+// If receipts wait for this person's name, and she now has one or is deleted, marks their invoice
+// as changed for follow_changes().
+void end_wait_for_name(Sale& sale, AccountNumber account, const BillingContext& context);
+// Replaces the buyer's receipts in force with one for each year, in her current name.
 Outcome replace_receipts(Sale& sale, const std::string& buyer, const BillingContext& context);
 
 }  // namespace gavel::auction

@@ -37,6 +37,13 @@ void renumber(ReducedLine& reduced, const NewIds& ids) {
     if (reduced.of == ReducedLine::Of::free_line) reduced.id = new_id(ids, reduced.id);
 }
 
+void renumber(Gifts& gifts, const NewIds& ids) {
+    for (GiftLine& line : gifts.lines) {
+        if (!is_of_lot(line.kind)) line.id = new_id(ids, line.id);
+    }
+    for (std::uint64_t& id : gifts.discount_lines) id = new_id(ids, id);
+}
+
 NewIds move_lines(std::vector<InvoiceLine>& from, std::vector<InvoiceLine>& to, Party& holder) {
     NewIds ids;
     for (InvoiceLine& line : std::exchange(from, {})) {
@@ -50,10 +57,12 @@ NewIds move_lines(std::vector<InvoiceLine>& from, std::vector<InvoiceLine>& to, 
 // The moved receipts stay in force, in the name in which they were issued.
 void move_receipts(Party& merged, Party& holder, const NewIds& ids) {
     for (GiftReceipt& receipt : std::exchange(merged.receipts, {})) {
-        for (GiftLine& line : receipt.gifts.lines) {
-            if (!is_of_lot(line.kind)) line.id = new_id(ids, line.id);
-        }
+        renumber(receipt.gifts, ids);
         holder.receipts.push_back(std::move(receipt));
+    }
+    for (Gifts& gifts : std::exchange(merged.waiting_receipts, {})) {
+        renumber(gifts, ids);
+        holder.waiting_receipts.push_back(std::move(gifts));
     }
     std::stable_sort(holder.receipts.begin(), holder.receipts.end(),
                      [](const auto& a, const auto& b) { return a.number < b.number; });
