@@ -35,6 +35,7 @@ const char* name_of(Check check) {
                                      "payments_are_kept",
                                      "charges_are_agreed",
                                      "receipts_are_covered",
+                                     "gifts_stay",
                                      "one_lot_on_block",
                                      "winners_offered_price",
                                      "secrets_wait",
@@ -102,6 +103,8 @@ constexpr struct {
     {"blocks_hold_two_lots", 1},
     {"stale_acts_count", 1},
     {"receipts_are_never_corrected", 1},
+    {"corrections_join_givers", 1},
+    {"corrections_redate_gifts", 1},
     {"hammers_open_secrets", 1},
     {"needs_every_participant", 2},
     {"change_without_majority", 34},
@@ -226,6 +229,8 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::blocks_hold_two_lots: return check == Check::one_lot_on_block;
         case PlantedBug::stale_acts_count: return check == Check::winners_offered_price;
         case PlantedBug::receipts_are_never_corrected: return check == Check::receipts_are_covered;
+        case PlantedBug::corrections_join_givers:
+        case PlantedBug::corrections_redate_gifts: return check == Check::gifts_stay;
         case PlantedBug::hammers_open_secrets: return check == Check::secrets_wait;
         case PlantedBug::change_without_majority:
         case PlantedBug::needs_every_participant: return check == Check::progress;

@@ -39,6 +39,7 @@ enum class Check : std::uint8_t {
     payments_are_kept,        // each acknowledged payment is there once, and no other
     charges_are_agreed,    // no guest pays twice, nor more than was confirmed and she has agreed to
     receipts_are_covered,  // gift receipts in force certify at most what was paid and kept
+    gifts_stay,            // no merge or correction moves a certified gift to another name or year
     one_lot_on_block,      // of a live sale
     winners_offered_price,  // and the clerk saw that price at the hammer
     secrets_wait,           // a live lot shows no maximum or reserve before its finish
@@ -108,6 +109,8 @@ enum class PlantedBug : std::uint8_t {
     blocks_hold_two_lots,          // one_lot_on_block
     stale_acts_count,              // winners_offered_price
     receipts_are_never_corrected,  // receipts_are_covered
+    corrections_join_givers,       // gifts_stay
+    corrections_redate_gifts,      // gifts_stay
     hammers_open_secrets,          // secrets_wait
     // In two-phase commit:
     needs_every_participant,  // a participant that does not answer is not left out: progress

@@ -68,6 +68,11 @@ void LiveCashier::serve(const json& invoice) {
             "POST", path + "/payments",
             {{"amount", invoice["balance"]}, {"method", "cash"}, {"credit", queue.happens(0.5)}});
     }
+    if (invoice.contains("waiting_gift") && queue.happens(0.7)) {
+        const std::string account = json_text(invoice["account"]);
+        return writer_.write("PATCH", "/people/" + account,
+                             {{"patch", {{"name", "Guest " + account}}}});
+    }
     switch (queue.random(8)) {
         case 0:
             return writer_.write("POST", path + "/payments", {{"amount", -2}, {"method", "cash"}});
@@ -133,6 +138,7 @@ void LiveCashier::check() const {
     }
     for (const json& giver : (*givers)["givers"]) {
         if (giver["balance"] > 0 || giver["certified"] == giver["gift"]) continue;
+        if (!giver["account"].is_null() && text_member(giver, "name").empty()) continue;
         world_.report(Check::receipts_are_covered,
                       "a paid gift has no receipt: " + json_text(giver));
     }

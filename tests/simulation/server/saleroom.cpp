@@ -77,10 +77,12 @@ std::vector<json> acts_for(const json& lot, const std::string& paddle) {
 Saleroom::Saleroom(World& world)
     : world_(world),
       guests_(world, [this](const auto& then) { read_open_lots(then); }),
-      cashier_(world, [this] { return guests_.any_guest("paddle"); }) {}
+      cashier_(world, [this] { return guests_.any_guest("paddle"); }),
+      couple_(world) {}
 
 void Saleroom::begin() {
     guests_.begin();
+    couple_.begin();
     for (std::size_t seat = 0; seat < all_seats; ++seat) {
         seats_
             .emplace_back(world_, "seat" + std::to_string(seat), [this, seat] { take_turn(seat); })
@@ -89,7 +91,7 @@ void Saleroom::begin() {
 }
 
 bool Saleroom::is_idle() const {
-    return guests_.is_idle() && cashier_.is_idle() &&
+    return guests_.is_idle() && cashier_.is_idle() && couple_.is_idle() &&
            std::all_of(seats_.begin(), seats_.end(),
                        [](const auto& seat) { return seat.is_idle(); });
 }
@@ -216,6 +218,7 @@ void Saleroom::check() const {
     for (const auto& [id, known] : lots_) check_lot(id, known);
     if (is_open_) check_sums();
     cashier_.check();
+    couple_.check();
 }
 
 // The catalogue has no undone copy, and the sale and its invoices count all units of each lot.

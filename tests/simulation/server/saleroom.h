@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/simulation/server/giving_couple.h"
 #include "tests/simulation/server/house_writer.h"
 #include "tests/simulation/server/live_cashier.h"
 #include "tests/simulation/server/live_guests.h"
@@ -60,6 +61,7 @@ class Saleroom {
     std::deque<HouseWriter> seats_;  // first the consoles
     LiveGuests guests_;
     LiveCashier cashier_;
+    GivingCouple couple_;
     std::string sale_;
     std::size_t lot_count_ = 0;  // without copies
     bool is_open_ = false;

@@ -59,7 +59,8 @@ class SimLoop : public Scheduler {
 // The Host of one process, from its start to its end.
 class SimHost : public Host {
   public:
-    static constexpr std::int64_t begin_us = 1'700'000'000'000'000;  // Unix time at the true time 0
+    // Unix time at the true time 0. The year 2024 begins 45 s later, so each run has two tax years.
+    static constexpr std::int64_t begin_us = 1'704'067'155'000'000;
 
     SimHost(EventQueue& queue, SimNetwork& network, Machine& machine)
         : queue_(queue), network_(network), machine_(machine), loop_(queue, machine) {}
