@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 
 import { launchBrowser } from './dashboard_page.mjs';
 import { eventually, expectCount, SLOWNESS } from './expect.mjs';
+import { startFakeStripe } from './fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
 
 const timeout = 90_000 * SLOWNESS;
@@ -119,23 +120,19 @@ scenario('a rounded amount is one donation and one payment', async (room, { chec
   const ann = await debtor(room, 'Ann', '71', 92.1);
   const donate = checkout.donateRest({ amount: room.money(7.9) });
   const desk = await atCheckout(room);
-  await loseAnswers(desk, '**/lines');
+  await loseAnswers(desk, '**/payments');
   await desk.handOver('71', 'Ann', 100);
   await desk.inspect('round-up');
   await desk.confirm(donate);
   await desk.part(`${STATUS}[data-outcome="refused"]`).waitFor();
   await desk.page.unrouteAll();
+  const whole = { lines: ['charge 92.1', 'donation 7.9'], payments: [100] };
+  assert.deepEqual(await billOf(room, ann), { ...whole, documents: 0 });
 
-  await loseAnswers(desk, '**/payments');
   await desk.press(checkout.take({ amount: room.money(100) }));
   await desk.confirm(donate);
-  await desk.page.waitForEvent('requestfailed', (request) => request.url().endsWith('/payments'));
-  await expectCount(desk.part('.party-panel[aria-busy="true"]'), 0);
-  await desk.page.unrouteAll();
-  await desk.press(checkout.take({ amount: room.money(100) }));
   await desk.page.locator('.papers').waitFor({ state: 'attached' });
-  assert.deepEqual(await billOf(room, ann),
-    { lines: ['charge 92.1', 'donation 7.9'], payments: [100], documents: 1 });
+  assert.deepEqual(await billOf(room, ann), { ...whole, documents: 1 });
 }, 'de-DE');
 
 scenario('a commercial sale offers no donation', async (room, { checkout }) => {
@@ -164,21 +161,94 @@ scenario('one payment settles two bills, each once', async (room, { checkout }) 
   await desk.shows('dialog', 'Ann', '€60.00', 'Bob', '€90.00', '€10.00 is left over');
   await desk.shows('dialog :focus', 'Cancel');
   await desk.inspect('two-bills');
-  await loseAnswers(desk, `**/${bob.number}/payments`);
+  await loseAnswers(desk, '**/payments');
   await desk.press('Take €150.00', desk.dialog);
   await desk.part('dialog [data-outcome="refused"]').waitFor();
   await desk.page.unrouteAll();
-  await loseAnswers(desk, `**/${ann.number}/payments`);
+  assert.deepEqual([(await billOf(room, ann)).payments, (await billOf(room, bob)).payments],
+    [[60], [90]]);
   await desk.confirm('Take €150.00');
-  await desk.shows(STATUS, '€90.00 taken from Bob', 'About the payment of Ann');
-  await desk.page.unrouteAll();
-  await desk.press('Take €60.00');
   await desk.shows(STATUS, '€60.00 taken from Ann', '€90.00 taken from Bob');
   await expectCount(desk.page.locator('.papers .letter'), 2);
   assert.deepEqual([await billOf(room, ann), await billOf(room, bob)], [
     { lines: ['charge 60'], payments: [60], documents: 1 },
     { lines: ['charge 90'], payments: [90], documents: 1 },
   ]);
+});
+
+scenario('during an upgrade, an excess takes a request of its own', async (room, { checkout }) => {
+  const [ann, bob] = [await debtor(room, 'Ann', '71', 60), await debtor(room, 'Bob', '72', 90)];
+  const desk = await atCheckout(room);
+  await desk.page.route(/invoices\/\d+$/, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { invoice: (await response.json()).invoice } });
+  });
+  const fields = new Set();
+  await desk.page.route('**/payments', (route) => {
+    for (const name of Object.keys(route.request().postDataJSON())) fields.add(name);
+    return route.continue();
+  });
+  await desk.handOver('71', 'Ann', 100);
+  await desk.press(checkout.secondBill);
+  await desk.part('[name="second"]:focus').waitFor();
+  await desk.type('72\n');
+  await desk.confirm('Take €100.00');
+  await desk.shows(STATUS, '€60.00 taken from Ann', '€40.00 taken from Bob');
+  await desk.handOver('72', 'Bob', 55);
+  await desk.confirm(checkout.donateRest({ amount: '€5.00' }));
+  await desk.shows(STATUS, '€55.00 taken from Bob');
+  assert.deepEqual([(await billOf(room, ann)).payments, (await billOf(room, bob)).payments],
+    [[60], [40, 55]]);
+  assert.deepEqual([...fields], ['amount', 'method']);
+  await desk.page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
+scenario('a cheque is recorded with the day of its arrival', async (room, { checkout }) => {
+  const ann = await debtor(room, 'Ann', '71', 60);
+  const dayIn = (days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+  const desk = await atCheckout(room);
+  await desk.find('71', 'Ann');
+  const field = desk.part('[name="received_on"]');
+  assert.equal(await field.isVisible(), false);
+  await desk.part('[name="method"]').selectOption('cheque');
+  await field.fill(dayIn(3));
+  await field.press('Enter');
+  await desk.shows(STATUS, checkout.receivedWanted);
+  const day = dayIn(-5);
+  await field.fill(day);
+  await desk.inspect('cheque');
+  await field.press('Enter');
+  await desk.shows(STATUS, '€60.00');
+  const { invoice } = await room.api('GET', `invoices/${ann.number}`);
+  assert.deepEqual(invoice.payments.map((one) => one.received_on), [day]);
+});
+
+test('a ticket is refunded out of its own card payment', { timeout }, async (t) => {
+  const stripe = await startFakeStripe();
+  t.after(() => stripe.close());
+  const room = await GalaRoom.open(t, browser, 'en-GB', stripe.env);
+  await room.api('POST', 'open', {});
+  const ann = await room.seat('Ann', '71');
+  const payments = [];
+  for (const [fields, amount] of [[{ name: 'Ticket', price: 75 }, 75], [{ name: 'Roof' }, 500]]) {
+    const { item } = await room.api('POST', 'items', fields);
+    const { url } = await ann.request('POST', `/api/sales/${room.sale.id}/items/${item.id}/orders`,
+      { amount, pay_now: true });
+    payments.push(stripe.pay(url));
+    await eventually(async () => {
+      const { invoice } = await room.api('POST', `invoices/${ann.number}/checkout/check`, {});
+      assert.equal(invoice.payments.length, payments.length);
+    });
+  }
+  const { paying } = room.texts;
+  const desk = await room.visit('Cleo', 'clerk',
+    `#/operators/checkout?sale=${room.sale.id}&party=%23${ann.number}`);
+  await desk.press(paying.refund);
+  await desk.part('[name="reduced"]').selectOption('0');
+  await desk.fill({ quantity: '1' });
+  await desk.confirm(paying.refund);
+  await desk.shows(STATUS, paying.refunded({ amount: '€75.00' }));
+  assert.deepEqual(stripe.refunds.map((one) => one.payment_intent), [payments[0]]);
 });
 
 scenario('a pledge that was given by phone is a duplicate', async (room, { orders }) => {

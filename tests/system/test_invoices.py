@@ -6,6 +6,7 @@ from __future__ import annotations
 import csv
 import json
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
 from urllib.parse import quote
 
 from harness.accounts import ACCOUNTS, Person, cards, people, sign_in
@@ -27,6 +28,47 @@ class OneHouseTest(InvoicesTest):
         self.ann, self.bob = people(self.gavel, 2)
         self.gala = self.sale()
         self.anns, self.bobs = (invoice_path(self.gala, one) for one in (self.ann, self.bob))
+
+
+class Payments(OneHouseTest):
+    def test_a_cheque_dates_its_gift_in_the_time_zone_of_the_sale(self) -> None:
+        # At any time, one of these zones has another day than UTC.
+        for zone, hours in (("Pacific/Kiritimati", 14), ("Pacific/Pago_Pago", -11)):
+            path = invoice_path(self.sale(time_zone=zone), self.ann)
+            now = datetime.now(timezone(timedelta(hours=hours)))
+            today, earlier, too_old, future = (
+                str((now + timedelta(days=days)).date()) for days in (0, -9, -365, 1.1))
+            self.ask("POST", path + "/lines", {"kind": "donation", "amount": 500})
+            cheque = {"amount": 500, "method": "cheque"}
+            for day in (future, too_old, f"{now.year}-02-30", f" {today}", f"{today}T10:00", "", 5):
+                self.ask("POST", path + "/payments", {**cheque, "received_on": day}, 400)
+            # The desk corrects a wrong day by reversing the payment.
+            for day in (today, earlier):
+                paid = self.ask("POST", path + "/payments", {**cheque, "received_on": day})
+                self.assert_has(paid["invoice"]["payments"][-1], received_on=day)
+                self.assert_has(paid["invoice"]["gift_receipts"][-1]["lines"][0], date=day)
+                self.assert_has(self.ask("GET", path + "/gift_receipt")["gift_receipt"], date=day)
+                self.pay(path, -500, "cheque")
+
+    def test_one_request_pays_two_invoices_and_a_donation_or_nothing(self) -> None:
+        for path in (self.anns, self.bobs):
+            self.ask("POST", path + "/lines", {"kind": "charge", "amount": 92})
+        bobs = {"bidder": self.bob.name, "amount": 92, "balance": 92}
+        whole = {"amount": 100, "method": "cash", "donation": 8, "other_invoices": [bobs]}
+        before, path = self.papers(self.gala), self.anns + "/payments"
+        for change, status in (({"amount": 93}, 409), ({"balance": 95}, 412), ({"amount": -1}, 400),
+                               ({"bidder": self.ann.name}, 409), ({"bidder": "nobody"}, 404)):
+            body = {**whole, "other_invoices": [{**bobs, **change}]}
+            self.ask("POST", path, body, status)
+        for unfit in ({"donation": 101}, {"amount": -5}, {"provider_id": "bank-1"},
+                      {"other_invoices": [bobs] * 11}):
+            self.ask("POST", path, {**whole, **unfit}, 400)
+        self.ask("POST", path, whole, 403, self.ann.headers)
+        self.assertEqual(self.papers(self.gala), before)
+        for _ in range(2):
+            self.ask("POST", path, whole, 200, {**OPERATOR, "Idempotency-Key": "both"})
+        self.assert_has(self.invoice(self.anns), total=100, paid=100)
+        self.assert_has(self.invoice(self.bobs), total=92, paid=92)
 
 
 class Sums(OneHouseTest):

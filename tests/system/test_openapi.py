@@ -450,7 +450,12 @@ class OpenAPI(SystemTest):
         for path in (one + "/items", item, item + "/orders", one + "/open_work", one + "/guests"):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
-        self.walk("POST", paper + "/payments", 200, {"amount": 110, "method": "cash"}, **own)
+        self.walk("POST", paper + "/payments", 200,
+                  {"amount": 110, "method": "cash",
+                   "received_on": time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))},
+                  **own)
+        self.walk("POST", paper + "/payments", 200, {"amount": -1, "method": "cash", "line": 1},
+                  **own)
         self.walk("POST", paper + "/gift_receipt/replace", 200, {}, **own)
         self.walk("GET", paper + "/gift_receipt", 200, **own)
         self.walk("GET", one + "/givers", 200, **sale)

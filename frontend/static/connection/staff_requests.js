@@ -29,6 +29,8 @@ const REFUSALS = {
   above_balance: texts.checkout.aboveBalance,
   above_refundable: texts.paying.aboveRefundable,
   provider_id_taken: texts.paying.idTaken,
+  payment_day: texts.checkout.receivedWanted,
+  same_invoice: texts.checkout.sameGuest,
   above_paid: texts.checkout.abovePaid,
   own_invoice: texts.checkout.ownInvoice,
   nothing_to_replace: texts.checkout.nothingToReplace,

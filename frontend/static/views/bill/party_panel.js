@@ -19,23 +19,22 @@ import { moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js
 import { printPapers, textBlock } from '../settlement/papers.js';
 import { GuestWork, readGuestWork } from './guest_work.js';
 import { askToIssue, askToReplace, documentNotes, isDue } from './issuing.js';
+import { payWithDonation } from './joint_payment.js';
 import { MethodField } from './method_field.js';
 import { balanceWords } from './party_notes.js';
 import { askToUndo, paymentWords } from './payment_dialogs.js';
+import { ReceivedField } from './received_field.js';
 import { askForSecondBill } from './second_bill.js';
 import { amountLess, askAboutAmount } from './unusual_amount.js';
 
 /** @typedef {Pick<PartyPanel<Paper>, 'change'>} Controls */
 /**
  * @template Whole
- * @typedef {{path: string, paper: Whole, tag: string | null}} State
- */
-/**
- * The state from which the form was filled. Money above the balance is recorded in two steps:
- * `recorded` describes the first (a donation or another guest's payment), and `others` lists the
- * bills that it paid.
- * @template Whole
- * @typedef {State<Whole> & {recorded?: string, others?: {path: string, paper: Whole}[]}} FormState
+ * @typedef {object} State
+ * @property {string} path
+ * @property {Whole} paper
+ * @property {string | null} tag
+ * @property {boolean} [isExtended] a payment can have a day, a donation and other invoices
  */
 /**
  * @typedef {object} Charge of the whole balance to a saved card
@@ -82,7 +81,7 @@ export class PartyPanel {
   #path = null;
   /** @type {State<Whole> | null} */
   #shown = null;
-  /** @type {FormState<Whole> | null} */
+  /** @type {State<Whole> | null} */
   #inForm = null;
   #isAsking = false;
   #reads = 0;
@@ -91,6 +90,7 @@ export class PartyPanel {
   #balance = element('p', { className: 'bill-balance' });
   #amount = new AmountField(texts.invoice.amount, { name: 'amount' });
   #method = new MethodField();
+  #received = new ReceivedField();
   #fields = element('div', { className: 'payment-fields' }, this.#amount.root, this.#method.root);
   #submit = element('button', { className: 'button button-primary' });
   #form;
@@ -111,7 +111,7 @@ export class PartyPanel {
     this.#listener = listener;
     this.#isBuyer = kind.list === 'invoices';
     this.#form = element('form', { className: 'payment-form', noValidate: true },
-      this.#fields, ...kind.options.map(({ root }) => root), this.#submit);
+      this.#fields, this.#received.root, ...kind.options.map(({ root }) => root), this.#submit);
     this.#work = new GuestWork(model, (lot) => this.#finishLot(lot));
     const line = statusLine();
     this.root = element('section', { className: 'panel party-panel', hidden: true },
@@ -158,6 +158,7 @@ export class PartyPanel {
   async open(saleId, party) {
     this.#path = paperPath(saleId, this.#kind.list, party);
     this.#method.forgetChoice();
+    this.#received.reset();
     if (!await this.#read(true)) return;
     this.#status.show('');
     this.#goToForm();
@@ -305,13 +306,16 @@ export class PartyPanel {
     if (path === null) return false;
     this.#reads += 1;
     const read = this.#reads;
-    /** @type {{answer: Record<'invoice' | 'statement', Whole>, tag: string | null}} */
+    /**
+     * @type {{answer: Record<'invoice' | 'statement', Whole> & {extended_payments?: boolean},
+     *   tag: string | null}}
+     */
     const { answer, tag } = await readTagged(path);
     const paper = answer.invoice ?? answer.statement;
     // The form must not appear before the rows that say what the bill lacks.
     const work = this.#isBuyer ? await readGuestWork(paper) : [];
     if (read !== this.#reads) return false;
-    this.#shown = { path, paper, tag };
+    this.#shown = { path, paper, tag, isExtended: answer.extended_payments };
     this.#work.show(paper, work);
     this.root.hidden = false;
     if (fillsForm) this.#fillForm(this.#shown);
@@ -334,7 +338,7 @@ export class PartyPanel {
     }
   }
 
-  /** @param {FormState<Whole>} state */
+  /** @param {State<Whole>} state */
   #fillForm(state) {
     const { balance } = state.paper;
     this.#inForm = state;
@@ -361,7 +365,8 @@ export class PartyPanel {
 
   #drawButton() {
     if (this.#inForm === null) return;
-    const { paper } = this.#inForm;
+    const { paper, isExtended } = this.#inForm;
+    this.#received.offerFor(isExtended && paper.balance > 0 ? this.#method.value : '');
     const charge = this.#charge;
     this.#amount.root.hidden = charge !== null;
     if (charge !== null) this.#fillAmount(paper);
@@ -424,13 +429,7 @@ export class PartyPanel {
    */
   async #settleByCard({ paper, path }, { action, send }) {
     if (this.#work.isUnbilled && !await this.#work.confirm(paper, action)) return;
-    this.change(async (onRetry) => {
-      const words = await send(onRetry);
-      /** @type {Promise<{answer: {invoice: Whole}}>} */
-      const reading = readTagged(path);
-      const { answer } = await reading.catch((error) => { throw afterPaying(words, error); });
-      return this.#finish([{ paper: answer.invoice, path }], words, true, onRetry);
-    });
+    this.change(async (onRetry) => this.#readAndFinish([path], await send(onRetry), onRetry));
   }
 
   async #settle() {
@@ -438,15 +437,16 @@ export class PartyPanel {
     if (state === null || this.#status.busy || this.#isAsking) return;
     const { balance, currency } = state.paper;
     const amount = balance === 0 ? 0 : this.#amount.read({ currency });
-    if (amount === undefined) {
-      this.#amount.control.focus();
+    const day = this.#received.read();
+    if (amount === undefined || day === null) {
+      (amount === undefined ? this.#amount : this.#received).control.focus();
       return;
     }
     this.#isAsking = true;
     try {
       const [charge, method] = [this.#charge, this.#method.recorded];
       if (charge !== null) await this.#settleByCard(state, charge);
-      else if (method !== null) await this.#settleWith(state, amount, method);
+      else if (method !== null) await this.#settleWith(state, { amount, method, ...day });
       else this.#method.showProblem(texts.checkout.methodWanted);
     } finally {
       this.#isAsking = false;
@@ -455,12 +455,11 @@ export class PartyPanel {
 
   /**
    * Asks the questions that the amount needs, and starts to record it.
-   * @param {FormState<Whole>} state
-   * @param {number} amount without a sign
-   * @param {Api.PaymentMethod} method
+   * @param {State<Whole>} state
+   * @param {Api.NewPayment} given its amount has no sign
    */
-  async #settleWith(state, amount, method) {
-    const { paper } = state;
+  async #settleWith(state, given) {
+    const [{ paper, path }, { amount }] = [state, given];
     const choice = amount === Math.abs(paper.balance) ? 'part' : await this.#choose(state, amount);
     if (choice === '' || choice === 'open') return;
     const action = this.#submit.textContent ?? '';
@@ -468,21 +467,17 @@ export class PartyPanel {
     if (choice === 'part') {
       const paysOut = this.#isBuyer ? paper.balance < 0 : paper.balance > 0;
       if (paysOut && !await this.#isMeant(paper)) return;
-      const payment = { amount: Math.sign(paper.balance) * amount, method };
+      const payment = { ...given, amount: Math.sign(paper.balance) * amount };
       this.change((onRetry) => this.#record(state, payment, onRetry));
     } else if (choice === 'donation') {
       this.change(async (onRetry) => {
-        const next = await this.#addDonation(state, amount, onRetry);
-        return this.#record(next, { amount, method }, onRetry);
+        const paying = payWithDonation(state, given, amountLess(amount, paper.balance), onRetry);
+        return this.#readAndFinish([path], await this.#unlessOutdated(state, paying), onRetry);
       });
     } else if (choice === 'second') {
-      const other = await askForSecondBill(paper, { amount, method }, this.#listener.find);
+      const other = await this.act(() => askForSecondBill(state, given, this.#listener.find));
       if (other === null) return;
-      const next = this.#continueWith({
-        ...state, recorded: other.words,
-        others: [...state.others ?? [], { ...other, paper: /** @type {Whole} */ (other.paper) }],
-      });
-      this.change((onRetry) => this.#record(next, { amount: paper.balance, method }, onRetry));
+      this.change((onRetry) => this.#readAndFinish([path, other.path], other.words, onRetry));
     }
   }
 
@@ -517,55 +512,29 @@ export class PartyPanel {
   }
 
   /**
-   * Adds a donation that raises the balance to this amount, and resolves with the new state. The
-   * ETag keeps a repeated attempt from adding a second donation.
-   * @param {FormState<Whole>} state
-   * @param {number} amount
-   * @param {OnRetry} onRetry
-   */
-  async #addDonation(state, amount, onRetry) {
-    const { path, paper } = state;
-    const line = { kind: 'donation', amount: amountLess(amount, paper.balance) };
-    await changePaper('POST', `${path}/lines`, line, onRetry, state.tag).catch(async (error) => {
-      throw isOutdated(error) ? await this.#outdated(state) : error;
-    });
-    const recorded = texts.checkout.donationAdded({ amount: moneyOf(line.amount, paper.currency) });
-    /** @type {Promise<{answer: {invoice: Whole}, tag: string | null}>} */
-    const reading = readTagged(path);
-    const { answer: { invoice }, tag } = await reading
-      .catch((error) => { throw afterRecording(recorded, paper, error); });
-    if (invoice.balance !== amount) {
-      throw afterRecording(recorded, paper, await this.#outdated(state));
-    }
-    return this.#continueWith({ ...state, paper: invoice, tag, recorded });
-  }
-
-  /**
-   * Fills the form with the payment that remains after a first step. If that payment gets no
-   * answer, the form repeats it and not the first step.
-   * @param {FormState<Whole>} state
-   */
-  #continueWith(state) {
-    if (state.path === this.#path) this.#fillForm(state);
-    return state;
-  }
-
-  /**
    * Records the form's payment, unless its amount is 0, and finishes. Resolves with words.
-   * @param {FormState<Whole>} state
+   * @param {State<Whole>} state
    * @param {import('./payment_dialogs.js').Payment} payment
    * @param {OnRetry} onRetry
    */
   async #record(state, payment, onRetry) {
-    const { path, recorded = '', others = [] } = state;
-    const paid = payment.amount === 0 ? { ...state, words: texts.checkout.finished }
-      : await this.#pay(state, payment, onRetry).catch(async (error) => {
-        const shown = isOutdated(error) ? await this.#outdated(state) : error;
-        throw afterRecording(recorded, state.paper, shown);
-      });
-    const words = `${paid.words} ${recorded}`.trim();
-    return this.#finish([{ paper: paid.paper, path }, ...others], words, payment.amount !== 0,
-      onRetry);
+    const { paper, words } = payment.amount === 0 ? { ...state, words: texts.checkout.finished }
+      : await this.#unlessOutdated(state, this.#pay(state, payment, onRetry));
+    return this.#finish([{ paper, path: state.path }], words, payment.amount !== 0, onRetry);
+  }
+
+  /**
+   * @param {string[]} paths of the invoices that were just paid
+   * @param {string} words
+   * @param {OnRetry} onRetry
+   */
+  async #readAndFinish(paths, words, onRetry) {
+    const paid = await Promise.all(paths.map(async (path) => {
+      /** @type {{answer: {invoice: Whole}}} */
+      const { answer } = await readTagged(path);
+      return { paper: answer.invoice, path };
+    })).catch((error) => { throw afterPaying(words, error); });
+    return this.#finish(paid, words, true, onRetry);
   }
 
   /**
@@ -575,6 +544,7 @@ export class PartyPanel {
    * @param {OnRetry} onRetry
    */
   async #finish(paid, words, hasMoney, onRetry) {
+    if (paid[0].path === this.#path) this.#received.reset();
     this.#listener.finished();
     try {
       await this.#kind.finish(paid, onRetry);
@@ -608,15 +578,21 @@ export class PartyPanel {
   }
 
   /**
-   * Shows the present state, and resolves with the error for a payment that was based on an older
-   * one.
+   * Waits for a payment. If it was based on an older state, shows the present one, and throws.
+   * @template T
    * @param {State<Whole>} state
+   * @param {Promise<T>} paying
    */
-  async #outdated({ path, paper }) {
+  async #unlessOutdated({ path, paper }, paying) {
+    try {
+      return await paying;
+    } catch (error) {
+      if (!isOutdated(error)) throw error;
+    }
     await this.#readQuietly(true);
     this.#listener.finished(); // a second Enter must not pay the new balance
     const { balance } = this.#shown?.path === path ? this.#shown.paper : paper;
-    return new RequestError(texts.checkout.outdated({ balance: moneyOf(balance, paper.currency) }),
+    throw new RequestError(texts.checkout.outdated({ balance: moneyOf(balance, paper.currency) }),
       412);
   }
 }
@@ -629,18 +605,6 @@ export class PartyPanel {
 function afterPaying(words, error) {
   if (!(error instanceof RequestError)) return error;
   return new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`, 409);
-}
-
-/**
- * Prefixes a payment's error with what the first step has already recorded.
- * @param {string} recorded '' without such a step
- * @param {Paper} paper
- * @param {unknown} error
- */
-function afterRecording(recorded, paper, error) {
-  if (recorded === '' || !(error instanceof RequestError)) return error;
-  const trouble = texts.checkout.paymentTrouble({ name: partyWords(paper), reason: error.message });
-  return new RequestError(`${recorded} ${trouble}`, error.status, error.code);
 }
 
 /**

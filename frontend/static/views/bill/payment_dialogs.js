@@ -90,6 +90,7 @@ export function askForCardRefund({ paper, path, tag }) {
     texts.paying.upTo({
       time: formatTime(one.time), amount: moneyOf(one.refundable ?? 0, currency),
     })]);
+  if (choices.length > 1) choices.unshift(['', texts.paying.fittingPayment]);
   const payment = new Field(texts.paying.payment, element('select', { name: 'payment' },
     ...choices.map(([id, words]) => new Option(words, id))));
   const field = new AmountField(texts.invoice.amount,
@@ -102,13 +103,13 @@ export function askForCardRefund({ paper, path, tag }) {
     read: () => {
       const amount = field.read({ currency });
       const reduction = amount === undefined ? null : reduces.read(amount);
-      return reduction && { amount, payment: payment.value, ...reduction };
+      return reduction && { amount, payment: payment.value || undefined, ...reduction };
     },
     send: async (refund, onRetry) => {
       /** @type {{invoice: Invoice}} */
       const { invoice } = await changePaper('POST', `${path}/refunds`, refund, onRetry, tag);
       const made = invoice.card_cases?.findLast((one) => one.kind === 'refund'
-        && one.payment === refund.payment && one.amount === refund.amount);
+        && one.payment === (refund.payment ?? one.payment) && one.amount === refund.amount);
       // The panel's notes show a refund that is pending or has failed.
       return made?.status === 'succeeded' ? caseWords(made, currency) : '';
     },

@@ -1,10 +1,6 @@
 // Pays another guest's bill with the money that exceeds the open one.
-//
-// No request can pay two invoices at once. The other guest's payment is recorded first, so that
-// after a failure only the ordinary payment of the bill on the screen remains to be made.
 
 import { readTagged } from '../../connection/requests.js';
-import { changePaper } from '../../connection/staff_requests.js';
 import { paperPath } from '../../connection/writes.js';
 import { BIDDER_BYTES } from '../../limits.js';
 import { textInput } from '../../parts/controls.js';
@@ -12,27 +8,28 @@ import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { payWithSecondBill } from './joint_payment.js';
 import { DESK_METHODS } from './method_field.js';
-import { paymentWords } from './payment_dialogs.js';
 import { amountLess } from './unusual_amount.js';
 
 /** @typedef {import('./party_panel.js').State<Invoice>} State */
 /** @typedef {(text: string) => Promise<import('../../state/people.js').Person>} Find */
 
 /**
- * Resolves with the other guest's invoice after its payment, or with null if the user cancels.
- * @param {Paper} first the open bill, whose payment is left to the caller
- * @param {{amount: number, method: Api.PaymentMethod}} given all the money
+ * Pays both bills. Resolves with words and the other bill's path, or with null if the user cancels.
+ * @param {import('./joint_payment.js').State} state of the open bill
+ * @param {Api.NewPayment} given all the money
  * @param {Find} find
  */
-export async function askForSecondBill(first, { amount, method }, find) {
+export async function askForSecondBill(state, given, find) {
+  const [first, { amount, method }] = [state.paper, given];
   const money = (/** @type {number} */ sum) => moneyOf(sum, first.currency);
   const excess = amountLess(amount, first.balance);
   const second = await askForGuest(first, money(excess), find);
   if (second === null) return null;
-  const { path, paper, tag } = second;
-  const payment = { amount: Math.min(excess, paper.balance), method };
-  const [change, debt] = [amountLess(excess, payment.amount), amountLess(paper.balance, excess)];
+  const { path, paper } = second;
+  const share = Math.min(excess, paper.balance);
+  const [change, debt] = [amountLess(excess, share), amountLess(paper.balance, excess)];
   const taken = money(amountLess(amount, change));
   const action = texts.checkout.take({ amount: taken });
   const changeWords = change > 0 ? [texts.checkout.leftOver({ amount: money(change) })] : [];
@@ -40,7 +37,7 @@ export async function askForSecondBill(first, { amount, method }, find) {
     title: `${action}?`, action,
     content: [
       billTable(texts.invoice.payments, [texts.checkout.buyer, DESK_METHODS[method]], [
-        [partyWords(first), money(first.balance)], [partyWords(paper), money(payment.amount)],
+        [partyWords(first), money(first.balance)], [partyWords(paper), money(share)],
       ], [[texts.invoice.total, taken]]),
       ...changeWords,
       ...(debt > 0 ? [`${partyWords(paper)}: ${texts.checkout.staysOpen({ amount: money(debt) })}`]
@@ -48,10 +45,9 @@ export async function askForSecondBill(first, { amount, method }, find) {
       texts.checkout.bothBills,
     ],
     send: async (_, onRetry) => {
-      /** @type {{invoice: Invoice}} */
-      const { invoice } = await changePaper('POST', `${path}/payments`, payment, onRetry, tag);
-      const words = [paymentWords(paper, payment), ...changeWords].join(' ');
-      return { path, paper: invoice, words };
+      const words = await payWithSecondBill(state, { ...given, amount: first.balance },
+        { ...second, amount: share }, onRetry);
+      return { path, words: [words, ...changeWords].join(' ') };
     },
   });
 }

@@ -81,6 +81,11 @@ export function dayOf(time, paper, { sales, house }) {
     sales.find(paper.sale_id)?.time_zone ?? house.profile.time_zone ?? undefined);
 }
 
+/** @param {string} day like "2026-12-28" */
+export function dayWords(day) {
+  return formatDay(Date.parse(day) / 1000, 'UTC');
+}
+
 /**
  * @param {Invoice | Api.InvoiceDocument} charges
  * @param {string} currency
@@ -200,7 +205,8 @@ export function paymentsTable(paper, model) {
     [texts.invoice.saleTotal, money(paper.total)],
     ...(payouts ?? payments).map((payment) => [
       wordsFor(payment)({
-        day: dayOf(payment.time, paper, model),
+        day: payment.received_on ? dayWords(payment.received_on)
+          : dayOf(payment.time, paper, model),
         method: payment.test ? texts.paying.test({ method: METHODS[payment.method] })
           : METHODS[payment.method],
       }),

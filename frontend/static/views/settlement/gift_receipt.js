@@ -4,8 +4,8 @@ import { confirm } from '../../parts/confirmation.js';
 import { element } from '../../parts/element.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/texts.js';
-import { billTable, lineWords, moneyOf } from './bill_tables.js';
-import { dayWords, letter, printPapers, textBlock } from './papers.js';
+import { billTable, dayWords, lineWords, moneyOf } from './bill_tables.js';
+import { letter, printPapers, textBlock } from './papers.js';
 
 /**
  * The receipts that are in force. If all were withdrawn, returns the correction that says so.

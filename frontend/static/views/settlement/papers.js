@@ -2,14 +2,13 @@
 // shows the content that the server recorded for it, as its mail does, followed by the payments so
 // far.
 
-import { formatDay } from '../../format/locale.js';
 import { element } from '../../parts/element.js';
 import { pathOf } from '../../parts/lot_image.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
 import {
-  billTable, chargesTable, dayOf, documentWords, issuedProceedsTable, lineWords, paymentsTable,
-  pendingWords, proceedsTable,
+  billTable, chargesTable, dayOf, dayWords, documentWords, issuedProceedsTable, lineWords,
+  paymentsTable, pendingWords, proceedsTable,
 } from './bill_tables.js';
 
 /** @typedef {Pick<Party, 'sale_id' | 'sale_name'> & Partial<Party>} Subject */
@@ -139,11 +138,6 @@ function addressBlocks({ address, tax_number: number }) {
 /** @param {Invoice | Issued} charges */
 function exemptionBlock({ tax_exempt: isExempt, exemption }) {
   return textBlock([isExempt && texts.invoice.exempt, exemption].filter(Boolean).join(' '));
-}
-
-/** @param {string} day like "2026-12-28" */
-export function dayWords(day) {
-  return formatDay(Date.parse(day) / 1000, 'UTC');
 }
 
 /** @param {Issued} issued */
