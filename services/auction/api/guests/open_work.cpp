@@ -159,9 +159,8 @@ void OpenWork::add_unnamed_givers(std::string& out, const AuctionBook& book,
     add_count(entry, "unnamed_giver", std::ssize(unnamed_givers_));
     entry.units("amount", waiting_gifts_);
     entry.list("givers", examples_of(unnamed_givers_), [&](SaleObject& row, AccountNumber number) {
-        const AccountNumber holder = book.accounts().holder_of(number);
-        row.number("account", static_cast<std::int64_t>(holder));
-        row.text_or_null("paddle", paddle_in(&sale, book.accounts(), holder));
+        row.number("account", static_cast<std::int64_t>(number));
+        row.text_or_null("paddle", paddle_in(&sale, book.accounts(), number));
     });
 }
 
