@@ -72,6 +72,25 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
   });
 }
 
+testOnce('the desk enters the name for which a gift receipt waits', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, operator } = room;
+  const { accounts: [{ number }] } = await operator.request('POST', '/api/accounts', { count: 1 });
+  await room.api('POST', `invoices/${number}/lines`, { kind: 'donation', amount: 70 });
+  await room.api('POST', `invoices/${number}/payments`, { amount: 70, method: 'cash' });
+  const cleo = await room.visit('Cleo', 'clerk', `#/operators/report?sale=${room.sale.id}`);
+  await cleo.shows('.work-list', texts.work.unnamedGivers({ count: 1 }));
+  await cleo.follow(texts.work.enterName);
+  await cleo.shows('.party-notes', texts.work.receiptWaits({ amount: room.money(70) }));
+  await cleo.inspect('waiting-receipt');
+  await cleo.part('[name="giver"]').click();
+  await cleo.fill({ name: 'Ann Lee' });
+  await cleo.confirm(texts.account.save);
+  await cleo.part('[name="receipt"]').click();
+  await cleo.shows('dialog', `${texts.items.receipt} G1`, room.money(70));
+  assert.deepEqual(room.problems, []);
+});
+
 testOnce('an offer states the amount for all units, and asks first', { timeout }, async (t) => {
   const room = await GalaRoom.open(t, browser, 'en-GB');
   const { texts, operator } = room;

@@ -115,6 +115,30 @@ class Receipts(ReceiptsTest):
         self.ask("POST", f"/accounts/{self.ann.number}/merge", {"into": holder.number})
         self.assert_has(self.summary(), name="Ann", gift=70)
 
+    def test_a_kept_fee_is_not_mailed_as_a_gift(self) -> None:
+        self.order(self.seat, bidder=self.ann.name, quantity=2)
+        self.pay(self.anns, 200)
+        self.refund(self.anns, 160, line=1, quantity=2)
+        self.assertIn("certifies no gift", "".join(self.mailed(2)))
+        self.assertEqual(self.ask("GET", f"/sales/{self.gala}/givers")["givers"], [])
+
+    def test_a_receipt_waits_as_open_work_until_its_giver_has_a_name(self) -> None:
+        [guest] = people(self.gavel, 1)
+        bill, work = invoice_path(self.gala, guest), f"/sales/{self.gala}/open_work"
+        self.order(self.appeal, guest, amount=70)
+        self.assertNotIn("gift_receipts", self.pay(bill, 70))
+        self.ask("PUT", f"/accounts/{guest.number}/address", {"address": "1 Quay"}, 204)
+        self.assert_has(self.invoice(bill), waiting_gift=70)
+        [entry] = self.ask("GET", work)["open_work"]
+        self.assert_has(entry, kind="unnamed_giver", count=1, amount=70)
+        self.assert_has(entry["givers"][0], account=guest.number)
+
+        # The name arrives with Ann's record, in the entry after the merge.
+        self.ask("POST", f"/accounts/{self.ann.number}/merge", {"into": guest.number})
+        self.assert_has(self.summary(bill), number="G1", name="Ann", address="1 Quay")
+        self.assertIn("Your gift: £70.00", self.mailed(1)[0])
+        self.assertEqual(self.ask("GET", work)["open_work"], [])
+
     def test_the_desk_lists_the_givers_with_their_addresses(self) -> None:
         self.ask("PUT", f"/accounts/{self.ann.number}/address", {"address": "1 Quay"}, 204)
         self.give(500)

@@ -31,6 +31,7 @@ class LineRefunds(ItemsTest):
         self.assert_has(self.report(), gift=100, net_income=0, whole_income=100)
 
     def test_two_of_five_seats_are_returned(self) -> None:
+        self.ask("PATCH", f"/accounts/{self.ann.number}", {"name": "Ann"})
         seats = self.item(price=100, stock=5, value=60, tax_percent=7)
         self.sold(self.gala, self.ann, 50)
         self.order(seats, self.ann, quantity=5)

@@ -456,6 +456,8 @@ class OpenAPI(SystemTest):
                   **own)
         self.walk("POST", paper + "/payments", 200, {"amount": -1, "method": "cash", "line": 1},
                   **own)
+        self.walk("GET", one + "/open_work", 200, **sale)
+        self.walk("PATCH", "/api/accounts/{account}", 204, {"name": "Ann"}, account=guest.number)
         self.walk("POST", paper + "/gift_receipt/replace", 200, {}, **own)
         self.walk("GET", paper + "/gift_receipt", 200, **own)
         self.walk("GET", one + "/givers", 200, **sale)

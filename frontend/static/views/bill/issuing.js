@@ -2,9 +2,12 @@
 
 import { read } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
-import { salePath } from '../../connection/writes.js';
+import { salePath, write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
+import { textInput } from '../../parts/controls.js';
+import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
 import { documentWords, partyWords } from '../settlement/bill_tables.js';
 import { giftReceiptsOf, receiptWords } from '../settlement/gift_receipt.js';
@@ -69,6 +72,24 @@ export function askToReplaceReceipts({ paper, path, tag }) {
       const invoice = await post(`${path}/gift_receipt/replace`, onRetry, tag);
       return texts.checkout.issued(
         { documents: giftReceiptsOf(invoice).map(receiptWords).join(', ') });
+    },
+  });
+}
+
+/**
+ * The server issues the waiting gift receipts when it stores the name.
+ * @param {State} state
+ */
+export function askForGiversName({ paper }) {
+  const name = new Field(texts.operators.name, textInput('name'));
+  const path = `api/accounts/${paper.merged_into ?? paper.account}`;
+  return askAndSend({
+    title: texts.work.enterName, action: texts.account.save,
+    content: [partyWords(paper), name.root],
+    read: () => (name.showProblem(nameProblem(name.value)) ? name.value.trim() : null),
+    send: async (given, onRetry) => {
+      await write('PATCH', path, { name: given }, onRetry);
+      return texts.guests.saved({ name: given });
     },
   });
 }

@@ -24,6 +24,8 @@ export function buyerNotes(invoice) {
     invoice.card_page_open && invoice.balance > 0 ? texts.paying.pageOpen : '',
     invoice.payments.some(({ test }) => test) ? texts.paying.hasTestPayments : '',
     ...(isClear ? [] : cases.map((one) => caseWords(one, currency))),
+    invoice.waiting_gift === undefined ? ''
+      : texts.work.receiptWaits({ amount: moneyOf(invoice.waiting_gift, currency) }),
     listWords(texts.checkout.stillLeads, led),
     asConsignor
       && linkTo('consignors', invoice, texts.checkout.asConsignor({ state: asConsignor })),

@@ -13,7 +13,7 @@ import { invoicePage, invoicePages, letter, printPapers } from '../settlement/pa
 import { codeFigure, readPaymentCodes } from '../settlement/payment_codes.js';
 import { savedCardCharge, savedCardNotes } from '../bill/card_charge.js';
 import { cardButtons } from '../bill/card_dialogs.js';
-import { askToReplaceReceipts, issueDue } from '../bill/issuing.js';
+import { askForGiversName, askToReplaceReceipts, issueDue } from '../bill/issuing.js';
 import { askForExemption, askForLine, removeButton } from '../bill/line_dialogs.js';
 import { buyerNotes } from '../bill/party_notes.js';
 import { PartyPage } from './party_page.js';
@@ -121,6 +121,8 @@ export class BuyersPage extends PartyPage {
     return [
       panel.dialogButton(texts.checkout.addLine, 'line',
         () => askForLine(invoice, path, this.#hasTax(invoice))),
+      invoice.waiting_gift === undefined ? ''
+        : panel.dialogButton(texts.work.enterName, 'giver', askForGiversName),
       receipts.length > 0 ? Object.assign(receipt, { name: 'receipt' }) : '',
       receipts.some(({ gift }) => gift > 0) && invoice.merged_into === undefined
         ? panel.dialogButton(texts.checkout.reissue, 'reissue', askToReplaceReceipts) : '',

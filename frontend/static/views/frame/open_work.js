@@ -106,7 +106,7 @@ export class OpenWorkList {
    * @param {Api.Sale} sale
    * @returns {Row[]}
    */
-  #rowsOf({ kind, count, amount = 0, lots = [], orders = [] }, sale) {
+  #rowsOf({ kind, count, amount = 0, lots = [], orders = [], givers = [] }, sale) {
     const { isAtDesk, isOperator } = this.#identity;
     const sum = amount === 0 ? '' : formatMoneyBriefly(amount, sale.currency);
     /** @type {(page: string, parameters?: Record<string, string | null>) => string | null} */
@@ -147,6 +147,9 @@ export class OpenWorkList {
         return row(texts.work.credits({ count }), texts.work.refund, credits);
       case 'card_case':
         return row(texts.work.cardCases({ count }), texts.work.check, credits);
+      case 'unnamed_giver':
+        return row(texts.work.unnamedGivers({ count }), texts.work.enterName,
+          inSale('checkout', { party: givers[0] ? `#${givers[0].account}` : null }));
       case 'failed_mail':
         return row(texts.work.failedMails({ count }), texts.work.correct,
           isOperator ? hashOf(['operators', 'mails']) : null);

@@ -136,6 +136,7 @@ export class OwnPapers {
       ...textBlock(balance > 0 ? chargeWords(invoice) : ''),
       ...textBlock(balance > 0 && invoice.card_page_open ? texts.card.paymentUnknown : ''),
       ...(balance > 0 ? this.#waysToPay(invoice) : []),
+      ...textBlock(invoice.waiting_gift === undefined ? '' : texts.items.needsName),
       giftReceiptsOf(invoice).length === 0 ? '' : Object.assign(
         button(texts.items.receipt, () => showGiftReceipts(invoice, model)),
         { name: `gift-${invoice.sale_id}` }),
