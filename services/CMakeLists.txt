@@ -11,7 +11,7 @@ block()
            auction/book/keys auction/book/guests auction/book/journal auction/book/billing
            auction/book/billing/orders auction/book/billing/gift_receipts
            auction/book/billing/invoices auction/book/billing/cards auction/book/decisions
-           auction/book/merging auction/book/snapshot auction/book/invariants
+           auction/book/persons auction/book/merging auction/book/snapshot auction/book/invariants
     LINKS gavel_auction_rules gavel_contract)
 endblock()
 gavel_library(gavel_auction_json NORMAL FOLDER auction/json LINKS gavel_auction_book)

@@ -112,11 +112,11 @@ TEST_CASE("cards: a payment whose id the desk has given to another amount waits 
     const std::string key = b.open_page();
     b.accept(b.by_hand(10, "pi_1"));
     b.accept(b.paid(key));
-    CHECK(b.cards().has_mismatch(b.id, "ann"));
+    CHECK(b.cards().has_mismatch(b.id, Person::only_named("ann")));
     CHECK(b.cards().refundable_units("pi_1") == 0);
     b.accept(b.by_hand(-10));
     b.accept(b.by_hand(100, b.last_case().payment));
-    CHECK(!b.cards().has_mismatch(b.id, "ann"));
+    CHECK(!b.cards().has_mismatch(b.id, Person::only_named("ann")));
     CHECK(b.amounts() == Amounts{10, -10, 100});
 }
 
@@ -245,14 +245,14 @@ TEST_CASE("cards: after a restore a buyer waits for the search, and for a page t
     found.party = "ann";
     CHECK(b.send(found) == OutcomeCode::ignored);
     b.accept(BeginGeneration{"0123456789ab"});
-    CHECK(b.cards().may_have_lost_page(b.id, "bob"));
+    CHECK(b.cards().may_have_lost_page(b.id, Person::only_named("bob")));
     b.accept(found);
     b.accept(CardFact{.kind = FactKind::searched});
-    CHECK(!b.cards().may_have_lost_page(b.id, "bob"));
-    CHECK(b.cards().may_have_lost_page(b.id, "ann"));
+    CHECK(!b.cards().may_have_lost_page(b.id, Person::only_named("bob")));
+    CHECK(b.cards().may_have_lost_page(b.id, Person::only_named("ann")));
     b.accept(b.paid("cs_1"));
     CHECK(b.amounts() == Amounts{100});
-    CHECK(!b.cards().may_have_lost_page(b.id, "ann"));
+    CHECK(!b.cards().may_have_lost_page(b.id, Person::only_named("ann")));
 }
 
 TEST_CASE("cards: the payment of a lost buyer is entered with its own amount and time") {

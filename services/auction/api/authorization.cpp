@@ -298,11 +298,11 @@ class Authorization {
     // Of an auction that the caller wants to close or edit.
     void check_owner() const {
         const bool has_rules = auction_ != nullptr && auction_->rule_state != nullptr;
-        const std::string owner =
-            has_rules ? accounts_.holder_named(auction_->rule_state->rules.seller) : "";
-        check(Right::close, owner.empty() && !is_in_sale()            ? Relation::nobody
-                            : caller_.role && owner == caller_.name() ? Relation::self
-                                                                      : Relation::other);
+        const std::string owner = has_rules ? auction_->rule_state->rules.seller : "";
+        const bool is_own = caller_.role && accounts_.person(owner).is(caller_.name());
+        check(Right::close, owner.empty() && !is_in_sale() ? Relation::nobody
+                            : is_own                       ? Relation::self
+                                                           : Relation::other);
     }
 
     // A token may leak more easily than a person's cookie, so it creates no powerful accounts.

@@ -9,6 +9,7 @@
 #include "services/auction/api/auction_list.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/journal/journal.h"
+#include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/fees_json.h"
@@ -155,7 +156,7 @@ class Page {
             if (settlement.is_marked() || settlement.open_offer(now_us_) != nullptr)
                 return std::nullopt;
         }
-        return next_lot_offer(auction);
+        return next_lot_offer(auction, bidders_to_pass_over(auction, live_.book().accounts()));
     }
 
     void finish_row() {
@@ -253,7 +254,9 @@ std::string debts_without_lots(const AuctionBook& book, const std::optional<std:
     for (const auto& [id, sale] : book.sales().all()) {
         if (sale.details.is_rehearsal) continue;
         if (bidder) {
-            add(sale, sale.ledger.party(PartyId::of(*bidder)));
+            for (const std::string& name : book.accounts().person(*bidder).names()) {
+                add(sale, sale.ledger.party(PartyId::of(name)));
+            }
         } else {
             for (const auto& entry : sale.ledger.parties) add(sale, entry.second);
         }

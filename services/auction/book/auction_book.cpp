@@ -20,6 +20,8 @@
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/invariants/invariants.h"
 #include "services/auction/book/live_engine.h"
+#include "services/auction/book/persons/key_forms.h"
+#include "services/auction/book/persons/moved_lines.h"
 #include "services/auction/book/prefetch.h"
 #include "services/auction/book/rules_engine.h"
 
@@ -46,6 +48,17 @@ bool may_change_ledgers(const Command& command, const Applied& applied) {
                                 [](const BookEvent& event) { return is_over(event.status); });
 }
 
+// The rules refuse a bid whose caller is the lot's seller, but they compare only names. A bid that
+// was appended just after a merge can still have another number of the seller.
+const std::string* caller_for_rules(const AuctionBook& book, const Auction& lot,
+                                    const std::string& bidder, const Command& command) {
+    const AccountTable& accounts = book.accounts();
+    const bool is_seller =
+        !accounts.merged_into().empty() && lot.rule_state &&
+        accounts.person(lot.rule_state->rules.seller, command.rules_version).is(bidder);
+    return is_seller ? &lot.rule_state->rules.seller : book.bidding_caller(command);
+}
+
 // An action belongs to billing if a module in billing/ has a decide() for it, in one of three
 // forms.
 template <class T, class... Target>
@@ -64,8 +77,10 @@ Outcome decide_in_billing(SaleTable& sales, const T& action, const BillingContex
     } else {
         Sale* const sale = sales.find_mutable(action.sale_id);
         if (sale == nullptr) return {.code = OutcomeCode::no_such_sale, .sale_id = action.sale_id};
-        const Debt debt = debt_of(*sale, PartyId::of(action.party), context);
-        Outcome outcome = decide(*sale, action, context);
+        const T meant =
+            with_moved_line(action, sale->ledger, context.accounts, context.rules_version);
+        const Debt debt = debt_of(*sale, PartyId::of(meant.party), context);
+        Outcome outcome = decide(*sale, meant, context);
         note_if_cleared(*sale, debt, context);
         outcome.sale_id = action.sale_id;
         return outcome;
@@ -180,8 +195,9 @@ std::optional<Outcome> AuctionBook::failed_condition(const Command& command) con
     const auto party_has_changed = [&]<class T>(const T& action) {
         if constexpr (OnLedger<T>) {
             const Sale* const sale = sales_.find(action.sale_id);
-            return sale != nullptr && sale->ledger.last_change_of(PartyId::of(action.party)) >
-                                          *command.unchanged_since;
+            if (sale == nullptr) return false;
+            const T meant = with_moved_line(action, sale->ledger, accounts_, command.rules_version);
+            return sale->ledger.last_change_of(PartyId::of(meant.party)) > *command.unchanged_since;
         }
         return false;
     };
@@ -196,12 +212,24 @@ std::optional<Outcome> AuctionBook::failed_condition(const Command& command) con
 std::optional<Outcome> AuctionBook::first_outcome(const Command& command) const {
     if (mutated("condition_before_key") && failed_condition(command)) return std::nullopt;
     if (auto known = transactions_.first_outcome(command)) return known;
-    return outcomes_.find(command, time_us_);
+    if (!KeyForms::are_several(command, accounts_)) return outcomes_.find(command, time_us_);
+    return KeyForms(command, accounts_).first_outcome([this](const IdempotencyKey& key) {
+        return first_outcome(key);
+    });
 }
 
 std::vector<std::uint64_t> AuctionBook::batches_to_search(const Command& command) const {
     if (!command.idempotency || mutated("keys_on_disk_are_new")) return {};
     auto batches = outcomes_.keys.batches_with(*command.idempotency, command.searched_batches);
+    if (KeyForms::are_several(command, accounts_)) {
+        const KeyForms forms(command, accounts_);
+        for (const IdempotencyKey& key : forms.keys()) {
+            for (const auto batch : outcomes_.keys.batches_with(key, command.searched_batches)) {
+                if (std::count(batches.begin(), batches.end(), batch) == 0)
+                    batches.push_back(batch);
+            }
+        }
+    }
     if (!batches.empty() && first_outcome(command)) batches.clear();
     return batches;
 }
@@ -228,7 +256,10 @@ std::optional<Receipt> AuctionBook::write_journal(const Command& command, const 
         if (by != nullptr && is_for_another(*act.action, *by)) act.entered_by = *by;
         if (auto* const live = std::get_if<ActLive>(&*act.action)) {
             act.entered_by = command.caller.value_or("");
-            live->move.voids = std::exchange(voided_bidders_, {});
+            live->move.voids = std::exchange(excluded_bidders_, {});
+        }
+        if (auto* const offer = std::get_if<OfferLot>(&*act.action)) {
+            offer->passed_over = std::exchange(excluded_bidders_, {});
         }
         if (auto* const correct = std::get_if<CorrectAuction>(&*act.action)) {
             act.entered_by = command.caller.value_or("");
@@ -386,7 +417,7 @@ BidOutcome AuctionBook::decide_bid(Auction& auction, const Offer& offer, const C
         return *refusal;
     const auto affordable =
         affordable_units(*this, auction, offer.bidder, offer.amount.units, command);
-    const std::string* const caller = bidding_caller(command);
+    const std::string* const caller = caller_for_rules(*this, auction, offer.bidder, command);
     if (auction.rule_state != nullptr) {
         return decide_by_rules(auction, offer.bidder, affordable, OutcomeCode::accepted,
                                [&](RulesEngine& rules) { return rules.bid(offer, caller); });
@@ -416,7 +447,7 @@ Outcome AuctionBook::decide(Auction& auction, const BuyNow& purchase, const Comm
     if (const auto refusal = refusal_by_sale(*this, auction, purchase.bidder, command)) {
         return outcome_for(auction, *refusal);
     }
-    const std::string* const caller = bidding_caller(command);
+    const std::string* const caller = caller_for_rules(*this, auction, purchase.bidder, command);
     return outcome_for(auction, decide_by_rules(auction, purchase.bidder,
                                                 affordable_units(*this, auction, purchase.bidder,
                                                                  limits::max_money_units, command),

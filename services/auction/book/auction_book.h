@@ -407,7 +407,8 @@ class AuctionBook {
     std::vector<ReceiptKey> receipt_keys_;
     // These two are of the command that apply() is applying.
     std::vector<BookEvent> events_;
-    std::vector<std::string> voided_bidders_;  // LiveMove::voids, for the journal
+    // For the journal: LiveMove::voids, or OfferLot::passed_over.
+    std::vector<std::string> excluded_bidders_;
 };
 
 }  // namespace gavel::auction

@@ -127,6 +127,8 @@ struct OfferLot {
     std::string bidder;
     std::int64_t seconds = limits::lot_offer_seconds;  // at most limits::max_lot_offer_seconds
     std::optional<Money> price = {};                   // no value: the bidder's own highest bid
+    // Only in journals: bidders_to_pass_over(), since a proof is checked without the accounts.
+    std::vector<std::string> passed_over = {};
     bool operator==(const OfferLot&) const = default;
 };
 
@@ -554,6 +556,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_card_states = 28;
     static constexpr std::uint8_t rules_with_absorbed_discounts = 28;
     static constexpr std::uint8_t rules_with_separate_receipts = 28;
+    static constexpr std::uint8_t rules_with_persons = 28;  // see tables/person.h
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

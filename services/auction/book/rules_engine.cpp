@@ -307,25 +307,25 @@ std::int64_t won_us(const Auction& auction) {
     return corrected != nullptr ? corrected->time_us : auction.settlement->ended_us;
 }
 
-std::optional<LotOffer> next_lot_offer(const Auction& auction) {
+std::optional<LotOffer> next_lot_offer(const Auction& auction,
+                                       std::vector<std::string> passed_over) {
     const AuctionResult result = result_of(auction);
     const bool has_result =
         result.kind == AuctionResult::Kind::sold || result.kind == AuctionResult::Kind::unsold;
     if (!has_result || auction.is_discarded()) return std::nullopt;
-    std::vector<std::string> awarded;
     for (const Correction& one : auction.corrections) {
-        if (one.kind == CorrectionKind::award) awarded.push_back(one.bidder);
+        if (one.kind == CorrectionKind::award) passed_over.push_back(one.bidder);
     }
     static const std::vector<LotOffer> none;
     const auto& earlier = auction.settlement ? auction.settlement->offers : none;
     return search_ranking(auction, [&](const auto& ranking) {
-        return next_offer(ranking, result.winner, earlier, awarded);
+        return next_offer(ranking, result.winner, earlier, passed_over);
     });
 }
 
-std::optional<LotOffer> best_bid_of(const Auction& auction, const std::string& bidder) {
+std::optional<LotOffer> best_bid_of(const Auction& auction, const Person& bidder) {
     return search_ranking(auction, [&](const auto& ranking) {
-        return best_bid(ranking, [&](const std::string& name) { return name == bidder; });
+        return best_bid(ranking, [&](const std::string& name) { return bidder.is(name); });
     });
 }
 

@@ -9,6 +9,7 @@
 #include "services/auction/book/auction.h"
 #include "services/auction/book/command.h"
 #include "services/auction/book/tables/account_table.h"
+#include "services/auction/book/tables/person.h"
 #include "services/auction/rules/auction_result.h"
 
 namespace gavel::auction {
@@ -111,11 +112,12 @@ Money hammer_price(const Auction& auction);
 std::int64_t won_us(const Auction& auction);
 
 // The next offer of the lot that the house can make. Nothing unless the auction is over and another
-// bidder is left. Also for plain auctions.
-std::optional<LotOffer> next_lot_offer(const Auction& auction);
+// bidder is left. `passed_over` comes from bidders_to_pass_over(). Also for plain auctions.
+std::optional<LotOffer> next_lot_offer(const Auction& auction,
+                                       std::vector<std::string> passed_over = {});
 // The bidder's highest bid that was not retracted, as an offer of the lot. REQUIRES: the auction is
 // over.
-std::optional<LotOffer> best_bid_of(const Auction& auction, const std::string& bidder);
+std::optional<LotOffer> best_bid_of(const Auction& auction, const Person& bidder);
 
 // The lots that count against a limit together with this one.
 LimitScope scope_of(const Auction& auction);

@@ -8,6 +8,7 @@
 #include "common/base/mutant.h"
 #include "common/logging/logging.h"
 #include "services/auction/book/heads.h"
+#include "services/auction/book/persons/key_forms.h"
 #include "services/contract/limits.h"
 
 namespace gavel::auction {
@@ -246,6 +247,7 @@ void AuctionHouse::search_key(Command command, Done done, std::function<void(Com
                         is_new = std::move(is_new)](const auto& found) {
         if (!found) return done(SubmitError::keys_unreadable, nullptr);
         const AuctionBook& book = live_.book();
+        std::vector<std::string_view> states;
         for (const std::uint64_t batch : batches) {
             if (batch < book.keys().first_batch()) continue;  // forgotten in the meantime
             const auto left =
@@ -253,13 +255,18 @@ void AuctionHouse::search_key(Command command, Done done, std::function<void(Com
                     return one.id == LeftAuction::id_of_keys(batch);
                 });
             if (left == found->end()) return done(SubmitError::keys_unreadable, nullptr);
-            if (auto first = KeyTable::find_in(left->state, *command.idempotency, book.time_us())) {
-                first = restored_outcome(*std::move(first), command.action);
-                first->is_replayed = true;
-                return done(SubmitError::none, &*first);
-            }
+            states.emplace_back(left->state);
         }
-        is_new(command);
+        const auto find = [&](const IdempotencyKey& key) -> std::optional<Outcome> {
+            for (const std::string_view state : states) {
+                if (auto stored = KeyTable::find_in(state, key, book.time_us())) return stored;
+            }
+            return std::nullopt;
+        };
+        auto first = KeyForms(command, book.accounts()).first_outcome(find);
+        if (!first) return is_new(command);
+        first->is_replayed = true;
+        done(SubmitError::none, &*first);
     });
 }
 

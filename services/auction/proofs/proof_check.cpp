@@ -116,6 +116,10 @@ void list_corrections(const ProofChain& chain, std::vector<std::string>& notes) 
             notes.push_back(act_name(act.n) + ": " + shown("kind") + " by " + shown("entered_by") +
                             " voids the bids of " + shown("voids") + ", who can no longer buy");
         }
+        if (line.contains("passed_over")) {
+            notes.push_back(act_name(act.n) + ": the offer to " + shown("bidder") +
+                            " passes over " + shown("passed_over"));
+        }
         if (line.contains("generation")) {
             notes.push_back(act_name(act.n) +
                             " is the first after the house was restored from a backup");

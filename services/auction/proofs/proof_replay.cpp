@@ -188,6 +188,7 @@ class Replay {
             const auto seconds = act.object.at("seconds").get<std::int64_t>();
             OfferLot offer{id_, read_bidder(act.object), seconds};
             if (const auto price = Fields(act.object).find("price")) offer.price = price->money();
+            offer.passed_over = act.object.value("passed_over", std::vector<std::string>());
             apply_lot_offer(act, std::move(offer));
         } else if (kind == "accept_lot" || kind == "decline_lot") {
             apply_lot_offer(act,

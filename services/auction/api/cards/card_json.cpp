@@ -100,7 +100,8 @@ void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
                     const InvoiceContext& context) {
     const CardTable& cards = context.book().billing().cards();
     if (context.card_mode() != CardMode::off && !sale.details.is_rehearsal &&
-        !cards.has_mismatch(sale.id, buyer.bidder) && !buyer.has_pending_charge() &&
+        !cards.has_mismatch(sale.id, context.book().accounts().person(buyer.bidder)) &&
+        !buyer.has_pending_charge() &&
         StripeAmounts(sale.details.currency).can_charge(balance_of(sale, buyer))) {
         invoice.flag("pay_by_card", true);
         if (context.card_mode() == CardMode::test) invoice.flag("card_test_mode", true);

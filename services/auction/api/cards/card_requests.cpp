@@ -144,7 +144,8 @@ void CardRequests::checkout(const JSONRequest& request, SaleId sale, const std::
     Fields(request.object()).allow_only({"return_to"});
     StartCheckout start{sale, party, 0, return_url(request), mode() == CardMode::live};
     start.balance_units = chargeable_balance(start);
-    if (submitter_.house().live().book().billing().cards().has_mismatch(sale, party)) {
+    const AuctionBook& book = submitter_.house().live().book();
+    if (book.billing().cards().has_mismatch(sale, book.accounts().person(party))) {
         throw HTTPError({409, "card_mismatch"},
                         "a card payment for this invoice is not recorded yet: ask at the desk");
     }
@@ -197,7 +198,8 @@ void CardRequests::end_round(Attempt attempt, const std::string& refusal) {
         }
         if (page == nullptr && attempt.is_repeated) throw page_has_ended();
         if (page != nullptr && !page->url.empty() &&
-            !cards.may_have_lost_page(attempt.start.sale_id, attempt.start.party)) {
+            !cards.may_have_lost_page(sale.id,
+                                      house.live().book().accounts().person(attempt.start.party))) {
             return attempt.respond(page_for(attempt, *page));
         }
         if (attempt.rounds < checkout_rounds && house.scheduler().now_us() < attempt.deadline_us) {

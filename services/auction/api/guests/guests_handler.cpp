@@ -168,7 +168,7 @@ class GuestsHandler : public JSONRequestHandler {
         if (page.has_only_waiting && !awaits_approval(sale, accounts(), number)) return false;
         if (!page.query) return true;
         const GuestQuery& query = *page.query;
-        if (query.account() != 0) return accounts().holder_of(query.account()) == number;
+        if (query.account() != 0) return accounts().person(query.account()).is(number);
         if (query.asks_for_person() && query.is_in(texts_.text_of(number, account, reads))) {
             return true;
         }

@@ -65,7 +65,7 @@ void OpenWork::read_party(const Sale& sale, const Party& party) {
 }
 
 bool OpenWork::concerns(const AccountTable& accounts, const std::string& bidder) const {
-    return only_ == 0 || accounts.holder_of(account_named(bidder)) == only_;
+    return only_ == 0 || accounts.person(bidder).is(only_);
 }
 
 void OpenWork::add_knocked_down(std::string& out, const AuctionBook& book, const Sale& sale) const {

@@ -48,7 +48,7 @@ bool SaleBidders::is_public(const AuctionBook& book, const Sale& sale, AccountNu
     if (!sale.ledger.party({holder}).bought.empty()) return true;
     for (const auto& [id, item] : book.sales().find(sale.id)->items) {
         for (const auto& [order, giver] : item.givers) {
-            if (book.accounts().holder_of(account_named(giver)) == holder) return true;
+            if (book.accounts().person(giver).is(holder)) return true;
         }
     }
     return has_bid(read_new_bids(book, sale.id));

@@ -17,6 +17,7 @@
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
+#include "services/auction/book/persons/moved_lines.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/house_profile.h"
 #include "services/contract/names.h"
@@ -191,12 +192,12 @@ class InvoicesHandler : public JSONRequestHandler {
         std::string_view named = request.path_parameter("party");
         if (named.starts_with('#')) named.remove_prefix(1);
         const auto number = parse_id(named);
-        if (number && book().accounts().holder_of(*number) == caller.number) return;
+        if (number && book().accounts().person(caller.number).is(*number)) return;
         throw HTTPError(403, "invoices are private to their account and the staff",
                         account_headers(caller));
     }
 
-    std::string party_in(const JSONRequest& request) const {
+    std::string party_in_path(const JSONRequest& request) const {
         require_staff_or_own(request);
         return party_named(request, std::string(request.path_parameter("party")));
     }
@@ -213,21 +214,39 @@ class InvoicesHandler : public JSONRequestHandler {
         const bool is_known = ledger.parties.contains(PartyId::of(named));
         const bool means_name =
             is_known && !ledger.parties.contains({number}) && is_active_staff(caller_of(request));
-        if (is_account && !means_name) {
-            // A bank transfer may carry the reference of a merged account, so a write is redirected
-            // to the holder once the positions have moved there. A DELETE is not redirected,
-            // because the moved lines have new ids.
-            const Party& party = ledger.party({number});
-            const bool stays = is_read(request.method()) || request.method() == "DELETE" ||
-                               party.has_position(Side::buyer) ||
-                               party.has_position(Side::consignor);
-            return name_of_account(stays ? number : book().accounts().holder_of(number));
-        }
+        if (is_account && !means_name) return name_of_account(number);
         if (is_known) return named;
         const InvoiceContext::OpenLots open = invoice_context().open_lots(sale, named);
         if (!open.consigned.empty()) return open.consigned.front()->rule_state->rules.seller;
         if (!open.led.empty()) return open.led.front()->bids.back().bidder;
         throw HTTPError(404, "the sale has no such buyer or consignor");
+    }
+
+    // A bank transfer may carry the reference of a merged account, so a write is redirected to the
+    // holder once the positions of the invoice or statement have moved there.
+    std::string redirected(const JSONRequest& request, const std::string& named) const {
+        const bool is_statement = request.path().find("/statements/") != std::string::npos;
+        const Party& party = sale_in(request).ledger.party(PartyId::of(named));
+        const bool stays = is_read(request.method()) ||
+                           party.has_position(is_statement ? Side::consignor : Side::buyer);
+        return stays ? named : book().accounts().holder_named(named);
+    }
+
+    std::string party_in(const JSONRequest& request) const {
+        return redirected(request, party_in_path(request));
+    }
+
+    // An action on a line of a merged account keeps that account's number, so that the book can
+    // follow the line (persons/moved_lines.h). A reduction with an id that this account never had
+    // means the holder's line.
+    template <OnLedger T>
+    T with_owner_of_line(const JSONRequest& request, T action) const {
+        const std::uint64_t* const line = named_line(action);
+        if (line == nullptr) return action;
+        const std::string named = party_in_path(request);
+        const Party& party = sale_in(request).ledger.party(PartyId::of(named));
+        if (request.method() == "DELETE" || *line <= party.last_free_line) action.party = named;
+        return action;
     }
 
     // ---- Reading --------------------------------------------------------------------------------
@@ -401,7 +420,7 @@ class InvoicesHandler : public JSONRequestHandler {
             response.headers.set("Gavel-Index", std::to_string(outcome.index));
             return response;
         };
-        submitter_.submit(request, action, render, respond);
+        submitter_.submit(request, with_owner_of_line(request, action), render, respond);
     }
 
     template <const Paper& Which>
@@ -538,7 +557,7 @@ class InvoicesHandler : public JSONRequestHandler {
         // The right is checked first, so that an error does not reveal who has bought.
         const auto find_buyer = [&](const std::string& text) {
             require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
-            return party_named(request, text);
+            return redirected(request, party_named(request, text));
         };
         read_joint_parts(fields, find_buyer, payment);
         submit(request, IsPayout ? statement_paper : invoice_paper, payment, respond);

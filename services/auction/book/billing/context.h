@@ -28,6 +28,8 @@ struct BillingContext {
     bool allocates_payments() const {
         return rules_version >= Command::rules_with_allocated_payments;
     }
+    // Before format 28 it has only this name.
+    Person person(const std::string& name) const { return accounts.person(name, rules_version); }
     bool has_complete_documents() const {
         return rules_version >= Command::rules_with_complete_documents;
     }

@@ -94,7 +94,7 @@ void AuctionBook::void_bids_on_block(AccountNumber account, const Command& comma
         if (lot == nullptr || lot->live()->now.stage != LiveStage::on_block) continue;
         const std::vector<Offer> offers = named_offers(*lot->live());
         const auto is_own = [&](const std::string& bidder) {
-            return accounts_.holder_of(account_named(bidder)) == account;
+            return accounts_.person(bidder).is(account);
         };
         const auto latest = std::find_if(offers.rbegin(), offers.rend(),
                                          [&](const Offer& offer) { return is_own(offer.bidder); });

@@ -51,7 +51,8 @@ std::optional<OutcomeCode> refusal_of_copy(const AuctionBook& book, const Auctio
 Outcome AuctionBook::decide(Auction& original, const CopyLot& wanted, const Command& command) {
     std::optional<Money> price = wanted.price;
     if (!price && is_over(original.status)) {
-        if (const auto best = best_bid_of(original, wanted.bidder)) price = best->price;
+        const Person buyer = accounts_.person(wanted.bidder, command.rules_version);
+        if (const auto best = best_bid_of(original, buyer)) price = best->price;
     }
     if (const auto refusal = refusal_of_copy(*this, original, wanted.bidder, price)) {
         return outcome_for(original, *refusal);

@@ -124,7 +124,7 @@ Outcome AuctionBook::decide(Auction& auction, const ActLive& act, const Command&
 
     const LiveMove move =
         has_strict_acts(command) ? with_voids(*this, auction, act.move) : act.move;
-    voided_bidders_ = move.voids;
+    excluded_bidders_ = move.voids;
     const std::string clerk = command.caller.value_or("");
     if (move.act == LiveAct::open) finish_called_lots(sale, clerk);
     if (move.act == LiveAct::pass_out) pass_out(sale, auction, move, clerk);

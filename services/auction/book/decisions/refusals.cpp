@@ -111,12 +111,13 @@ std::optional<BidOutcome> refusal_by_sale(const AuctionBook& book, const Auction
     if (sale == nullptr || sale->details.terms.empty() || sale->accepted.contains(bidder)) {
         return std::nullopt;
     }
-    if (const AccountNumber named = account_named(bidder)) {
-        for (const AccountNumber number : book.accounts().numbers_of(named)) {
-            if (sale->accepted.contains(name_of_account(number))) return std::nullopt;
-        }
+    for (const std::string& name : book.accounts().person(bidder).names()) {
+        if (sale->accepted.contains(name)) return std::nullopt;
     }
-    if (book.operator_of(command) != nullptr && *command.caller != bidder) return std::nullopt;
+    if (book.operator_of(command) != nullptr &&
+        !book.accounts().person(bidder, command.rules_version).is(*command.caller)) {
+        return std::nullopt;
+    }
     refused.code = OutcomeCode::terms_not_accepted;
     return refused;
 }

@@ -11,6 +11,7 @@
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/spending.h"
+#include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sale/folded_name.h"
 #include "services/auction/book/sums/positions.h"
@@ -128,7 +129,11 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
             return outcome_for(auction, OutcomeCode::offered);
         }
     }
-    auto next = next_lot_offer(auction);
+    std::vector<std::string> passed_over = offer.passed_over;
+    if (passed_over.empty() && command.rules_version >= Command::rules_with_persons) {
+        passed_over = bidders_to_pass_over(auction, accounts_);
+    }
+    auto next = next_lot_offer(auction, passed_over);
     if (offer.price && command.rules_version >= Command::rules_with_copies &&
         has_no_bidders(auction) && !refusal_of_buyer(*this, auction, offer.bidder)) {
         next = LotOffer{.bidder = offer.bidder, .price = *offer.price};
@@ -146,6 +151,7 @@ Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Comma
         }
         next->price = *offer.price;
     }
+    excluded_bidders_ = std::move(passed_over);
     next->made_us = time_us_;
     next->seconds = offer.seconds;
     settlement_of(auction).offers.push_back(std::move(*next));
@@ -161,6 +167,16 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
     // the answer to the offer is refused here.
     if (offer == nullptr || offer->bidder != answer.bidder || is_taken_in_sale(sales_, auction)) {
         return outcome_for(auction, OutcomeCode::no_lot_offer);
+    }
+    // The bidder may have been merged with the consignor or the winner since the offer was made.
+    const Person buyer = accounts_.person(answer.bidder, command.rules_version);
+    if (answer.accepts && buyer.has_several_numbers()) {
+        if (buyer.is(auction.rules_or_plain().seller)) {
+            return outcome_for(auction, OutcomeCode::seller_bids);
+        }
+        if (buyer.is(current_result(auction).winner)) {
+            return outcome_for(auction, OutcomeCode::no_lot_offer);
+        }
     }
     if (answer.accepts) {
         const auto affordable =

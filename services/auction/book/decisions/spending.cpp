@@ -28,15 +28,16 @@ std::int64_t counted_units(const Commitments& sums, const Auction& auction,
 std::int64_t publicly_affordable_units(const AuctionBook& book, const Auction& auction,
                                        AccountNumber number, const Cost& shown,
                                        std::int64_t wanted_units, std::uint8_t rules_version) {
-    const AccountNumber holder = book.accounts().holder_of(number);
+    const Person person = book.accounts().person(number);
     const auto left_beside = [&](const Commitments& sums) {
         return limit_in(sale_of(book, auction), book.accounts(), number) -
                counted_units(sums, auction, rules_version) +
-               (book.accounts().holder_of(shown.account) == holder ? shown.units : 0);
+               (person.is(shown.account) ? shown.units : 0);
     };
     const bool surely_fits = rules_version >= Command::rules_with_large_sales &&
                              left_beside(book.accounts().commitments(number)) >= wanted_units;
-    return surely_fits ? wanted_units : left_beside(book.public_commitments({holder}).front());
+    return surely_fits ? wanted_units
+                       : left_beside(book.public_commitments({person.holder()}).front());
 }
 
 // The account's rights may have changed since the command was appended.

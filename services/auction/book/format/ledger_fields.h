@@ -159,6 +159,10 @@ void fields(Is<GiftReceipt> auto& receipt, auto& codec) {
                    field<2, 28>(receipt.gifts.discount_lines));
 }
 
+void fields(Is<MovedLine> auto& line, auto& codec) {
+    codec(line.account, line.id);
+}
+
 void fields(Is<Party> auto& party, auto& codec) {
     codec(party.bidder, party.changed_index);
     codec.numbered(field<1, 19>(party.bought),                  //
@@ -178,7 +182,8 @@ void fields(Is<Party> auto& party, auto& codec) {
                    field<15, 25>(party.charges),                //
                    field<16, 25>(party.own_donations),          //
                    field<17, 28>(party.has_separate_receipts),  //
-                   field<18, 28>(party.waiting_receipts));
+                   field<18, 28>(party.waiting_receipts),       //
+                   field<19, 28>(party.moved_lines));
 }
 
 template <class Codec>

@@ -510,7 +510,7 @@ void fields(Is<MarkSettlement> auto& mark, auto& codec) {
 
 void fields(Is<OfferLot> auto& offer, auto& codec) {
     codec(offer.auction_id, offer.bidder, offer.seconds);
-    codec.numbered(field<1, 19>(offer.price));
+    codec.numbered(field<1, 19>(offer.price), field<2, 28>(offer.passed_over));
     require_length(offer.bidder, limits::max_bidder_bytes, codec);
     require_lot_offer_time(offer.seconds, codec);
 }

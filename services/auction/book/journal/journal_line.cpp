@@ -242,13 +242,7 @@ class ActionMembers {
         if (move.step != 0) members_.money("step", {move.step});
         if (move.call != LiveCall::none) members_.text("level", to_string(move.call));
         if (move.force) members_.flag("force", true);
-        if (move.voids.empty()) return;
-        std::string& out = members_.begin("voids");
-        char before = '[';
-        for (const std::string& bidder : move.voids) {
-            append_json_string(out += std::exchange(before, ','), bidder);
-        }
-        out += ']';
+        write_bidders("voids", move.voids);
     }
     void operator()(const SteerLot& steer) {
         members_.text("act", to_string(steer.step));
@@ -264,11 +258,13 @@ class ActionMembers {
     void operator()(const OfferLot& offer) {
         members_.text("act", "offer_lot");
         members_.text("bidder", offer.bidder);
-        members_.money(
-            "amount", offer.price ? *offer.price
-                                  : best_bid_of(auction_, offer.bidder).value_or(LotOffer()).price);
+        const Person bidder = Person::only_named(offer.bidder);
+        members_.money("amount", offer.price
+                                     ? *offer.price
+                                     : best_bid_of(auction_, bidder).value_or(LotOffer()).price);
         if (offer.price) members_.money("price", *offer.price);
         members_.number("seconds", offer.seconds);
+        write_bidders("passed_over", offer.passed_over);
     }
     void operator()(const AnswerLotOffer& answer) {
         members_.text("act", answer.accepts ? "accept_lot" : "decline_lot");
@@ -280,6 +276,16 @@ class ActionMembers {
     }
 
   private:
+    void write_bidders(const char* name, const std::vector<std::string>& bidders) {
+        if (bidders.empty()) return;
+        std::string& out = members_.begin(name);
+        char before = '[';
+        for (const std::string& bidder : bidders) {
+            append_json_string(out += std::exchange(before, ','), bidder);
+        }
+        out += ']';
+    }
+
     // All but the end.
     void changes(const EditAuction& edit) {
         if (edit.name) members_.text("name", *edit.name);

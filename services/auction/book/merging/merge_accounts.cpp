@@ -13,8 +13,8 @@ namespace {
 // not count, since a refusal would reveal them.
 bool could_win_own_lot(const AuctionBook& book, const MergeAccounts& both, const Command& command) {
     const auto is_either = [&](const std::string& name) {
-        const AccountNumber holder = book.accounts().holder_of(account_named(name));
-        return holder == both.account || holder == both.into;
+        const Person person = book.accounts().person(name);
+        return person.is(both.account) || person.is(both.into);
     };
     const bool counts_outbid = command.rules_version >= Command::rules_with_strict_live_acts;
     return std::any_of(book.auctions().begin(), book.auctions().end(), [&](const auto& lot) {
@@ -28,6 +28,13 @@ bool could_win_own_lot(const AuctionBook& book, const MergeAccounts& both, const
         return std::any_of(offers.begin(), offers.end(),
                            [&](const Offer& offer) { return is_either(offer.bidder); });
     });
+}
+
+// A held order is on no invoice yet, but counts against the most that its buyer may order.
+void move_held_orders(Ledger& ledger, const Person& buyer) {
+    for (Order& order : ledger.orders) {
+        if (order.is_held && buyer.is(order.bidder)) order.bidder = name_of_account(buyer.holder());
+    }
 }
 
 }  // namespace
@@ -52,6 +59,8 @@ Outcome AuctionBook::decide(const MergeAccounts& both, const Command& command) {
     accounts_.merge(both);
     const BillingContext context = billing_context(command);
     for (const auto& [id, sale] : sales_.all()) {
+        move_held_orders(sales_.find_mutable(id)->ledger,
+                         context.person(name_of_account(both.into)));
         move_debts(*sales_.find_mutable(id), both.account, context);
     }
     return merged;

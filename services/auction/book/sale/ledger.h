@@ -145,6 +145,13 @@ struct Document {
     bool operator==(const Document&) const = default;
 };
 
+// Where a merge has put a free line.
+struct MovedLine {
+    AccountNumber account = 0;
+    std::uint64_t id = 0;
+    bool operator==(const MovedLine&) const = default;
+};
+
 struct Party {
     std::string bidder;  // as the lots name it
     std::set<AuctionId> bought = {};
@@ -171,6 +178,7 @@ struct Party {
     bool has_separate_receipts = false;
     // The contents of the receipts that will be issued when the buyer's account has a name.
     std::vector<Gifts> waiting_receipts = {};
+    std::map<std::uint64_t, MovedLine> moved_lines = {};  // by former id, from format 28 on
 
     bool has_pending_charge() const {
         for (const CardCharge& charge : charges) {

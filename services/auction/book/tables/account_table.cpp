@@ -98,7 +98,7 @@ Outcome AccountTable::apply(const SetAccount& change, const Context& context) {
     }
     if (change.paddle) {
         const AccountNumber owner = paddles_.chosen_for(*change.paddle);
-        if (owner != 0 && holder_of(owner) != holder_of(change.account)) {
+        if (owner != 0 && !person(owner).is(change.account)) {
             return outcome_of(OutcomeCode::paddle_taken);
         }
         paddles_.choose(owner, "");

@@ -14,6 +14,7 @@
 #include "services/auction/book/format/codec.h"
 #include "services/auction/book/tables/commitments.h"
 #include "services/auction/book/tables/paddle_table.h"
+#include "services/auction/book/tables/person.h"
 #include "services/auction/book/tables/saved_cards.h"
 #include "services/contract/account.h"
 
@@ -102,8 +103,14 @@ class AccountTable {
     const std::map<AccountNumber, AccountNumber>& merged_into() const { return merged_into_; }
     // "#2" for "#5" if that was merged into #2. All other names stay.
     std::string holder_named(const std::string& name) const;
+    // Pass a command's version if the check compared only names before format 28.
+    Person person(std::string_view name,
+                  std::uint8_t rules_version = Command::current_rules_version) const {
+        return {rules_version >= Command::rules_with_persons ? this : nullptr, name};
+    }
+    Person person(AccountNumber number) const { return person(name_of_account(number)); }
     bool is_one_person(const std::string& name, const std::string& other) const {
-        return holder_named(name) == holder_named(other);
+        return person(name).is(other);
     }
     // The accounts that were merged into this one, ascending.
     std::vector<AccountNumber> merged_of(AccountNumber holder) const;

@@ -66,10 +66,10 @@ const CardCase* CardTable::unassigned(const std::string& payment) const {
     return nullptr;
 }
 
-bool CardTable::has_mismatch(SaleId sale, const std::string& party) const {
+bool CardTable::has_mismatch(SaleId sale, const Person& buyer) const {
     const std::vector<CardCase>& all = cases_of(sale);
-    return std::any_of(all.begin(), all.end(), [&party](const CardCase& known) {
-        return known.kind == CardCase::Kind::mismatch && known.party == party;
+    return std::any_of(all.begin(), all.end(), [&buyer](const CardCase& known) {
+        return known.kind == CardCase::Kind::mismatch && buyer.is(known.party);
     });
 }
 
@@ -125,7 +125,7 @@ const Checkout* CardTable::page_for(const SaveCard& save) const {
 const Checkout* CardTable::held_order_of(AccountNumber holder, const AccountTable& accounts) const {
     for (const auto& [key, checkout] : checkouts) {
         if (checkout.purpose == Checkout::Purpose::order && !checkout.is_stopped &&
-            accounts.holder_of(account_named(checkout.start.party)) == holder) {
+            accounts.person(checkout.start.party).is(holder)) {
             return &checkout;
         }
     }
@@ -174,11 +174,11 @@ bool CardTable::awaits_provider_payments() const {
            });
 }
 
-bool CardTable::may_have_lost_page(SaleId sale, const std::string& party) const {
+bool CardTable::may_have_lost_page(SaleId sale, const Person& buyer) const {
     return unsearched || std::any_of(checkouts.begin(), checkouts.end(), [&](const auto& entry) {
                const Checkout& one = entry.second;
                return one.is_found && !one.is_unknown && one.start.sale_id == sale &&
-                      one.start.party == party;
+                      buyer.is(one.start.party);
            });
 }
 

@@ -10,6 +10,7 @@
 #include "services/auction/book/actions/card_actions.h"
 #include "services/auction/book/outcome.h"
 #include "services/auction/book/sale/ledger.h"
+#include "services/auction/book/tables/person.h"
 #include "services/auction/book/tables/saved_cards.h"
 
 // What the book knows of payment providers (services/auction/cards/README.md). Times are Unix
@@ -103,7 +104,7 @@ struct CardTable {
     // session's payment.
     const CardCase* unassigned(const std::string& payment) const;
     // True if a card payment of this buyer could not be recorded, and the desk must resolve it.
-    bool has_mismatch(SaleId sale, const std::string& party) const;
+    bool has_mismatch(SaleId sale, const Person& buyer) const;
     // The payment, refund or dispute has moved no real money.
     bool is_test(const std::string& id) const;
     std::int64_t refundable_units(const std::string& payment) const;
@@ -122,7 +123,7 @@ struct CardTable {
     // The provider may have payments that a restore has lost.
     bool awaits_provider_payments() const;
     // A restore has lost a page that the buyer may have paid, or can still pay.
-    bool may_have_lost_page(SaleId sale, const std::string& party) const;
+    bool may_have_lost_page(SaleId sale, const Person& buyer) const;
     // The payment is in a ledger, or waits for the desk as a mismatch.
     bool has_seen(const std::string& payment) const;
     // True if applying the fact would change anything. `is_dated` selects the rules of format 22

@@ -218,7 +218,7 @@ Outcome decide(Sale& sale, const StartCheckout& start, const BillingContext& con
     for (const auto& [key, checkout] : cards.checkouts) {
         if (checkout.purpose != Checkout::Purpose::bill) continue;
         ++all;
-        if (checkout.start.party == start.party) ++own;
+        if (context.person(start.party).is(checkout.start.party)) ++own;
     }
     if (own >= limits::max_checkouts_of_buyer || all >= limits::max_checkouts) {
         return {.code = OutcomeCode::too_many_checkouts};

@@ -94,7 +94,7 @@ Units charged_units(const Party& buyer) {
 
 std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
                                const CardTable& cards, const ChargeCards::Wanted& wanted,
-                               bool is_live) {
+                               bool is_live, std::uint8_t rules_version) {
     const Party& buyer = sale.ledger.party({wanted.account});
     const SavedCard* const card = accounts.cards().find(wanted.account);
     if (has_undecided_charge(sale, accounts, wanted.account) && !mutated("charges_overlap")) {
@@ -104,7 +104,9 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
     if (card == nullptr || card->is_live != is_live) return charge_reason::no_card;
     const std::int64_t agreed = agreed_units(sale, accounts, wanted.account);
     if (agreed == 0) return charge_reason::no_consent;
-    if (cards.has_mismatch(sale.id, buyer.bidder)) return charge_reason::card_mismatch;
+    if (cards.has_mismatch(sale.id, accounts.person(buyer.bidder, rules_version))) {
+        return charge_reason::card_mismatch;
+    }
     if (has_chargeback(sale, cards, buyer)) return charge_reason::disputed;
     const auto is_tried = [](const CardCharge& one) { return one.status != ChargeStatus::skipped; };
     if (std::cmp_greater_equal(std::count_if(buyer.charges.begin(), buyer.charges.end(), is_tried),
@@ -146,7 +148,7 @@ Outcome decide(Sale* sale, const ChargeCards& wanted, const BillingContext& cont
                           .by = context.caller,
                           .card = card == nullptr ? "" : card->key,
                           .reason = obstacle_to_charge(*sale, context.accounts, context.cards(),
-                                                       one, wanted.is_live)};
+                                                       one, wanted.is_live, context.rules_version)};
         if (charge.reason == charge_reason::above_consent) {
             charge.status = ChargeStatus::failed;
             asked_to_pay.push_back({party, 0, one.units});

@@ -41,7 +41,8 @@ Units charged_units(const Party& buyer);
 // Why the house may not charge this amount to the account's card now; "" if it may.
 std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
                                const CardTable& cards, const ChargeCards::Wanted& wanted,
-                               bool is_live);
+                               bool is_live,
+                               std::uint8_t rules_version = Command::current_rules_version);
 
 // The desk has added a line whose amount it was free to choose.
 bool has_lines_of_desk(const Party& buyer);

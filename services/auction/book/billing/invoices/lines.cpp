@@ -14,14 +14,17 @@ namespace {
 
 // True if a donation that the guest adds herself would take her donations above her limit. The sum
 // includes those that the desk has entered, but the desk's own entries are never refused.
-bool is_over_own_limit(const Sale& sale, const Party& donor, const AddInvoiceLine& add,
-                       const BillingContext& context) {
-    if (!context.has_complete_documents() || context.caller != add.party) return false;
-    const Account* const account = context.accounts.find(account_named(add.party));
+bool is_over_own_limit(const Sale& sale, const AddInvoiceLine& add, const BillingContext& context) {
+    const Person person = context.person(add.party);
+    if (!context.has_complete_documents() || !person.is(context.caller)) return false;
+    const Account* const account = context.accounts.find(person.holder());
     if (account == nullptr || account->rights.role == Role::manager) return false;
     Units sum = add.amount.units;
-    for (const InvoiceLine& line : donor.free_lines) {
-        if (line.kind == LineKind::donation) sum += line.units - reduction_of(donor, line);
+    for (const std::string& name : person.names()) {
+        const Party& donor = sale.ledger.party(PartyId::of(name));
+        for (const InvoiceLine& line : donor.free_lines) {
+            if (line.kind == LineKind::donation) sum += line.units - reduction_of(donor, line);
+        }
     }
     return sum > limit_in(&sale, context.accounts, account_named(add.party));
 }
@@ -35,8 +38,7 @@ Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& cont
     const std::uint64_t count =
         context.has_complete_documents() ? known.lines(add.side).size() : known.last_free_line;
     if (count >= limits::max_free_lines) return {.code = OutcomeCode::invoice_full};
-    if (is_over_own_limit(sale, known, add, context))
-        return {.code = OutcomeCode::donation_over_limit};
+    if (is_over_own_limit(sale, add, context)) return {.code = OutcomeCode::donation_over_limit};
     std::vector<InvoiceLine> lines{{add.kind, 0, add.amount.units, add.tax, add.text}};
     if (add.kind == LineKind::discount) {
         Discounts discounts = discounts_for_line(sale, known, add);
@@ -47,7 +49,7 @@ Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& cont
     Party& party = sale.ledger.change(add.party, context.index);
     if (add.side == Side::buyer) {
         if (context.has_saved_cards() && add.kind == LineKind::donation &&
-            context.caller == add.party) {
+            context.person(add.party).is(context.caller)) {
             party.own_donations += add.amount.units;
         }
         add_lines(sale, party, std::move(lines), context);

@@ -44,12 +44,17 @@ void renumber(Gifts& gifts, const NewIds& ids) {
     for (std::uint64_t& id : gifts.discount_lines) id = new_id(ids, id);
 }
 
-NewIds move_lines(std::vector<InvoiceLine>& from, std::vector<InvoiceLine>& to, Party& holder) {
+NewIds move_lines(std::vector<InvoiceLine> Party::*lines, Party& merged, Party& holder,
+                  const BillingContext& context) {
     NewIds ids;
-    for (InvoiceLine& line : std::exchange(from, {})) {
-        line.id = ids[line.id] = ++holder.last_free_line;
+    for (InvoiceLine& line : std::exchange(merged.*lines, {})) {
+        const std::uint64_t id = ++holder.last_free_line;
+        if (context.rules_version >= Command::rules_with_persons) {
+            merged.moved_lines[line.id] = {account_named(holder.bidder), id};
+        }
+        line.id = ids[line.id] = id;
         renumber(line.reduces, ids);
-        to.push_back(std::move(line));
+        (holder.*lines).push_back(std::move(line));
     }
     return ids;
 }
@@ -85,13 +90,13 @@ void move_payments(std::vector<Payment>& from, std::vector<Payment>& to) {
                      [](const Payment& a, const Payment& b) { return a.time_us < b.time_us; });
 }
 
-void move_purchases(Sale& sale, Party& merged, Party& holder, CardTable& cards) {
+void move_purchases(Sale& sale, Party& merged, Party& holder, const BillingContext& context) {
     for (const AuctionId id : merged.bought)
         sale.ledger.lots.at(id).buyer = PartyId::of(holder.bidder);
     holder.bought.merge(merged.bought);
-    const NewIds ids = move_lines(merged.free_lines, holder.free_lines, holder);
+    const NewIds ids = move_lines(&Party::free_lines, merged, holder, context);
     move_receipts(merged, holder, ids);
-    renumber_refunds(cards, sale.id, merged, ids);
+    renumber_refunds(context.cards(), sale.id, merged, ids);
     holder.own_donations += std::exchange(merged.own_donations, 0);
     if (merged.was_open) holder.was_open = true;
     move_payments(merged.payments, holder.payments);
@@ -101,11 +106,11 @@ void move_purchases(Sale& sale, Party& merged, Party& holder, CardTable& cards) 
     shrink_discounts(sale, holder);
 }
 
-void move_consignments(Sale& sale, Party& merged, Party& holder) {
+void move_consignments(Sale& sale, Party& merged, Party& holder, const BillingContext& context) {
     for (const AuctionId id : merged.consigned)
         sale.ledger.lots.at(id).consignor = PartyId::of(holder.bidder);
     holder.consigned.merge(merged.consigned);
-    move_lines(merged.fee_lines, holder.fee_lines, holder);
+    move_lines(&Party::fee_lines, merged, holder, context);
     move_payments(merged.payouts, holder.payouts);
     if (!holder.commission) holder.commission = merged.commission;
     merged.commission.reset();
@@ -136,9 +141,9 @@ void move_debts(Sale& sale, AccountNumber account, const BillingContext& context
         Party& merged = ledger.change(name_of_account(account), context.index);
         Party& holder = ledger.change(name_of_account(into), context.index);
         if (side == Side::buyer) {
-            move_purchases(sale, merged, holder, context.cards());
+            move_purchases(sale, merged, holder, context);
         } else {
-            move_consignments(sale, merged, holder);
+            move_consignments(sale, merged, holder, context);
             ledger.change_buyers_of(holder, context.index);
         }
         // The merged account's position is now empty, so replacing its documents only cancels them.
