@@ -2,7 +2,7 @@
 gavel_program(simulate_server LIGHT
   SOURCES accounts.cpp checks.cpp clients.cpp findings.cpp guests.cpp house_writer.cpp operator.cpp
           organiser.cpp people_checks.cpp sim_database.cpp sim_disk.cpp sim_mail_server.cpp
-          card_guests.cpp card_payers.cpp doorkeeper.cpp sim_stripe.cpp
+          card_guests.cpp card_payers.cpp doorkeeper.cpp sim_stripe.cpp twins.cpp
           replacement.cpp sim_network.cpp simulate_server.cpp treasurer.cpp world.cpp
           live_cashier.cpp live_guests.cpp lot_watcher.cpp restoration.cpp saleroom.cpp installer.cpp
           giving_couple.cpp

@@ -144,16 +144,27 @@ void Guests::bid(Guest& guest) {
             request_of(guest, "POST", "/api/auctions/" + lots.back().id + "/bid",
                        {{"amount", lots.back().price + 50}});
         request.headers.set("Idempotency-Key", "the bid of " + name_of_account(guest.account));
-        ask(request, [this, &guest](const Response&, bool) {
-            after_a_while([this, &guest] {
-                merge(guest);
+        ask(request, [this, &guest, request](const Response& answer, bool) {
+            const std::string index(
+                answer.status == 200 ? answer.headers.find("Gavel-Index").value_or("") : "");
+            after_a_while([this, &guest, request, index] {
+                merge(guest, [this, request, index] { repeat_bid(request, index); });
                 arrive();
             });
         });
     });
 }
 
-void Guests::merge(Guest& guest) {
+void Guests::repeat_bid(const ServiceRequest& request, const std::string& first_index) {
+    if (first_index.empty()) return;
+    ask(request, [this, first_index](const Response& answer, bool) {
+        ++world_.statistics().workload["bids repeated after merges"];
+        if (answer.headers.find("Gavel-Index") == first_index) return;
+        world_.report(Check::first_outcome, "after a merge, a repeated bid gets " + answer.body);
+    });
+}
+
+void Guests::merge(Guest& guest, const std::function<void()>& then) {
     guest.holder = std::exchange(single_, single_ == nullptr ? &guest : nullptr);
     if (guest.holder == nullptr) return;
     const auto check = [this, &guest](const Response& answer, bool) {
@@ -163,9 +174,10 @@ void Guests::merge(Guest& guest) {
         world_.report(Check::accounts_are_kept, guest.address + " is signed in as " + answer.body);
     };
     ++open_requests_;
-    world_.accounts()->merge(guest.account, guest.holder->account, [this, &guest, check] {
+    world_.accounts()->merge(guest.account, guest.holder->account, [this, &guest, check, then] {
         --open_requests_;
         ask(request_of(guest, "GET", "/api/me", nullptr), check);
+        then();
     });
 }
 

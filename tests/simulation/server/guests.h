@@ -49,7 +49,9 @@ class Guests {
     void check_copies(const Guest& guest);
     void bid(Guest& guest);
     // Of two guests who have bid, the second is merged into the first.
-    void merge(Guest& guest);
+    void merge(Guest& guest, const std::function<void()>& then);
+    // An accepted bid must have its first outcome, although its cookie has another account now.
+    void repeat_bid(const ServiceRequest& request, const std::string& first_index);
     void leave(Guest& guest);
 
     // Repeats the request until a gateway accepts or refuses it.

@@ -17,6 +17,7 @@ void HouseWriter::pause() {
 void HouseWriter::write(const std::string& method, const std::string& target,
                         const nlohmann::json& body, const Then& accepted, const Caller& caller) {
     ++writes_;
+    key_ = next_key_ != 0 ? std::exchange(next_key_, 0) : writes_;
     is_waiting_ = true;
     send(method, target, json_text(body), accepted, caller);
 }
@@ -26,7 +27,7 @@ void HouseWriter::send(const std::string& method, const std::string& target,
     const auto& nodes = world_.auction_nodes();
     const auto any = static_cast<std::size_t>(world_.queue().random(std::ssize(nodes)));
     ServiceRequest request{method, target, body, {}, ""};
-    request.headers.set("Idempotency-Key", name_ + " " + std::to_string(writes_));
+    request.headers.set("Idempotency-Key", name_ + " " + std::to_string(key_));
     request.headers.set("Gavel-Client", name_);
     request.idempotent = true;
     request.caller = caller;

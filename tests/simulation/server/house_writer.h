@@ -26,6 +26,8 @@ class HouseWriter {
     // Without a credential the caller is the house.
     void write(const std::string& method, const std::string& target, const nlohmann::json& body,
                const Then& accepted = {}, const Caller& caller = {});
+    // The next write gets the key of an earlier one, after which writes() was `number`.
+    void reuse_key(std::size_t number) { next_key_ = number; }
     bool is_idle() const { return !is_waiting_; }
     std::size_t writes() const { return writes_; }
 
@@ -37,6 +39,8 @@ class HouseWriter {
     const std::string name_;
     const std::function<void()> next_;
     std::size_t writes_ = 0;
+    std::size_t key_ = 0;       // of the present write
+    std::size_t next_key_ = 0;  // 0: a new one
     bool is_waiting_ = false;
 };
 

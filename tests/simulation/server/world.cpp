@@ -349,6 +349,7 @@ std::optional<Finding> World::run() {
             saleroom_.begin();
         }
         if (bug_ == PlantedBug::none) doorkeeper_.begin();
+        if (bug_ == PlantedBug::none) twins_.begin();
     }
     if (bug_ == PlantedBug::keys_on_disk_are_new ||
         (bug_ == PlantedBug::none && queue_.random(4) > 0)) {
@@ -372,8 +373,8 @@ std::optional<Finding> World::run() {
             if (!client->is_idle()) return false;
         }
         return organiser_.is_idle() && treasurer_.is_idle() && saleroom_.is_idle() &&
-               doorkeeper_.is_idle() && installer_.is_idle() && card_guests_.is_idle() &&
-               (!guests_ || guests_->are_idle());
+               doorkeeper_.is_idle() && twins_.is_idle() && installer_.is_idle() &&
+               card_guests_.is_idle() && (!guests_ || guests_->are_idle());
     };
     while (!finding_ && !is_idle() && queue_.now_us() < over_us + 20 * second_us) {
         queue_.run_until(queue_.now_us() + 100'000);
@@ -386,6 +387,7 @@ std::optional<Finding> World::run() {
     if (!finding_) card_guests_.check();
     if (!finding_) saleroom_.check();
     if (!finding_) doorkeeper_.check();
+    if (!finding_) twins_.check();
     if (!finding_) installer_.check();
     if (!finding_) lot_watcher_->check();
     if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {

@@ -27,6 +27,7 @@
 #include "tests/simulation/server/sim_mail_server.h"
 #include "tests/simulation/server/sim_network.h"
 #include "tests/simulation/server/treasurer.h"
+#include "tests/simulation/server/twins.h"
 
 namespace gavel::server_simulation {
 
@@ -243,6 +244,7 @@ class World {
     CardGuests card_guests_{*this};
     Saleroom saleroom_{*this};
     Doorkeeper doorkeeper_{*this};
+    Twins twins_{*this};
     Installer installer_{*this};
 };
 
