@@ -18,13 +18,18 @@ const PERMISSIONS = {
   'paymentIntents.list': 'payment_intent_read', 'customers.del': 'customer_write',
   'setupIntents.retrieve': 'setup_intent_read', 'paymentMethods.retrieve': 'payment_method_read',
 };
-// Stripe's test cards, with the error of a charge while the guest is away.
+// Stripe's test cards, with the error of a charge while the guest is away. Stripe refuses to save
+// the last three; here they stand for cards that went bad after they were saved.
 export const CARDS = {
   good: '4242424242424242', declined: '4000000000000341', authenticates: '4000002760003184',
+  stolen: '4000000000009979', expired: '4000000000000069', poor: '4000000000009995',
 };
 const DECLINES = {
   [CARDS.declined]: { code: 'card_declined', decline_code: 'generic_decline' },
   [CARDS.authenticates]: { code: 'authentication_required', decline_code: 'authentication_required' },
+  [CARDS.stolen]: { code: 'card_declined', decline_code: 'stolen_card' },
+  [CARDS.expired]: { code: 'expired_card', decline_code: 'expired_card' },
+  [CARDS.poor]: { code: 'card_declined', decline_code: 'insufficient_funds' },
 };
 const HALF_HOUR = 1_800;
 const DAY = 86_400;
@@ -83,6 +88,11 @@ class FakeStripe {
   refundStatus = 'succeeded'; // of new refunds
   pageSize = 100;
   lacks = []; // permissions of the key
+  // The calls that a paused account is refused, and the code of that error, which may have none.
+  /** @type {{calls: string[], code?: string}} */
+  paused = { calls: [] };
+  /** @type {Record<string, number>} by the card's number; 2034 for all others */
+  expiryYears = {};
   managedPayments = true; // the default of the account
   clockOffset = 0; // seconds
   delayMs = 0; // of each call
@@ -150,7 +160,8 @@ class FakeStripe {
 
   #createPayment({ amount, currency, customer, payment_method: method, description, metadata }) {
     if (!this.customers.some(({ id }) => id === customer)) {
-      throw new Invalid(400, 'resource_missing', `No such customer: '${customer}'`);
+      throw new Invalid(400, 'resource_missing', `No such customer: '${customer}'`, undefined,
+        { param: 'customer' });
     }
     if (this.#cards.get(method)?.customer !== customer) {
       throw new Invalid(400, undefined, 'The PaymentMethod does not belong to the Customer');
@@ -277,8 +288,10 @@ class FakeStripe {
     const session = this.session(id);
     if (session.setup_intent && expand.includes('setup_intent.payment_method')) {
       const method = id.replace('cs_test', 'pm');
-      const last4 = this.#cards.get(method).number.slice(-4);
-      const card = { brand: 'visa', last4, exp_month: 7, exp_year: 2034 };
+      const { number } = this.#cards.get(method);
+      const card = {
+        brand: 'visa', last4: number.slice(-4), exp_month: 7, exp_year: this.expiryYears[number] ?? 2034,
+      };
       return { ...session,
         setup_intent: { id: session.setup_intent, status: 'succeeded', payment_method: { id: method, card } } };
     }
@@ -380,6 +393,9 @@ class FakeStripe {
     if (lacking) {
       return new Refusal(403, undefined, `The provided key 'rk_test_****${this.key.slice(-4)}' does `
         + `not have the required permissions. Having 'rak_${lacking}' would allow this.`).reply;
+    }
+    if (this.paused.calls.includes(name)) {
+      return new Refusal(400, this.paused.code, 'Your account cannot currently make live charges.').reply;
     }
     const fault = this.faults[name]?.shift();
     if (typeof fault === 'function') fault();

@@ -92,13 +92,14 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   });
 
   await t.test('three strangers save a card, return to their lot, and bid', async () => {
-    const cards = { Ann: CARDS.good, Bea: CARDS.declined, Cai: CARDS.authenticates };
+    const cards = { Ann: CARDS.good, Bea: CARDS.stolen, Cai: CARDS.authenticates };
     for (const [i, [name, number]] of Object.entries(cards).entries()) {
       const guest = await signUp(name, `#/auctions/${lots[i].id}`, 'Sign in to bid');
       await guest.shows('.bid-box', 'With a saved card you can bid up to €500 at once.');
       if (i === 0) await inspect(guest, 'lot-of-stranger');
       await guest.follow('Save a card to bid');
-      await guest.shows('.card-view', 'Hill School may charge my bill for Gala', 'up to €550 in all');
+      await guest.shows('.card-view', 'Hill School may charge my bill for Gala', 'up to €550 in all',
+        'during or after the sale');
       if (i === 0) await inspect(guest, 'save-card');
       await saveCard(guest, number);
       await guest.part('.bid-main button').click();
@@ -128,12 +129,24 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.press('Charge €330.00 to 3 cards');
     await olga.confirm('Charge €330.00 to 3 cards');
     await olga.shows('.charges', 'Charged: 1 card, €110.00. 2 have failed. None is under way.',
-      'Bea', 'The card was declined', 'Cai', 'wants the guest to confirm', 'Ann', 'Charged');
+      'Bea', 'The card was declined', 'stolen_card', 'Cai', 'wants the guest to confirm', 'Ann', 'Charged');
     fake.delayMs = 0;
     await olga.shows('.charges', 'No card is ready to be charged');
     await olga.inspect('charges-results');
     await olga.go(staffPage('overview'));
     await olga.shows('.work-list', '2 saved cards could not be charged');
+  });
+
+  await t.test('the guest whose card was stolen is asked for another before she bids again', async () => {
+    const { Bea: bea } = guests;
+    const lot = await operator.createAuction({ sale_id: id, name: 'A late lot', starting_bid: 10 });
+    await bea.go(`#/auctions/${lot.id}`);
+    await bea.page.reload();
+    await bea.follow('Save a card to bid');
+    await bea.shows('.card-view', '9979', 'Please save another card');
+    await inspect(bea, 'unusable-card');
+    await saveCard(bea, CARDS.good);
+    await bea.part('.bid-main button').waitFor();
   });
 
   await t.test('the two others pay through their mail, and all get a receipt', async () => {
@@ -186,10 +199,11 @@ test('at the checkout one deliberate press charges the card, and then hands the 
   await charge.click();
   await clerk.shows('.party-panel', '€80.00 was charged to Visa •••• 4242.');
   assert.equal(await isCollected(numbers[0]), true);
+  await clerk.shows('.party-panel', 'the guest agreed to up to €200.00');
 
   await clerk.go(`${staffPage('checkout')}?party=%23${numbers[1]}`);
   await clerk.press('Charge €80.00 to Visa •••• 0341');
-  await clerk.shows('.party-panel', 'The card was not charged. The card was declined.');
+  await clerk.shows('.party-panel', 'The card was not charged. The card was declined.', 'generic_decline');
   assert.equal(await isCollected(numbers[1]), false);
   assert.deepEqual(room.problems, []);
 });

@@ -325,6 +325,19 @@ describe('cards', () => {
     assert.equal((await api('/cards/test', {})).failing, false);
   });
 
+  it('a paused account shows in the status, for refunds as for pages', async () => {
+    const { path } = await paidBill(10);
+    fake.paused = { calls: ['refunds.create', 'sessions.create'] };
+    try {
+      await api(`${path}/refunds`, { amount: 10 });
+      assert.equal((await checkout(await bill(10))).code, 'card_refused');
+      await eventually(async () => assert.deepEqual(await problems(), fake.paused.calls));
+    } finally {
+      fake.paused = { calls: [] };
+    }
+    assert.equal((await api('/cards/test', {})).failing, false);
+  });
+
   it('a key that may read neither events nor charges still finds a payment', async () => {
     fake.lacks = ['event_read', 'payment_intent_read'];
     const path = await bill(10);

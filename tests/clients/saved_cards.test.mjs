@@ -93,6 +93,17 @@ const results = (sale, expected) => eventually(async () => assert.deepEqual(
   (await get(`${sale}/charges`)).charges.map(({ status, reason }) => reason ?? status), expected,
 ), SLOW_MS);
 
+const obstacles = async (sale) => (await get(`${sale}/charges/preview`)).due.map(({ obstacle }) => obstacle);
+const cardsFail = (expected) => eventually(async () => assert.deepEqual([
+  (await get('/cards')).failing,
+  (await get('/cluster')).health.problems.some(({ code }) => code === 'cards_failing'),
+], [expected, expected]), SLOW_MS);
+// The problem of the guest's card, and her limit in the newest sale to which she has agreed.
+const cardIs = (guest, problem, limit) => eventually(async () => {
+  const { card, card_consents: consents } = await me(guest);
+  assert.deepEqual([card.problem, consents.at(-1).limit], [problem, limit]);
+}, SLOW_MS);
+
 async function launch(folder) {
   const environment = {
     ...fake.env, ADMIN_TOKEN, ACCESS: 'accounts', MAIL_URL: mails.url, RATE_LIMIT_BURST: '100000',
@@ -120,10 +131,91 @@ describe('saved cards', () => {
     [fake, mails] = await Promise.all([startFakeStripe(), MailServer.launch()]);
     await launch();
   });
-  afterEach(() => Object.assign(fake, { lacks: [], faults: {} }));
+  afterEach(() => Object.assign(fake, { lacks: [], faults: {}, paused: { calls: [] }, expiryYears: {} }));
   after(async () => {
     for (const { server } of servers.reverse()) await server.dispose();
     await Promise.all([fake.close(), mails.close()]);
+  });
+
+  it('the key of another account blames no guest, and her card works again with its own', async () => {
+    const sale = await newSale();
+    const guests = [await debtor(sale), await debtor(sale)];
+    const changeBack = fake.changeAccount();
+    try {
+      await done('POST', `${sale}/charges`, chargeOf(guests[0]));
+      await results(sale, ['card_unknown']);
+      for (const guest of guests) await cardIs(guest, 'unknown', 0);
+      assert.deepEqual(await obstacles(sale), ['card_unknown', 'card_unknown']);
+      await cardsFail(true);
+    } finally {
+      await restart(() => { changeBack(); });
+    }
+    for (const guest of guests) await cardIs(guest, undefined, 500);
+    await cardsFail(false);
+    assert.deepEqual(await obstacles(sale), [null, null]);
+    await done('POST', `${sale}/charges`, chargeOf(...guests));
+    await results(sale, ['succeeded', 'succeeded']);
+  });
+
+  for (const [call, code] of [['create', 'testmode_charges_only'], ['confirm', undefined]]) {
+    it(`a paused account that refuses ${call} blames no guest, and shows in the status`, async () => {
+      const sale = await newSale();
+      const email = `${call}@example.org`;
+      const guests = [await debtor(sale, undefined, await joinByMail(email)), await debtor(sale)];
+      fake.paused = { calls: [`paymentIntents.${call}`], code };
+      await done('POST', `${sale}/charges`, chargeOf(...guests));
+      await results(sale, ['card_refused', 'card_refused']);
+      await cardsFail(true);
+      assert.deepEqual(await obstacles(sale), [null, null]);
+      fake.paused = { calls: [] };
+      await done('POST', `${sale}/charges`, chargeOf(...guests));
+      await results(sale, ['succeeded', 'succeeded']);
+      await cardsFail(false);
+      await eventually(() => assert.match(mails.subjects(email).join(), /has charged/));
+      assert.doesNotMatch(mails.subjects(email).join(), /Please pay/);
+    });
+  }
+
+  it('a stolen or deleted card gives no limit in the next sale, and stops no other charge', async () => {
+    const [sale, next] = [await newSale(), await newSale()];
+    const gone = await debtor(sale);
+    fake.customers.pop();
+    const robbed = await debtor(sale, CARDS.stolen, await joinByMail('fay@example.org'));
+    const guests = [gone, robbed, await debtor(sale, CARDS.expired), await debtor(sale, CARDS.poor)];
+    await done('POST', `${sale}/charges`, chargeOf(...guests));
+    await results(sale, ['card_unknown', 'card_declined', 'expired_card', 'card_declined']);
+    assert.deepEqual((await get(`${sale}/charges`)).charges.map((one) => one.decline_code),
+      [undefined, 'stolen_card', 'expired_card', 'insufficient_funds']);
+    for (const [i, problem] of ['deleted', 'blocked', 'blocked', undefined].entries()) {
+      await done('PUT', `${next}/card_consent`, { up_to: 300 }, guests[i]);
+      await cardIs(guests[i], problem, problem ? 0 : 500);
+    }
+    assert.equal((await api('POST', `${next}/items/1/orders`, { amount: 5 }, robbed)).code, 'over_limit');
+    assert.equal((await get('/cards')).failing, false);
+    await eventually(() => assert.match(mails.texts('fay@example.org').at(-1), /save another card/));
+    assert.doesNotMatch(JSON.stringify(await get(robbed.bill, robbed)), /stolen/);
+    await saveCard(robbed);
+    await cardIs(robbed, undefined, 500);
+  });
+
+  it('a card past its date gives no limit until the bank renews it', async () => {
+    const guest = await debtor(await newSale(), CARDS.poor);
+    for (const [year, problem, limit] of [[2020, 'expired', 0], [2099, undefined, 500]]) {
+      fake.expiryYears = { [CARDS.poor]: year };
+      await done('POST', '/cards/test', {});
+      await cardIs(guest, problem, limit);
+    }
+  });
+
+  it('a charge keeps its consent after the guest has withdrawn it', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale);
+    await done('POST', `${sale}/charges`, chargeOf(guest));
+    await results(sale, ['succeeded']);
+    await done('PUT', `${sale}/card_consent`, { up_to: 0 }, guest);
+    const [charge] = (await get(guest.bill)).invoice.charges;
+    assert.equal(charge.consent_up_to, 300);
+    assert.ok(charge.consent_time < charge.time);
   });
 
   it('a card with a consent admits a stranger, who still sees no names', async () => {

@@ -558,9 +558,9 @@ class OpenAPI(SystemTest):
                   headers={"Stripe-Signature": f"t={now},v1={signed}"})
 
     def walk_saved_cards(self) -> None:
-        def finish(url):
+        def finish(url, form=None):
             page = urlsplit(url)
-            call(page.port, "POST", page.path)
+            call(page.port, "POST", page.path, form)
 
         def own(method, path, status, body=None, **parameters):
             return self.walk(method, path, status, body, headers=guest.headers, **parameters)
@@ -594,6 +594,15 @@ class OpenAPI(SystemTest):
                      10, "the result of the charge")
         self.walk("GET", invoice, 200, account=guest.number, **sale)
         self.walk("GET", "/api/sales/{sale_id}/card_payments", 200, **sale)
+        finish(own("POST", "/api/me/card", 200, {}).json["url"], b"card=4000000000009979")
+        wait_for(lambda: own("POST", "/api/me/card/check", 200).json["card"]["last4"] == "9979",
+                 10, "the stolen card")
+        own("PUT", "/api/sales/{sale_id}/card_consent", 200, {"up_to": 10}, **sale)
+        self.walk("POST", charges, 202, {"charges": [{"account": guest.number, "amount": 5}]},
+                  **sale)
+        wait_for(lambda: not self.walk("GET", charges, 200, **sale).json["progress"]["pending"],
+                 10, "the decline")
+        self.walk("GET", charges + "/preview", 200, **sale)
         self.walk("POST", charges + "/give_up", 409, {"force": True}, **sale)
         self.walk("POST", "/api/cards/confirm_restore", 200)
 

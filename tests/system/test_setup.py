@@ -375,6 +375,14 @@ class Tests(SetupTest):
             self.assertEqual(self.cause_of(gavel, setup_session(gavel), "mail", MAIL_URL=url),
                              "no_connection")
 
+    def test_a_test_of_cards_tries_the_permissions_for_saved_cards(self) -> None:
+        for lacking in ("payment_intent_write", "customer_write", "setup_intent_read",
+                        "payment_method_read"):
+            with self.subTest(lacking), fake_stripe(lacks=[lacking]) as stripe:
+                gavel = self.platform(environment=stripe)
+                self.assertEqual(self.cause_of(gavel, setup_session(gavel), "cards"),
+                                 "permission_missing")
+
     def test_a_test_of_cards_names_the_cause(self):
         with fake_stripe() as stripe:
             gavel = self.platform(environment={"STRIPE_URL": stripe["STRIPE_URL"]})

@@ -30,7 +30,7 @@ export async function chargeCards(saleId, wanted, onRetry) {
  * @param {string} saleId
  * @param {Wanted} wanted
  * @param {OnRetry} onRetry
- * @returns {Promise<Api.Charge | undefined>}
+ * @returns {Promise<Api.ListedCharge | undefined>}
  */
 export async function chargeCard(saleId, wanted, onRetry) {
   /** @type {{answer: Api.ChargeList}} */

@@ -34,7 +34,7 @@ export function admissionWords(sale) {
   return texts.card.admission({ limit: formatMoneyBriefly(sale.card_limit, sale.currency) });
 }
 
-/** Shown to a guest who has not agreed to charges in a sale that admits by card. */
+/** Shown in a sale that admits by card, to a guest who lacks a consent or a usable card. */
 export class CardLink {
   #identity;
   root = element('a', { className: 'button', hidden: true });
@@ -52,12 +52,14 @@ export class CardLink {
   draw(sale, { onlyIfNeeded = false, lot } = {}) {
     const { account } = this.#identity;
     const isNeeded = this.#identity.awaitsApproval(sale?.id ?? null);
+    const hasCard = Boolean(account?.card && !account.card.problem);
     this.root.hidden = !sale || !admitsByCard(sale) || account?.role !== 'bidder'
-      || this.#identity.consentIn(sale.id) !== undefined || (onlyIfNeeded && !isNeeded);
+      || (hasCard && this.#identity.consentIn(sale.id) !== undefined)
+      || (onlyIfNeeded && !isNeeded);
     if (!sale || this.root.hidden) return;
     this.root.href = hashOf(['sales', sale.id, 'card'], { lot: lot ?? null });
     this.root.classList.toggle('button-primary', isNeeded);
-    const toBid = account?.card ? texts.card.useToBid : texts.card.saveToBid;
+    const toBid = hasCard ? texts.card.useToBid : texts.card.saveToBid;
     setText(this.root, isNeeded ? toBid : texts.card.skipQueue);
   }
 }

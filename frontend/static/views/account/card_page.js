@@ -5,7 +5,7 @@ import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/button.js';
-import { admissionWords } from '../../parts/card_words.js';
+import { admissionWords, cardWords } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
@@ -91,8 +91,9 @@ export class CardPage {
       { house: house.name || texts.card.theHouse, sale: saleNameOf(sale), amount }));
     const agree = typed === 0 ? texts.card.agree : texts.card.agreeTo({ amount });
     setText(this.#submit, this.#needsNewCard(typed) ? texts.card.agreeAndSave : agree);
-    this.#submit.classList.toggle('button-primary', typed !== consent?.up_to);
-    this.#goOn.classList.toggle('button-primary', typed === consent?.up_to);
+    const isDone = typed === consent?.up_to && !account.card?.problem;
+    this.#submit.classList.toggle('button-primary', !isDone);
+    this.#goOn.classList.toggle('button-primary', isDone);
     this.#end.hidden = consent === undefined;
   }
 
@@ -116,6 +117,8 @@ export class CardPage {
     if (this.#isChecking || !sales.loaded) return texts.shell.loading;
     if (sale === undefined) return texts.sales.missing;
     if (!sale.takes_cards) return sale.rehearsal ? texts.paying.rehearsal : texts.paying.noCards;
+    const card = identity.account?.card;
+    if (card?.problem) return `${cardWords(card)}: ${texts.card.saveAnother}`;
     const consent = identity.consentIn(sale.id);
     const money = (/** @type {number} */ amount) => formatMoneyBriefly(amount, sale.currency);
     if (consent !== undefined) {
@@ -126,8 +129,8 @@ export class CardPage {
       ].filter(Boolean).join(' ');
     }
     const { account } = identity;
-    if (account?.card && !account.may_consent) return texts.card.otherSession;
-    if (this.#query.has('card') && !account?.card) return texts.card.notSaved;
+    if (card && !account?.may_consent) return texts.card.otherSession;
+    if (this.#query.has('card') && !card) return texts.card.notSaved;
     const isStranger = account === null || identity.awaitsApproval(sale.id);
     return `${(isStranger && admissionWords(sale)) || texts.card.noQueue} ${texts.card.notNow}`;
   }
@@ -140,7 +143,8 @@ export class CardPage {
   #needsNewCard(amount) {
     const { identity } = this.#model;
     const agreed = identity.consentIn(this.#saleId)?.up_to ?? 0;
-    return !identity.account?.card || (!identity.account.may_consent && amount > agreed);
+    if (!identity.account?.card || identity.account.card.problem) return true;
+    return !identity.account.may_consent && amount > agreed;
   }
 
   #wantedHash() {
@@ -174,7 +178,8 @@ export class CardPage {
   #send(amount) {
     const { identity } = this.#model;
     const needsCard = amount > 0 && this.#needsNewCard(amount);
-    const isPostponed = needsCard && Boolean(identity.account?.card);
+    const isPostponed = needsCard && Boolean(identity.account?.card)
+      && !identity.account?.may_consent;
     this.#status.follow(async (/** @type {OnRetry} */ onRetry) => {
       if (!isPostponed) await consentTo(identity, this.#saleId, amount, onRetry);
       if (needsCard) await goToSaveCard(this.#returnHash(isPostponed ? amount : 0), onRetry);

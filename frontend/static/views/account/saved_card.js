@@ -18,6 +18,7 @@ export class SavedCardPanel {
   #isUnknown = false;
   #card = element('p', { className: 'saved-card' });
   #unknown = element('p', { textContent: texts.card.saveUnknown });
+  #problem = element('p', { textContent: texts.card.saveAnother });
   #testMode = element('p', { className: 'note', textContent: texts.paying.testMode });
   #consents = element('ul', { className: 'card-consents' });
   /** @type {HTMLElement} */
@@ -36,8 +37,8 @@ export class SavedCardPanel {
         (/** @type {OnRetry} */ onRetry) => goToSaveCard(returnHash(), onRetry), () => '')),
       button(texts.card.remove, () => this.#remove()));
     this.root = element('section', { className: 'panel', hidden: true },
-      element('h3', { textContent: texts.card.yours }), this.#unknown, this.#card, this.#testMode,
-      this.#consents, this.#actions, statusLine());
+      element('h3', { textContent: texts.card.yours }), this.#unknown, this.#card, this.#problem,
+      this.#testMode, this.#consents, this.#actions, statusLine());
     this.#status = new FormStatus(this.root);
   }
 
@@ -68,13 +69,14 @@ export class SavedCardPanel {
     this.#actions.hidden = card === null;
     this.#unknown.hidden = !this.#isUnknown || !withSales;
     this.#card.hidden = this.#isUnknown && card === null;
+    this.#problem.hidden = !card?.problem || !withSales;
     this.#testMode.hidden = !card?.test;
     setText(this.#card, card === null ? texts.card.none : texts.card.valid(
       { card: cardWords(card), expiry: card.expires.split('-').reverse().join('/') }));
     const rows = listed.map((sale) => {
       const consent = identity.consentIn(sale.id);
       const name = saleNameOf(sale);
-      const offer = card === null ? texts.card.saveFor : texts.card.useFor;
+      const offer = card === null || card.problem ? texts.card.saveFor : texts.card.useFor;
       return [sale.id, consent === undefined ? offer({ sale: name }) : texts.card.agreedIn(
         { sale: name, amount: formatMoneyBriefly(consent.up_to, sale.currency) })];
     });

@@ -2,6 +2,7 @@
 
 import { chargeCard, giveUpCharges } from '../../connection/charges.js';
 import { RequestError } from '../../connection/requests.js';
+import { formatFullTime } from '../../format/locale.js';
 import { cardWords } from '../../parts/card_words.js';
 import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
@@ -19,21 +20,39 @@ const REASONS = {
   link_sent: texts.charging.linkSent, refunded: texts.charging.refunded,
   failed_before: texts.charging.failedBefore, card_declined: texts.charging.declined,
   authentication_required: texts.charging.needsGuest, expired_card: texts.charging.expired,
+  card_unknown: texts.charging.unknownCard,
 };
 
-/** @param {string} reason why a card is not charged */
-export function reasonWords(reason) {
-  if (Object.hasOwn(REASONS, reason)) return REASONS[reason];
-  return texts.charging.otherReason({ code: reason });
+/**
+ * @param {string} reason why a card is not charged
+ * @param {string} [declineCode]
+ */
+export function reasonWords(reason, declineCode) {
+  const words = Object.hasOwn(REASONS, reason) ? REASONS[reason]
+    : texts.charging.otherReason({ code: reason });
+  if (declineCode === undefined || declineCode === reason) return words;
+  return `${words} ${texts.charging.declineCode({ code: declineCode })}`;
 }
 
-/** @param {Api.Charge} charge */
-export function resultWords({ status, reason }) {
+/** @param {Api.Charge & Pick<Api.ListedCharge, 'decline_code'>} charge */
+export function resultWords({ status, reason, decline_code: declineCode }) {
   if (status === 'succeeded') return texts.charging.succeeded;
   if (status === 'pending') return texts.charging.pending;
   if (status === 'given_up') return texts.charging.givenUpOpen;
-  const words = reasonWords(reason ?? '');
+  const words = reasonWords(reason ?? '', declineCode);
   return status === 'failed' ? `${words} ${texts.charging.askedToPay}` : words;
+}
+
+/**
+ * The consent on which a charge has taken money; '' if it has taken none, or lacks that record.
+ * @param {Api.Charge} charge
+ * @param {string} currency
+ */
+function consentWords({ status, consent_up_to: upTo, consent_time: time }, currency) {
+  if (status !== 'succeeded' || upTo === undefined) return '';
+  const amount = moneyOf(upTo, currency);
+  return time === undefined ? texts.charging.consent({ amount })
+    : texts.charging.consentAt({ amount, time: formatFullTime(time) });
 }
 
 /**
@@ -59,18 +78,20 @@ export function savedCardNotes(panel, invoice, isOperator) {
   const last = charges.filter(({ status }) => status !== 'skipped').at(-1);
   const note = (/** @type {string} */ textContent) => (
     element('p', { className: 'note data', textContent }));
-  if (account === null || balance <= 0) return [];
+  const consents = [...new Set(charges.map((one) => consentWords(one, invoice.currency)))]
+    .filter(Boolean).map(note);
+  if (account === null || balance <= 0) return consents;
   if (last?.status === 'pending') {
     return [note(texts.charging.wait), !isOperator ? '' : panel.dialogButton(
       texts.charging.giveUp, 'give-up-charge', () => askToGiveUpCharges(invoice.sale_id, account))];
   }
-  if (card === undefined) return [];
+  if (card === undefined) return consents;
   const failure = last?.status === 'failed' && last.reason !== 'above_consent'
     ? note(resultWords(last)) : '';
   const obstacle = chargeBy === 'operator' && !isOperator ? texts.charging.needsOperator
     : invoice.charge_obstacle && reasonWords(invoice.charge_obstacle);
-  if (obstacle) return [note(`${cardWords(card)}: ${obstacle}`)];
-  return failure === '' ? [] : [failure];
+  if (obstacle) return [note(`${cardWords(card)}: ${obstacle}`), ...consents];
+  return failure === '' ? consents : [failure, ...consents];
 }
 
 /**

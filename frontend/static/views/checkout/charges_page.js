@@ -230,7 +230,7 @@ function isSent({ obstacle }) {
 }
 
 /** @param {Api.DueCharge} row */
-function remarkOn({ obstacle, has_desk_lines: hasDeskLines }) {
-  if (obstacle !== null) return reasonWords(obstacle);
+function remarkOn({ obstacle, has_desk_lines: hasDeskLines, decline_code: declineCode }) {
+  if (obstacle !== null) return reasonWords(obstacle, declineCode);
   return hasDeskLines ? texts.charging.deskLines : '';
 }

@@ -76,7 +76,8 @@ export class GuestTable {
       guest.state === 'suspended' && texts.operators.suspended,
       guest.state === 'deleted' && texts.operators.deleted,
       !guest.listed && texts.guests.notListed, guest.invited && texts.guests.invited,
-      guest.card && (guest.card_consent === undefined
+      guest.card?.problem && texts.charging.unusable({ card: cardWords(guest.card) }),
+      guest.card && !guest.card.problem && (guest.card_consent === undefined
         ? texts.charging.cardOnly({ card: cardWords(guest.card) })
         : texts.charging.cardUpTo(
           { card: cardWords(guest.card), amount: formatMoney(guest.card_consent, currency) })),

@@ -54,5 +54,5 @@ export function chargeWords({ charges = [], saved_card: card, charge_by: chargeB
   const last = charges.filter(({ status }) => status !== 'skipped').at(-1);
   if (last?.status === 'pending') return texts.card.pending;
   if (last?.status === 'failed') return texts.card.failed({ reason: last.reason ?? '' });
-  return card && chargeBy ? texts.card.willCharge({ card: cardWords(card) }) : '';
+  return card && !card.problem && chargeBy ? texts.card.willCharge({ card: cardWords(card) }) : '';
 }
