@@ -156,7 +156,7 @@ std::string AccountsStore::audit_page(const AuditQuery& query) {
     std::uint64_t count = 0;
     bool has_next = false;
     while (rows.step()) {
-        has_next = count == query.limit;
+        has_next = count == query.limit || text.size() >= limits::audit_page_bytes;
         if (has_next) break;
         if (count++ > 0) text += ',';
         append_audit_row(text, rows);
@@ -173,7 +173,9 @@ nlohmann::json AccountsStore::rows_to_copy(std::uint64_t after) {
         " change) FROM audit WHERE seq > ?1 ORDER BY seq LIMIT ?2",
         after, limits::copied_audit_rows);
     nlohmann::json page{{"rows", nlohmann::json::array()}, {"last", after}};
-    while (rows.step()) {
+    std::size_t bytes = 0;
+    while (bytes < limits::audit_page_bytes && rows.step()) {
+        bytes += rows.column_bytes(1).size();
         page["last"] = rows.column_int(0);
         page["rows"].push_back(try_parse_json(rows.column_bytes(1)));
     }

@@ -455,6 +455,8 @@ inline constexpr std::size_t max_pushed_lots = 3;             // that a notifica
 inline constexpr std::int64_t mail_call_timeout_ms = 28'000;  // then the attempt has failed
 inline constexpr std::size_t max_queued_recipients = 1'000;   // in one entry of the log
 inline constexpr std::size_t max_message_entries = 1'000;     // within message_keep_us; more: 409
+// Facts in the warning about a deleted account. Further ones become "and more".
+inline constexpr std::size_t max_deletion_warnings = 10;
 
 // ---- The audit log --------------------------------------------------------------------------
 // Then the account that has the most rows loses its oldest ones, so that nobody can push out the
@@ -474,6 +476,14 @@ inline constexpr std::size_t max_waiting_audit_strangers = 500;
 inline constexpr std::size_t audit_request_bytes = 512 * 1'024;  // further rows go into the next
 inline constexpr std::size_t copied_audit_rows = 1'000;      // in one response to another machine
 inline constexpr std::size_t max_audit_value_bytes = 1'000;  // a longer value is only "set"
+inline constexpr std::size_t max_audit_table_bytes = 8'000;  // the same for steps, levels and fees
+// The same for a list, such as that of a change of max_changed_guests. A longer list first loses
+// its texts above max_audit_entry_text_bytes.
+inline constexpr std::size_t max_audit_list_bytes = 200 * 1'024;
+inline constexpr std::size_t max_audit_entry_text_bytes = 32;
+// Of the values that wait in a gateway. Further rows with long lists are stored without values.
+inline constexpr std::size_t max_waiting_audit_bytes = 32 * 1'024 * 1'024;
+inline constexpr std::size_t audit_page_bytes = 4 * 1'024 * 1'024;  // then the next page begins
 // Members of a body beyond these limits are left out, unless their route shows their values.
 inline constexpr std::size_t max_audit_members = 40;
 inline constexpr std::size_t max_audit_name_bytes = 32;

@@ -159,6 +159,20 @@ TEST_CASE("no body puts a name or a long text into a row, or pushes a value out"
     CHECK(change.at("price") == 5);
 }
 
+TEST_CASE("a row has a long list whole, and padding a text hides none of its amounts") {
+    json guests = json::array();
+    for (std::size_t account = 1; account <= limits::max_changed_guests; ++account) {
+        guests.push_back({{"account", account}, {"limit", 500}, {"table", "6"}});
+    }
+    const auto audited = [&guests](const char* name) {
+        return parse_json(change_in(json_text(json{{name, guests}}), name)).at(name);
+    };
+    CHECK(audited("guests") == guests);
+    CHECK(audited("everywhere") == "set");
+    guests[0]["table"] = std::string(limits::max_audit_list_bytes, ' ');
+    CHECK(json_text(audited("guests")[0]) == R"({"account":1,"limit":500,"table":"set"})");
+}
+
 TEST_CASE("any path gives a valid row of limited length") {
     Queue q;
     q.answer("POST", "/api/\xff\"" + std::string(5'000, 'x'), 401);

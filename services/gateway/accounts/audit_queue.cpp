@@ -79,6 +79,11 @@ void AuditQueue::note_address(const Row& row) {
 }
 
 void AuditQueue::add(Row row) {
+    if (row.change.size() > limits::max_audit_value_bytes) {
+        std::size_t bytes = row.change.size();
+        for (const auto& [other, requests] : waiting_) bytes += other.change.size();
+        if (bytes > limits::max_waiting_audit_bytes) std::string().swap(row.change);
+    }
     const auto known = waiting_.find(row);
     std::size_t most = limits::max_waiting_audit_rows;
     if (row.is_for_other) most = limits::max_waiting_audit_bids;

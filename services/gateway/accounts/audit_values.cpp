@@ -38,8 +38,32 @@ bool has_word(std::string_view words, const std::string& word) {
     return (' ' + std::string(words) + ' ').find(' ' + word + ' ') != std::string::npos;
 }
 
-json value_or_set(const json& value) {
-    return json_text(value).size() <= limits::max_audit_value_bytes ? value : json("set");
+// Only the desk sends the long lists, and their routes validate them. A guest therefore cannot fill
+// the audit log by sending a long value that its route ignores.
+std::size_t most_bytes_of(const std::string& name) {
+    if (has_word("auctions bidders charges guests paddles", name)) {
+        return limits::max_audit_list_bytes;
+    }
+    if (has_word("commission defaults fees increments levels", name)) {
+        return limits::max_audit_table_bytes;
+    }
+    return limits::max_audit_value_bytes;
+}
+
+void drop_long_texts(json& value) {
+    if (value.is_structured()) {
+        for (json& part : value) drop_long_texts(part);
+    } else if (json_text(value).size() > limits::max_audit_entry_text_bytes) {
+        value = "set";
+    }
+}
+
+json value_or_set(const std::string& name, json value) {
+    const std::size_t most = most_bytes_of(name);
+    // Otherwise a caller could hide the amounts of a list by padding a text with spaces.
+    if (json_text(value).size() > most) drop_long_texts(value);
+    if (json_text(value).size() > most) return "set";
+    return value;
 }
 
 std::set<std::string> bidders_of_list(const json& object) {
@@ -63,15 +87,16 @@ std::string change_in(const std::string& body, std::string_view shown) {
         const bool is_free_name = (name == "bidder" || name == "seller") &&
                                   !parse_account_name(text_member(object, name.c_str()));
         if (has_word(shown, name) && !is_free_name) {
-            // The auction service has accepted the list, so it is short and has only numbers.
-            change[name] = name == "charges" ? value : value_or_set(value);
+            change[name] = value_or_set(name, value);
         } else if (change.size() < limits::max_audit_members) {
             change[name] = value.is_null() ? json() : json("set");
         }
     }
     std::set<std::string> accounts = bidders_of_list(object);
     std::erase_if(accounts, [](const std::string& name) { return !parse_account_name(name); });
-    if (!accounts.empty() && has_word(shown, "bidder")) change["bidders"] = value_or_set(accounts);
+    if (!accounts.empty() && has_word(shown, "bidder")) {
+        change["bidders"] = value_or_set("bidders", accounts);
+    }
     return change.empty() ? "" : json_text(change);
 }
 
