@@ -89,12 +89,12 @@ TEST_CASE("tickets: their number follows a refund, a void and a merge, and the e
     g.book_seats(1, "#2");
     g.done(g.payment(300));
     g.done(g.refund(100, seats, 1));
-    CHECK(tickets_of(g.sale_at(g.id), 1) == 2);
+    CHECK(tickets_of(g.sale_at(g.id), g.book.accounts(), 1) == 2);
     g.apply({.action = MergeAccounts{2, 1}});
-    CHECK(tickets_of(g.sale_at(g.id), 1) == 3);
+    CHECK(tickets_of(g.sale_at(g.id), g.book.accounts(), 1) == 3);
     g.book_seats(1, "#3");
     g.done({.action = VoidOrder{g.id, "", GalaBook::seat, 3}});
-    CHECK(tickets_of(g.sale_at(g.id), 3) == 0);
+    CHECK(tickets_of(g.sale_at(g.id), g.book.accounts(), 3) == 0);
     CHECK(g.sale_at(g.id).guests.entries().size() == 2);
 }
 

@@ -177,6 +177,27 @@ std::function<std::vector<LeftAuction>(Archive&)> reader_of(std::vector<AuctionI
     };
 }
 
+void visit_archived(AuctionHouse& house, std::vector<AuctionId> ids,
+                    const std::function<void(const Auction&)>& visit,
+                    const std::function<void(bool)>& then) {
+    if (ids.empty()) return then(true);
+    std::sort(ids.begin(), ids.end());
+    const auto visit_stored = [ids, visit](Archive& archive) {
+        for (const AuctionId id : ids) {
+            for (const LeftAuction& left : archive.read(id)) visit(read_auction(left.state));
+        }
+        return std::vector<LeftAuction>();
+    };
+    house.read_archive(visit_stored, [ids, visit, then](const auto& unstored) {
+        if (!unstored) return then(false);
+        for (const LeftAuction& left : *unstored) {
+            if (std::binary_search(ids.begin(), ids.end(), left.id))
+                visit(read_auction(left.state));
+        }
+        then(true);
+    });
+}
+
 void when_found(AuctionHouse& house, std::optional<AuctionId> after, const Responder& respond,
                 const std::function<void(const Auction* last)>& then) {
     const auto answer = [&house, after, respond, then](AuctionHouse::ArchiveRead read) {

@@ -22,6 +22,11 @@ std::vector<AuctionId> archived_lots(const AuctionBook& book, const Sale& sale,
                                      std::size_t first = 0, std::size_t most = SIZE_MAX);
 // For AuctionHouse::read_archive().
 std::function<std::vector<LeftAuction>(Archive&)> reader_of(std::vector<AuctionId> ids);
+// Passes each of these archived lots to `visit`, which runs on another thread for most of them and
+// can see a lot twice. Then calls `then` on the loop, with false if the archive cannot be read now.
+void visit_archived(AuctionHouse& house, std::vector<AuctionId> ids,
+                    const std::function<void(const Auction&)>& visit,
+                    const std::function<void(bool)>& then);
 
 // For a list that continues after an auction: reads it, from the archive if necessary, and passes
 // it to `then`, which may use it until it returns. Passes null if `after` is nothing. Answers with

@@ -101,7 +101,9 @@ void add_charge_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
     const AccountNumber number = account_named(buyer.bidder);
     if (accounts.cards().find(number) == nullptr || sale.details.is_rehearsal) return;
     add_saved_card(invoice, "saved_card", accounts, number, person);
-    if (const std::int64_t agreed = agreed_units(sale, accounts, number)) {
+    // The copy of a sale that holds an archived ledger has no consents.
+    const Sale& in_book = *context.book().sales().find(sale.id);
+    if (const std::int64_t agreed = agreed_units(in_book, accounts, number)) {
         invoice.units("card_consent", agreed);
     }
     if (context.card_mode() == CardMode::off || balance_of(sale, buyer) <= 0) return;

@@ -7,7 +7,6 @@
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/guests/in_sale.h"
-#include "services/auction/book/guests/tickets.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/input_fields.h"
 #include "services/contract/names.h"
@@ -81,7 +80,7 @@ std::vector<GuestChange> read_guest_changes(const json& object) {
 }
 
 void append_guest(std::string& out, const Sale& sale, const AccountTable& accounts,
-                  AccountNumber number, const json& person, bool has_bid) {
+                  AccountNumber number, const json& person, bool has_bid, std::int64_t tickets) {
     const Account& account = *accounts.find(number);
     const Guest* const guest = sale.guests.find(number);
     SaleObject row(out, sale);
@@ -104,7 +103,7 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
     row.flag("invited", guest != nullptr && guest->is_invited);
     row.flag("listed", guest != nullptr);
     row.flag("has_bid", has_bid);
-    if (const std::int64_t tickets = tickets_of(sale, number)) row.number("tickets", tickets);
+    if (tickets != 0) row.number("tickets", tickets);
     add_saved_card(row, "card", accounts, number, person);
     if (const std::int64_t agreed = agreed_units(sale, accounts, number)) {
         row.units("card_consent", agreed);

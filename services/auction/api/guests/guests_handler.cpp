@@ -13,6 +13,7 @@
 #include "services/auction/api/guests/sale_bidders.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/guests/tickets.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
@@ -57,6 +58,7 @@ class GuestsHandler : public JSONRequestHandler {
         // The account whose own paddle was searched for, if that paddle is not valid in this sale.
         AccountNumber off_list = 0;
     };
+    using OnFailure = std::function<void(Response)>;
     using WithLedger = std::function<void(const Sale&)>;
 
     const AuctionBook& book() const { return house_.live().book(); }
@@ -79,12 +81,24 @@ class GuestsHandler : public JSONRequestHandler {
 
     // ---- Reading --------------------------------------------------------------------------------
 
-    void with_ledger(SaleId id, const Responder& respond, const WithLedger& then) {
-        house_.ledgers().read(id, [id, respond, then](const SalesWithLedgers* sales) {
-            if (sales == nullptr) return respond(archive_unavailable());
+    // If the ledger is archived, `then` receives a copy of the sale without its lots and guests.
+    void with_ledger(SaleId id, const OnFailure& fail, const WithLedger& then) {
+        house_.ledgers().read(id, [id, fail, then](const SalesWithLedgers* sales) {
+            if (sales == nullptr) return fail(archive_unavailable());
             const Sale* const sale = sales->find(id);
-            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
+            if (sale == nullptr) return fail(JSONResponse::error(404, no_sale_message));
             then(*sale);
+        });
+    }
+
+    // Like with_ledger(), and `bidders_` then also knows the bidders of the sale's archived lots.
+    void with_bidders(SaleId id, const OnFailure& fail, const WithLedger& then) {
+        with_ledger(id, fail, [=, this](const Sale& with_parties) {
+            if (!bidders_.needs_archive(book(), id)) return then(with_parties);
+            bidders_.read_archive(house_, id, [=, this](bool is_complete) {
+                if (!is_complete) return fail(archive_unavailable());
+                with_bidders(id, fail, then);
+            });
         });
     }
 
@@ -93,8 +107,8 @@ class GuestsHandler : public JSONRequestHandler {
         const auto page = std::make_shared<Page>(read_page(request));
         people_.when_complete(lifetime_.guard([this, page, respond](bool is_complete) {
             if (!is_complete) return respond(JSONResponse::error(people_are_missing()));
-            with_ledger(page->sale_id, respond,
-                        [=, this](const Sale& sale) { begin_search(page, sale, respond); });
+            with_bidders(page->sale_id, respond,
+                         [=, this](const Sale& sale) { begin_search(page, sale, respond); });
         }));
     }
 
@@ -103,7 +117,9 @@ class GuestsHandler : public JSONRequestHandler {
         page->bidders = bidders_.all(book(), with_parties);
         if (page->paddle) {
             note_paddle(*page, *page->paddle);
-            if (page->is_by_paddle || !page->query) return respond(answer(*page, false));
+            if (page->is_by_paddle || !page->query) {
+                return respond(answer(*page, with_parties, false));
+            }
         }
         texts_.forget_deleted(accounts());
         search(page, respond);
@@ -188,7 +204,9 @@ class GuestsHandler : public JSONRequestHandler {
             const AccountNumber number = next_candidate(*sale, *page);
             const bool fits = number != 0 && belongs_on(*page, *sale, number, reads);
             if (number == 0 || (fits && page->found.size() == page->size)) {
-                return respond(answer(*page, fits));
+                return with_ledger(sale->id, respond, [=, this](const Sale& with_parties) {
+                    respond(answer(*page, with_parties, fits));
+                });
             }
             if (fits) page->found.push_back(number);
             page->last = number;
@@ -196,19 +214,20 @@ class GuestsHandler : public JSONRequestHandler {
         house_.scheduler().post(lifetime_.guard([this, page, respond] { search(page, respond); }));
     }
 
-    std::string guests_json(const Sale& sale, const std::vector<AccountNumber>& numbers,
+    std::string guests_json(const Sale& with_parties, const std::vector<AccountNumber>& numbers,
                             const std::set<AccountNumber>& bidders) const {
+        const Sale& sale = *book().sales().find(with_parties.id);
         std::string list;
         for (const AccountNumber number : numbers) {
             const bool is_deleted = accounts().find(number)->state == AccountState::deleted;
             append_guest(list, sale, accounts(), number,
                          is_deleted ? nlohmann::json::object() : people_.of(number),
-                         bidders.contains(number));
+                         bidders.contains(number), tickets_of(with_parties, accounts(), number));
         }
         return list;
     }
 
-    Response answer(const Page& page, bool has_more) const {
+    Response answer(const Page& page, const Sale& with_parties, bool has_more) const {
         const Sale& sale = *book().sales().find(page.sale_id);
         std::size_t guests = page.bidders.size();
         std::size_t checked_in = 0;
@@ -220,12 +239,12 @@ class GuestsHandler : public JSONRequestHandler {
             {"guests", guests}, {"checked_in", checked_in}, {"with_bids", page.bidders.size()}};
         std::string body = "{";
         JSONMembers members(body);
-        members.begin("guests") += '[' + guests_json(sale, page.found, page.bidders) + ']';
+        members.begin("guests") += '[' + guests_json(with_parties, page.found, page.bidders) + ']';
         members.begin("next") += has_more ? std::to_string(page.found.back()) : "null";
         members.begin("counts") += json_text(counts);
         if (page.is_by_paddle) members.flag("by_paddle", true);
         if (page.off_list != house_account) {
-            members.begin("off_list") += guests_json(sale, {page.off_list}, page.bidders);
+            members.begin("off_list") += guests_json(with_parties, {page.off_list}, page.bidders);
         }
         return JSONResponse::rendered(200, body + '}');
     }
@@ -236,17 +255,26 @@ class GuestsHandler : public JSONRequestHandler {
         const CallingAccount caller = caller_or_nobody(request);
         const std::vector<AccountNumber> wanted = read_account_numbers(
             request.query("accounts").value_or(""), "accounts must be numbers, as in 42,57");
-        with_ledger(sale_named(request), respond, [=, this](const Sale& with_parties) {
+        const auto may_see = [this, caller](const Sale& with_parties, AccountNumber number) {
+            const AccountNumber holder = accounts().holder_of(number);
+            return is_active_staff(caller) || holder == caller.number ||
+                   bidders_.is_public(book(), with_parties, holder);
+        };
+        const auto send = [=, this](const Sale& with_parties) {
             const Sale* const sale = book().sales().find(with_parties.id);
             nlohmann::json paddles = nlohmann::json::object();
             for (const AccountNumber number : wanted) {
-                const AccountNumber holder = accounts().holder_of(number);
-                const bool may_see = is_active_staff(caller) || holder == caller.number ||
-                                     bidders_.is_public(book(), with_parties, holder);
-                const std::string paddle = may_see ? paddle_in(sale, accounts(), number) : "";
+                if (!may_see(with_parties, number)) continue;
+                const std::string paddle = paddle_in(sale, accounts(), number);
                 if (!paddle.empty()) paddles[std::to_string(number)] = paddle;
             }
             respond(JSONResponse(200, {{"paddles", std::move(paddles)}}));
+        };
+        // Most requests are about known bidders, and need no scan of the lots.
+        with_ledger(sale_named(request), respond, [=, this](const Sale& with_parties) {
+            const auto is_known = [&](AccountNumber one) { return may_see(with_parties, one); };
+            if (std::all_of(wanted.begin(), wanted.end(), is_known)) return send(with_parties);
+            with_bidders(with_parties.id, respond, send);
         });
     }
 
@@ -268,17 +296,38 @@ class GuestsHandler : public JSONRequestHandler {
         const ChangeGuests wanted{sale_named(request), read_guest_changes(request.object())};
         const auto render = [this, wanted](const Outcome& outcome) -> Response {
             if (outcome.code != OutcomeCode::accepted) return refusal(outcome, wanted);
-            const Sale* const sale = book().sales().find(wanted.sale_id);
-            if (sale == nullptr) return JSONResponse::error(404, no_sale_message);
-            std::vector<AccountNumber> numbers;
-            for (const auto& change : wanted.changes) numbers.push_back(change.account);
-            Response response = JSONResponse::rendered(
-                200,
-                R"({"guests":[)" + guests_json(*sale, numbers, bidders_.all(book(), *sale)) + "]}");
+            Response response = JSONResponse::rendered(200, "");
             response.headers.set("Gavel-Index", std::to_string(outcome.index));
             return response;
         };
-        submitter_.submit(request, wanted, render, respond);
+        const Responder finish(lifetime_.guard([this, wanted, respond](Response response) {
+            if (response.status != 200) return respond(std::move(response));
+            send_entries(wanted, std::make_shared<Response>(std::move(response)), respond);
+        }));
+        try {
+            submitter_.submit(request, wanted, render, finish);
+        } catch (const HTTPError& error) {
+            finish(JSONResponse::error(error));
+        }
+    }
+
+    // Sends the changed entries as the body of `accepted`. The change has been made, so if the
+    // archive cannot be read, they are sent with what the book knows.
+    void send_entries(const ChangeGuests& made, const std::shared_ptr<Response>& accepted,
+                      const Responder& respond) {
+        std::vector<AccountNumber> numbers;
+        for (const auto& change : made.changes) numbers.push_back(change.account);
+        const auto send = [=, this](const Sale& sale) {
+            accepted->body =
+                R"({"guests":[)" + guests_json(sale, numbers, bidders_.all(book(), sale)) + "]}";
+            respond(std::move(*accepted));
+        };
+        const auto send_from_book = [this, id = made.sale_id, send, respond](Response failure) {
+            const Sale* const sale = book().sales().find(id);
+            if (sale == nullptr) return respond(std::move(failure));
+            send(*sale);
+        };
+        with_bidders(made.sale_id, send_from_book, send);
     }
 
     void remove_guest(const JSONRequest& request, const Responder& respond) {

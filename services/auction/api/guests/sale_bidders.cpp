@@ -1,7 +1,10 @@
 #include "services/auction/api/guests/sale_bidders.h"
 
 #include <algorithm>
+#include <memory>
 #include <vector>
+
+#include "services/auction/api/auction_list.h"
 
 namespace gavel::auction {
 namespace {
@@ -16,7 +19,7 @@ void add_holder(std::set<AccountNumber>& holders, const AccountTable& accounts,
 
 }  // namespace
 
-const SaleBidders::Known& SaleBidders::read_new_bids(const AuctionBook& book, SaleId id) {
+SaleBidders::Known& SaleBidders::read_new_bids(const AuctionBook& book, SaleId id) {
     if (sales_.size() >= remembered_sales && !sales_.contains(id)) {
         sales_.erase(std::min_element(sales_.begin(), sales_.end(), [](auto& one, auto& other) {
             return one.second.last_use < other.second.last_use;
@@ -26,14 +29,42 @@ const SaleBidders::Known& SaleBidders::read_new_bids(const AuctionBook& book, Sa
     known.last_use = ++uses_;
     if (known.read_index == book.last_index()) return known;
     known.read_index = book.last_index();
+    known.unread.clear();
     for (const Sale::Lot& lot : book.sales().find(id)->lots) {
         const Auction* const auction = book.find(lot.id);
+        if (auction == nullptr && !known.read_from_archive.contains(lot.id)) {
+            known.unread.push_back(lot.id);
+        }
         if (auction == nullptr || auction->bids.empty()) continue;
         for (std::size_t& next = known.read_bids[lot.id]; next < auction->bids.size(); ++next) {
             known.bidders.insert(account_named(auction->bids[next].bidder));
         }
     }
     return known;
+}
+
+bool SaleBidders::needs_archive(const AuctionBook& book, SaleId id) {
+    return !read_new_bids(book, id).unread.empty();
+}
+
+void SaleBidders::read_archive(AuctionHouse& house, SaleId id,
+                               const std::function<void(bool)>& then) {
+    const std::vector<AuctionId> lots = read_new_bids(house.live().book(), id).unread;
+    const auto found = std::make_shared<std::set<AccountNumber>>();
+    const auto note = [found](const Auction& lot) {
+        for (const Bid& bid : lot.bids) found->insert(account_named(bid.bidder));
+    };
+    const auto keep = [this, &house, id, lots, found, then](bool is_complete) {
+        const AuctionBook& book = house.live().book();
+        if (!is_complete || book.sales().find(id) == nullptr) return then(is_complete);
+        Known& known = read_new_bids(book, id);
+        known.bidders.merge(*found);
+        known.read_from_archive.insert(lots.begin(), lots.end());
+        std::erase_if(known.unread,
+                      [&known](AuctionId lot) { return known.read_from_archive.contains(lot); });
+        then(true);
+    };
+    visit_archived(house, lots, note, lifetime_.guard(keep));
 }
 
 // Every phone in the room asks about each new bidder. To keep that cheap, the cached bidders are

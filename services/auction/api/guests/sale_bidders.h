@@ -2,11 +2,15 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <unordered_map>
+#include <unordered_set>
+#include <vector>
 
-#include "services/auction/book/auction_book.h"
+#include "common/runtime/lifetime.h"
+#include "services/auction/house/auction_house.h"
 
 namespace gavel::auction {
 
@@ -15,7 +19,12 @@ namespace gavel::auction {
 // how far it has read it, for the most recently used sales. Not thread-safe.
 class SaleBidders {
   public:
-    // The sale must have its ledger.
+    // True if the sale has archived lots whose bidders are not known yet.
+    bool needs_archive(const AuctionBook& book, SaleId id);
+    // Reads those lots, and calls `then`, with false if the archive cannot be read now.
+    void read_archive(AuctionHouse& house, SaleId id, const std::function<void(bool)>& then);
+
+    // The sale must have its ledger. While it needs_archive(), some bidders can be missing.
     //
     // Everybody can see this holder: as a bidder, the buyer of a lot, or a giver who shows her
     // name.
@@ -27,13 +36,16 @@ class SaleBidders {
     struct Known {
         std::unordered_map<AuctionId, std::size_t> read_bids;
         std::set<AccountNumber> bidders;
-        std::uint64_t read_index = 0;  // the log's last index at the last scan
+        std::unordered_set<AuctionId> read_from_archive;
+        std::vector<AuctionId> unread;  // the other archived lots
+        std::uint64_t read_index = 0;   // the log's last index at the last scan
         std::uint64_t last_use = 0;
     };
-    const Known& read_new_bids(const AuctionBook& book, SaleId id);
+    Known& read_new_bids(const AuctionBook& book, SaleId id);
 
     std::map<SaleId, Known> sales_;
     std::uint64_t uses_ = 0;
+    Lifetime lifetime_;
 };
 
 }  // namespace gavel::auction

@@ -21,12 +21,14 @@ void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket) {
     }
 }
 
-std::int64_t tickets_of(const Sale& sale, AccountNumber account) {
+std::int64_t tickets_of(const Sale& sale, const AccountTable& accounts, AccountNumber holder) {
     std::int64_t tickets = 0;
-    for (const InvoiceLine& line : sale.ledger.party({account}).free_lines) {
-        if (line.order == 0) continue;
-        const Order& order = sale.ledger.order(line.order);
-        if (sale.items.at(order.item).details.admits) tickets += order.standing_quantity();
+    for (const AccountNumber account : accounts.numbers_of(holder)) {
+        for (const InvoiceLine& line : sale.ledger.party({account}).free_lines) {
+            if (line.order == 0) continue;
+            const Order& order = sale.ledger.order(line.order);
+            if (sale.items.at(order.item).details.admits) tickets += order.standing_quantity();
+        }
     }
     return tickets;
 }

@@ -17,7 +17,7 @@ void admit_buyer(Sale& sale, const AccountTable& accounts, const std::string& bu
 // Does so for each standing order of an item that has become a ticket.
 void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket);
 
-// The tickets on the account's bill that are neither voided nor refunded.
-std::int64_t tickets_of(const Sale& sale, AccountNumber account);
+// The tickets on the bills of a person's accounts that are neither voided nor refunded.
+std::int64_t tickets_of(const Sale& sale, const AccountTable& accounts, AccountNumber holder);
 
 }  // namespace gavel::auction
