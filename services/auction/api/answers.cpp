@@ -118,6 +118,9 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "send the act finish for that lot, with the winner in bidder"}};
         case OutcomeCode::nothing_to_undo:
             return {{{409, "nothing_to_undo"}, "this lot has no act or bid left to undo"}};
+        case OutcomeCode::consignor_deleted:
+            return {{{409, "consignor_deleted"},
+                     "a copy cannot be sold, because the consignor's account is deleted"}};
         case OutcomeCode::too_many_copies:
             return {
                 {{409, "too_many_copies"}, "a lot has at most 200 copies, and a sale 20,000 lots"}};

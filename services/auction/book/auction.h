@@ -186,6 +186,10 @@ struct SalePlace {
     std::int64_t paused_us = 0;  // log time; 0: the lot is not paused
     // With its sale, or by the undo of the `pass_out` that made it. It has no result.
     bool is_discarded = false;
+    // Only for copies that were made from format 28 on. The original's reserve is not a rule of the
+    // copy; it is kept for warnings, because the original can be archived first.
+    bool is_copy = false;
+    std::optional<Money> reserve_of_original = {};
     bool operator==(const SalePlace&) const = default;
 };
 

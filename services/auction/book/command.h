@@ -557,6 +557,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_absorbed_discounts = 28;
     static constexpr std::uint8_t rules_with_separate_receipts = 28;
     static constexpr std::uint8_t rules_with_persons = 28;  // see tables/person.h
+    static constexpr std::uint8_t rules_with_marked_copies = 28;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

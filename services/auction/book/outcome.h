@@ -184,8 +184,10 @@ enum class OutcomeCode : std::uint8_t {
     too_many_attempts,
     too_many_lapses,
     same_invoice,  // a payment names it twice
+
+    consignor_deleted,  // nobody could be paid for a copy
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::same_invoice;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::consignor_deleted;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -216,6 +218,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::no_such_guest:
         case OutcomeCode::guests_full:
         case OutcomeCode::too_many_invitations:
+        case OutcomeCode::consignor_deleted:
         case OutcomeCode::needs_price:
         case OutcomeCode::account_merged:
         case OutcomeCode::not_mergeable:

@@ -280,6 +280,15 @@ AuctionResult current_result(const Auction& auction) {
             corrected->price.value_or(Money())};
 }
 
+bool is_unsold_copy(const Auction& auction) {
+    return auction.place && auction.place->is_copy && current_result(auction).winner.empty();
+}
+
+std::optional<Money> agreed_reserve(const Auction& auction) {
+    if (auction.place && auction.place->is_copy) return auction.place->reserve_of_original;
+    return auction.rules_or_plain().reserve;
+}
+
 std::int64_t sold_units(const Auction& auction) {
     return auction.amount_due(current_result(auction).price).units;
 }

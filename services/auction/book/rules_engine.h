@@ -139,4 +139,9 @@ void each_cost(const Auction& auction, auto each) {
     }
 }
 
+// True for a copy that is only offered, was declined, or was taken back.
+bool is_unsold_copy(const Auction& auction);
+// The lot's reserve or, for a copy, that of its original.
+std::optional<Money> agreed_reserve(const Auction& auction);
+
 }  // namespace gavel::auction

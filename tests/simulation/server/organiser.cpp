@@ -46,6 +46,7 @@ void Organiser::change_sale() {
                  {"starting_bid", 5}};
         lot["retractions"] = true;
         if (lots_.size() % 2 == 0) lot["seller"] = consignor;
+        if (lots_.size() % 4 == 2) lot["reserve"] = 8;  // above the price of a copy
         writer_.write("POST", "/auctions", lot, [this](const json& answer) {
             lots_.push_back(answer["auction"]["id"]);
             ++lot_counts_[sales_.back()];

@@ -31,7 +31,9 @@ void note_lot(Ledger& ledger, const Auction& auction, const AccountTable& accoun
     const auto known = ledger.lots.find(auction.id);
     if (known == ledger.lots.end() && result.winner.empty() && consignor.empty()) return;
     LedgerLot& lot = ledger.lots[auction.id];
-    if (auction.is_discarded() && rules_version >= Command::rules_with_strict_live_acts) {
+    // The consignor has not handed in a copy, so it is on the statement only while it is sold.
+    if (is_unsold_copy(auction) ||
+        (auction.is_discarded() && rules_version >= Command::rules_with_strict_live_acts)) {
         consignor.clear();
         if (!lot.consignor.is_nobody()) {
             ledger.change(ledger.party(lot.consignor).bidder, index).consigned.erase(auction.id);

@@ -3,6 +3,7 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/rules_engine.h"
@@ -21,7 +22,7 @@ std::string number_of_copy(const Sale& sale, const std::string& original) {
     return sale.next_lot_number();
 }
 
-// A copy has none of the original's secrets, and takes no bids.
+// A copy takes no bids, and its proof contains none of the original's secrets.
 AuctionRules rules_of_copy(const Auction& original) {
     AuctionRules rules = original.rule_state->rules;
     rules.reserve.reset();
@@ -40,6 +41,7 @@ std::optional<OutcomeCode> refusal_of_copy(const AuctionBook& book, const Auctio
         return OutcomeCode::not_sold;
     }
     if (sale->lots.size() >= limits::max_sale_lots) return OutcomeCode::too_many_copies;
+    if (has_lost_consignor(book, original)) return OutcomeCode::consignor_deleted;
     if (!price) return OutcomeCode::needs_price;
     if (!sale->details.currency.can_express(*price)) return OutcomeCode::too_fine;
     if (original.amount_due(*price).units > limits::max_money_units) return OutcomeCode::too_high;
@@ -93,6 +95,10 @@ Auction& AuctionBook::make_copy(Sale& sale, const Auction& original, Money price
     const Sale as_if_open{.id = sale.id, .details = {}, .state = SaleState::open};
     Auction& copy =
         *auctions_.find_mutable(make_auction(next_id(), create, &as_if_open, true).auction_id);
+    if (rules_version_ >= Command::rules_with_marked_copies) {
+        copy.place->is_copy = true;
+        copy.place->reserve_of_original = agreed_reserve(original);
+    }
     sale.add_lot({create.lot_number, copy.id, true});
     append_to_journal(copy, {last_index_, time_us_});
     return copy;

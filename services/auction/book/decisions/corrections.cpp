@@ -167,6 +167,9 @@ Outcome AuctionBook::award(Auction& auction, Correction& made, const CorrectAuct
         return outcome_for(auction, OutcomeCode::not_open);
     }
     if (hides_its_bids(auction)) return outcome_for(auction, OutcomeCode::sealed);
+    if (is_unsold_copy(auction) && has_lost_consignor(*this, auction)) {
+        return outcome_for(auction, OutcomeCode::consignor_deleted);
+    }
     const AuctionRules& rules = auction.rules_or_plain();
     const Money price = made.price.value_or(Money());
     const auto of_buyer = refusal_of_buyer(*this, auction, made.bidder);

@@ -52,6 +52,7 @@ std::optional<OutcomeCode> refusal_by_block(const AuctionBook& book, const Aucti
     const Sale* const sale = book.sales().find(auction.sale_id());
     if (sale == nullptr) return OutcomeCode::not_open;
     if (act == LiveAct::pass_out) {
+        if (has_lost_consignor(book, auction)) return OutcomeCode::consignor_deleted;
         const bool is_full = sale->lots.size() >= limits::max_sale_lots ||
                              auction.live()->passed_out.size() >= limits::max_passed_out;
         return is_full ? std::optional(OutcomeCode::too_many_copies) : std::nullopt;

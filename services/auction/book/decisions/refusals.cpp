@@ -131,4 +131,12 @@ const std::string* lock_on_sale(const AuctionBook& book, const Sale& sale) {
     return nullptr;
 }
 
+bool has_lost_consignor(const AuctionBook& book, const Auction& auction) {
+    if (book.rules_version() < Command::rules_with_marked_copies) return false;
+    const AccountTable& accounts = book.accounts();
+    const Account* const consignor =
+        accounts.find(accounts.holder_of(account_named(auction.rules_or_plain().seller)));
+    return consignor != nullptr && consignor->state == AccountState::deleted;
+}
+
 }  // namespace gavel::auction

@@ -27,4 +27,8 @@ std::optional<BidOutcome> refusal_by_sale(const AuctionBook& book, const Auction
 // A transaction that has locked a lot of the sale; null if there is none.
 const std::string* lock_on_sale(const AuctionBook& book, const Sale& sale);
 
+// True if the account of the lot's consignor is deleted. No further copy of the lot is sold then,
+// because nobody could supply it or be paid for it. Always false before format 28.
+bool has_lost_consignor(const AuctionBook& book, const Auction& auction);
+
 }  // namespace gavel::auction

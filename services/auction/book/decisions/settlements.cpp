@@ -10,6 +10,7 @@
 #include "services/auction/book/billing/gift_receipts/gift_receipts.h"
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/decisions/outcomes.h"
+#include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/decisions/spending.h"
 #include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
@@ -121,6 +122,9 @@ Outcome AuctionBook::decide(const MarkSettlement& mark, const Command& command) 
 }
 
 Outcome AuctionBook::decide(Auction& auction, const OfferLot& offer, const Command& command) {
+    if (is_unsold_copy(auction) && has_lost_consignor(*this, auction)) {
+        return outcome_for(auction, OutcomeCode::consignor_deleted);
+    }
     if (is_taken_in_sale(sales_, auction)) return outcome_for(auction, OutcomeCode::settled);
     if (auction.settlement) {
         Settlement& settlement = *auction.settlement;
@@ -179,6 +183,10 @@ Outcome AuctionBook::decide(Auction& auction, const AnswerLotOffer& answer,
         }
     }
     if (answer.accepts) {
+        // A guest is not told what has become of another account.
+        if (is_unsold_copy(auction) && has_lost_consignor(*this, auction)) {
+            return outcome_for(auction, OutcomeCode::no_lot_offer);
+        }
         const auto affordable =
             affordable_units(*this, auction, answer.bidder, offer->price.units, command);
         if (!affordable) return outcome_for(auction, OutcomeCode::suspended);

@@ -7,6 +7,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/invoices/moved_debts.h"
 #include "services/auction/book/invariants/invariants.h"
+#include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
@@ -25,6 +26,13 @@ void check_lot_links(const Ledger& ledger) {
         assert(id == PartyId::of(party.bidder));
         for (const AuctionId lot : party.bought) assert(ledger.lots.at(lot).buyer == id);
         for (const AuctionId lot : party.consigned) assert(ledger.lots.at(lot).consignor == id);
+    }
+}
+
+void check_unsold_copies(const AuctionBook& book, const Ledger& ledger) {
+    for (const auto& [id, lot] : ledger.lots) {
+        const Auction* const auction = book.find(id);
+        assert(auction == nullptr || !is_unsold_copy(*auction) || lot.consignor.is_nobody());
     }
 }
 
@@ -172,6 +180,7 @@ void check_merged(const Sale& sale, const Party& party, const AccountTable& acco
 }  // namespace
 
 void check_ledger(const AuctionBook& book, const Sale& sale) {
+    check_unsold_copies(book, sale.ledger);
     check_lot_links(sale.ledger);
     check_report_sums(sale);
     check_orders(sale, book.accounts());

@@ -232,9 +232,11 @@ void fields(Is<Correction> auto& one, auto& codec) {
 
 void fields(Is<SalePlace> auto& place, auto& codec) {
     codec(place.sale_id, place.lot_number);
-    codec.numbered(field<1, 19>(place.has_own_end),  //
-                   field<2, 19>(place.paused_us),    //
-                   field<3, 19>(place.is_discarded));
+    codec.numbered(field<1, 19>(place.has_own_end),   //
+                   field<2, 19>(place.paused_us),     //
+                   field<3, 19>(place.is_discarded),  //
+                   field<4, 28>(place.is_copy),       //
+                   field<5, 28>(place.reserve_of_original));
     require_time(place.paused_us, codec);
 }
 
