@@ -8,6 +8,9 @@ from harness.gala import GalaTest
 from harness.invoices import invoice_path, statement_path
 from harness.program import main
 
+BELOW = "the price is below the lot's reserve"
+MAY_BE_BELOW = "the price may be below the lot's reserve"
+
 
 class Copies(GalaTest):
     def original(self, **fields):
@@ -78,6 +81,62 @@ class Copies(GalaTest):
         self.copy(self.open_lot(self.gala), self.bob, 409, price=10)
         self.assertEqual(self.ask("GET", f"/sales/{self.gala}")["sale"]["lot_count"], 3)
         self.copy(lot, self.bob, force=True)
+
+    def test_each_way_to_sell_below_the_reserve_warns(self) -> None:
+        lot = self.original(seller=self.cy.name, reserve=70)
+        sold = self.copy(lot, self.bob)["auction"]["id"]
+        declined = self.copy(lot, self.bob, offer=True)["auction"]["id"]
+        self.ask("POST", f"/auctions/{declined}/offer/decline", {}, 200, self.bob.headers)
+        award = {"kind": "award", "reason": "other", "force": True}
+        for path, fields, expected in (
+                (f"{lot}/copies", {}, BELOW), (f"{lot}/copies", {"offer": True}, BELOW),
+                (f"{lot}/copies", {"price": 70}, None), (f"{sold}/copies", {"price": 69}, BELOW),
+                (f"{declined}/offer", {"price": 69}, BELOW), (f"{lot}/offer", {}, BELOW),
+                (f"{sold}/corrections", {**award, "price": 69}, BELOW),
+                (f"{lot}/corrections", {**award, "price": 69}, BELOW),
+                (f"{lot}/corrections", {**award, "price": 70}, None)):
+            body = {"bidder": self.bob.name, **fields}
+            self.assertEqual(self.warning("POST", "/auctions/" + path, body), expected, path)
+        self.assertEqual(self.ask("GET", f"/auctions/{sold}/reserve_warning?price=69.5"),
+                         {"warning": "below_reserve", "reserve": 70})
+        verified(self.proof(sold))
+
+        live = self.open_lot(self.gala, live=True, starting_bid=10, reserve=70)
+        self.act(live, "open")
+        self.bid(live, self.ann, 60)
+        sequence = self.act(live, "sell", force=True)["auction"]["live"]["sequence"]
+        act = {"act": "pass_out", "bidder": self.bob.name, "sequence": sequence}
+        self.assertEqual(self.warning("POST", f"/auctions/{live}/live", act), BELOW)
+
+    def test_a_clerk_cannot_find_the_reserve_by_trying_prices(self) -> None:
+        lot = self.original(reserve=70)
+        running = self.open_lot(self.gala, reserve=70)
+        for price, warns in (69, True), (70, True), (79, True), (80, False):
+            self.assertEqual(
+                self.warning("POST", f"/auctions/{lot}/copies",
+                             {"bidder": self.bob.name, "price": price}, self.clerk.headers),
+                MAY_BE_BELOW if warns else None)
+            for asked, is_unknown in (lot, warns), (running, True):
+                path = f"/auctions/{asked}/reserve_warning?price={price}"
+                self.assertEqual(self.ask("GET", path, headers=self.clerk.headers),
+                                 {"warning": "may_be_below_reserve" if is_unknown else None})
+        self.ask("GET", f"/auctions/{lot}/reserve_warning?price=5", None, 403, self.bob.headers)
+        for query in "", "?price=x", "?price=1.2.3", "?price=" + "9" * 400:
+            self.ask("GET", f"/auctions/{lot}/reserve_warning{query}", status=400)
+
+    def test_a_declined_copy_is_on_no_statement_and_a_deleted_consignor_gets_none(self) -> None:
+        lot = self.original(seller=self.cy.name)
+        declined = self.copy(lot, self.bob, offer=True)["auction"]["id"]
+        self.ask("POST", f"/auctions/{declined}/offer/decline", {}, 200, self.bob.headers)
+        voided = self.copy(lot, self.bob)["auction"]["id"]
+        path = statement_path(self.gala, self.cy)
+        self.ask("POST", path + "/issue", {})
+        self.correct(voided, "void_result")
+        statement = self.ask("POST", path + "/issue", {})["statement"]
+        self.assertEqual([one["lot_number"] for one in statement["lots"]], ["12"])
+        self.assertEqual((statement["balance"], len(statement["documents"])), (80, 2))
+        self.ask("DELETE", f"/accounts/{self.cy.number}", status=204)
+        self.assertIn("consignor's account is deleted", self.copy(lot, self.bob, 409)["error"])
 
 
 if __name__ == "__main__":

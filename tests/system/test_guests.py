@@ -10,6 +10,7 @@ from harness.gala import GalaTest
 from harness.gavel_process import OPERATOR
 from harness.invoices import invoice_path
 from harness.program import main
+from harness.waiting import wait_for
 
 
 class Guests(GalaTest):
@@ -180,6 +181,50 @@ class Guests(GalaTest):
         self.ask("PATCH", path, {"guests": [{"account": self.clerk.number}]})
         self.ask("DELETE", f"{path}/{self.clerk.number}", None, 403, self.clerk.headers)
         self.ask("GET", "/sales/1/guests", status=404)
+
+    def test_the_audit_log_has_long_lists_whole(self) -> None:
+        made = {"count": 200, "paddles": [f"P{number}" for number in range(200)]}
+        guests = [{"account": account["number"], "limit": 5000}
+                  for account in self.ask("POST", "/accounts", made, 201)["accounts"][:40]]
+        self.enter(*guests)
+
+        def changes() -> list[dict]:
+            return [row.get("change", {}) for row in self.ask("GET", "/audit")["rows"]]
+
+        wait_for(lambda: any("guests" in one for one in changes()), 10, "the row is stored")
+        self.assertIn({"guests": guests}, changes())
+        self.assertIn(made, changes())
+
+    def test_deleting_an_account_warns_of_its_balances_and_tickets(self) -> None:
+        self.sold(self.gala, self.ann, 80, seller=self.cy.name)
+        self.sold(self.sale(rehearsal=True), self.ann, 5)
+        lamp = self.ask("POST", "/auctions", {"name": "Lamp", "starting_bid": 1}, 201)["auction"]
+        self.bid(lamp["id"], self.ann, 5)
+        self.ask("POST", f"/auctions/{lamp['id']}/close")
+        self.order(self.item(price=25, admits=True), self.bob, quantity=2)
+        self.pay(invoice_path(self.gala, self.bob), 50)
+        self.ask("DELETE", "/accounts/1", None, 409, self.ann.headers)
+        for account, headers, expected in (
+                (1, OPERATOR, "has 1 unpaid lot, owes 80.00 GBP"),
+                (1, OPERATOR, "has 1 unpaid lot, owes 80.00 GBP"),  # a repeated request
+                (2, self.bob.headers, "holds 2 tickets"), (3, OPERATOR, "is owed 80.00 GBP")):
+            self.assertEqual(self.warning("DELETE", f"/accounts/{account}", None, headers),
+                             f"the account {expected} in sale {self.gala}")
+        self.assertIsNone(self.warning("DELETE", f"/accounts/{self.clerk.number}"))
+
+    def test_only_its_owner_and_operators_read_what_an_account_has_not_settled(self) -> None:
+        self.order(self.item(price=25, admits=True), self.bob, quantity=2)
+        self.ask("POST", "/accounts/2/merge", {"into": 1})
+        path = "/accounts/1/unsettled"
+        self.assertEqual(self.ask("GET", path, headers=self.ann.headers), {
+            "unpaid_lots": 0,
+            "sales": [{"sale_id": self.gala, "sale_name": "Gala", "currency": "GBP",
+                       "invoice_balance": 50, "statement_balance": 0, "tickets": 2}]})
+        for other in self.cy, self.clerk:
+            self.ask("GET", path, None, 403, other.headers)
+        self.pay(invoice_path(self.gala, self.ann), 50)
+        self.ask("POST", f"/sales/{self.gala}/close")
+        self.assertEqual(self.ask("GET", path)["sales"], [])
 
 
 if __name__ == "__main__":

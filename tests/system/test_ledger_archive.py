@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import test_postgres
 from harness.accounts import ACCOUNTS, people
-from harness.gavel_process import ROOT
+from harness.gavel_process import OPERATOR, ROOT
 from harness.invoices import InvoicesTest, invoice_path
 from harness.program import main
 from harness.waiting import wait_for
@@ -65,6 +65,35 @@ class Archived(ArchiveTest, RestoreTest):
         self.gavel = self.restored(environment={**ACCOUNTS, **self.clock})
         self.assertEqual(everything(), before)
         self.assertEqual(self.archived(), 6)
+
+    def test_tickets_losing_bidders_and_reserves_outlast_the_archive(self) -> None:
+        sale = self.sale(fees={})
+        path = f"/sales/{sale}"
+        self.ask("POST", path + "/items", {"name": "Seat", "price": 25, "admits": True}, 201)
+        self.ask("POST", path + "/items/1/orders", {"quantity": 2, "show_name": True}, 201,
+                 self.ann.headers)
+        lot = self.open_lot(sale, reserve=40)
+        for bidder, amount in (self.bob, 30), (self.ann, 50):
+            self.ask("POST", f"/auctions/{lot}/bid", {"bidder": bidder.name, "amount": amount})
+        self.ask("POST", path + "/close")
+        self.pay(invoice_path(sale, self.ann), 100)
+
+        def everything() -> dict[str, dict]:
+            return {
+                "paddles": self.ask("GET", path + "/paddles?accounts=1,2", headers={}),
+                "reserves": self.ask("GET", f"/reserves?sale_id={sale}"),
+                "warning": self.gavel.call("GET", f"/api/auctions/{lot}/reserve_warning?price=5",
+                                           None, OPERATOR).json,
+                **{name: self.ask("GET", f"{path}/{name}") for name in (
+                    "guests", "guests?paddle=1", "items", "items/1/orders", "givers", "open_work")},
+                "entry": self.ask("PATCH", path + "/guests", {"guests": [{"account": 1}]})}
+
+        before = everything()
+        self.assertEqual([guest.get("tickets") for guest in before["guests"]["guests"]], [2, None])
+        self.wait_days(9, archived=1)
+        for name, after in everything().items():
+            with self.subTest(name):
+                self.assertEqual(after, before[name])
 
     def test_a_provider_id_outlasts_its_ledger_and_a_restore(self) -> None:
         sale = self.settled()

@@ -450,6 +450,7 @@ class OpenAPI(SystemTest):
         for path in (one + "/items", item, item + "/orders", one + "/open_work", one + "/guests"):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
+        self.walk("GET", "/api/accounts/{account}/unsettled", 200, **own)
         self.walk("POST", paper + "/payments", 200,
                   {"amount": 110, "method": "cash",
                    "received_on": time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))},
@@ -483,6 +484,8 @@ class OpenAPI(SystemTest):
                       headers={"Accept": "application/json"})
             self.walk("GET", "/api/reserves", 200, query=f"?sale_id={sale}")
             lot = made.json["results"][0]["response"]["auction"]["id"]
+            self.walk("GET", "/api/auctions/{auction_id}/reserve_warning", 200, query="?price=15",
+                      auction_id=lot)
             self.walk("POST", "/api/auctions/{auction_id}/bid", 200, {"amount": 100},
                       auction_id=lot)
             self.walk("POST", "/api/auctions/{auction_id}/close", 200, {}, auction_id=lot)

@@ -25,6 +25,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(items_handler(submitter_, courier_));
     add(guests_handler(submitter_, people_));
     add(open_work_handler(submitter_.house()));
+    add(reserves_handler(submitter_.house()));
     add(settlement_handler(submitter_));
     add(transactions_handler(submitter_));
     add(settings_handler(submitter_));

@@ -79,6 +79,16 @@ bool has_staff_role(const json& account) {
     return is_staff(parse_role(text_member(account, "role")).value_or(Role::manager));
 }
 
+// Wraps `respond`, so that its response repeats the Gavel-Warning of an earlier step.
+Responder with_warning_of(const Response& earlier, const Responder& respond) {
+    const auto found = earlier.headers.find("Gavel-Warning");
+    if (!found) return respond;
+    return Responder([respond, warning = std::string(*found)](Response response) {
+        response.headers.set("Gavel-Warning", warning);
+        respond(std::move(response));
+    });
+}
+
 void require_own_or_operator(const CallerAccount& caller, AccountNumber account) {
     if (caller.number == account || caller.is_operator()) return;
     throw HTTPError({403, "other_account"}, "you can do this only for your own account");
@@ -677,7 +687,10 @@ AfterCheck AccountsAPI::delete_account(const JSONRequest& request) {
     // The write is repeated if its answer is lost, and the first attempt may have ended the cookie.
     const auto go_on = [this, request, number, erase_name](const Responder& answer,
                                                            Response marked) {
-        if (marked.status != 401) return with_object(answer, erase_name)(std::move(marked));
+        if (marked.status != 401) {
+            const Responder warning = with_warning_of(marked, answer);
+            return with_object(warning, erase_name)(std::move(marked));
+        }
         JSONRequest by_house = request;
         by_house.set_caller({.is_house = true});
         read_account(by_house, number, false, answer,

@@ -140,6 +140,8 @@ std::vector<Route> rest_routes() {
         {"GET", "/api/auctions/<auction_id>/live", by_log(desk), unaudited, &RelayAPI::read_secret},
         {"GET", "/api/auctions/<auction_id>/reserve", by_log(consignors), unaudited,
          &RelayAPI::read_secret},
+        {"GET", "/api/auctions/<auction_id>/reserve_warning", by_log(desk), unaudited,
+         &RelayAPI::read_secret},
         {"GET", "/api/reserves", by_log(consignors), unaudited, &RelayAPI::read_secret},
 
         // Sales. For the staff, the responses also include the commission.
@@ -359,6 +361,8 @@ std::vector<Route> rest_routes() {
          audited("role state limit messages paddle"), &AccountsAPI::change_account},
         {"DELETE", "/api/accounts/<account>", active_accounts, audited(),
          &AccountsAPI::delete_account},
+        {"GET", "/api/accounts/<account>/unsettled", by_log(any_account), unaudited,
+         &RelayAPI::read_secret},
         {"PUT", "/api/accounts/<account>/address", active_accounts, audited(),
          &AccountsAPI::set_address},
         {"PUT", "/api/accounts/<account>/email", desk, audited(), &AccountsAPI::give_email},

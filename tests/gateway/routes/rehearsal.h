@@ -191,6 +191,7 @@ class Rehearsal {
         if (key.ends_with("/items") || key.ends_with("<item_id>")) return with({{"name", "Seat"}});
         if (key.ends_with("/copies")) return with(others, 404);  // the lot has no sale
         if (key.ends_with("/screen")) return with({{"show", "sponsors"}});
+        if (key.ends_with("/reserve_warning")) return {path + "?price=5"};
         if (key.ends_with("/paddles")) return {path + "?accounts=1"};
         if (key.ends_with("/guests")) return with({{"guests", {{{"account", other.number}}}}});
         if (key.ends_with("/guests/<account>")) {

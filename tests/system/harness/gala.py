@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from harness.accounts import ACCOUNTS, Person, people
+from harness.gavel_process import OPERATOR
 from harness.invoices import ItemsTest
 
 
@@ -29,6 +31,13 @@ class GalaTest(ItemsTest):
     def act(self, lot: str, act: str, status: int = 200, **fields: Any) -> dict:
         body = {"act": act, "sequence": self.lot(lot)["live"]["sequence"], **fields}
         return self.ask("POST", f"/auctions/{lot}/live", body, status, self.clerk.headers)
+
+    def warning(self, method: str, path: str, body: Any = None,
+                headers: Mapping[str, str] = OPERATOR) -> str | None:
+        """The Gavel-Warning of a request that must succeed."""
+        answer = self.gavel.call(method, "/api" + path, body, headers)
+        self.assertLess(answer.status, 300, answer)
+        return answer.headers.get("gavel-warning")
 
     def proof(self, lot: str) -> str:
         return self.gavel.call("GET", f"/api/auctions/{lot}/proof").body.decode()

@@ -13,6 +13,7 @@
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/bound_accounts.h"
 #include "services/auction/api/cards/saved_card_json.h"
+#include "services/auction/api/guests/deletion_warning.h"
 #include "services/auction/api/guests/guest_json.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
@@ -154,6 +155,8 @@ class AccountsHandler : public JSONRequestHandler {
         route("POST", "/accounts", internal(AnsweredBy::leader), &AccountsHandler::create_accounts);
         route("GET", "/accounts/<account>", internal(AnsweredBy::leader),
               &AccountsHandler::get_account);
+        route("GET", "/accounts/<account>/unsettled", internal(AnsweredBy::leader),
+              &AccountsHandler::get_unsettled);
         route("PATCH", "/accounts/<account>", internal(AnsweredBy::leader),
               &AccountsHandler::set_account);
         route("POST", "/accounts/<account>/merge", internal(AnsweredBy::leader),
@@ -319,6 +322,14 @@ class AccountsHandler : public JSONRequestHandler {
         });
     }
 
+    void get_unsettled(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller = caller_of(request);
+        const AccountNumber number = number_in_path(request);
+        require(submitter_.mode(), Right::credentials, caller,
+                number == caller.number ? Relation::self : Relation::other);
+        answer_with_unsettled(house_, number, respond);
+    }
+
     // Those of house_account are the links that create accounts, and those to accounts of the
     // staff. Clerks get the links that they could have made.
     Response list_credentials(const JSONRequest& request) {
@@ -409,22 +420,29 @@ class AccountsHandler : public JSONRequestHandler {
         if (deletes && accounts().find(change.account)->state == AccountState::deleted) {
             // The caller repeats the deletion because the name was not erased.
             require(submitter_.mode(), Right::credentials, caller, Relation::other);
-            return respond(
+            return with_deletion_warning(house_, change.account, respond)(
                 JSONResponse::rendered(200, accounts_json({change.account}, caller.number)));
         }
         if (caller.number == change.account) check_own_change(change, caller);
         const auto render = [this, reader = caller.number](const Outcome& outcome) {
             return JSONResponse::rendered(200, accounts_json({outcome.account}, reader));
         };
+        if (!deletes) return submitter_.submit(request, change, on_success(render), respond);
         const auto submit = [this, request, change, render, respond](bool is_bound) {
-            if (!is_bound) return submitter_.submit(request, change, on_success(render), respond);
-            throw HTTPError({409, "account_bound"},
-                            "an account cannot be deleted while it sells a lot, may win one, owes "
-                            "money, has a credit or holds an unpaid order, or within 30 days after "
-                            "it has won; ask an operator");
+            if (is_bound) {
+                throw HTTPError({409, "account_bound"},
+                                "an account cannot be deleted while it sells a lot, may win one, "
+                                "owes money, has a credit or holds an unpaid order, or within 30 "
+                                "days after it has won; ask an operator");
+            }
+            const Responder warning = with_deletion_warning(house_, change.account, respond);
+            try {
+                submitter_.submit(request, change, on_success(render), warning);
+            } catch (const HTTPError& error) {
+                warning(JSONResponse::error(error));
+            }
         };
-        const bool leaves =
-            deletes && caller.number == change.account && !is_active_operator(change.account);
+        const bool leaves = caller.number == change.account && !is_active_operator(change.account);
         if (!leaves || has_recent_stake(book(), change.account)) return submit(leaves);
         find_open_business(house_, change.account, respond, submit);
     }

@@ -1,8 +1,6 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "common/base/json_text.h"
-#include "common/base/json_writer.h"
 #include "common/http/client/forwarding.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/auction_list.h"
@@ -23,9 +21,6 @@ class AuctionsHandler : public JSONRequestHandler {
         route("GET", "/auctions", internal(AnsweredBy::any_node), &AuctionsHandler::list_auctions);
         route("GET", "/auctions/<auction_id>", internal(AnsweredBy::any_node),
               &AuctionsHandler::get_auction);
-        route("GET", "/auctions/<auction_id>/reserve", internal(AnsweredBy::any_node),
-              &AuctionsHandler::get_reserve);
-        route("GET", "/reserves", internal(AnsweredBy::any_node), &AuctionsHandler::list_reserves);
         route("PATCH", "/auctions/<auction_id>", internal(AnsweredBy::leader),
               &AuctionsHandler::edit_auction);
         route("POST", "/auctions/<auction_id>/close", internal(AnsweredBy::leader),
@@ -48,51 +43,6 @@ class AuctionsHandler : public JSONRequestHandler {
                           sale == nullptr ? read_new_auction(request.object())
                                           : read_new_lot(request.object(), *sale),
                           submitter_.render_auction(request, 201), respond);
-    }
-
-    // Only operators and the lot's consignor may read the reserve.
-    Response get_reserve(const JSONRequest& request) {
-        const CallingAccount caller = find_account(
-            request.caller(), house_.live().book().accounts(), house_.clock().now_us());
-        require(AccessMode::accounts, Right::close, caller, Relation::self);
-        const Auction* const auction = house_.live().find(auction_id_of(request));
-        if (auction == nullptr) throw HTTPError(404, "auction not found");
-        const AuctionRules& rules = auction->rules_or_plain();
-        const bool is_own =
-            house_.live().book().accounts().is_one_person(rules.seller, caller.name());
-        require(AccessMode::accounts, Right::close, caller,
-                is_own ? Relation::self : Relation::other);
-        std::string body = R"({"reserve":)";
-        if (rules.reserve) append_json_money(body, *rules.reserve);
-        return JSONResponse::rendered(200, body + (rules.reserve ? "}" : "null}"));
-    }
-
-    // Lists the reserves that the caller may read: those of the lots of the requested sale or,
-    // without a sale, those of the unfinished lots that belong to no sale.
-    Response list_reserves(const JSONRequest& request) {
-        const AuctionBook& book = house_.live().book();
-        const CallingAccount caller =
-            find_account(request.caller(), book.accounts(), house_.clock().now_us());
-        require(AccessMode::accounts, Right::close, caller, Relation::self);
-        const SaleId sale_id = read_sale_query(request).value_or(0);
-        if (sale_id != 0 && book.sales().find(sale_id) == nullptr) {
-            throw HTTPError(404, no_sale_message);
-        }
-        const std::string own = caller.name();
-        std::string body = R"({"reserves":)";
-        {
-            JSONObject reserves(body);
-            for (const auto& auction : book.auctions()) {
-                if (auction->sale_id() != sale_id || !auction->rule_state) continue;
-                if (sale_id == 0 && is_over(auction->status)) continue;
-                const AuctionRules& rules = auction->rule_state->rules;
-                if (!rules.reserve || (caller.role != Role::manager &&
-                                       !book.accounts().is_one_person(rules.seller, own)))
-                    continue;
-                reserves.money(std::to_string(auction->id), *rules.reserve);
-            }
-        }
-        return JSONResponse::rendered(200, body + '}');
     }
 
     void list_auctions(const JSONRequest& request, const Responder& respond) {

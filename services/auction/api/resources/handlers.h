@@ -21,6 +21,9 @@ inline constexpr std::uint64_t any_index = ~0ULL;
 // Creates, reads, edits and ends auctions.
 std::unique_ptr<JSONRequestHandler> auctions_handler(Submitter& submitter);
 
+// The secret reserves of lots, and whether a price is below one.
+std::unique_ptr<JSONRequestHandler> reserves_handler(AuctionHouse& house);
+
 // Bids, purchases and retractions.
 std::unique_ptr<JSONRequestHandler> bids_handler(Submitter& submitter);
 

@@ -2,7 +2,9 @@
 
 #include "common/base/json_writer.h"
 #include "services/auction/api/answers.h"
+#include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/rules_engine.h"
 #include "services/auction/json/live_json.h"
 
 namespace gavel::auction {
@@ -22,10 +24,13 @@ class LiveHandler : public JSONRequestHandler {
     void take_act(const JSONRequest& request, const Responder& respond) {
         ActLive act = read_live_act(request.object());
         act.auction_id = auction_id_of(request);
-        const auto render = [this, lean = request.prefers_minimal()](const Outcome& outcome) {
+        Render render = [this, lean = request.prefers_minimal()](const Outcome& outcome) {
             return with_present_lot(outcome, lean);
         };
-        submitter_.submit(request, std::move(act), render, respond);
+        if (act.move.act == LiveAct::pass_out) {
+            render = with_reserve_warning(house_, request, hammer_price, std::move(render));
+        }
+        submitter_.submit(request, std::move(act), std::move(render), respond);
     }
 
     // Responds with the lot's current state, even after a refusal or a repeated request, because

@@ -2,8 +2,10 @@
 #include <utility>
 
 #include "services/auction/api/answers.h"
+#include "services/auction/api/reserve_warning.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/api/settlements.h"
+#include "services/auction/book/rules_engine.h"
 #include "services/auction/json/input_fields.h"
 #include "services/auction/json/sale_input.h"
 #include "services/contract/input.h"
@@ -11,6 +13,15 @@
 
 namespace gavel::auction {
 namespace {
+
+Money price_of_last_offer(const Auction& lot) {
+    const bool has_offer = lot.settlement && !lot.settlement->offers.empty();
+    return has_offer ? lot.settlement->offers.back().price : Money();
+}
+
+Money price_of_copy(const Auction& copy) {
+    return copy.starting_bid;
+}
 
 class SettlementHandler : public JSONRequestHandler {
   public:
@@ -41,7 +52,10 @@ class SettlementHandler : public JSONRequestHandler {
                                     limits::lot_offer_seconds)};
         if (const auto price = Fields(request.object()).find("price")) offer.price = price->money();
         if (recall({id}, request, offer, respond)) return;
-        submitter_.submit(request, offer, submitter_.render_auction(request, 200), respond);
+        submitter_.submit(request, offer,
+                          with_reserve_warning(house_, request, price_of_last_offer,
+                                               submitter_.render_auction(request, 200)),
+                          respond);
     }
 
     void copy_lot(const JSONRequest& request, const Responder& respond) {
@@ -57,7 +71,10 @@ class SettlementHandler : public JSONRequestHandler {
             throw bad_request("seconds is allowed only with offer: true");
         }
         if (recall({copy.auction_id}, request, copy, respond)) return;
-        submitter_.submit(request, copy, submitter_.render_auction(request, 201), respond);
+        submitter_.submit(request, copy,
+                          with_reserve_warning(house_, request, price_of_copy,
+                                               submitter_.render_auction(request, 201)),
+                          respond);
     }
 
     template <bool accepts>
@@ -73,8 +90,11 @@ class SettlementHandler : public JSONRequestHandler {
         CorrectAuction correction = read_correction(request.object());
         correction.auction_id = id;
         if (recall({id}, request, correction, respond)) return;
-        submitter_.submit(request, std::move(correction), submitter_.render_auction(request, 200),
-                          respond);
+        Render render = submitter_.render_auction(request, 200);
+        if (correction.kind == CorrectionKind::award) {
+            render = with_reserve_warning(house_, request, hammer_price, std::move(render));
+        }
+        submitter_.submit(request, std::move(correction), std::move(render), respond);
     }
 
     void mark_settlement(const JSONRequest& request, const Responder& respond) {

@@ -1,0 +1,149 @@
+#include "services/auction/api/guests/deletion_warning.h"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/json.h"
+#include "services/auction/api/answers.h"
+#include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/api/settlements.h"
+#include "services/auction/book/guests/tickets.h"
+#include "services/auction/book/sums/positions.h"
+#include "services/contract/input.h"
+#include "services/contract/limits.h"
+
+namespace gavel::auction {
+namespace {
+
+struct UnsettledSale {
+    const Sale* sale = nullptr;
+    Units invoice_balance = 0;
+    Units statement_balance = 0;
+    std::int64_t tickets = 0;
+};
+
+// A ledger is archived only when its sale is closed and settled, so the book has all that matter.
+std::vector<UnsettledSale> unsettled_sales(const AuctionBook& book, AccountNumber holder) {
+    const std::int64_t now_us = book.public_clock().at(book.time_us());
+    std::vector<UnsettledSale> found;
+    for (const auto& [id, sale] : book.sales().all()) {
+        if (sale.details.is_rehearsal) continue;
+        UnsettledSale one{&sale};
+        for (const AccountNumber number : book.accounts().numbers_of(holder)) {
+            const Party& party = sale.ledger.party({number});
+            one.invoice_balance += balance_of(sale, party);
+            one.statement_balance += proceeds_of(sale, party).total() - sum_of(party.payouts);
+        }
+        if (sale.state != SaleState::closed || sale.details.announcement.starts_at_us > now_us) {
+            one.tickets = tickets_of(sale, book.accounts(), holder);
+        }
+        if (one.invoice_balance != 0 || one.statement_balance != 0 || one.tickets != 0) {
+            found.push_back(one);
+        }
+    }
+    return found;
+}
+
+std::int64_t unpaid_lots_on(const nlohmann::json& page) {
+    std::int64_t count = 0;
+    for (const auto& winner : page.at("winners")) {
+        for (const auto& lot : winner.at("lots")) {
+            const bool is_paid =
+                lot.contains("settlement") && lot.at("settlement").contains("paid_at");
+            if (!lot.contains("sale_id") && !is_paid) ++count;
+        }
+    }
+    return count;
+}
+
+// Counts the account's unpaid lots outside sales, which have no invoice and can be archived. Passes
+// nothing to `then` if the archive cannot be read.
+void count_unpaid_lots(AuctionHouse& house, AccountNumber number,
+                       const std::function<void(std::optional<std::int64_t>)>& then,
+                       std::optional<AuctionId> after = {}, std::int64_t earlier = 0) {
+    SettlementQuery query;
+    query.bidder = name_of_account(number);
+    query.is_public = true;  // it then reads no ledgers
+    query.after = after;
+    query.limit = limits::max_settlement_page;
+    const auto take_page = [&house, number, then, earlier](const Response& response) {
+        if (response.status != 200) return then(std::nullopt);
+        const nlohmann::json page = parse_json(response.body);
+        const std::int64_t count = earlier + unpaid_lots_on(page);
+        const auto next = parse_id(text_member(page, "next"));
+        if (!next) return then(count);
+        count_unpaid_lots(house, number, then, next, count);
+    };
+    answer_with_settlement(house, query, Responder(take_page));
+}
+
+std::string counted_text(std::int64_t count, const char* noun) {
+    return std::to_string(count) + ' ' + noun + (count == 1 ? "" : "s");
+}
+
+// "the account owes 80.00 EUR in sale 3, holds 2 tickets in sale 4"; "" if all is settled.
+std::string deletion_warning(const std::vector<UnsettledSale>& sales,
+                             std::optional<std::int64_t> unpaid_lots) {
+    std::vector<std::string> facts;
+    if (!unpaid_lots) facts.emplace_back("may have unpaid lots in the archive");
+    if (unpaid_lots > 0) facts.push_back("has " + counted_text(*unpaid_lots, "unpaid lot"));
+    for (const UnsettledSale& one : sales) {
+        const Currency& currency = one.sale->details.currency;
+        const std::string place = " in sale " + std::to_string(one.sale->id);
+        for (const Units debt : {one.invoice_balance, -one.statement_balance}) {
+            if (debt == 0) continue;
+            std::string fact = debt > 0 ? "owes " : "is owed ";
+            append_units(fact, debt > 0 ? debt : -debt, currency);
+            facts.push_back(fact + ' ' + currency.code + place);
+        }
+        if (one.tickets != 0)
+            facts.push_back("holds " + counted_text(one.tickets, "ticket") + place);
+    }
+    if (facts.size() > limits::max_deletion_warnings) {
+        facts.resize(limits::max_deletion_warnings);
+        facts.emplace_back("and more");
+    }
+    std::string text;
+    for (const std::string& fact : facts) text += (text.empty() ? "the account " : ", ") + fact;
+    return text;
+}
+
+}  // namespace
+
+void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Responder& respond) {
+    count_unpaid_lots(house, number, [&house, number, respond](std::optional<std::int64_t> lots) {
+        if (!lots) return respond(archive_unavailable());
+        std::string body = R"({"sales":[)";
+        for (const UnsettledSale& one : unsettled_sales(house.live().book(), number)) {
+            SaleObject row(body, *one.sale);
+            row.text("sale_id", std::to_string(one.sale->id));
+            row.text("sale_name", one.sale->details.name);
+            row.text("currency", one.sale->details.currency.code);
+            row.units("invoice_balance", one.invoice_balance);
+            row.units("statement_balance", one.statement_balance);
+            row.number("tickets", one.tickets);
+        }
+        respond(JSONResponse::rendered(200,
+                                       body + R"(],"unpaid_lots":)" + std::to_string(*lots) + '}'));
+    });
+}
+
+Responder with_deletion_warning(AuctionHouse& house, AccountNumber number,
+                                const Responder& respond) {
+    return Responder([&house, number, respond](Response response) {
+        if (response.status != 200) return respond(std::move(response));
+        const auto deleted = std::make_shared<Response>(std::move(response));
+        count_unpaid_lots(house, number, [=, &house](std::optional<std::int64_t> lots) {
+            const std::string warning =
+                deletion_warning(unsettled_sales(house.live().book(), number), lots);
+            if (!warning.empty()) deleted->headers.set("Gavel-Warning", warning);
+            respond(std::move(*deleted));
+        });
+    });
+}
+
+}  // namespace gavel::auction

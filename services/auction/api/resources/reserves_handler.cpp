@@ -1,0 +1,124 @@
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "common/base/json.h"
+#include "common/base/json_text.h"
+#include "common/base/json_writer.h"
+#include "services/auction/api/answers.h"
+#include "services/auction/api/auction_list.h"
+#include "services/auction/api/reserve_warning.h"
+#include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/rules_engine.h"
+#include "services/auction/json/input_fields.h"
+#include "services/contract/input.h"
+
+namespace gavel::auction {
+namespace {
+
+class ReservesHandler : public JSONRequestHandler {
+  public:
+    explicit ReservesHandler(AuctionHouse& house)
+        : JSONRequestHandler("auction_service"), house_(house) {
+        route("GET", "/auctions/<auction_id>/reserve", internal(AnsweredBy::any_node),
+              &ReservesHandler::get_reserve);
+        route("GET", "/auctions/<auction_id>/reserve_warning", internal(AnsweredBy::any_node),
+              &ReservesHandler::get_warning);
+        route("GET", "/reserves", internal(AnsweredBy::any_node), &ReservesHandler::list_reserves);
+    }
+
+  private:
+    struct Reserve {
+        std::string seller;
+        Money amount;
+    };
+    using Reserves = std::map<AuctionId, Reserve>;
+
+    const AuctionBook& book() const { return house_.live().book(); }
+    CallingAccount caller_of(const JSONRequest& request) const {
+        return find_account(request.caller(), book().accounts(), house_.clock().now_us());
+    }
+    const Auction& lot_of(const JSONRequest& request) const {
+        const Auction* const lot = house_.live().find(auction_id_of(request));
+        if (lot == nullptr) throw HTTPError(404, "auction not found");
+        return *lot;
+    }
+
+    // Only operators and the lot's consignor may read the reserve.
+    Response get_reserve(const JSONRequest& request) {
+        const CallingAccount caller = caller_of(request);
+        require(AccessMode::accounts, Right::close, caller, Relation::self);
+        const AuctionRules& rules = lot_of(request).rules_or_plain();
+        const bool is_own = book().accounts().is_one_person(rules.seller, caller.name());
+        require(AccessMode::accounts, Right::close, caller,
+                is_own ? Relation::self : Relation::other);
+        std::string body = R"({"reserve":)";
+        if (rules.reserve) append_json_money(body, *rules.reserve);
+        return JSONResponse::rendered(200, body + (rules.reserve ? "}" : "null}"));
+    }
+
+    Response get_warning(const JSONRequest& request) {
+        const CallingAccount caller = caller_of(request);
+        require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
+        const Auction& lot = lot_of(request);
+        const std::string text(request.query("price").value_or(""));
+        const bool is_numeric = text.find_first_not_of("0123456789.") == std::string::npos;
+        const nlohmann::json price = is_numeric ? try_parse_json(text) : nlohmann::json();
+        const ReserveWarning warning = reserve_warning(lot, Field{price, "price"}.money(), caller);
+        if (warning == ReserveWarning::none) return JSONResponse(200, {{"warning", nullptr}});
+        if (warning == ReserveWarning::may_be_below) {
+            return JSONResponse(200, {{"warning", "may_be_below_reserve"}});
+        }
+        std::string body = R"({"warning":"below_reserve","reserve":)";
+        append_json_money(body, agreed_reserve(lot).value());
+        return JSONResponse::rendered(200, body + '}');
+    }
+
+    // Lists the reserves that the caller may read: those of the lots of the requested sale or,
+    // without a sale, those of the unfinished lots that belong to no sale.
+    void list_reserves(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller = caller_of(request);
+        require(AccessMode::accounts, Right::close, caller, Relation::self);
+        const SaleId sale_id = read_sale_query(request).value_or(0);
+        const Sale* const sale = book().sales().find(sale_id);
+        if (sale_id != 0 && sale == nullptr) throw HTTPError(404, no_sale_message);
+        const auto found = std::make_shared<Reserves>();
+        const auto note = [found](const Auction& lot) {
+            const AuctionRules& rules = lot.rules_or_plain();
+            if (rules.reserve) (*found)[lot.id] = {rules.seller, *rules.reserve};
+        };
+        for (const auto& lot : book().auctions()) {
+            if (lot->sale_id() == sale_id && (sale_id != 0 || !is_over(lot->status))) note(*lot);
+        }
+        if (sale == nullptr) return respond(readable(*found, caller));
+        visit_archived(house_, archived_lots(book(), *sale), note, [=, this](bool is_complete) {
+            respond(is_complete ? readable(*found, caller) : archive_unavailable());
+        });
+    }
+
+    Response readable(const Reserves& all, const CallingAccount& caller) const {
+        const std::string own = caller.name();
+        std::string body = R"({"reserves":)";
+        {
+            JSONObject reserves(body);
+            for (const auto& [id, reserve] : all) {
+                if (caller.role == Role::manager ||
+                    book().accounts().is_one_person(reserve.seller, own)) {
+                    reserves.money(std::to_string(id), reserve.amount);
+                }
+            }
+        }
+        return JSONResponse::rendered(200, body + '}');
+    }
+
+    AuctionHouse& house_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> reserves_handler(AuctionHouse& house) {
+    return std::make_unique<ReservesHandler>(house);
+}
+
+}  // namespace gavel::auction
