@@ -170,3 +170,44 @@ scenario('the other bidders of a sold lot are sold or offered copies', async (ro
   await office.confirm(room.texts.staff.makeCopy);
   assert.equal((await room.operator.request('GET', '/api/sales')).sales.at(-1).lot_count, 1);
 });
+
+scenario('the page asks before a cheap copy, and before a debtor is deleted', async (room) => {
+  const [ann, bob] = [await room.list('Ann'), await room.list('Bob', { paddle: '102' })];
+  const lot = await room.operator.createAuction({
+    name: 'Dinner', starting_bid: 10, reserve: 500, sale_id: room.sale.id,
+  });
+  await room.api('POST', 'open', {});
+  const { item } = await room.api('POST', 'items', { name: 'Seat', price: 25, admits: true });
+  await room.api('POST', `items/${item.id}/orders`, { bidder: `#${bob.number}`, quantity: 2 });
+  await bob.placeBid(lot.id, 100);
+  await ann.placeBid(lot.id, 600);
+  await room.operator.request('POST', `/api/auctions/${lot.id}/close`, {});
+  const desk = await room.visit('Cleo', 'clerk', `#/auctions/${lot.id}`);
+  await desk.press(room.texts.copies.title);
+  for (const answer of ['Cancel', 'Use this price']) {
+    await desk.press('Sell now: Bob (Paddle 102)');
+    await desk.shows('dialog:last-of-type', '€100.00 may be below it');
+    await desk.press(answer);
+  }
+  await desk.shows('.copy-bidders', 'Sold as lot 1A');
+
+  const office = await room.visit('Otto', 'operator', '#/operators/people');
+  await office.page.getByRole('row', { name: /Bob/ }).getByRole('button').click();
+  await office.press('Delete');
+  await office.shows('dialog:last-of-type', 'still owes €150.00', 'holds 2 tickets');
+  await office.inspect('delete-debtor');
+  await office.press('Delete anyway');
+  await room.expectGuests('state', ['active', 'deleted']);
+
+  const { accounts } = await room.operator.request('POST', '/api/accounts', { count: 40 });
+  const guests = accounts.map(({ number }) => ({ account: number, limit: 5000 }));
+  await room.api('PATCH', 'guests', { guests });
+  await eventually(async () => {
+    const { rows } = await room.operator.request('GET', '/api/audit');
+    assert.ok(rows.some(({ change }) => change?.guests?.length === guests.length));
+  });
+  await office.go('#/operators/audit');
+  await office.part('.audit-change summary').click();
+  await office.shows('details.audit-change', JSON.stringify(guests.at(-1)));
+  await office.inspect('audit-list');
+});

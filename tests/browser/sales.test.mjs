@@ -365,7 +365,9 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   await dashboard.go('#/operators/settlement');
   await shown(page.getByRole('row', { name: /Lamp/ })).getByRole('button').click();
   await dialog.getByLabel('Price').fill('90');
-  await finish(dashboard, 'Offer it');
+  await press(dialog, 'Offer it');
+  await expectText(dialog.last(), /£90\.00 is below the reserve of £/);
+  await finish(dashboard, 'Use this price');
   await ann.request('POST', `/api/auctions/${lamp.id}/offer/accept`, {});
   await dashboard.openPage('Checkout');
   await expectText(shown(page.locator('.party-list td')), '£90.00\n£45.00\n£80.00');

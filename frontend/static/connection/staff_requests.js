@@ -24,6 +24,7 @@ const REFUSALS = {
   seller_bids: texts.correcting.sellerBids,
   not_sold: texts.correcting.notSold,
   reserve_rises: texts.correcting.reserveRises,
+  consignor_deleted: texts.copies.consignorDeleted,
   not_own_entry: texts.correcting.notOwnEntry,
   fees_rise: texts.fees.rise,
   above_balance: texts.checkout.aboveBalance,
@@ -74,7 +75,7 @@ async function sendToLot(path, fields, onRetry, ifMatch = null) {
  * @template Result
  * @param {Promise<Result>} writing
  */
-async function explained(writing) {
+export async function explained(writing) {
   try {
     return await writing;
   } catch (error) {
@@ -281,6 +282,21 @@ export async function changePaper(method, path, fields, onRetry, tag = null) {
  */
 export function isOutdated(error) {
   return error instanceof RequestError && error.status === 412;
+}
+
+/**
+ * Null if the route is unknown. During an upgrade, a node of an earlier release may answer.
+ * @template Answer
+ * @param {string} path
+ * @returns {Promise<Answer | null>}
+ */
+export async function readIfServed(path) {
+  try {
+    return await read(path);
+  } catch (error) {
+    if (error instanceof RequestError && error.status === 404) return null;
+    throw error;
+  }
 }
 
 /**

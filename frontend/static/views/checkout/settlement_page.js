@@ -21,6 +21,7 @@ import { displayName } from '../../state/account_names.js';
 import { labelOf, resembling } from '../../state/people.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
+import { confirmPrice } from '../corrections/reserve_question.js';
 import { saleHash } from '../frame/page_sale.js';
 import { CheckoutFrame } from './checkout_frame.js';
 import { reminderButton } from './reminders.js';
@@ -229,9 +230,12 @@ export class SettlementPage {
             : texts.bid.soldTo({ name: winner, price: money(lot.price) }),
           texts.settlement.offerHint, field.root],
         read: () => field.read({ currency }) ?? null,
-        send: (price, onRetry) => changeAuction(lot.auction_id, 'offer', {
-          bidder: next.bidder, price: price === next.price ? undefined : price,
-        }, onRetry),
+        send: async (price, onRetry) => {
+          if (!await confirmPrice(lot.auction_id, price, currency)) return null;
+          return changeAuction(lot.auction_id, 'offer', {
+            bidder: next.bidder, price: price === next.price ? undefined : price,
+          }, onRetry);
+        },
       });
       await this.#refresh.now();
     }, 'link-button');

@@ -78,6 +78,7 @@ export function stageHalt(lot) {
 export function refusalHalt(error, lot) {
   switch (error.code) {
     case 'wrong_stage': return stageHalt(lot);
+    case 'consignor_deleted': return new Halt(texts.copies.consignorDeleted);
     case 'block_taken': return new Halt(texts.clerk.stillOnBlock);
     case 'below_ask': return new Halt(texts.clerk.belowAsk({ ask: askWords(lot) }),
       { offer: 'ask' });

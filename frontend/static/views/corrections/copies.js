@@ -4,6 +4,7 @@
 import { findBidder } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
+import { explained } from '../../connection/staff_requests.js';
 import { auctionPath, write } from '../../connection/writes.js';
 import { formatMoney } from '../../format/locale.js';
 import { COPY_BIDDERS_SHOWN } from '../../limits.js';
@@ -19,6 +20,7 @@ import { isCopyOf } from '../../state/copies.js';
 import { ROOM } from '../../state/live.js';
 import { texts } from '../../texts/staff_texts.js';
 import { bestBids } from './award.js';
+import { confirmPrice } from './reserve_question.js';
 
 /** @typedef {{bidder: string, amount: number}} Buyer */
 
@@ -144,6 +146,7 @@ export class CopiesDialog {
     if (this.#status.busy) return;
     this.#status.follow(async (onRetry) => {
       const bidder = await findBuyer();
+      if (!await confirmPrice(this.#lot.id, price, this.#lot.currency)) return '';
       const copy = await sendCopy(this.#lot.id, { bidder, price, offer }, onRetry);
       if (copy === null) return '';
       const number = copy.lot_number ?? '';
@@ -167,7 +170,7 @@ export class CopiesDialog {
 async function sendCopy(id, fields, onRetry) {
   try {
     /** @type {{answer: Api.OneAuction}} */
-    const { answer } = await write('POST', `${auctionPath(id)}/copies`, fields, onRetry);
+    const { answer } = await explained(write('POST', `${auctionPath(id)}/copies`, fields, onRetry));
     return answer.auction;
   } catch (error) {
     if (!(error instanceof RequestError) || error.code !== 'over_limit'

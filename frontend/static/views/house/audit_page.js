@@ -38,6 +38,8 @@ const ACTIONS = [
   [/^POST \/api\/auctions\/(\d+)\/cancel$/, texts.operators.didCancel],
   [/^POST \/api\/auctions\/(\d+)\/retract$/, texts.operators.didRetract],
   [/^POST \/api\/auctions\/(\d+)\/offer$/, texts.operators.didOffer],
+  [/^POST \/api\/auctions\/(\d+)\/copies$/, texts.operators.didCopy],
+  [/^PATCH \/api\/sales\/(\d+)\/guests$/, texts.operators.didChangeGuests],
   [/^POST \/api\/auctions\/(\d+)\/corrections$/, texts.operators.didCorrect],
   [/^POST \/api\/sales$/, texts.operators.didCreateSale],
   [/^PATCH \/api\/sales\/(\d+)$/, texts.operators.didChangeSale],
@@ -176,18 +178,29 @@ export class AuditPage {
     const [pattern, words] = ACTIONS.find(([known]) => known.test(request)) ?? [/^/, request];
     const [, id, item] = pattern.exec(request);
     const what = text(typeof words === 'string' ? words : words({ id, item }));
-    const shown = (value) => (value instanceof Object ? JSON.stringify(value) : value ?? '–');
-    const values = Object.entries(change ?? {})
-      .map(([name, value]) => `${name}: ${text(shown(value))}`).join(', ');
     return this.#table.row([
       timeElement(time),
       account === null ? '–' : dataText(text(displayName(`#${account}`))),
       [dataText(count > 1 ? texts.operators.times({ action: what, count: formatWhole(count) })
         : what),
-        element('span', { className: 'audit-change data', textContent: values })],
+        changeOf(change ?? {})],
       status < REFUSED_FROM ? String(status)
         : element('span', { className: 'state', textContent: String(status) }),
       dataText(text(address)),
     ], status < REFUSED_FROM ? '' : 'bad');
   }
+}
+
+/**
+ * The values of a request. Long ones, such as a list of guests, are shown whole on request.
+ * @param {Record<string, unknown>} change
+ */
+function changeOf(change) {
+  const values = Object.entries(change).map(([name, value]) => (
+    `${name}: ${value instanceof Object ? JSON.stringify(value) : value ?? '–'}`));
+  const whole = values.join(', ');
+  const textContent = values.map((value) => shortened(value, TEXT_SHOWN)).join(', ');
+  const className = 'audit-change data';
+  return textContent === whole ? element('span', { className, textContent })
+    : element('details', { className }, element('summary', { textContent }), whole);
 }

@@ -12,6 +12,7 @@ import { nameProblem } from '../../state/identity.js';
 import { ownPaddleOf, paddleProblem, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { offerToVoidBids } from '../corrections/open_bids.js';
+import { confirmDeletion } from './deletion_question.js';
 import { askToMerge, mayMerge } from './merge_dialog.js';
 import { LimitField, RoleField } from '../guest_fields/account_fields.js';
 
@@ -176,16 +177,12 @@ class AccountDialog {
     });
   }
 
-  async #remove(name) {
-    const sure = await confirm({
-      title: texts.operators.removeQuestion({ name }), action: texts.operators.remove, danger: true,
-      body: element('p', { textContent: texts.operators.removeWarning }),
-    });
-    if (!sure) return;
-    this.#status.follow((onRetry) => write('DELETE', this.#path, null, onRetry), () => {
+  #remove(name) {
+    this.#status.follow(async (onRetry) => {
+      if (!await confirmDeletion(this.#path, name)) return;
+      await write('DELETE', this.#path, null, onRetry);
       this.root.close();
-      return '';
-    });
+    }, () => '');
   }
 }
 

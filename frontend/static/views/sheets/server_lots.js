@@ -55,7 +55,7 @@ export async function addReserves(lots, saleId, { account, isOperator }) {
   });
   for (const lot of secret) {
     lot.reserve = reserves[lot.id];
-    // The list lacks the reserves of archived lots, so they are read one by one.
+    // The list lacks the reserves of ended lots outside sales, so they are read one by one.
     if (isOperator) lot.reserve ??= await patiently(() => readReserve(lot.id));
   }
 }

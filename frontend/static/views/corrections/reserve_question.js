@@ -1,0 +1,28 @@
+// Asks the desk before it sells or offers an ended lot, or a copy of it, below the reserve.
+
+import { readIfServed } from '../../connection/staff_requests.js';
+import { auctionPath } from '../../connection/writes.js';
+import { formatMoney } from '../../format/locale.js';
+import { confirm } from '../../parts/confirmation.js';
+import { element } from '../../parts/element.js';
+import { texts } from '../../texts/staff_texts.js';
+
+/**
+ * Resolves with true if the price is high enough, or the user insists. Throws a RequestError.
+ * @param {string} id of the lot
+ * @param {number} price
+ * @param {string | null} currency
+ */
+export async function confirmPrice(id, price, currency) {
+  /** @type {Api.ReserveWarning | null} */
+  const answer = await readIfServed(`${auctionPath(id)}/reserve_warning?price=${price}`);
+  if (!answer?.warning) return true;
+  const shown = formatMoney(price, currency);
+  const textContent = answer.reserve === undefined
+    ? texts.copies.mayBeBelowReserve({ price: shown })
+    : texts.copies.belowReserve({ price: shown, reserve: formatMoney(answer.reserve, currency) });
+  return confirm({
+    title: texts.copies.reserveTitle, action: texts.copies.usePrice, danger: true,
+    body: element('p', { textContent }),
+  });
+}

@@ -1,0 +1,41 @@
+// Asks an operator before an account is deleted, and lists what would remain unsettled.
+
+import { readIfServed } from '../../connection/staff_requests.js';
+import { formatMoney } from '../../format/locale.js';
+import { confirm } from '../../parts/confirmation.js';
+import { element } from '../../parts/element.js';
+import { texts } from '../../texts/staff_texts.js';
+
+/**
+ * Resolves with true if the user confirms. Throws a RequestError.
+ * @param {string} path of the account
+ * @param {string} name
+ */
+export async function confirmDeletion(path, name) {
+  /** @type {Api.Unsettled | null} */
+  const unsettled = await readIfServed(`${path}/unsettled`);
+  const facts = unsettled?.sales.flatMap(factsOf) ?? [];
+  const count = unsettled?.unpaid_lots ?? 0;
+  if (count > 0) facts.push(texts.operators.hasUnpaidLots({ count }));
+  const body = document.createDocumentFragment();
+  body.append(...facts.map((textContent) => (
+    element('p', { className: 'data' }, element('strong', { textContent })))),
+  element('p', { textContent: texts.operators.removeWarning }));
+  return confirm({
+    title: texts.operators.removeQuestion({ name }), body, danger: true,
+    action: facts.length === 0 ? texts.operators.remove : texts.operators.removeAnyway,
+  });
+}
+
+/** @param {Api.Unsettled['sales'][number]} row */
+function factsOf(row) {
+  const sale = row.sale_name;
+  const debts = [row.invoice_balance, -row.statement_balance].filter((debt) => debt !== 0);
+  const facts = debts.map((debt) => {
+    const amount = formatMoney(Math.abs(debt), row.currency);
+    return debt > 0 ? texts.operators.owesIn({ sale, amount })
+      : texts.operators.isOwedIn({ sale, amount });
+  });
+  if (row.tickets > 0) facts.push(texts.operators.holdsTickets({ sale, count: row.tickets }));
+  return facts;
+}
