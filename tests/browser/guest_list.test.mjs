@@ -135,6 +135,32 @@ scenario('a rehearsal has the guest list with its paddles', async (room) => {
   assert.deepEqual([room.sale.rehearsal, paddle, table, limit], [true, '101', '6', 70]);
 });
 
+scenario('the desk sees one bidder in two merged accounts', async (room) => {
+  const [bob, twin, ann] = [await room.list('Bob'), await room.list('A. Reed'),
+    await room.list('Ann')];
+  const lot = await room.lot('Dinner');
+  await room.api('POST', 'open', {});
+  for (const [i, guest] of [bob, ann, twin].entries()) await guest.placeBid(lot.id, 20 + 10 * i);
+  await room.operator.request('POST', `/api/accounts/${twin.number}/merge`, { into: ann.number });
+  const office = await room.visit('Otto', 'operator', '#/operators/desk');
+  const form = office.part('#desk-form');
+  for (const [label, text] of [['Lot', '1'], ['Bidder', `#${ann.number}`], ['Amount', '50']]) {
+    await form.getByLabel(label).fill(text);
+  }
+  await office.type('\n');
+  await office.shows('#desk-form',
+    room.texts.bid.leads({ name: `Ann #${ann.number}`, price: '€50.00' }));
+
+  await room.api('POST', 'close', {});
+  await office.go(`#/auctions/${lot.id}`);
+  await office.press(room.texts.copies.title);
+  await office.shows('.copy-bidders', 'Bob');
+  await expectCount(office.part('.copy-bidders li'), 1);
+  await office.page.keyboard.press('Escape');
+  await office.press('Award the lot');
+  assert.equal(await office.dialog.getByLabel('Price').inputValue(), '20.00');
+});
+
 scenario('the other bidders of a sold lot are sold or offered copies', async (room) => {
   const [ann, bob] = [await room.list('Ann', { paddle: '101' }),
     await room.list('Bob', { paddle: '102' })];

@@ -1,6 +1,7 @@
 // Requests identify a bidder by account, but the desk types paddles. A paddle can be reassigned, so
 // the server is asked for its account each time.
 
+import { NAMES_A_REQUEST } from '../limits.js';
 import { displayName } from '../state/account_names.js';
 import { labelOf } from '../state/people.js';
 import { texts } from '../texts/texts.js';
@@ -39,6 +40,31 @@ async function accountWith(paddle, saleId) {
  */
 export async function findBidder(identity, typed, saleId) {
   return identity.isPaddle(typed) ? `#${(await accountWith(typed, saleId)).number}` : typed;
+}
+
+/**
+ * Bids keep the number of a merged account, so two names can mean one person. Returns a function
+ * that tells whether they do. It knows the merges of the first NAMES_A_REQUEST bidders, or none if
+ * the accounts cannot be read.
+ * @param {string[]} bidders
+ * @returns {Promise<(one: string, other: string) => boolean>}
+ */
+export async function readSamePerson(bidders) {
+  const numbers = [...new Set(bidders)].filter((name) => /^#\d+$/.test(name))
+    .slice(0, NAMES_A_REQUEST).map((name) => name.slice(1));
+  /** @type {Map<string, string>} */
+  const holders = new Map();
+  try {
+    /** @type {Pick<Api.Accounts, 'accounts'>} */
+    const { accounts } = numbers.length < 2 ? { accounts: [] }
+      : await read(`api/accounts?numbers=${numbers.join(',')}`);
+    for (const { number, merged_into: holder = number, merged = [] } of accounts) {
+      for (const one of [number, ...merged]) holders.set(`#${one}`, `#${holder}`);
+    }
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+  }
+  return (one, other) => (holders.get(one) ?? one) === (holders.get(other) ?? other);
 }
 
 /**

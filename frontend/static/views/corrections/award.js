@@ -1,5 +1,6 @@
 // Awards a lot to a bidder. The server refuses some awards at first, and then the user decides.
 
+import { readSamePerson } from '../../connection/paddles.js';
 import { RequestError } from '../../connection/requests.js';
 import { correct } from '../../connection/staff_requests.js';
 import { confirm } from '../../parts/confirmation.js';
@@ -36,10 +37,12 @@ export async function award(id, fields, onRetry, tag = null) {
  * The highest bid of anybody but `winner`, from the public list, or null.
  * @param {AuctionWithBids} auction
  * @param {string} winner
- * @returns {{bidder: string, amount: number} | null}
+ * @returns {Promise<{bidder: string, amount: number} | null>}
  */
-export function nextBid(auction, winner) {
-  return bestBids(auction).find(({ bidder }) => bidder !== winner) ?? null;
+export async function nextBid(auction, winner) {
+  const bids = bestBids(auction);
+  const isSame = await readSamePerson([winner, ...bids.map(({ bidder }) => bidder)]);
+  return bids.find(({ bidder }) => !isSame(bidder, winner)) ?? null;
 }
 
 /**

@@ -1,7 +1,7 @@
 // Sells or offers copies of a sold lot to its other bidders, when the house has several of the same
 // item. The dialog stays open, so that the desk can go down the list.
 
-import { findBidder } from '../../connection/paddles.js';
+import { findBidder, readSamePerson } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { explained } from '../../connection/staff_requests.js';
@@ -31,6 +31,8 @@ export class CopiesDialog {
   #bids = [];
   /** @type {Map<string, string>} what this dialog has done for each bidder */
   #done = new Map();
+  /** @type {(one: string, other: string) => boolean} */
+  #isSame = Object.is;
   #drawn = '';
   #list = element('ul', { className: 'copy-bidders' });
   #other = new Field(texts.copies.other, textInput('bidder'), texts.copies.otherHint);
@@ -65,9 +67,14 @@ export class CopiesDialog {
   /** Throws a RequestError if the bids cannot be read. */
   async show() {
     const { auction } = await readTaggedAuction(this.#lot.id);
-    this.#bids = bestBids(auction)
-      .filter(({ bidder }) => bidder !== ROOM && bidder !== winnerOf(this.#lot))
-      .slice(0, COPY_BIDDERS_SHOWN);
+    const bids = bestBids(auction);
+    const seen = [ROOM, winnerOf(this.#lot)];
+    this.#isSame = await readSamePerson([...seen, ...bids.map(({ bidder }) => bidder)]);
+    for (const bid of bids) {
+      if (this.#bids.length === COPY_BIDDERS_SHOWN) break;
+      if (!seen.some((name) => this.#isSame(name, bid.bidder))) this.#bids.push(bid);
+      seen.push(bid.bidder);
+    }
     this.draw();
     await opened(this.#root);
   }
@@ -95,8 +102,8 @@ export class CopiesDialog {
       if (!isCopyOf(copy, this.#lot)) continue;
       const number = copy.lot_number ?? '';
       const { offer } = copy;
-      if (winnerOf(copy) === bidder) return texts.copies.sold({ number });
-      if (offer?.bidder === bidder && !offer.answer && offer.ends_at > now) {
+      if (this.#isSame(winnerOf(copy), bidder)) return texts.copies.sold({ number });
+      if (offer && this.#isSame(offer.bidder, bidder) && !offer.answer && offer.ends_at > now) {
         return texts.copies.offered({ number });
       }
     }

@@ -178,12 +178,12 @@ function askToVoidBid({ lot, raw, tag, earlier }) {
 }
 
 /** @type {Ask} */
-function askToAward({ lot, raw, tag, earlier }, { identity }) {
+async function askToAward({ lot, raw, tag, earlier }, { identity }) {
   const { currency } = lot;
   // After a voided result the last bid is that of the earlier winner.
   const passedOver = lot.isVoided ? raw.bids.at(-1)?.bidder ?? '' : lot.highest_bidder;
   const proposed = earlier !== null ? { bidder: earlier.bidder, amount: earlier.price }
-    : nextBid(raw, isSold(lot) || lot.isVoided ? passedOver : '');
+    : await nextBid(raw, isSold(lot) || lot.isVoided ? passedOver : '');
   const bidder = new Field(texts.staff.bidder, textInput('bidder', {
     maxLength: BIDDER_BYTES, value: proposed?.bidder ?? '',
   }));

@@ -1,5 +1,6 @@
 // Sends what the desk enters, after asking about anything unlikely or final, and takes it back.
 
+import { readSamePerson } from '../../connection/paddles.js';
 import { readTaggedAuction } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { correct, enterBid, isOutdated } from '../../connection/staff_requests.js';
@@ -62,18 +63,21 @@ export async function enter(entry, onRetry) {
 /**
  * @param {Entry} entry
  * @param {import('../../connection/staff_requests.js').Tagged} made
- * @returns {Entered}
+ * @returns {Promise<Entered>}
  */
-function entered(entry, made) {
+async function entered(entry, made) {
   const { lot } = entry;
   const after = readAuction(made.auction, lot);
   // The server lets a clerk undo only the clerk's own entry, but lets an operator void anything. So
   // an operator's undo sends the ETag, which keeps it from voiding a later change.
   const tag = entry.isByOperator ? made.tag : null;
   const isFinal = (isOpen(after) && isSealed(after)) || (entry.isByOperator && tag === null);
+  const isSame = await readSamePerson([entry.bidder, after.highest_bidder]);
+  const bidder = isSame(entry.bidder, after.highest_bidder) ? after.highest_bidder : entry.bidder;
+  const onLot = { ...entry, bidder };
   return {
-    words: `${texts.lot.number({ id: lotNumberOf(lot) })}: ${outcomeOf(entry, after)}`,
-    undo: isFinal ? null : (again) => undo(entry, after, tag, again).catch((error) => {
+    words: `${texts.lot.number({ id: lotNumberOf(lot) })}: ${outcomeOf(onLot, after)}`,
+    undo: isFinal ? null : (again) => undo(onLot, after, tag, again).catch((error) => {
       throw isOutdated(error) ? new RequestError(texts.desk.changed, error.status) : error;
     }),
   };
