@@ -163,5 +163,17 @@ TEST_CASE("persons: a held order counts against the most that its buyer may orde
     }
 }
 
+TEST_CASE("persons: a card payment that waits for the desk is known under both numbers") {
+    BookOfPersons b(28);
+    b.merge(1, 2);
+    CardTable cards;
+    CardCase& unrecorded = cards.cases[b.id].emplace_back();
+    unrecorded.kind = CardCase::Kind::mismatch;
+    unrecorded.party = "#1";
+    CHECK(cards.has_mismatch(b.id, b.book.accounts().person("#2", 28)));
+    CHECK_FALSE(cards.has_mismatch(b.id, b.book.accounts().person("#2", 27)));
+    CHECK_FALSE(cards.has_mismatch(b.id, b.book.accounts().person("#3", 28)));
+}
+
 }  // namespace
 }  // namespace gavel::auction

@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
-from harness.accounts import cards, change, people, sign_in, with_token
+from harness.accounts import Person, cards, change, people, sign_in, with_token
 from harness.command import run_gavel
+from harness.gavel_process import CLUSTER, OPERATOR
 from harness.invoices import InvoicesTest, invoice_path, statement_path
 from harness.machines import MachinesTest, files_with
 from harness.program import main
@@ -60,6 +61,77 @@ class Merging(InvoicesTest, MachinesTest):
         self.assert_has(self.pay(old, 62, "transfer"), account=3, balance=100)
         self.correct(lot, "void_result")
         self.assert_has(self.invoice(kept), total=62, balance=-24)
+
+    def assert_requests_count_once(self) -> None:
+        sale = self.sale(fees={})
+        items, lot = f"/sales/{sale}/items", self.open_lot(sale)
+        self.ask("POST", items, {"name": "Roof", "levels": [100]}, 201)
+        self.ask("POST", items, {"name": "Seat", "price": 30}, 201)
+        self.sold(sale, self.bob, 10)
+
+        def send_all(named: Person, sender: Person) -> list[tuple[int, str | None]]:
+            bill = invoice_path(sale, named)
+            joint = {"amount": 10, "method": "cash",
+                     "other_invoices": [{"bidder": named.name, "amount": 2}]}
+            requests = [
+                (f"{items}/1/orders", {"amount": 100}, sender.headers),
+                (f"{items}/2/orders", {"bidder": named.name}, OPERATOR),
+                (f"{bill}/lines", {"kind": "donation", "amount": 20}, sender.headers),
+                (f"{bill}/payments", {"amount": 50, "method": "cash"}, OPERATOR),
+                (f"{bill}/payments", {"amount": -7, "method": "cash", "line": 1}, OPERATOR),
+                (invoice_path(sale, self.bob) + "/payments", joint, OPERATOR),
+                (f"/auctions/{lot}/bid", {"amount": 5}, sender.headers),
+                (f"/auctions/{lot}/bid", {"amount": 9, "bidder": named.name}, OPERATOR)]
+            answers = [
+                self.gavel.call("POST", "/api" + path, body, {**by, "Idempotency-Key": str(key)})
+                for key, (path, body, by) in enumerate(requests)]
+            return [(answer.status, answer.headers.get("gavel-index")) for answer in answers]
+
+        first = send_all(self.twin, self.twin)
+        self.merge()
+        for named in (self.twin, self.ann):
+            for sender in (self.twin, self.ann):
+                self.assertEqual(send_all(named, sender), first)
+        self.assertEqual({status for status, _ in first}, {200, 201})
+        self.assert_has(self.invoice(invoice_path(sale, self.ann)), total=143, paid=45)
+        self.ask("POST", f"{items}/1/orders", {"amount": 99}, 422,
+                 {**self.ann.headers, "Idempotency-Key": "0"})
+
+    def test_a_repeated_request_counts_once_under_either_number_and_credential(self) -> None:
+        self.assert_requests_count_once()
+
+    def test_a_key_on_disk_is_found_under_either_number(self) -> None:
+        with self.gavel.client("auction_service") as client:
+            self.assert_answer(
+                client.request("PUT", "/settings/key_batch", {"value": "1"}, CLUSTER), 200)
+        self.assert_requests_count_once()
+
+    def test_a_line_of_the_spare_account_keeps_its_id_under_that_number(self) -> None:
+        sale = self.sale()
+        old, kept = invoice_path(sale, self.twin), invoice_path(sale, self.ann)
+        for path, amount in ((old, 100), (old, 5), (kept, 40)):
+            self.ask("POST", path + "/lines", {"kind": "charge", "amount": amount})
+        self.pay(old, 50)
+        self.merge()
+        self.ask("POST", old + "/payments", {"amount": -30, "method": "cash", "line": 1})
+        self.assertEqual(self.invoice(kept)["lines"][-1]["reduces"], {"line": 2})
+        self.assert_has(self.ask("DELETE", old + "/lines/2")["invoice"], account=3, total=110)
+        self.ask("POST", old + "/lines", {"kind": "discount", "line": 2}, 404)
+        self.ask("DELETE", old + "/lines/4", status=404)
+
+    def test_the_winner_is_not_her_own_next_bidder(self) -> None:
+        lot = self.lot(self.gavel, "Lamp", self.bob, self.twin, self.ann)
+        self.act(self.gavel, lot, "close")
+        self.merge()
+        [winner] = self.ask("GET", "/settlement")["winners"]
+        self.assert_has(winner["lots"][0]["next_offer"], bidder=self.bob.name)
+        self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.twin.name}, 409)
+        self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.bob.name})
+        proof = self.gavel.data_dir / "proof"
+        proof.write_bytes(self.gavel.call("GET", f"/api/auctions/{lot}/proof").body)
+        checked = run_gavel("verify", str(proof))
+        self.assertEqual(checked.status, 0, checked)
+        self.assertIn('the offer to "#2" passes over ["#1"]', checked.stdout)
 
     def test_the_own_purchases_have_the_lots_of_both_page_by_page(self):
         lots = [self.lot(self.gavel, "Lamp", one) for one in (self.twin, self.bob, self.ann)]
