@@ -361,7 +361,7 @@ std::vector<Route> rest_routes() {
          audited("role state limit messages paddle"), &AccountsAPI::change_account},
         {"DELETE", "/api/accounts/<account>", active_accounts, audited(),
          &AccountsAPI::delete_account},
-        {"GET", "/api/accounts/<account>/unsettled", by_log(any_account), unaudited,
+        {"GET", "/api/accounts/<account>/unsettled", by_log(active_accounts), unaudited,
          &RelayAPI::read_secret},
         {"PUT", "/api/accounts/<account>/address", active_accounts, audited(),
          &AccountsAPI::set_address},
