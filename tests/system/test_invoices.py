@@ -32,6 +32,7 @@ class OneHouseTest(InvoicesTest):
 
 class Payments(OneHouseTest):
     def test_a_cheque_dates_its_gift_in_the_time_zone_of_the_sale(self) -> None:
+        self.ask("PATCH", f"/accounts/{self.ann.number}", {"name": "Ann"})
         # At any time, one of these zones has another day than UTC.
         for zone, hours in (("Pacific/Kiritimati", 14), ("Pacific/Pago_Pago", -11)):
             path = invoice_path(self.sale(time_zone=zone), self.ann)
