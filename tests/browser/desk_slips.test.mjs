@@ -211,6 +211,7 @@ scenario('a cheque is recorded with the day of its arrival', async (room, { chec
   const field = desk.part('[name="received_on"]');
   assert.equal(await field.isVisible(), false);
   await desk.part('[name="method"]').selectOption('cheque');
+  await desk.fill({ amount: '45.00' });
   await field.fill(dayIn(3));
   await field.press('Enter');
   await desk.shows(STATUS, checkout.receivedWanted);
@@ -218,7 +219,7 @@ scenario('a cheque is recorded with the day of its arrival', async (room, { chec
   await field.fill(day);
   await desk.inspect('cheque');
   await field.press('Enter');
-  await desk.shows(STATUS, '€60.00');
+  await desk.shows(STATUS, '€45.00');
   const { invoice } = await room.api('GET', `invoices/${ann.number}`);
   assert.deepEqual(invoice.payments.map((one) => one.received_on), [day]);
 });

@@ -257,16 +257,17 @@ export class PartyPanel {
   async act(action) {
     const path = this.#path;
     this.#actions += 1;
-    let isUnanswered = false;
+    let keepsForm = false;
     try {
       return await action();
     } catch (error) {
-      // The form stays as it is, so that the same request can be sent again.
-      isUnanswered = error instanceof RequestError && error.isTemporary;
+      // The form stays as it is, so that the request can be sent again, or with another day.
+      keepsForm = error instanceof RequestError
+        && (error.isTemporary || error.code === 'payment_day');
       throw error;
     } finally {
       if (path !== this.#path) this.#listener.changed(); // the next party is open already
-      else if (isUnanswered) this.#drawDetails();
+      else if (keepsForm) this.#drawDetails();
       else await this.reload();
       this.#actions -= 1;
     }
