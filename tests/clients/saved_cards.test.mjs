@@ -171,8 +171,8 @@ describe('saved cards', () => {
       await done('POST', `${sale}/charges`, chargeOf(...guests));
       await results(sale, ['succeeded', 'succeeded']);
       await cardsFail(false);
-      await eventually(() => assert.match(mails.subjects(email).join(), /has charged/));
-      assert.doesNotMatch(mails.subjects(email).join(), /Please pay/);
+      await eventually(() => assert.match(mails.texts(email).join(), /has charged/));
+      assert.doesNotMatch(mails.texts(email).join(), /has not charged/);
     });
   }
 
@@ -411,9 +411,10 @@ describe('saved cards', () => {
     await saveCard(bea);
     await eventually(() => assert.equal(fake.customers.length, before + 2));
     const ids = fake.customers.slice(-2).map(({ id }) => `"${id}"`);
-    const onDisk = () => readdirSync(gavel.dataDirectory, { withFileTypes: true })
+    const { folder } = servers.at(-1);
+    const onDisk = () => readdirSync(folder, { withFileTypes: true })
       .filter((file) => file.isFile())
-      .map(({ name }) => readFileSync(`${gavel.dataDirectory}/${name}`, 'latin1'))
+      .map(({ name }) => readFileSync(`${folder}/${name}`, 'latin1'))
       .flatMap((bytes) => ids.filter((id) => bytes.includes(id)));
     assert.deepEqual([...new Set(onDisk())].sort(), [...ids].sort());
     await done('DELETE', '/me/card', undefined, ann);
