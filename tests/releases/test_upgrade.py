@@ -15,6 +15,7 @@ from harness.accounts import sign_in
 from harness.five_services import FiveServicesTest
 from harness.gavel_process import CLUSTER, EXECUTABLE, OPERATOR, clean_environment
 from harness.images import image_file
+from harness.invoices import InvoicesTest, invoice_path
 from harness.ledger import Ledger
 from harness.machines import MachinesTest, ask_node, leader_of, wait_voters
 from harness.postgres import PostgresServer
@@ -285,6 +286,25 @@ class SetupOfMachines(MachinesTest):
         self.assertIsNone(read_setup(last, owner)["refusal"])
         self.assertEqual(last.call("GET", "/api/me").json["access"], "accounts")
         self.guest(last, "bob@example.org")
+
+
+class GiversOf05(InvoicesTest, MachinesTest):
+    def test_the_receipt_of_an_older_account_without_a_name_waits(self) -> None:
+        self.gavel = self.unstarted_machine()
+        self.gavel.one.executable = previous_executable("0.5")
+        self.gavel.start()
+        guest = self.guest(self.gavel, "ann@example.org")
+        upgrade(self.gavel.one)
+        self.gavel.wait_ready()
+        bill = invoice_path(self.sale(), guest)
+
+        def gift_waits() -> bool:
+            self.ask("POST", bill + "/lines", {"kind": "donation", "amount": 5})
+            return "waiting_gift" in self.pay(bill, 5)
+
+        wait_for(gift_waits, 30, "the book knows that the account has no name")
+        self.ask("PATCH", f"/accounts/{guest.number}", {"name": "Ann"})
+        self.assert_has(self.invoice(bill)["gift_receipts"][-1], name="Ann", gift=5)
 
 
 class FiveServicesOf04(FiveServicesTest):
