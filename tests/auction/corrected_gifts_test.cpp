@@ -95,8 +95,11 @@ TEST_CASE("corrected gifts: a lower award contains a refund that is still on its
         const CardTable& cards = g.book.billing().cards();
         const AuctionId lot = g.sell_lot(500, 0);
         g.done({.action = StartCheckout{g.id, "#1", money(500).units, "/"}});
-        g.done({.action = CardFact{g.id, CardFact::Kind::paid, cards.checkouts.begin()->first,
-                                   "cs_1", "pi_1", money(500).units}});
+        const std::string key = cards.checkouts.begin()->first;
+        g.done({.action = CardFact{
+                    .sale_id = g.id, .key = key, .id = "cs_1", .text = "https://pay.example"}});
+        g.done({.action =
+                    CardFact{g.id, CardFact::Kind::paid, key, "cs_1", "pi_1", money(500).units}});
         g.done({.action = RefundCard{
                     g.id, "#1", money(100).units, "", true, {ReducedLine::Of::hammer, lot}}});
         g.done(award(lot, "#1", price, true));
@@ -142,6 +145,7 @@ TEST_CASE("corrected gifts: each receipt of merged guests keeps its name and yea
     CHECK(g.certified() == "#2 340 in 0; ");
     g.done({.action = RemoveInvoiceLine{g.id, "#1", g.party().last_free_line}});
     CHECK(g.certified() == "#2 350 in 0; #1 410 in 1; ");
+    g.pass(60);
     g.done(g.payment(-860));
     CHECK(g.certified().empty());
     g.next_year();

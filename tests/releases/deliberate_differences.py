@@ -47,6 +47,11 @@ DELIBERATE: list[tuple[str, str, str]] = [
           r"documents\[\]\.(lines|taxes): had 1 elements, has 3$",
           r"taxes\[\]\.(net|tax): ",
           r"documents\[\]\.(tax|total): was -?[01]\.0, is -[01]\.03$")),
+    # The house has kept a fee of 13.09 for two returned seats.
+    ("0.5", "Gift receipts",
+     r"gateway POST /api/sales/ID/invoices/\d+/(lines|gift_receipt/replace) "
+     r"json\.invoice\.gift_receipts\[\]\.(lines\[\]\.)?(amount|gift): "
+     r"was (213\.09, is 200|93\.09, is 80|613\.09, is 600|663\.09, is 650)\.0$"),
     *(("0.5", "Setup with several processes", change) for change in (
         r"gateway GET /api/setup json\.read_only: was 'several_processes', is None$",
         r"gateway PATCH /api/setup status: was 409, is \{'status': 200")),

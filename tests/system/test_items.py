@@ -206,7 +206,7 @@ class Machines(ItemsTest, MachinesTest):
     def test_a_receipt_is_mailed_when_the_invoice_is_paid(self) -> None:
         self.gavel = self.machine()
         self.ask("PUT", "/house", {"name": "Riverside", "gift_receipt_text": "Thank you."})
-        ann, self.gala = self.guest(self.gavel, "ann@example.org"), self.sale()
+        ann, self.gala = self.guest(self.gavel, "ann@example.org", "Ann"), self.sale()
         self.order(self.item(price=100, value=60), bidder=ann.name, quantity=2)
         self.pay(invoice_path(self.gala, ann), 200)
         [mail] = wait_for(lambda: [one for one in self.server.mails_to("ann@example.org")
@@ -219,7 +219,7 @@ class Machines(ItemsTest, MachinesTest):
         self.gavel = self.machine()
         self.gala = self.sale(fees={})
         appeal = self.item()
-        ann, bob, cy = guests = [self.guest(self.gavel, f"{name}@example.org")
+        ann, bob, cy = guests = [self.guest(self.gavel, f"{name}@example.org", name)
                                  for name in ("ann", "bob", "cy")]
 
         def receipts(name: str) -> list[str]:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <compare>
 #include <cstddef>
 #include <map>
 #include <set>
@@ -11,6 +12,7 @@
 #include "services/auction/book/sums/gift_dates.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
+#include "services/auction/rules/catalogue.h"
 #include "services/contract/limits.h"
 
 // The gifts of an invoice are divided into portions: one for each receipt on which some of them
@@ -159,6 +161,13 @@ std::set<int> possible_years(const Gifts& gifts) {
     return years;
 }
 
+// An invoice lists its lots in catalogue order, and then its free lines.
+bool precedes_on_invoice(const GiftLine& a, const GiftLine& b) {
+    if (is_of_lot(a.kind) != is_of_lot(b.kind)) return is_of_lot(a.kind);
+    const auto order = compare_lot_numbers(a.lot_number, b.lot_number);
+    return std::is_eq(order) ? a.id < b.id : std::is_lt(order);
+}
+
 }  // namespace
 
 std::vector<DueReceipt> due_receipts(const Sale& sale, const Party& buyer,
@@ -201,6 +210,9 @@ std::vector<DueReceipt> replacements(const Party& buyer, bool renames) {
         DueReceipt& joined = is_new ? due.emplace_back() : due[entry->second];
         joined.gifts.add(gifts);
         joined.replaces.push_back(i);
+    }
+    for (DueReceipt& one : due) {
+        std::stable_sort(one.gifts.lines.begin(), one.gifts.lines.end(), precedes_on_invoice);
     }
     return due;
 }
