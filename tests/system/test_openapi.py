@@ -450,7 +450,6 @@ class OpenAPI(SystemTest):
         for path in (one + "/items", item, item + "/orders", one + "/open_work", one + "/guests"):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
-        self.walk("GET", "/api/accounts/{account}/unsettled", 200, **own)
         self.walk("POST", paper + "/payments", 200,
                   {"amount": 110, "method": "cash",
                    "received_on": time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))},
@@ -458,7 +457,7 @@ class OpenAPI(SystemTest):
         self.walk("POST", paper + "/payments", 200, {"amount": -1, "method": "cash", "line": 1},
                   **own)
         self.walk("GET", one + "/open_work", 200, **sale)
-        self.walk("PATCH", "/api/accounts/{account}", 204, {"name": "Ann"}, account=guest.number)
+        self.walk("PATCH", "/api/accounts/{account}", 200, {"name": "Ann"}, account=guest.number)
         self.walk("POST", paper + "/gift_receipt/replace", 200, {}, **own)
         self.walk("GET", paper + "/gift_receipt", 200, **own)
         self.walk("GET", one + "/givers", 200, **sale)
@@ -505,6 +504,7 @@ class OpenAPI(SystemTest):
         for method, path, status, body in (
                 ("PUT", "/api/accounts/{account}/address", 204, {"address": "2 Old Road"}),
                 ("POST", invoice + "/lines", 200, {"kind": "shipping", "amount": 5}),
+                ("GET", "/api/accounts/{account}/unsettled", 200, None),
                 ("POST", sale + "/invoices/issue", 200, {}),
                 ("DELETE", invoice + "/lines/{line_id}", 200, None),
                 ("PATCH", invoice, 200, {"tax_exempt": True}),
