@@ -52,6 +52,10 @@ DELIBERATE: list[tuple[str, str, str]] = [
      r"gateway POST /api/sales/ID/invoices/\d+/(lines|gift_receipt/replace) "
      r"json\.invoice\.gift_receipts\[\]\.(lines\[\]\.)?(amount|gift): "
      r"was (213\.09, is 200|93\.09, is 80|613\.09, is 600|663\.09, is 650)\.0$"),
+    # An accepted bid is repeated after its account was merged, and now gets its first response.
+    *((release, "Merged accounts",
+       r"gateway POST /api/auctions/ID/bid status: was 409, is \{'status': 200, "
+       r".*'idempotent-replayed': 'true'") for release in ("0.4", "0.5")),
     *(("0.5", "Setup with several processes", change) for change in (
         r"gateway GET /api/setup json\.read_only: was 'several_processes', is None$",
         r"gateway PATCH /api/setup status: was 409, is \{'status': 200")),
