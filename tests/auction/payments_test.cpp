@@ -129,6 +129,63 @@ TEST_CASE("payments: the day of arrival dates a gift, but no lot before its end"
     check_snapshot(g.book);
 }
 
+TEST_CASE("payments: a cheque that is entered late pays no gift that was paid already") {
+    PayingGala g;
+    g.next_day();
+    g.give(100);
+    g.done(g.payment(100));
+    g.give(200);
+    g.give(300);
+    g.done({.action = RecordPayment{.sale_id = g.id,
+                                    .party = "#1",
+                                    .units = 500 * GalaBook::pound,
+                                    .received_on = "2026-12-31",
+                                    .received_us = g.opened_us}});
+    CHECK(g.gift_days() == PayingGala::Days{0, 0});
+}
+
+TEST_CASE("payments: after a merge, the money of a certified gift dates no other gift") {
+    PayingGala g;
+    g.give(100, "#2");
+    g.give(200);
+    for (int instalment = 0; instalment < 2; ++instalment) {
+        g.done(g.payment(100));
+        g.next_day();
+    }
+    g.apply({.action = MergeAccounts{1, 2}});
+    g.done(g.payment(100, "#2"));
+    CHECK(g.gift_days("#2") == PayingGala::Days{2});
+}
+
+TEST_CASE("payments: a bounced cheque withdraws the receipt of its own gift") {
+    PayingGala g;
+    for (const std::int64_t amount : {100, 300}) {
+        g.give(amount);
+        g.done(g.payment(amount));
+        g.next_day();
+    }
+    g.done(g.payment(-100));
+    CHECK_FALSE(g.party().receipts.at(0).is_in_force());
+    CHECK(g.party().receipts.at(1).is_in_force());
+    g.done(g.payment(100));
+    CHECK(g.gift_days() == PayingGala::Days{2});
+}
+
+TEST_CASE("payments: a refund that is undone within a day leaves the gift its date") {
+    PayingGala g;
+    g.give(300);
+    g.done(g.payment(300));
+    g.next_day();
+    g.done(g.payment(-50));
+    g.done(g.payment(50));
+    CHECK(g.gift_days() == PayingGala::Days{0});
+    g.next_day();
+    g.done(g.payment(-50));
+    g.next_day();
+    g.done(g.payment(50));
+    CHECK(g.gift_days() == PayingGala::Days{3});
+}
+
 TEST_CASE("payments: the refund of a line takes the payment that paid for it") {
     const auto sources = [](std::uint8_t at_payment, std::uint8_t at_refund) {
         PayingGala g(at_payment);

@@ -1,7 +1,6 @@
 #include "services/auction/book/sums/allocation.h"
 
 #include <algorithm>
-#include <numeric>
 #include <tuple>
 
 #include "services/auction/book/sums/positions.h"
@@ -26,20 +25,27 @@ class PaymentAllocator {
                          [](const Line& a, const Line& b) { return a.added_us < b.added_us; });
 
         for (std::size_t i = 0; i < payments_.size(); ++i) {
-            if (payments_[i].units < 0) deduct_refund(i);
+            if (is_undone_refund(i)) {
+                result_.uses[i + 1].left = 0;
+            } else if (payments_[i].units < 0) {
+                deduct_refund(i);
+            }
         }
-        std::vector<std::size_t> by_arrival(payments_.size());
-        std::iota(by_arrival.begin(), by_arrival.end(), 0);
-        std::stable_sort(by_arrival.begin(), by_arrival.end(), [this](auto a, auto b) {
-            return payments_[a].arrived_us() < payments_[b].arrived_us();
+        for (std::size_t i = 0; i < payments_.size(); ++i) pay_own_lines(i);
+        // A merge or a late entry must not give the money of a certified gift to a second one.
+        pay_lines([](const Payment& payment, const Line& line) {
+            return payment.arrived_us() == line.certified_us;
         });
-        for (const std::size_t payment : by_arrival) pay_own_lines(payment);
-        for (const std::size_t payment : by_arrival) pay_other_lines(payment);
+        pay_lines([](const Payment& payment, const Line& line) {
+            return payment.arrived_us() < line.certified_us;
+        });
+        pay_lines([](const Payment&, const Line&) { return true; });
         return result_;
     }
 
   private:
     using Line = Allocation::Line;
+    static constexpr std::int64_t undo_within_us = 86'400'000'000;
 
     static bool is_near(Units a, Units b, std::int64_t tolerance) {
         return a - b <= tolerance && b - a <= tolerance;
@@ -50,11 +56,26 @@ class PaymentAllocator {
         return line.order != 0 ? sale_.ledger.order(line.order).time_us : line.added_us;
     }
 
+    std::int64_t certified_time_of(const InvoiceLine& line) const {
+        GiftLine wanted;
+        wanted.kind = line.kind;
+        wanted.id = line.id;
+        for (const GiftReceipt& receipt : buyer_.receipts) {
+            if (!receipt.is_in_force()) continue;
+            if (const GiftLine* const same = receipt.gifts.find(wanted)) return same->time_us;
+        }
+        for (const Gifts& waiting : buyer_.waiting_receipts) {
+            if (const GiftLine* const same = waiting.find(wanted)) return same->time_us;
+        }
+        return 0;
+    }
+
     // In a position, a premium directly follows the hammer price of its lot.
     void add_line(const InvoiceLine& charged) {
         if (charged.kind == LineKind::discount) return;
         if (charged.kind != LineKind::premium) {
-            result_.lines.push_back({charged.kind, charged.id, charged.order, time_of(charged)});
+            result_.lines.push_back({charged.kind, charged.id, charged.order, time_of(charged),
+                                     certified_time_of(charged)});
         }
         const std::int64_t step = sale_.details.currency.smallest_units();
         const auto gross = [&](Units net) { return net + tax_on(net, charged.tax, step); };
@@ -83,6 +104,23 @@ class PaymentAllocator {
         }
     }
 
+    // True if the desk has taken this refund back with its next entry, so that no money has moved.
+    // The reversal of a whole payment is different: what follows a bounced cheque is new money.
+    bool is_undone_refund(std::size_t position) const {
+        if (position + 1 >= payments_.size()) return false;
+        const Payment& refund = payments_[position];
+        const Payment& next = payments_[position + 1];
+        if (refund.units > 0 || next.units != -refund.units || next.method != refund.method ||
+            !refund.provider_id.empty() || !next.provider_id.empty() || next.received_us != 0 ||
+            next.time_us - refund.time_us >= undo_within_us) {
+            return false;
+        }
+        for (std::size_t i = 0; i < position && refund.order == 0; ++i) {
+            if (result_.uses[i].left == next.units) return false;
+        }
+        return true;
+    }
+
     // Takes the refund from the payment that fits it best, and from the next best if that is not
     // enough. An equal amount indicates that the desk has reversed that payment.
     void deduct_refund(std::size_t position) {
@@ -93,7 +131,7 @@ class PaymentAllocator {
                                        ? refund.order != 0 && refund.order == use.order
                                        : refund.source == payments_[i].provider_id;
             return std::tuple(use.left > 0, is_source, i < position, use.order == 0,
-                              use.left == -refund.units, i);
+                              use.left == -refund.units, payments_[i].method == refund.method, i);
         };
         for (Units rest = -refund.units; rest > 0;) {
             std::size_t best = 0;
@@ -131,14 +169,20 @@ class PaymentAllocator {
         }
     }
 
-    void pay_other_lines(std::size_t payment) {
-        for (Line& line : result_.lines) {
-            if (line.added_us <= payments_[payment].time_us &&
-                is_near(line.open, result_.uses[payment].left, line.tolerance)) {
-                spend(payment, line);
+    // The payments take turns in the order of their entries, so that a cheque that is entered late
+    // does not change what the others have paid.
+    void pay_lines(bool (*may_pay)(const Payment&, const Line&)) {
+        for (std::size_t i = 0; i < payments_.size(); ++i) {
+            for (Line& line : result_.lines) {
+                if (may_pay(payments_[i], line) && line.added_us <= payments_[i].time_us &&
+                    is_near(line.open, result_.uses[i].left, line.tolerance)) {
+                    spend(i, line);
+                }
+            }
+            for (Line& line : result_.lines) {
+                if (may_pay(payments_[i], line)) spend(i, line);
             }
         }
-        for (Line& line : result_.lines) spend(payment, line);
     }
 
     const Sale& sale_;

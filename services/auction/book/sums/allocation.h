@@ -16,8 +16,9 @@ struct Allocation {
         LineKind kind = LineKind::hammer;
         std::uint64_t id = 0;
         OrderId order = 0;
-        std::int64_t added_us = 0;  // 0 for a line without an order from before format 28
-        Units open = 0;             // with tax, after the discounts that name it
+        std::int64_t added_us = 0;      // 0 for a line without an order from before format 28
+        std::int64_t certified_us = 0;  // its date on a valid or waiting gift receipt; 0: none
+        Units open = 0;                 // with tax, after the discounts that name it
         // Tax is rounded once for the whole bill, so this much may stay open on a paid line.
         std::int64_t tolerance = 0;
         std::vector<std::size_t> paid_by = {};  // positions in Party::payments
@@ -41,8 +42,9 @@ struct Allocation {
 
 // Money that went back is deducted first. Then a payment pays for
 // 1. the order or the marked lots for which it was made,
-// 2. otherwise a line that was already on the bill and lacks exactly this amount,
-// 3. otherwise the oldest open lines.
+// 2. otherwise the gifts that are certified for the time of its arrival, or for a later one,
+// 3. otherwise a line that was already on the bill and lacks exactly this amount,
+// 4. otherwise the oldest open lines.
 Allocation allocation_of(const Sale& sale, const Party& buyer);
 
 }  // namespace gavel::auction

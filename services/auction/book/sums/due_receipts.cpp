@@ -133,9 +133,14 @@ void share_discount(std::vector<GiftPortion>& portions, const Party& buyer, Unit
 
 // While an invoice is open, it gets no new receipts, and keeps only those that its payments cover.
 // Those whose cost has risen count last, so that a higher price on one does not withdraw another.
-void drop_unpaid(std::vector<GiftPortion>& portions, Units paid) {
+// So do those whose own payment went back.
+void drop_unpaid(std::vector<GiftPortion>& portions, Units paid, const GiftDates& dates) {
     std::erase_if(portions,
                   [](const auto& one) { return one.state > GiftPortion::State::waiting; });
+    std::stable_partition(portions.begin(), portions.end(), [&dates](const GiftPortion& one) {
+        return std::ranges::all_of(one.due.gifts.lines,
+                                   [&dates](const GiftLine& line) { return dates.is_paid(line); });
+    });
     std::stable_partition(portions.begin(), portions.end(), [](const GiftPortion& one) {
         return one.due.gifts.cost() <= one.earlier->cost();
     });
@@ -177,7 +182,7 @@ std::vector<DueReceipt> due_receipts(const Sale& sale, const Party& buyer,
     for (GiftLine& line : now.lines) line.time_us = dates.time_of(line);
     std::vector<GiftPortion> portions = portions_of(buyer, now);
     share_discount(portions, buyer, now.discount);
-    if (balance_of(sale, buyer) > 0) drop_unpaid(portions, sum_of(buyer.payments));
+    if (balance_of(sale, buyer) > 0) drop_unpaid(portions, sum_of(buyer.payments), dates);
 
     std::vector<DueReceipt> due;
     for (GiftPortion& portion : portions) {

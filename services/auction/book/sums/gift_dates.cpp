@@ -29,6 +29,11 @@ GiftDates::GiftDates(const Sale& sale, const Party& buyer, std::int64_t donated_
     if (allocation_.settled_us == 0) allocation_.settled_us = paid_in_full_us(sale, buyer);
 }
 
+bool GiftDates::is_paid(const GiftLine& gift) const {
+    const Allocation::Line* const line = allocation_.find(is_of_lot(gift.kind), gift.id);
+    return line != nullptr && line->is_paid();
+}
+
 std::int64_t GiftDates::time_of(const GiftLine& gift) const {
     const Allocation::Line* const line = allocation_.find(is_of_lot(gift.kind), gift.id);
     if (line == nullptr || line->added_us == 0) {

@@ -23,6 +23,8 @@ class GiftDates {
     std::int64_t time_of(const GiftLine& gift) const;
     // The arrival of the payment that completed the whole bill.
     std::int64_t settled_us() const { return allocation_.settled_us; }
+    // False if the gift's line lacks money, for example because its cheque has bounced.
+    bool is_paid(const GiftLine& gift) const;
 
   private:
     const Party& buyer_;
