@@ -102,10 +102,11 @@ TEST_CASE("corrected gifts: a lower award contains a refund that is still on its
                     CardFact{g.id, CardFact::Kind::paid, key, "cs_1", "pi_1", money(500).units}});
         g.done({.action = RefundCard{
                     g.id, "#1", money(100).units, "", true, {ReducedLine::Of::hammer, lot}}});
+        g.give(70);
         g.done(award(lot, "#1", price, true));
         g.done({.action = CardFact{g.id, CardFact::Kind::refund, cards.cases_of(g.id).back().key,
                                    "re_1", "pi_1", money(100).units, CardCase::Status::done}});
-        CHECK(g.balance() == 0);
+        CHECK(g.balance() == 70);
     }
 }
 

@@ -150,9 +150,9 @@ std::int64_t absorb_given(Party& buyer, InvoiceLine fall) {
     return fall.units;
 }
 
-// A pending refund that the fall covers only returns money. If it is covered in part, it becomes a
-// refund on the whole bill, which gives no discount for the part that returns an overpayment.
-void absorb_pending(const Sale& sale, const Party& buyer, InvoiceLine fall, CardTable& cards) {
+// A pending refund that the fall covers only returns money. If it is covered in part, the discount
+// for the rest is given now.
+void absorb_pending(const Sale& sale, Party& buyer, InvoiceLine fall, CardTable& cards) {
     if (!cards.cases.contains(sale.id)) return;
     if (buyer.is_exempt) fall.tax = 0;
     Units gross = with_tax({fall}, sale.details.currency.smallest_units()).total();
@@ -161,9 +161,16 @@ void absorb_pending(const Sale& sale, const Party& buyer, InvoiceLine fall, Card
             buyer.payment_of_provider(refund.payment) == nullptr) {
             continue;
         }
-        refund.reduces = {};
-        refund.reduces_price = refund.units > gross;
         gross -= refund.units;
+        if (gross < 0) {
+            const Discounts rest = discounts_for_refund(
+                sale, buyer, static_cast<std::int64_t>(-gross), refund.reduces);
+            for (const InvoiceLine& line : rest.lines) {
+                buyer.free_lines.emplace_back(line).id = ++buyer.last_free_line;
+            }
+        }
+        refund.reduces = {};
+        refund.reduces_price = false;
     }
 }
 
