@@ -249,8 +249,36 @@ class From05(Upgrade, RaftTest):
     new_fields = {}
 
     def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
-        # Format 27 has no field of a lot or a sale. SetupOfMachines tests its command.
-        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > 27)
+        # Formats 27 and 28 have no field of a lot or a sale. SetupOfMachines and the next test cover
+        # their commands.
+        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > 28)
+
+    def test_payments_go_on_beside_the_release_and_their_new_fields_wait_for_the_upgrade(self):
+        cluster = self.unstarted_cluster(3, environment={"RAFT_ELECTION_TIMEOUT_MS": "2000-3000"})
+        leader, _, old = cluster.nodes.values()
+        old.process.executable = self.previous
+        self.lead(cluster.start(), leader)
+
+        def post(path, **body):
+            answer = post_as_house(leader, path, body)
+            self.assertLess(answer.status, 300, answer.text)
+            return answer.json
+
+        sale = post("/sales", name="Gala", currency="EUR")["sale"]["id"]
+        post(f"/sales/{sale}/items", name="Roof")
+        post(f"/sales/{sale}/open")
+        bill = f"/sales/{sale}/invoices/ann"
+        post(f"/sales/{sale}/items/1/orders", bidder="ann", amount=90)
+        post(bill + "/lines", kind="donation", amount=10)
+        post(bill + "/payments", amount=100, method="cash")
+        post(bill + "/payments", amount=-20, method="cash", line=1)
+        round_up = {"amount": 5, "donation": 5, "method": "cash"}
+        self.assert_answer(post_as_house(leader, bill + "/payments", round_up), 503)
+        cluster.wait_equal_books()
+
+        upgrade(old.process)
+        wait_for(lambda: post_as_house(leader, bill + "/payments", round_up).status < 300, 30,
+                 "all nodes know the new field")
 
 
 class SetupOfMachines(MachinesTest):
