@@ -53,13 +53,13 @@ TEST_CASE("copies: from format 28 on, none is sold for a deleted consignor") {
         const AuctionId declined = b.offer_copy();
         b.set_state(3, AccountState::deleted);
         b.done({.action = AnswerLotOffer{declined, "#2", false}});
-        const auto expected = format == 27 ? OutcomeCode::accepted : OutcomeCode::consignor_deleted;
-        CHECK(b.code({.action = CopyLot{b.id, "#2", money(20)}}) == expected);
-        CHECK(b.code(b.act({LiveAct::pass_out, "#2"})) == expected);
-        CHECK(b.code({.action = OfferLot{declined, "#1", 60, money(20)}}) == expected);
+        const OutcomeCode of_copy = b.code({.action = CopyLot{b.id, "#2", money(20)}});
+        CHECK(of_copy == (format == 27 ? OutcomeCode::accepted : OutcomeCode::consignor_deleted));
+        CHECK(b.code(b.act({LiveAct::pass_out, "#2"})) == of_copy);
+        CHECK(b.code({.action = OfferLot{declined, "#1", 60, money(20)}}) == of_copy);
         CHECK(b.code({.action =
                           CorrectAuction{declined, CorrectionKind::award, CorrectionReason::other,
-                                         "#1", false, money(20), true}}) == expected);
+                                         "#1", false, money(20), true}}) == of_copy);
         CHECK(b.code({.action = AnswerLotOffer{offered, "#2", true}}) ==
               (format == 27 ? OutcomeCode::accepted : OutcomeCode::no_lot_offer));
     }

@@ -240,7 +240,7 @@ TEST_CASE("no public route accepts a revoked credential at a node that has not h
     const auto call = [&](const gateway::Route& row) {
         const std::string path =
             path_for(std::string(row.pattern), {{"<sale_id>", sale}, {"<auction_id>", lot}});
-        return gateway.ask(row.method, path + "?sale_id=" + sale,
+        return gateway.ask(row.method, path + "?price=5&sale_id=" + sale,
                            is_read(row.method) ? "" : R"({"name":"Ann","amount":9})", session);
     };
     auto rows = gateway::public_routes();
