@@ -157,6 +157,20 @@ describe('saved cards', () => {
     await results(sale, ['succeeded', 'succeeded']);
   });
 
+  it('a test does not fail for cards that it has yet to read again', async () => {
+    const guest = await debtor(await newSale());
+    const changeBack = fake.changeAccount();
+    try {
+      await done('POST', '/cards/test', {});
+      await cardIs(guest, 'unknown', 0);
+      await eventually(async () => assert.equal((await get('/cards')).test, 'failed'), SLOW_MS);
+    } finally {
+      changeBack();
+    }
+    assert.match((await done('POST', '/cards/test', {})).test, /running|passed/);
+    await eventually(async () => assert.equal((await get('/cards')).test, 'passed'), SLOW_MS);
+  });
+
   for (const [call, code] of [['create', 'testmode_charges_only'], ['confirm', undefined]]) {
     it(`a paused account that refuses ${call} blames no guest, and shows in the status`, async () => {
       const sale = await newSale();
@@ -194,6 +208,14 @@ describe('saved cards', () => {
     assert.equal((await get('/cards')).failing, false);
     await eventually(() => assert.match(mails.texts('fay@example.org').at(-1), /save another card/));
     assert.doesNotMatch(JSON.stringify(await get(robbed.bill, robbed)), /stolen/);
+    for (const { number } of [gone, robbed]) {
+      const { invoice } = await done('POST', `${next}/invoices/${number}/lines`, { kind: 'charge', amount: 100 });
+      assert.deepEqual([invoice.charge_obstacle, invoice.charge_by], ['card_unusable', undefined]);
+    }
+    assert.deepEqual(await obstacles(next), ['card_unusable', 'card_unusable']);
+    await done('POST', `${next}/charges`, chargeOf(gone, robbed));
+    await results(next, ['card_unusable', 'card_unusable']);
+    assert.equal((await work(next)).unpaid, 2);
     await saveCard(robbed);
     await cardIs(robbed, undefined, 500);
   });

@@ -76,6 +76,11 @@ void CardCourier::set_settings(StripeSettings settings) {
 CardStatus CardCourier::status() const {
     CardStatus all = status_;
     if (const SavedCard* const card = was_owner_ ? needed_unknown_card(book()) : nullptr) {
+        // The checks that a test has started may still find the card.
+        if (all.test() == CardStatus::Test::passed && all.problems().empty() &&
+            !unchecked_.empty()) {
+            all.set_test(CardStatus::Test::running);
+        }
         all.note_unknown_cards(card->state_since_us);
     }
     return all;

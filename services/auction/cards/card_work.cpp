@@ -83,12 +83,14 @@ CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Chec
     const StartCheckout& start = charge.start;
     const Sale* const sale = book().sales().find(start.sale_id);
     const AccountNumber account = account_named(start.party);
+    const SavedCard* const saved = book().accounts().cards().find(account);
     Stripe::ChargeState state{"", "", "", job.earlier, whole_seconds(unix_us() - charge.time_us)};
     if (!charge.is_offered() || sale == nullptr) {
         state.obstacle = charge_reason::restored;
     } else if (balance_of(*sale, sale->ledger.party({account})) < start.balance_units) {
         state.obstacle = charge_reason::amount_changed;
-    } else if (book().accounts().cards().find(account) == nullptr ||
+    } else if (saved == nullptr ||
+               (saved->key == charge.card && saved->state >= CardState::deleted) ||
                start.is_live != settings().is_live()) {
         state.obstacle = charge_reason::no_card;
     } else if (has_open_page(*sale, start.party) && !mutated("charges_leave_pages_open")) {
@@ -100,8 +102,7 @@ CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Chec
         state.customer = word_in(card, "customer");
         state.method = word_in(card, "method");
         if (card.is_null()) state.obstacle = charge_reason::no_card;
-        const SavedCard& saved = book().accounts().cards().by_account.at(account);
-        if (saved.key == charge.card) state.card_session = saved.session;
+        if (saved->key == charge.card) state.card_session = saved->session;
     }
     if (charge.is_found) state.earlier = Stripe::Earlier::unknown;
     return {[charge, state, marks = marks_of(key, charge, book(), house_.log_id())](

@@ -55,6 +55,7 @@ std::vector<ChargeCards::Wanted> read_charges(const json& object) {
 // adds to `obstacle` the cases that the desk can still charge one by one at the checkout: a card
 // that Stripe cannot find or that has failed before, and a debt that a refund may have reopened.
 std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::string obstacle) {
+    if (card.state >= CardState::deleted) return obstacle;
     const CardCharge* const last = last_charge(buyer);
     if (last != nullptr && last->status == CardCharge::Status::failed) {
         if (last->reason == charge_reason::above_consent) {
@@ -63,8 +64,7 @@ std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::st
             return "failed_before";
         }
     }
-    const bool is_lost = card.state == CardState::unknown || card.state == CardState::deleted;
-    if (is_lost && obstacle.empty()) return charge_reason::card_unknown;
+    if (card.state == CardState::unknown && obstacle.empty()) return charge_reason::card_unknown;
     const bool is_refunded = std::any_of(buyer.payments.begin(), buyer.payments.end(),
                                          [](const Payment& payment) { return payment.units < 0; });
     if (is_refunded && obstacle.empty()) return "refunded";
