@@ -7,7 +7,7 @@ import runpy
 from datetime import datetime, timezone
 
 from harness.accounts import people
-from harness.gavel_process import ROOT
+from harness.gavel_process import OPERATOR, ROOT
 from harness.invoices import ItemsTest, invoice_path
 from harness.machines import MachinesTest
 from harness.mail_server import text_of
@@ -121,6 +121,15 @@ class Receipts(ReceiptsTest):
         self.refund(self.anns, 160, line=1, quantity=2)
         self.assertIn("certifies no gift", "".join(self.mailed(2)))
         self.assertEqual(self.ask("GET", f"/sales/{self.gala}/givers")["givers"], [])
+
+    def test_deleting_a_nameless_giver_warns_of_her_waiting_receipt(self) -> None:
+        [guest] = people(self.gavel, 1)
+        self.order(self.appeal, guest, amount=70)
+        self.pay(invoice_path(self.gala, guest), 70)
+        path = f"/accounts/{guest.number}"
+        self.assert_has(self.ask("GET", path + "/unsettled")["sales"][0], waiting_receipts=1)
+        deleted = self.gavel.call("DELETE", "/api" + path, None, OPERATOR)
+        self.assertIn("loses 1 waiting gift receipt", deleted.headers["Gavel-Warning"])
 
     def test_a_receipt_waits_as_open_work_until_its_giver_has_a_name(self) -> None:
         [guest] = people(self.gavel, 1)

@@ -219,7 +219,8 @@ class Guests(GalaTest):
         self.assertEqual(self.ask("GET", path, headers=self.ann.headers), {
             "unpaid_lots": 0,
             "sales": [{"sale_id": self.gala, "sale_name": "Gala", "currency": "GBP",
-                       "invoice_balance": 50, "statement_balance": 0, "tickets": 2}]})
+                       "invoice_balance": 50, "statement_balance": 0, "tickets": 2,
+                       "waiting_receipts": 0}]})
         for other in self.cy, self.clerk:
             self.ask("GET", path, None, 403, other.headers)
         self.pay(invoice_path(self.gala, self.ann), 50)

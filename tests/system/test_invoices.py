@@ -60,7 +60,7 @@ class Payments(OneHouseTest):
         for change, status in (({"amount": 93}, 409), ({"balance": 95}, 412), ({"amount": -1}, 400),
                                ({"bidder": self.ann.name}, 409), ({"bidder": "nobody"}, 404)):
             body = {**whole, "other_invoices": [{**bobs, **change}]}
-            self.ask("POST", path, body, status)
+            self.assertIn("other_invoices[0]", self.ask("POST", path, body, status)["error"])
         for unfit in ({"donation": 101}, {"amount": -5}, {"provider_id": "bank-1"},
                       {"other_invoices": [bobs] * 11}):
             self.ask("POST", path, {**whole, **unfit}, 400)
@@ -68,8 +68,8 @@ class Payments(OneHouseTest):
         self.assertEqual(self.papers(self.gala), before)
         for _ in range(2):
             self.ask("POST", path, whole, 200, {**OPERATOR, "Idempotency-Key": "both"})
-        self.assert_has(self.invoice(self.anns), total=100, paid=100)
-        self.assert_has(self.invoice(self.bobs), total=92, paid=92)
+        self.assert_has(self.invoice(self.anns), total=100, paid=100, round_up_line=2)
+        self.assert_has(self.invoice(self.bobs), total=92, paid=92, round_up_line=None)
 
 
 class Sums(OneHouseTest):

@@ -451,7 +451,7 @@ class OpenAPI(SystemTest):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
         self.walk("POST", paper + "/payments", 200,
-                  {"amount": 110, "method": "cash",
+                  {"amount": 111, "method": "cash", "donation": 1,
                    "received_on": time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))},
                   **own)
         self.walk("POST", paper + "/payments", 200, {"amount": -1, "method": "cash", "line": 1},

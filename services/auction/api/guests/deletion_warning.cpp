@@ -24,6 +24,7 @@ struct UnsettledSale {
     Units invoice_balance = 0;
     Units statement_balance = 0;
     std::int64_t tickets = 0;
+    std::int64_t waiting_receipts = 0;
 };
 
 // A ledger is archived only when its sale is closed and settled, so the book has all that matter.
@@ -37,11 +38,13 @@ std::vector<UnsettledSale> unsettled_sales(const AuctionBook& book, AccountNumbe
             const Party& party = sale.ledger.party({number});
             one.invoice_balance += balance_of(sale, party);
             one.statement_balance += proceeds_of(sale, party).total() - sum_of(party.payouts);
+            one.waiting_receipts += std::ssize(party.waiting_receipts);
         }
         if (sale.state != SaleState::closed || sale.details.announcement.starts_at_us > now_us) {
             one.tickets = tickets_of(sale, book.accounts(), holder);
         }
-        if (one.invoice_balance != 0 || one.statement_balance != 0 || one.tickets != 0) {
+        if (one.invoice_balance != 0 || one.statement_balance != 0 || one.tickets != 0 ||
+            one.waiting_receipts != 0) {
             found.push_back(one);
         }
     }
@@ -102,6 +105,10 @@ std::string deletion_warning(const std::vector<UnsettledSale>& sales,
         }
         if (one.tickets != 0)
             facts.push_back("holds " + counted_text(one.tickets, "ticket") + place);
+        if (one.waiting_receipts != 0) {
+            facts.push_back("loses " + counted_text(one.waiting_receipts, "waiting gift receipt") +
+                            place);
+        }
     }
     if (facts.size() > limits::max_deletion_warnings) {
         facts.resize(limits::max_deletion_warnings);
@@ -126,6 +133,7 @@ void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Resp
             row.units("invoice_balance", one.invoice_balance);
             row.units("statement_balance", one.statement_balance);
             row.number("tickets", one.tickets);
+            row.number("waiting_receipts", one.waiting_receipts);
         }
         respond(JSONResponse::rendered(200,
                                        body + R"(],"unpaid_lots":)" + std::to_string(*lots) + '}'));

@@ -53,6 +53,18 @@ std::vector<std::string> document_warnings(const Party& party, const nlohmann::j
     return codes;
 }
 
+// A payment and its donation come from one command, so they have the same time.
+void add_round_up(SaleObject& out, const Party& buyer) {
+    if (buyer.payments.empty()) return;
+    const Payment& last = buyer.payments.back();
+    for (const InvoiceLine& line : buyer.free_lines) {
+        if (line.kind == LineKind::donation && line.order == 0 && line.added_us == last.time_us &&
+            line.units <= last.units) {
+            return out.number("round_up_line", static_cast<std::int64_t>(line.id));
+        }
+    }
+}
+
 // What the desk should know before the buyer leaves.
 void add_buyer_notes(SaleObject& out, const Sale& sale, const Party& buyer,
                      const nlohmann::json& person, const InvoiceContext& context) {
@@ -61,6 +73,7 @@ void add_buyer_notes(SaleObject& out, const Sale& sale, const Party& buyer,
         add_open_lot(row, lot);
         row.units("price", lot->amount_due(lot->bids.back().amount).units);
     });
+    add_round_up(out, buyer);
     out.number("consigned_open_lots", std::ssize(open.consigned));
     if (buyer.has_statement() || !open.consigned.empty()) {
         out.units("consignor_balance", proceeds_of(sale, buyer).total() - sum_of(buyer.payouts));

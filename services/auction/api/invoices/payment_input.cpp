@@ -26,8 +26,14 @@ RecordPayment::OtherInvoice read_other_invoice(const Field& entry, const FindBuy
     const Fields fields(entry);
     fields.allow_only({"bidder", "amount", "balance"});
     const auto balance = fields.find("balance");
-    return {find_buyer(fields.at("bidder").text(limits::max_bidder_bytes)),
-            fields.at("amount").money().units, balance ? balance->money().units : 0};
+    std::string buyer = fields.at("bidder").text(limits::max_bidder_bytes);
+    try {
+        buyer = find_buyer(buyer);
+    } catch (const HTTPError& error) {
+        if (error.status() != 404) throw;
+        throw HTTPError(error.status_and_code(), entry.name + ": " + error.what());
+    }
+    return {buyer, fields.at("amount").money().units, balance ? balance->money().units : 0};
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "services/auction/api/invoices/invoice_json.h"
 #include "services/auction/api/invoices/payment_codes.h"
 #include "services/auction/api/invoices/payment_input.h"
+#include "services/auction/api/invoices/payment_refusal.h"
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
@@ -405,22 +406,42 @@ class InvoicesHandler : public JSONRequestHandler {
     // ---- Writing --------------------------------------------------------------------------------
 
     // The response to a repeated request shows the current state of the invoice or statement.
+    Response answer_to_write(const Paper& paper, SaleId id, const std::string& bidder,
+                             const Outcome& outcome) const {
+        if (outcome.code == OutcomeCode::changed) {
+            return JSONResponse::error(412, std::string("the ") + paper.name +
+                                                " has changed since it was read: read it again");
+        }
+        if (outcome.code != OutcomeCode::accepted) return answer_for(outcome, nullptr, 200, true);
+        Response response = answer(paper, id, bidder, 200);
+        response.headers.set("Gavel-Index", std::to_string(outcome.index));
+        return response;
+    }
+
     void submit(const JSONRequest& request, const Paper& paper, const OnLedger auto& action,
                 const Responder& respond) {
         const auto render = [this, &paper, id = action.sale_id,
                              bidder = action.party](const Outcome& outcome) {
-            if (outcome.code == OutcomeCode::changed) {
-                return Response(
-                    JSONResponse::error(412, std::string("the ") + paper.name +
-                                                 " has changed since it was read: read it again"));
-            }
-            if (outcome.code != OutcomeCode::accepted)
-                return answer_for(outcome, nullptr, 200, true);
-            Response response = answer(paper, id, bidder, 200);
-            response.headers.set("Gavel-Index", std::to_string(outcome.index));
-            return response;
+            return answer_to_write(paper, id, bidder, outcome);
         };
         submitter_.submit(request, with_owner_of_line(request, action), render, respond);
+    }
+
+    // An error says which of the payment's other invoices it is about.
+    void submit_payment(const JSONRequest& request, const Paper& paper,
+                        const RecordPayment& payment, const Responder& respond) {
+        const auto render = [this, &paper, payment](const Outcome& outcome) {
+            Response response = answer_to_write(paper, payment.sale_id, payment.party, outcome);
+            const Sale* const sale = find_sale(payment.sale_id);
+            const std::string entry =
+                sale == nullptr ? "" : refused_entry(*sale, payment, outcome.code);
+            if (entry.empty()) return response;
+            nlohmann::json body = parse_json(response.body);
+            body["error"] = entry + ": " + text_member(body, "error");
+            response.body = json_text(body);
+            return response;
+        };
+        submitter_.submit(request, with_owner_of_line(request, payment), render, respond);
     }
 
     template <const Paper& Which>
@@ -560,7 +581,7 @@ class InvoicesHandler : public JSONRequestHandler {
             return redirected(request, party_named(request, text));
         };
         read_joint_parts(fields, find_buyer, payment);
-        submit(request, IsPayout ? statement_paper : invoice_paper, payment, respond);
+        submit_payment(request, IsPayout ? statement_paper : invoice_paper, payment, respond);
     }
 
     void set_exemption(const JSONRequest& request, const Responder& respond) {
