@@ -103,7 +103,7 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
     if (balance_of(sale, buyer) != wanted.units) return charge_reason::amount_changed;
     if (card == nullptr || card->is_live != is_live) return charge_reason::no_card;
     // Cards have these final states only from format 28 on.
-    if (card->state >= CardState::deleted) return "card_unusable";
+    if (card->state >= CardState::deleted) return charge_reason::card_unusable;
     const std::int64_t agreed = agreed_units(sale, accounts, wanted.account);
     if (agreed == 0) return charge_reason::no_consent;
     if (cards.has_mismatch(sale.id, accounts.person(buyer.bidder, rules_version))) {
