@@ -129,7 +129,7 @@ class Receipts(ReceiptsTest):
         path = f"/accounts/{guest.number}"
         self.assert_has(self.ask("GET", path + "/unsettled")["sales"][0], waiting_receipts=1)
         deleted = self.gavel.call("DELETE", "/api" + path, None, OPERATOR)
-        self.assertIn("loses 1 waiting gift receipt", deleted.headers["Gavel-Warning"])
+        self.assertIn("loses 1 waiting gift receipt", deleted.headers["gavel-warning"])
 
     def test_a_receipt_waits_as_open_work_until_its_giver_has_a_name(self) -> None:
         [guest] = people(self.gavel, 1)

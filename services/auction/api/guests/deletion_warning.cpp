@@ -90,8 +90,9 @@ std::string counted_text(std::int64_t count, const char* noun) {
 
 // "the account owes 80.00 EUR in sale 3, holds 2 tickets in sale 4"; "" if all is settled.
 std::string deletion_warning(const std::vector<UnsettledSale>& sales,
-                             std::optional<std::int64_t> unpaid_lots) {
+                             std::optional<std::int64_t> unpaid_lots, std::int64_t receipts) {
     std::vector<std::string> facts;
+    if (receipts != 0) facts.push_back("loses " + counted_text(receipts, "waiting gift receipt"));
     if (!unpaid_lots) facts.emplace_back("may have unpaid lots in the archive");
     if (unpaid_lots > 0) facts.push_back("has " + counted_text(*unpaid_lots, "unpaid lot"));
     for (const UnsettledSale& one : sales) {
@@ -105,10 +106,6 @@ std::string deletion_warning(const std::vector<UnsettledSale>& sales,
         }
         if (one.tickets != 0)
             facts.push_back("holds " + counted_text(one.tickets, "ticket") + place);
-        if (one.waiting_receipts != 0) {
-            facts.push_back("loses " + counted_text(one.waiting_receipts, "waiting gift receipt") +
-                            place);
-        }
     }
     if (facts.size() > limits::max_deletion_warnings) {
         facts.resize(limits::max_deletion_warnings);
@@ -142,12 +139,17 @@ void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Resp
 
 Responder with_deletion_warning(AuctionHouse& house, AccountNumber number,
                                 const Responder& respond) {
-    return Responder([&house, number, respond](Response response) {
+    // The deletion drops the waiting receipts, so they are counted before it.
+    std::int64_t receipts = 0;
+    for (const UnsettledSale& one : unsettled_sales(house.live().book(), number)) {
+        receipts += one.waiting_receipts;
+    }
+    return Responder([&house, number, respond, receipts](Response response) {
         if (response.status != 200) return respond(std::move(response));
         const auto deleted = std::make_shared<Response>(std::move(response));
         count_unpaid_lots(house, number, [=, &house](std::optional<std::int64_t> lots) {
             const std::string warning =
-                deletion_warning(unsettled_sales(house.live().book(), number), lots);
+                deletion_warning(unsettled_sales(house.live().book(), number), lots, receipts);
             if (!warning.empty()) deleted->headers.set("Gavel-Warning", warning);
             respond(std::move(*deleted));
         });
