@@ -176,6 +176,37 @@ scenario('one payment settles two bills, each once', async (room, { checkout }) 
   ]);
 });
 
+scenario('the rest of a cheque for two is a donation, which Undo removes', async (room, { checkout }) => {
+  await room.api('POST', 'items', { name: 'Roof' });
+  const [ann, bob] = [await debtor(room, 'Ann', '71', 92), await debtor(room, 'Bob', '72', 50)];
+  const desk = await atCheckout(room);
+  await desk.find('71', 'Ann');
+  await desk.part('[name="method"]').selectOption('cheque');
+  const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
+  await desk.fill({ received_on: day, amount: '150' });
+  await desk.type('\n');
+  await desk.press(checkout.secondBill);
+  await desk.part('[name="second"]:focus').waitFor();
+  await desk.type('72\n');
+  await desk.shows('dialog', checkout.leftOverToRepay({ amount: '€8.00' }), checkout.receivedOn);
+  await desk.part('[name="donates"]').check();
+  await desk.inspect('two-bills-and-donation');
+  await desk.confirm('Take €150.00');
+  await desk.shows(STATUS, checkout.donationAdded({ amount: '€8.00' }));
+  assert.deepEqual((await billOf(room, bob)).payments, [50]);
+
+  await desk.page.route('**/lines/*', (route) => route.fulfill({ status: 409, json: { error: 'no' } }),
+    { times: 1 });
+  await desk.press(checkout.undo);
+  await desk.shows('dialog', checkout.roundUpGoes({ amount: '€8.00' }));
+  await desk.press('Undo', desk.dialog);
+  await desk.shows('dialog', 'may still be on the bill');
+  await desk.confirm('Undo');
+  await desk.shows(STATUS, checkout.roundUpRemoved({ amount: '€8.00' }));
+  const { lines, payments } = await billOf(room, ann);
+  assert.deepEqual([lines, payments], [['charge 92'], [100, -100]]);
+});
+
 scenario('during an upgrade, an excess takes a request of its own', async (room, { checkout }) => {
   const [ann, bob] = [await debtor(room, 'Ann', '71', 60), await debtor(room, 'Bob', '72', 90)];
   const desk = await atCheckout(room);

@@ -213,6 +213,7 @@ scenario('the page asks before a cheap copy, and before a debtor is deleted', as
   for (const answer of ['Cancel', 'Use this price']) {
     await desk.press('Sell now: Bob (Paddle 102)');
     await desk.shows('dialog:last-of-type', '€100.00 may be below it');
+    await expectCount(desk.page.getByText(room.texts.shell.sending), 0);
     await desk.press(answer);
   }
   await desk.shows('.copy-bidders', 'Sold as lot 1A');

@@ -199,11 +199,17 @@ test('at the checkout one deliberate press charges the card, and then hands the 
   await charge.click();
   await clerk.shows('.party-panel', '€80.00 was charged to Visa •••• 4242.');
   assert.equal(await isCollected(numbers[0]), true);
-  await clerk.shows('.party-panel', 'the guest agreed to up to €200.00');
+  await clerk.shows('.party-panel', 'The charge of €80.00', 'consent at that time', 'up to €200.00');
 
   await clerk.go(`${staffPage('checkout')}?party=%23${numbers[1]}`);
   await clerk.press('Charge €80.00 to Visa •••• 0341');
   await clerk.shows('.party-panel', 'The card was not charged. The card was declined.', 'generic_decline');
   assert.equal(await isCollected(numbers[1]), false);
+
+  fake.paused = { calls: ['paymentIntents.create'] };
+  await room.api('POST', 'charges', { charges: [{ account: numbers[1], amount: 80 }] });
+  await clerk.go(staffPage('charges'));
+  await clerk.page.getByRole('alert').getByText(room.texts.charging.failing).waitFor();
+  await clerk.shows('.charges', '1 skipped, 1 failed');
   assert.deepEqual(room.problems, []);
 });

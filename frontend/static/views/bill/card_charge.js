@@ -20,7 +20,7 @@ const REASONS = {
   link_sent: texts.charging.linkSent, refunded: texts.charging.refunded,
   failed_before: texts.charging.failedBefore, card_declined: texts.charging.declined,
   authentication_required: texts.charging.needsGuest, expired_card: texts.charging.expired,
-  card_unknown: texts.charging.unknownCard,
+  card_unknown: texts.charging.unknownCard, card_unusable: texts.charging.unusableCard,
 };
 
 /**
@@ -48,11 +48,15 @@ export function resultWords({ status, reason, decline_code: declineCode }) {
  * @param {Api.Charge} charge
  * @param {string} currency
  */
-function consentWords({ status, consent_up_to: upTo, consent_time: time }, currency) {
+function consentWords(charge, currency) {
+  const { status, consent_up_to: upTo, consent_time: time } = charge;
   if (status !== 'succeeded' || upTo === undefined) return '';
-  const amount = moneyOf(upTo, currency);
-  return time === undefined ? texts.charging.consent({ amount })
-    : texts.charging.consentAt({ amount, time: formatFullTime(time) });
+  const facts = {
+    charged: moneyOf(charge.amount, currency), chargedAt: formatFullTime(charge.time),
+    amount: moneyOf(upTo, currency),
+  };
+  return time === undefined ? texts.charging.consent(facts)
+    : texts.charging.consentAt({ ...facts, time: formatFullTime(time) });
 }
 
 /**
@@ -78,7 +82,7 @@ export function savedCardNotes(panel, invoice, isOperator) {
   const last = charges.filter(({ status }) => status !== 'skipped').at(-1);
   const note = (/** @type {string} */ textContent) => (
     element('p', { className: 'note data', textContent }));
-  const consents = [...new Set(charges.map((one) => consentWords(one, invoice.currency)))]
+  const consents = charges.map((one) => consentWords(one, invoice.currency))
     .filter(Boolean).map(note);
   if (account === null || balance <= 0) return consents;
   if (last?.status === 'pending') {

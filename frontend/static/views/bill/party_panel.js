@@ -476,7 +476,9 @@ export class PartyPanel {
         return this.#readAndFinish([path], await this.#unlessOutdated(state, paying), onRetry);
       });
     } else if (choice === 'second') {
-      const other = await this.act(() => askForSecondBill(state, given, this.#listener.find));
+      const takesGifts = this.#kind.usesOfExcess(paper).includes('donation');
+      const other = await this.act(
+        () => askForSecondBill(state, given, this.#listener.find, takesGifts));
       if (other === null) return;
       this.change((onRetry) => this.#readAndFinish([path, other.path], other.words, onRetry));
     }

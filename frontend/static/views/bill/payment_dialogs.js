@@ -1,6 +1,8 @@
 // Asks for the payments that do not settle a balance: refunds, deposits, advances and reversals.
 
+import { RequestError } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
+import { paperPath } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatTime } from '../../format/locale.js';
 import { AMOUNT_DECIMALS } from '../../limits.js';
@@ -138,13 +140,40 @@ export function askToUndo(paper, pay) {
   const [{ amount, method }] = (paper.payouts ?? paper.payments).slice(-1);
   const restoresCredit = paper.payouts === undefined && amount < 0 && -amount > paper.balance;
   const keepsDiscount = amount < 0 && paper.lines.some(({ kind }) => kind === 'discount');
+  const roundUp = 'round_up_line' in paper
+    ? paper.lines.find(({ id }) => id === paper.round_up_line) : undefined;
+  let undone = '';
   return askAndSend({
     title: `${texts.checkout.undo}?`, action: texts.desk.undo,
     content: [paymentWords(paper, { amount, method }), texts.checkout.undoHint,
+      ...(roundUp
+        ? [texts.checkout.roundUpGoes({ amount: moneyOf(roundUp.amount, paper.currency) })] : []),
       ...(keepsDiscount ? [texts.checkout.discountStays] : [])],
-    send: (_, onRetry) => pay(
-      { amount: -amount, method, credit: restoresCredit || undefined }, onRetry),
+    // The money comes first, so that a failure leaves no credit that the desk might pay out. A
+    // second attempt repeats only the removal.
+    send: async (_, onRetry) => {
+      undone ||= await pay(
+        { amount: -amount, method, credit: restoresCredit || undefined }, onRetry);
+      return roundUp ? `${undone} ${await removeRoundUp(paper, roundUp, onRetry)}` : undone;
+    },
   });
+}
+
+/**
+ * Removes the donation of a payment that was just undone. Resolves with words.
+ * @param {Paper} paper
+ * @param {Api.InvoiceLine} line
+ * @param {OnRetry} onRetry
+ */
+async function removeRoundUp(paper, line, onRetry) {
+  const path = paperPath(paper.sale_id, 'invoices', paper.account ?? paper.bidder);
+  const amount = moneyOf(line.amount, paper.currency);
+  await changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry).catch((error) => {
+    if (!(error instanceof RequestError)) throw error;
+    if (error.status === 404) return; // another desk has removed it
+    throw new RequestError(texts.checkout.roundUpStays({ amount, reason: error.message }), 409);
+  });
+  return texts.checkout.roundUpRemoved({ amount });
 }
 
 /**

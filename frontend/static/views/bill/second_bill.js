@@ -3,11 +3,12 @@
 import { readTagged } from '../../connection/requests.js';
 import { paperPath } from '../../connection/writes.js';
 import { BIDDER_BYTES } from '../../limits.js';
-import { textInput } from '../../parts/controls.js';
+import { check, textInput } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { billTable, dayWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { payWithSecondBill } from './joint_payment.js';
 import { DESK_METHODS } from './method_field.js';
 import { amountLess } from './unusual_amount.js';
@@ -20,8 +21,9 @@ import { amountLess } from './unusual_amount.js';
  * @param {import('./joint_payment.js').State} state of the open bill
  * @param {Api.NewPayment} given all the money
  * @param {Find} find
+ * @param {boolean} takesGifts what exceeds both bills can be donated
  */
-export async function askForSecondBill(state, given, find) {
+export async function askForSecondBill(state, given, find, takesGifts) {
   const [first, { amount, method }] = [state.paper, given];
   const money = (/** @type {number} */ sum) => moneyOf(sum, first.currency);
   const excess = amountLess(amount, first.balance);
@@ -30,26 +32,50 @@ export async function askForSecondBill(state, given, find) {
   const { path, paper } = second;
   const share = Math.min(excess, paper.balance);
   const [change, debt] = [amountLess(excess, share), amountLess(paper.balance, excess)];
-  const taken = money(amountLess(amount, change));
-  const action = texts.checkout.take({ amount: taken });
-  const changeWords = change > 0 ? [texts.checkout.leftOver({ amount: money(change) })] : [];
-  return askAndSend({
-    title: `${action}?`, action,
-    content: [
+  const donates = check('donates', texts.checkout.donateLeftOver(
+    { amount: money(change), name: partyWords(first) }));
+  const leftOver = method === 'cash' ? texts.checkout.leftOver : texts.checkout.leftOverToRepay;
+  const split = () => {
+    const donation = donates.control.checked ? change : 0;
+    const total = donation > 0 ? amount : amountLess(amount, change);
+    const rest = donation > 0 ? texts.checkout.donationAdded : leftOver;
+    return {
+      donation, total, own: amountLess(total, share),
+      action: texts.checkout.take({ amount: money(total) }),
+      restWords: change > 0 ? rest({ amount: money(change) }) : '',
+    };
+  };
+  const summary = element('div', { className: 'question data' });
+  const draw = () => {
+    const { donation, total, own, action, restWords } = split();
+    summary.replaceChildren(
       billTable(texts.invoice.payments, [texts.checkout.buyer, DESK_METHODS[method]], [
-        [partyWords(first), money(first.balance)], [partyWords(paper), money(share)],
-      ], [[texts.invoice.total, taken]]),
-      ...changeWords,
-      ...(debt > 0 ? [`${partyWords(paper)}: ${texts.checkout.staysOpen({ amount: money(debt) })}`]
-        : []),
+        [partyWords(first), money(own)], [partyWords(paper), money(share)],
+      ], [[texts.invoice.total, money(total)]]),
+      change > donation ? element('p', {}, restWords) : '');
+    donates.control.form?.querySelector('h2')?.replaceChildren(`${action}?`);
+    donates.control.form?.querySelector('[type="submit"]')?.replaceChildren(action);
+  };
+  draw();
+  donates.control.addEventListener('change', draw);
+  const answer = askAndSend({
+    title: `${split().action}?`, action: split().action,
+    content: [
+      summary, change > 0 && takesGifts && state.isExtended ? donates.root : '',
+      given.received_on ? `${texts.checkout.receivedOn} ${dayWords(given.received_on)}` : '',
+      debt > 0 ? `${partyWords(paper)}: ${texts.checkout.staysOpen({ amount: money(debt) })}` : '',
       texts.checkout.bothBills,
-    ],
+    ].filter(Boolean),
     send: async (_, onRetry) => {
-      const words = await payWithSecondBill(state, { ...given, amount: first.balance },
-        { ...second, amount: share }, onRetry);
-      return { path, words: [words, ...changeWords].join(' ') };
+      const { donation, own, restWords } = split();
+      const payment = { ...given, amount: own, donation: donation || undefined };
+      const words = await payWithSecondBill(state, payment, { ...second, amount: share }, onRetry);
+      return { path, words: `${words} ${restWords}`.trim() };
     },
   });
+  // Cancel takes the focus from the box, so an Enter that was typed ahead records nothing.
+  donates.control.form?.querySelector('button')?.focus();
+  return answer;
 }
 
 /**

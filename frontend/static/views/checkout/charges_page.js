@@ -32,6 +32,9 @@ export class ChargesPage {
   /** @type {Api.ChargePreview | null} */
   #preview = null;
   #drawn = { preview: '', results: '' };
+  #failure = element('section', { className: 'panel', role: 'alert', hidden: true },
+    element('h3', { textContent: texts.charging.failingTitle }),
+    element('p', { textContent: texts.charging.failing }));
   #restoreWords = element('p');
   #confirmRestore = button(texts.charging.confirmRestore, () => this.#askAboutRestore());
   #restore = element('section', { className: 'panel', hidden: true },
@@ -55,7 +58,8 @@ export class ChargesPage {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.#forget());
     this.#work = new OpenWorkList(model);
-    this.root = element('div', { className: 'view sheet checkout charges' }, this.#restore,
+    this.root = element('div', { className: 'view sheet checkout charges' },
+      this.#failure, this.#restore,
       element('section', { className: 'panel' },
         element('h3', { textContent: texts.charging.preview }), this.#sum, this.#notes,
         this.#work.root, element('div', { className: 'bill-actions' }, this.#charge),
@@ -108,6 +112,13 @@ export class ChargesPage {
         pauseMs: CHARGE_POLL_MS,
         show: (/** @type {Api.ChargeList | null | undefined} */ answer) => (
           answer && this.#drawResults(answer)),
+      }),
+      new Poll('api/cards', {
+        isAnswer: (/** @type {Api.CardStatus} */ { problems }) => Array.isArray(problems),
+        pauseMs: INVOICES_POLL_MS,
+        show: (/** @type {Api.CardStatus | null | undefined} */ answer) => {
+          if (answer) this.#failure.hidden = !answer.failing;
+        },
       }),
     ];
     for (const poll of this.#polls) poll.start();
@@ -170,9 +181,10 @@ export class ChargesPage {
     this.#bar.value = charges.length - progress.pending;
     this.#bar.hidden = progress.pending === 0;
     this.#giveUp.hidden = progress.pending === 0 || !this.#model.identity.isOperator;
-    setText(this.#progress, texts.charging.progress({
+    const summary = progress.skipped > 0 ? texts.charging.progressSkipped : texts.charging.progress;
+    setText(this.#progress, summary({
       succeeded: progress.succeeded, amount: moneyOf(total, currency), failed: progress.failed,
-      pending: progress.pending + progress.given_up,
+      pending: progress.pending + progress.given_up, skipped: progress.skipped,
     }) + (charges.length > CHARGES_SHOWN ? ` ${texts.charging.someShown}` : ''));
     const rank = (/** @type {Api.Charge} */ { status }) => RESULT_ORDER.indexOf(status);
     this.#results.show(charges.sort((a, b) => rank(a) - rank(b)).slice(0, CHARGES_SHOWN)

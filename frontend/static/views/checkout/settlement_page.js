@@ -230,8 +230,8 @@ export class SettlementPage {
             : texts.bid.soldTo({ name: winner, price: money(lot.price) }),
           texts.settlement.offerHint, field.root],
         read: () => field.read({ currency }) ?? null,
-        send: async (price, onRetry) => {
-          if (!await confirmPrice(lot.auction_id, price, currency)) return null;
+        send: async (price, onRetry, status) => {
+          if (!await confirmPrice(lot.auction_id, price, currency, status)) return null;
           return changeAuction(lot.auction_id, 'offer', {
             bidder: next.bidder, price: price === next.price ? undefined : price,
           }, onRetry);

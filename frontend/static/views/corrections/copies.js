@@ -153,7 +153,7 @@ export class CopiesDialog {
     if (this.#status.busy) return;
     this.#status.follow(async (onRetry) => {
       const bidder = await findBuyer();
-      if (!await confirmPrice(this.#lot.id, price, this.#lot.currency)) return '';
+      if (!await confirmPrice(this.#lot.id, price, this.#lot.currency, this.#status)) return '';
       const copy = await sendCopy(this.#lot.id, { bidder, price, offer }, onRetry);
       if (copy === null) return '';
       const number = copy.lot_number ?? '';

@@ -12,8 +12,9 @@ import { texts } from '../../texts/staff_texts.js';
  * @param {string} id of the lot
  * @param {number} price
  * @param {string | null} currency
+ * @param {import('../../parts/form_status.js').FormStatus} status is blank during the question
  */
-export async function confirmPrice(id, price, currency) {
+export async function confirmPrice(id, price, currency, status) {
   /** @type {Api.ReserveWarning | null} */
   const answer = await readIfServed(`${auctionPath(id)}/reserve_warning?price=${price}`);
   if (!answer?.warning) return true;
@@ -21,8 +22,11 @@ export async function confirmPrice(id, price, currency) {
   const textContent = answer.reserve === undefined
     ? texts.copies.mayBeBelowReserve({ price: shown })
     : texts.copies.belowReserve({ price: shown, reserve: formatMoney(answer.reserve, currency) });
-  return confirm({
+  status.show('');
+  const insists = await confirm({
     title: texts.copies.reserveTitle, action: texts.copies.usePrice, danger: true,
     body: element('p', { textContent }),
   });
+  if (insists) status.show(texts.shell.sending, 'waiting');
+  return insists;
 }

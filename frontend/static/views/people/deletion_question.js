@@ -37,5 +37,6 @@ function factsOf(row) {
       : texts.operators.isOwedIn({ sale, amount });
   });
   if (row.tickets > 0) facts.push(texts.operators.holdsTickets({ sale, count: row.tickets }));
+  if (row.waiting_receipts > 0) facts.push(texts.operators.losesReceipt({ sale }));
   return facts;
 }
