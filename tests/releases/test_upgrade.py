@@ -249,8 +249,8 @@ class From05(Upgrade, RaftTest):
     new_fields = {}
 
     def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
-        # Formats 27 and 28 have no field of a lot or a sale. SetupOfMachines and the next test cover
-        # their commands.
+        # Formats 27 and 28 have no field of a lot or a sale. SetupOfMachines and the next test
+        # cover their commands.
         self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > 28)
 
     def test_payments_go_on_beside_the_release_and_their_new_fields_wait_for_the_upgrade(self):
