@@ -62,6 +62,7 @@ class Evening:
         self.cut_the_power()
         self.suffer()
         self.sell_and_pay()
+        self.enter_a_late_cheque()
         self.back_up_and_restore()
         self.search_for_secrets()
 
@@ -156,6 +157,13 @@ class Evening:
         self.ask("POST", self.invoice + "/checkout/check", {}, person=self.ann)
         wait_for(lambda: self.ask("GET", self.invoice)["invoice"]["paid"] == 70, 30, "her payment")
 
+    def enter_a_late_cheque(self):
+        day = time.strftime("%Y-%m-%d", time.gmtime(time.time() - 3 * 86_400))
+        cheque = {"amount": 30, "donation": 30, "method": "cheque", "received_on": day}
+        [receipt] = self.ask("POST", self.invoice + "/payments", cheque)["invoice"]["gift_receipts"]
+        self.assertEqual((receipt["name"], receipt["gift"], receipt["lines"][-1]["date"]),
+                         ("Ann", 30, day))
+
     def back_up_and_restore(self):
         def is_saved():
             backup = self.ask("GET", "/setup")["backup"]
@@ -171,7 +179,7 @@ class Evening:
         self.assertNotIn("lacks", ended.stdout)
         setup = read_setup(restored.start(), self.owner)
         self.assertEqual(restored.call("GET", "/api" + self.invoice, None, self.ann.headers)
-                         .json["invoice"]["paid"], 70)
+                         .json["invoice"]["paid"], 100)
         self.assertEqual((setup["refusal"], setup["mail"], setup["settings"]["ACCESS"]["value"]),
                          ("setup_link_needed", None, "accounts"))
         wait_for(lambda: {"MAIL_URL", "STRIPE_SECRET_KEY"} <=
