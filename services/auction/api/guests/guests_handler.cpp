@@ -81,6 +81,7 @@ class GuestsHandler : public JSONRequestHandler {
 
     // ---- Reading --------------------------------------------------------------------------------
 
+    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
     // If the ledger is archived, `then` receives a copy of the sale without its lots and guests.
     void with_ledger(SaleId id, const OnFailure& fail, const WithLedger& then) {
         house_.ledgers().read(id, [id, fail, then](const SalesWithLedgers* sales) {
@@ -101,6 +102,7 @@ class GuestsHandler : public JSONRequestHandler {
             });
         });
     }
+    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
     void list_guests(const JSONRequest& request, const Responder& respond) {
         require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
