@@ -51,12 +51,10 @@ export function resultWords({ status, reason, decline_code: declineCode }) {
 function consentWords(charge, currency) {
   const { status, consent_up_to: upTo, consent_time: time } = charge;
   if (status !== 'succeeded' || upTo === undefined) return '';
-  const facts = {
-    charged: moneyOf(charge.amount, currency), chargedAt: formatFullTime(charge.time),
-    amount: moneyOf(upTo, currency),
-  };
-  return time === undefined ? texts.charging.consent(facts)
-    : texts.charging.consentAt({ ...facts, time: formatFullTime(time) });
+  const [charged, amount] = [moneyOf(charge.amount, currency), moneyOf(upTo, currency)];
+  const chargedAt = formatFullTime(charge.time);
+  return time === undefined ? texts.charging.consent({ charged, chargedAt, amount })
+    : texts.charging.consentAt({ charged, chargedAt, amount, time: formatFullTime(time) });
 }
 
 /**
