@@ -56,6 +56,7 @@ void Process::apply_settings(SetupPart changed, const Settings& now) {
     if (now.access == AccessMode::accounts) auction_node_->require_accounts();
 }
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
 gateway::SetupLinks Process::make_setup_service() {
     if (!setup_parts_) return {};
     setup_ = std::make_unique<SetupService>(
@@ -86,5 +87,6 @@ gateway::ClusterStatus::Nodes Process::other_setup_agents() {
         return machines;
     };
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 }  // namespace gavel
