@@ -116,7 +116,8 @@ class PaymentAllocator {
             return false;
         }
         for (std::size_t i = 0; i < position && refund.order == 0; ++i) {
-            if (result_.uses[i].left == next.units) return false;
+            const Units left = result_.uses[i].left;
+            if (left == next.units || (left > 0 && payments_[i].units == next.units)) return false;
         }
         return true;
     }
