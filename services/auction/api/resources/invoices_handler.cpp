@@ -575,7 +575,7 @@ class InvoicesHandler : public JSONRequestHandler {
         read_provider_fields(fields, sale_in(request).details.currency, payment);
         read_received_day(fields, time_zone_of(sale_in(request)), house_.host().wall_clock_us(),
                           payment);
-        // The right is checked first, so that an error does not reveal who has bought.
+        // Authorize the caller before the lookup, because a 404 would reveal who is not a buyer.
         const auto find_buyer = [&](const std::string& text) {
             require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
             return redirected(request, party_named(request, text));

@@ -39,7 +39,7 @@ void each_subject(Known& action, const auto& each) {
     }
 }
 
-// The first person in the action who has several numbers.
+// Returns the first person whom the action refers to and whose accounts were merged.
 std::optional<Person> merged_subject(const Command& command, const AccountTable& accounts) {
     std::optional<Person> found;
     each_subject(command.action, [&](const std::string& name) {

@@ -8,8 +8,9 @@
 
 namespace gavel::auction {
 
-// The bidders whom next_lot_offer() must pass over, the highest first. Each is another number of
-// the lot's consignor, or of somebody who has won the lot, was awarded it or has had an offer.
+// Returns the bidders whom next_lot_offer() must skip, the highest first. Their accounts were
+// merged with that of the consignor, of the winner, or of a bidder to whom the house has already
+// awarded or offered the lot.
 std::vector<std::string> bidders_to_pass_over(const Auction& lot, const AccountTable& accounts);
 
 }  // namespace gavel::auction
