@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { ANNOUNCE_MS } from '../../frontend/static/limits.js';
 import { faultsOn } from './axe.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
+import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { scenario } = scenarios();
@@ -64,6 +65,8 @@ for (const [device, viewport, colorScheme] of [
       await check('operators', expectText(dashboard.metric('Connection'), 'Live'));
       await page.evaluate(() => { document.getElementById('stale').hidden = false; });
       await check('stale', Promise.resolve());
+      // Otherwise it could end during a later scenario. If it has ended, closing it is refused.
+      await Promise.allSettled([gavel.closeAuction(open.id)]);
     }, { viewport, media: { colorScheme, reducedMotion: 'reduce' }, timeout: 120_000 });
 }
 
@@ -153,6 +156,7 @@ scenario('screen readers hear prices of the user’s auctions, and one sentence 
     assert.equal(await dashboard.page.locator('#announcer').getAttribute('role'), 'status');
   });
 
+// It has its own server, because a lot of an earlier scenario moves the cards when it ends.
 scenario('price changes do not move the layout', async (dashboard, gavel) => {
   const ids = [];
   for (let i = 0; i < 6; i += 1) {
@@ -184,7 +188,7 @@ scenario('price changes do not move the layout', async (dashboard, gavel) => {
   await expectText(dashboard.card('Still 5').locator('.price'), '$99,999,999,999.00');
   assert.deepEqual(await places(), before);
   assert.deepEqual(await dashboard.page.evaluate(() => [...window.shifted]), []);
-});
+}, { launch: () => GavelProcess.launch() });
 
 scenario('every view fits a phone, a zoom of 200 % and a wide screen', async (dashboard, gavel) => {
   const { id } = await gavel.createAuction({

@@ -78,8 +78,9 @@ scenario('the watch list keeps the marked lots and those with an own bid, also a
     await dashboard.page.reload();
     await expectCount(dashboard.cards, 2);
     await dashboard.go('#/mine');
-    await expectCount(dashboard.cards, 2);
+    await expectCount(dashboard.page.locator('.mine').getByRole('article'), 2);
     await dashboard.card('Marked').getByRole('button', { name: 'Watching' }).click();
+    await expectCount(dashboard.cards, 1);
     await dashboard.page.reload();
     await expectCount(dashboard.cards, 1);
     await expectCount(dashboard.card('Bid on'), 1);
