@@ -250,3 +250,13 @@ test('the paddle of a sign-in slip that nobody has used is a warning', async () 
   await expectAwards('Lot,Paddle,Name,Bid\n1,9,,30\n2,9,Max Roth,30\n2B,1,,30',
     ['1 #9 30?', '2 #9 30?', '2B #2 30'], options);
 });
+
+test('a winner and a consignor are recognised under their number from before a merge', async () => {
+  const accounts = [...GUESTS, { ...account(9, 'I. Voss'), merged_into: 2 }];
+  const [harp, kite] = lotsCalled(['1', 'Harp'], ['2', 'Kite']);
+  const lots = [
+    { ...harp, status: 'CLOSED', state: 'CLOSED', current_bid: 30, highest_bidder: '#9' },
+    { ...kite, seller: '#9' },
+  ];
+  await expectAwards('Lot,Paddle,Bid\n1,1,30\n2,1,40', ['unchanged', 'wrong'], { accounts, lots });
+});

@@ -177,7 +177,7 @@ export class ResultImport {
     if (lot.cancelled) cells.refuse('lot_number', texts.importing.withdrawn);
     else if (isScheduled(lot)) cells.refuse('lot_number', texts.desk.notOpen);
     else if (isOpen(lot) && isSealed(lot)) cells.refuse('lot_number', texts.correcting.sealed);
-    else if (bidder !== undefined && bidder === lot.rules?.seller) {
+    else if (this.#people.areSame(bidder, lot.rules?.seller)) {
       cells.refuse('bidder', texts.correcting.sellerBids);
     }
     const [account] = bidder?.startsWith('#') ? this.#people.find(bidder) : [];
@@ -186,7 +186,7 @@ export class ResultImport {
       return { ...row, state: 'wrong', words: () => cells.problems };
     }
     const present = lot.rules?.price ?? lot.current_bid;
-    const isLeader = lot.highest_bidder.toLowerCase() === bidder?.toLowerCase();
+    const isLeader = this.#people.areSame(bidder, lot.highest_bidder);
     if (isSold(lot) && isLeader && present === price) {
       return { ...row, state: 'unchanged', words: () => [] };
     }
@@ -266,7 +266,7 @@ export class ResultImport {
           kind: 'award', reason: 'paper_bid', bidder, price, force, ...compete && { compete },
         }, onRetry));
         const lot = readAuction(auction, undefined);
-        if (lot.highest_bidder.toLowerCase() === bidder?.toLowerCase()) {
+        if (this.#people.areSame(bidder, lot.highest_bidder)) {
           return { words: texts.account.saved };
         }
         const words = texts.importing.beaten(

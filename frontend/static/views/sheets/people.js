@@ -87,7 +87,20 @@ export class People {
 
   /** @param {string} bidder */
   nameOf(bidder) {
-    const [account] = bidder.startsWith('#') ? this.withNumber(bidder) : [];
+    const account = this.#accountOf(bidder);
     return account === undefined ? bidder : labelOf(account);
   }
+
+  /**
+   * Whether two bidders are one person. Lots keep the number that an account had before a merge.
+   * @param {string | null | undefined} one
+   * @param {string | null | undefined} other
+   */
+  areSame(one, other) {
+    const person = (/** @type {string} */ name) => this.#accountOf(name) ?? name.toLowerCase();
+    return Boolean(one && other && person(one) === person(other));
+  }
+
+  /** @param {string} bidder */
+  #accountOf(bidder) { return bidder.startsWith('#') ? this.withNumber(bidder).at(0) : undefined; }
 }
