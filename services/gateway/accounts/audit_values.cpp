@@ -60,8 +60,9 @@ void drop_long_texts(json& value) {
 
 json value_or_set(const std::string& name, json value) {
     const std::size_t most = most_bytes_of(name);
+    if (json_text(value).size() <= most) return value;
     // Otherwise a caller could hide the amounts of a list by padding a text with spaces.
-    if (json_text(value).size() > most) drop_long_texts(value);
+    drop_long_texts(value);
     if (json_text(value).size() > most) return "set";
     return value;
 }
