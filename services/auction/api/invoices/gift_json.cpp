@@ -59,7 +59,10 @@ class ReceiptWriter {
         const GiftDates dates(sale_, buyer_, 0, sale_.ledger.issues_receipts);
         sum.time_us = dates.settled_us();
         sum.gifts = gifts_of(sale_, buyer_);
-        for (GiftLine& line : sum.gifts.lines) line.time_us = time_of(line, in_force, dates);
+        for (GiftLine& line : sum.gifts.lines) {
+            line.time_us = certified_time_of(line, all(), buyer_.waiting_receipts)
+                               .value_or(dates.time_of(line));
+        }
         identify(out, sum, issuer);
         write_relations(out, sum);
         write_parties(out, sum, issuer);
@@ -71,17 +74,6 @@ class ReceiptWriter {
     }
 
   private:
-    std::int64_t time_of(const GiftLine& line, const std::vector<const GiftReceipt*>& in_force,
-                         const GiftDates& dates) const {
-        for (const GiftReceipt* const receipt : in_force) {
-            if (const GiftLine* const same = receipt->gifts.find(line)) return same->time_us;
-        }
-        for (const Gifts& waiting : buyer_.waiting_receipts) {
-            if (const GiftLine* const same = waiting.find(line)) return same->time_us;
-        }
-        return dates.time_of(line);
-    }
-
     static std::string day_of(std::int64_t time_us, const GiftReceipt& receipt,
                               const nlohmann::json& issuer) {
         const std::string zone =

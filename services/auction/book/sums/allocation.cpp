@@ -56,26 +56,19 @@ class PaymentAllocator {
         return line.order != 0 ? sale_.ledger.order(line.order).time_us : line.added_us;
     }
 
-    std::int64_t certified_time_of(const InvoiceLine& line) const {
+    std::int64_t certified_us(const InvoiceLine& line) const {
         GiftLine wanted;
         wanted.kind = line.kind;
         wanted.id = line.id;
-        for (const GiftReceipt& receipt : buyer_.receipts) {
-            if (!receipt.is_in_force()) continue;
-            if (const GiftLine* const same = receipt.gifts.find(wanted)) return same->time_us;
-        }
-        for (const Gifts& waiting : buyer_.waiting_receipts) {
-            if (const GiftLine* const same = waiting.find(wanted)) return same->time_us;
-        }
-        return 0;
+        return certified_time_of(wanted, buyer_.receipts, buyer_.waiting_receipts).value_or(0);
     }
 
     // In a position, a premium directly follows the hammer price of its lot.
     void add_line(const InvoiceLine& charged) {
         if (charged.kind == LineKind::discount) return;
         if (charged.kind != LineKind::premium) {
-            result_.lines.push_back({charged.kind, charged.id, charged.order, time_of(charged),
-                                     certified_time_of(charged)});
+            result_.lines.push_back(
+                {charged.kind, charged.id, charged.order, time_of(charged), certified_us(charged)});
         }
         const std::int64_t step = sale_.details.currency.smallest_units();
         const auto gross = [&](Units net) { return net + tax_on(net, charged.tax, step); };
@@ -200,6 +193,19 @@ const Allocation::Line* Allocation::find(bool is_lot, std::uint64_t id) const {
         return is_of_lot(line.kind) == is_lot && line.id == id;
     });
     return found == lines.end() ? nullptr : &*found;
+}
+
+std::optional<std::int64_t> certified_time_of(const GiftLine& gift,
+                                              const std::vector<GiftReceipt>& issued,
+                                              const std::vector<Gifts>& waiting) {
+    for (const GiftReceipt& receipt : issued) {
+        if (!receipt.is_in_force()) continue;
+        if (const GiftLine* const same = receipt.gifts.find(gift)) return same->time_us;
+    }
+    for (const Gifts& gifts : waiting) {
+        if (const GiftLine* const same = gifts.find(gift)) return same->time_us;
+    }
+    return std::nullopt;
 }
 
 Allocation allocation_of(const Sale& sale, const Party& buyer) {

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "services/auction/book/sale/sale.h"
@@ -39,6 +40,11 @@ struct Allocation {
     // Null if the invoice has no such line.
     const Line* find(bool is_lot, std::uint64_t id) const;
 };
+
+// The gift's date on a valid or waiting receipt; nothing if none of them lists it.
+std::optional<std::int64_t> certified_time_of(const GiftLine& gift,
+                                              const std::vector<GiftReceipt>& issued,
+                                              const std::vector<Gifts>& waiting);
 
 // Money that went back is deducted first. Then a payment pays for
 // 1. the order or the marked lots for which it was made,
