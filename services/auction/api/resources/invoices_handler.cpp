@@ -14,10 +14,10 @@
 #include "services/auction/api/invoices/invoice_json.h"
 #include "services/auction/api/invoices/payment_codes.h"
 #include "services/auction/api/invoices/payment_input.h"
-#include "services/auction/api/invoices/payment_refusal.h"
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
+#include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/persons/moved_lines.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/house_profile.h"
@@ -427,15 +427,17 @@ class InvoicesHandler : public JSONRequestHandler {
         submitter_.submit(request, with_owner_of_line(request, action), render, respond);
     }
 
-    // An error says which of the payment's other invoices it is about.
+    // An error says which of the payment's other invoices it is about. The outcome does not
+    // record that, so the check is repeated on the present state of the sale.
     void submit_payment(const JSONRequest& request, const Paper& paper,
                         const RecordPayment& payment, const Responder& respond) {
         const auto render = [this, &paper, payment](const Outcome& outcome) {
             Response response = answer_to_write(paper, payment.sale_id, payment.party, outcome);
             const Sale* const sale = find_sale(payment.sale_id);
-            const std::string entry =
-                sale == nullptr ? "" : refused_entry(*sale, payment, outcome.code);
-            if (entry.empty()) return response;
+            if (sale == nullptr || outcome.code == OutcomeCode::accepted) return response;
+            const auto refused = refused_invoice(*sale, payment, book().billing().cards());
+            if (!refused || refused->code != outcome.code) return response;
+            const std::string entry = "other_invoices[" + std::to_string(refused->position) + ']';
             nlohmann::json body = parse_json(response.body);
             body["error"] = entry + ": " + text_member(body, "error");
             response.body = json_text(body);

@@ -36,8 +36,7 @@ void keep_provider_id(CardTable& cards, const RecordPayment& payment) {
 }
 
 std::optional<OutcomeCode> refusal_of_payment(const Sale& sale, const RecordPayment& payment,
-                                              const BillingContext& context) {
-    const CardTable& cards = context.cards();
+                                              const CardTable& cards, bool allows_reversal) {
     if (!sale.details.currency.can_express({payment.units})) return OutcomeCode::too_fine;
     const Party& known = sale.ledger.party(PartyId::of(payment.party));
     const auto& earlier = payment.is_payout ? known.payouts : known.payments;
@@ -51,7 +50,7 @@ std::optional<OutcomeCode> refusal_of_payment(const Sale& sale, const RecordPaym
         return OutcomeCode::charge_pending;
     }
     const bool may_exceed = payment.is_advance || payment.is_credit || has_moved ||
-                            (context.has_complete_documents() && is_reversal(payment, earlier));
+                            (allows_reversal && is_reversal(payment, earlier));
     if (payment.units > 0 && payment.units > balance && !may_exceed) {
         return OutcomeCode::above_balance;
     }
@@ -81,19 +80,13 @@ RecordPayment part_for(const RecordPayment::OtherInvoice& other, const RecordPay
             .received_us = whole.received_us};
 }
 
-// Each invoice may occur only once, so that no part can invalidate the checks of another.
-std::optional<OutcomeCode> refusal_of_other_invoices(const Sale& sale, const RecordPayment& payment,
-                                                     const BillingContext& context) {
-    std::set<PartyId> seen{PartyId::of(payment.party)};
-    for (const RecordPayment::OtherInvoice& other : payment.others) {
-        const PartyId id = PartyId::of(other.party);
-        if (!seen.insert(id).second) return OutcomeCode::same_invoice;
-        const Units balance = balance_of(sale, sale.ledger.party(id));
-        if (other.balance_units != 0 && other.balance_units != balance) return OutcomeCode::changed;
-        if (other.units > balance) return OutcomeCode::above_balance;
-        if (auto code = refusal_of_payment(sale, part_for(other, payment), context)) return code;
-    }
-    return std::nullopt;
+std::optional<OutcomeCode> refusal_of_part(const Sale& sale,
+                                           const RecordPayment::OtherInvoice& other,
+                                           const RecordPayment& whole, const CardTable& cards) {
+    const Units balance = balance_of(sale, sale.ledger.party(PartyId::of(other.party)));
+    if (other.balance_units != 0 && other.balance_units != balance) return OutcomeCode::changed;
+    if (other.units > balance) return OutcomeCode::above_balance;
+    return refusal_of_payment(sale, part_for(other, whole), cards, /*allows_reversal=*/false);
 }
 
 // Adding the donation is the last step that can be refused, and the first that changes anything.
@@ -104,7 +97,9 @@ Outcome record_for_buyers(Sale& sale, const RecordPayment& payment, const Billin
         charged->units != payment.units) {
         return {.code = OutcomeCode::provider_id_taken};
     }
-    if (const auto code = refusal_of_other_invoices(sale, payment, context)) return {.code = *code};
+    if (const auto refused = refused_invoice(sale, payment, context.cards())) {
+        return {.code = refused->code};
+    }
     if (payment.donation_units != 0) {
         const AddInvoiceLine donation{
             sale.id, payment.party, LineKind::donation, {payment.donation_units}};
@@ -123,6 +118,18 @@ Outcome record_for_buyers(Sale& sale, const RecordPayment& payment, const Billin
 
 }  // namespace
 
+// Each invoice may occur only once, so that no part can invalidate the checks of another.
+std::optional<RefusedInvoice> refused_invoice(const Sale& sale, const RecordPayment& payment,
+                                              const CardTable& cards) {
+    std::set<PartyId> seen{PartyId::of(payment.party)};
+    for (std::size_t i = 0; i < payment.others.size(); ++i) {
+        const RecordPayment::OtherInvoice& other = payment.others[i];
+        if (!seen.insert(PartyId::of(other.party)).second) return {{i, OutcomeCode::same_invoice}};
+        if (const auto code = refusal_of_part(sale, other, payment, cards)) return {{i, *code}};
+    }
+    return std::nullopt;
+}
+
 std::optional<OutcomeCode> outcome_if_repeated(const RecordPayment& payment,
                                                const BillingContext& context) {
     const auto found = context.cards().payments.find(payment.provider_id);
@@ -136,7 +143,10 @@ std::optional<OutcomeCode> outcome_if_repeated(const RecordPayment& payment,
 
 Outcome decide(Sale& sale, const RecordPayment& payment, const BillingContext& context) {
     if (const auto code = outcome_if_repeated(payment, context)) return {.code = *code};
-    if (const auto code = refusal_of_payment(sale, payment, context)) return {.code = *code};
+    if (const auto code =
+            refusal_of_payment(sale, payment, context.cards(), context.has_complete_documents())) {
+        return {.code = *code};
+    }
     if (!payment.is_payout) return record_for_buyers(sale, payment, context);
     Party& party = sale.ledger.change(payment.party, context.index);
     party.payouts.push_back(
