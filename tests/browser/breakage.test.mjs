@@ -122,7 +122,7 @@ for (const signal of ['SIGTERM', 'SIGKILL']) {
     await own.start();
     // The page may not be connected again yet, and must catch up.
     for (let amount = 7; amount <= 9; amount += 1) await own.placeBid(id, 'after', amount);
-    await expectText(dashboard.connection, 'Live', 20_000);
+    await expectText(dashboard.connection, 'Live', 20_000 * SLOWNESS);
     await expectCount(dashboard.page.locator('#stale:visible'), 0);
     await own.placeBid(id, 'live', 10);
     await expectText(card.locator('.price'), '$10.00');
@@ -163,7 +163,7 @@ scenario('after a restart all bids are listed and messages about the connection 
     await expectText(dashboard.bidStatus, LOST);
 
     await own.start();
-    await expectText(dashboard.connection, 'Live', 20_000);
+    await expectText(dashboard.connection, 'Live', 20_000 * SLOWNESS);
     await expectCount(dashboard.bids, 2);
     await expectText(dashboard.bidStatus, '');
   }, { launch: () => GavelProcess.launch() });
@@ -249,7 +249,7 @@ scenario('a view that cannot be loaded without a connection opens when it is bac
   const held = new Promise((resolve) => { hold = resolve; });
   scenario('a view opens although its request fails only after the connection is back',
     async (dashboard, proxy) => {
-      await dashboard.go('#/sell');
+      await dashboard.page.evaluate(() => { location.hash = '#/sell'; }); // go() would wait
       const route = await held;
       const resumed = dashboard.page.waitForRequest(STREAM);
       proxy.cut();

@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { eventually, expectText, SLOWNESS } from './expect.mjs';
+import { eventually, expectText, WITHIN_MS } from './expect.mjs';
 
 // Playwright loads faster with require() than with import.
 const { chromium } = createRequire(import.meta.url)('playwright-core');
@@ -37,6 +37,30 @@ function waitForRoutes(page) {
   };
 }
 
+/**
+ * Runs in the page. For each new address the page sets `data-view` on its body, even to the same
+ * value, or shows that the view cannot be loaded. It draws the view in the next frame. If neither
+ * happens in time, the test's next step reports what is missing.
+ * @param {{hash: string, withinMs: number}} options
+ */
+async function changeView({ hash, withinMs }) {
+  const before = location.href;
+  location.hash = hash;
+  const trouble = document.getElementById('view-trouble');
+  if (location.href === before || trouble === null) return;
+  await new Promise((resolve) => {
+    const observer = new MutationObserver(finish);
+    const timer = setTimeout(finish, withinMs);
+    function finish() {
+      observer.disconnect();
+      clearTimeout(timer);
+      requestAnimationFrame(resolve);
+    }
+    observer.observe(document.body, { attributeFilter: ['data-view'] });
+    observer.observe(trouble, { attributeFilter: ['hidden'] });
+  });
+}
+
 export class DashboardPage {
   #context;
   #origin;
@@ -54,7 +78,7 @@ export class DashboardPage {
     const dashboard = new DashboardPage();
     dashboard.#context = context;
     dashboard.page = await context.newPage();
-    dashboard.page.setDefaultTimeout(10_000 * SLOWNESS);
+    dashboard.page.setDefaultTimeout(WITHIN_MS);
     waitForRoutes(dashboard.page);
     dashboard.#watch();
     return dashboard;
@@ -125,9 +149,23 @@ export class DashboardPage {
     return this.#context.setOffline(offline);
   }
 
-  // Follows a link within the page.
+  // Follows a link within the page, and waits until the new view has replaced the previous one.
+  // Data that the view requests can arrive later.
   async go(hash) {
-    await this.page.evaluate((to) => { location.hash = to; }, hash);
+    try {
+      await this.page.evaluate(changeView, { hash, withinMs: WITHIN_MS });
+    } catch (error) {
+      // The page reloads itself if the code of the view is gone.
+      if (!error.message.includes('Execution context was destroyed')) throw error;
+    }
+  }
+
+  /**
+   * Sends the keys without waiting for the page in between, so that load cannot separate them.
+   * @param {string} keys must all differ, since a second press would count as a held key
+   */
+  async typeAtOnce(keys) {
+    await Promise.all([...keys].map((key) => this.page.keyboard.press(key)));
   }
 
   // On a phone and above the console, the staff's sidebar is behind a button.

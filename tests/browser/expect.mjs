@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 // GAVEL_TEST_SLOW=4 makes every limit four times as long.
 export const SLOWNESS = Number(process.env.GAVEL_TEST_SLOW ?? 1);
-const WITHIN_MS = 10_000 * SLOWNESS;
+export const WITHIN_MS = 10_000 * SLOWNESS;
 const POLL_MS = [20, 200]; // longer the longer the check fails
 
 export async function eventually(check, withinMs = WITHIN_MS) {

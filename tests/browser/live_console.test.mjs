@@ -167,7 +167,8 @@ atConsole('a bid after a forgotten N does not replace the winner', async ({ room
 atConsole('the letters of a name are not keys', async ({ room, clerk }) => {
   const [rita, nadia] = [await room.seat('Rita', '701'), await room.seat('Nadia', '702')];
   await clerk.type(' s701\n');
-  await clerk.type('Nadia\n');
+  await clerk.typeAtOnce('Nad');
+  await clerk.type('ia\n');
   await clerk.expect('halt', /Give it to “Nadia” instead/);
   await room.expectLot(0, 'KNOCKED_DOWN', 100, rita);
   await clerk.type('y');

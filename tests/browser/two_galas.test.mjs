@@ -103,7 +103,8 @@ async function callLots(room, clerk, phone, names) {
   await clerk.keys('\n');
   await clerk.shows('.live-halt', names[103], '150');
   await clerk.keys('\x1b');
-  await clerk.keys('Nadia\n');
+  await clerk.typeAtOnce('Nad');
+  await clerk.keys('ia\n');
   await clerk.shows('.live-halt', names[103], 'Nadia');
   await clerk.keys('\x1bn');
 
