@@ -141,8 +141,8 @@ scenario('an amount of a form with two meanings has a button for each',
 scenario('the form says which time is meant when the clocks change', async (dashboard, gavel) => {
   const form = dashboard.createForm;
   await dashboard.go('#/sell');
-  // The clocks go forward on 28 March 2027.
-  await form.getByLabel('Ends', { exact: true }).fill('2027-03-28T02:30');
+  // The clocks go forward on 29 March 2037.
+  await form.getByLabel('Ends', { exact: true }).fill('2037-03-29T02:30');
   await expectText(form.getByText('The clocks go forward'),
     /there is no 2:30\sAM: 3:30\sAM GMT\+2 is meant\.$/);
   await form.getByLabel('Title').fill('By date');
@@ -150,7 +150,7 @@ scenario('the form says which time is meant when the clocks change', async (dash
   await form.getByRole('button', { name: 'Sell this lot' }).click();
   await expectText(dashboard.statusOf(form), '“By date” is open for bids.');
   const made = (await gavel.auctions()).find(({ name }) => name === 'By date');
-  assert.equal(made.closing_time, Date.parse('2027-03-28T03:30:00+02:00') / 1_000);
+  assert.equal(made.closing_time, Date.parse('2037-03-29T03:30:00+02:00') / 1_000);
 }, { contextOptions: { timezoneId: 'Europe/Vienna' } });
 
 scenario('bids from a German spreadsheet keep names and amounts, and one answer is for all lines',
