@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { GavelCluster } from './gavel_cluster.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -79,12 +79,12 @@ scenario('after a failover the panel shows the new leader, and the old one as un
     const { leader_id: old, term } = await gavel.status();
     await gavel.kill(old);
     try {
-      await expectText(dashboard.nodeRow(`Node ${old}`), /Unreachable/, 20_000);
+      await expectText(dashboard.nodeRow(`Node ${old}`), /Unreachable/, 20_000 * SLOWNESS);
       await eventually(async () => {
         const words = await dashboard.clusterStatus.innerText();
         assert.match(words, /^Node [123] leads$/);
         assert.notEqual(words, `Node ${old} leads`);
-      }, 20_000);
+      }, 20_000 * SLOWNESS);
       assert.ok((await gavel.status()).term > term);
       const { page } = dashboard;
       await expectText(page.locator('.health-verdict'), new RegExp(
@@ -100,7 +100,7 @@ scenario('after a failover the panel shows the new leader, and the old one as un
     } finally {
       gavel.start(old);
     }
-    await expectText(dashboard.nodeRow(`Node ${old}`), /Follower\s+\d+\s+–\s+0/, 20_000);
+    await expectText(dashboard.nodeRow(`Node ${old}`), /Follower\s+\d+\s+–\s+0/, 20_000 * SLOWNESS);
   });
 
 scenario('without a majority the page says that bidding is paused, and later accepts bids',
@@ -113,12 +113,12 @@ scenario('without a majority the page says that bidding is paused, and later acc
     const stopped = [1, 2];
     await Promise.all(stopped.map((id) => gavel.kill(id)));
     try {
-      await expectText(dashboard.connection, 'Bidding paused', 20_000);
+      await expectText(dashboard.connection, 'Bidding paused', 20_000 * SLOWNESS);
       await expectText(hint, 'Bidding is paused. It continues by itself.');
     } finally {
       for (const id of stopped) gavel.start(id);
     }
-    await expectText(dashboard.connection, 'Live', 20_000);
+    await expectText(dashboard.connection, 'Live', 20_000 * SLOWNESS);
     await expectText(hint, '');
     await dashboard.bid(dashboard.sale, 'ann', '11');
     await expectText(dashboard.standing, 'You lead at $11.');

@@ -14,6 +14,7 @@ const GUESTS = Number(process.env.EVENING_GUESTS ?? 5);
 const LOTS = Number(process.env.EVENING_LOTS ?? 8);
 // The most that a guest needs. Lots stay open that long after each guest has come.
 const SECONDS = 40 * SLOWNESS;
+const LATE_SECONDS = 5 * SLOWNESS; // a bid this close to the end extends the lot
 const PICTURE = new URL('../../evaluation/catalogue/celadon-vase-480.webp', import.meta.url);
 const PROJECTOR = { width: 1920, height: 1080 };
 const PHONE = { width: 390, height: 844 };
@@ -37,7 +38,8 @@ async function prepared(operator, gavel) {
     const { id } = await operator.createAuction({
       name: `Gift ${i}`, starting_bid: 10 * i, images: [{ large: hash, small: hash }],
       closes_at: Date.now() / 1_000 + SECONDS + i / 10, increments: 'ebay', proxy: true,
-      currency: 'EUR', soft_close: { window_seconds: 5, extension_seconds: 5 },
+      currency: 'EUR',
+      soft_close: { window_seconds: LATE_SECONDS, extension_seconds: LATE_SECONDS },
     });
     ids.push(id);
   }
@@ -101,13 +103,14 @@ test('a whole evening, from the first card to the printed settlement', {
   const { closing_time: end, highest_bidder: leader } = await lot();
   const late = guests.find((guest, i) => `#${cards[i].number}` !== leader);
   await late.go(`#/auctions/${ids[0]}`);
-  await eventually(async () => assert.ok(end - Date.now() / 1_000 < 4), 2 * SECONDS * 1_000);
+  await eventually(async () => assert.ok(end - Date.now() / 1_000 < LATE_SECONDS - 1),
+    2 * SECONDS * 1_000);
   await late.bidButtons.first().click();
   await eventually(async () => assert.ok((await lot()).closing_time > end));
 
   const auctions = async () => (await operator.request('GET', '/api/auctions')).auctions;
   await eventually(async () => (
-    assert.ok((await auctions()).every(({ status }) => status !== 'OPEN'))), 60_000);
+    assert.ok((await auctions()).every(({ status }) => status !== 'OPEN'))), 60_000 * SLOWNESS);
 
   // The organiser: three taps from the last lot's end to the printer.
   const desk = await DashboardPage.open(browser, gavel.dashboardUrl, {

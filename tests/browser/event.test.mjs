@@ -9,7 +9,7 @@ import { DashboardPage } from './dashboard_page.mjs';
 import {
   countPages, inspect, inspectScreen, LAPTOP, PHONE, photograph,
 } from './event_room.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -248,7 +248,7 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
     await inspectScreen(cleo, 'auctioneer');
     await act('sell');
     await wall.shows('.live-projector', 'Sold', '€525');
-    await expectText(wall.part('.screen'), /Now: €250/, 30_000);
+    await expectText(wall.part('.screen'), /Now: €250/, 30_000 * SLOWNESS);
     await act('undo');
     await act('pass');
     await act('finish');
@@ -256,7 +256,8 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
 
   await t.test('at the end it thanks the room, and the bill stays in sight', async () => {
     await room.api('POST', 'close', {});
-    await expectText(wall.part('.screen-message'), /Thank you.*raised.*Cash or card.*Scan/s, 30_000);
+    await expectText(wall.part('.screen-message'), /Thank you.*raised.*Cash or card.*Scan/s,
+      30_000 * SLOWNESS);
     await inspectScreen(wall, 'wall-thanks');
     const { sale: next } = await operator.request('POST', '/api/sales',
       { name: 'Summer fair', currency: 'EUR', place: 'The field' });
@@ -311,6 +312,7 @@ test('no word of an auction house’s sale speaks of charity, in any colour', as
     assert.doesNotMatch(await otto.page.locator('body').innerText(), CHARITY, key);
   }
   await room.api('POST', 'close', {});
-  await eventually(() => expectNoCharity(`#/screen?sale=${id}`, 'Thank you', 'Sold: €200'), 30_000);
+  await eventually(() => expectNoCharity(`#/screen?sale=${id}`, 'Thank you', 'Sold: €200'),
+    30_000 * SLOWNESS);
   assert.deepEqual(room.problems, []);
 });

@@ -21,7 +21,7 @@ export const PORT_VARIABLES = [
   'NOTIFIER_SERVICE_PORT', 'ACCOUNTS_SERVICE_PORT', 'FRONTEND_PORT',
 ];
 const READY_WITHIN_MS = 20_000 * SLOWNESS;
-const STOPPED_WITHIN_MS = 10_000;
+const STOPPED_WITHIN_MS = 10_000 * SLOWNESS;
 const OUTPUT_KEPT_CHARS = 20_000;
 
 // For tests that import or replace a single module in the page, which the bundle does not have.

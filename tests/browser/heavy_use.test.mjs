@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import { DashboardPage } from './dashboard_page.mjs';
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { MEASURE, noteFigure } from './figures.mjs';
 import { longestTask } from './main_thread.mjs';
 import { manyAuctions, scenarios } from './scenarios.mjs';
@@ -111,7 +111,7 @@ async function firstView(run) {
   }
 }
 
-test('the first view takes less than 120 KB', { timeout: 120_000 }, async () => {
+test('the first view takes less than 120 KB', { timeout: 120_000 * SLOWNESS }, async () => {
   for (let i = 0; i < 20; i += 1) {
     await server().createAuction({
       name: `First view ${i}`, description: 'A lot like any other', starting_bid: 5,

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
@@ -39,7 +39,7 @@ scenario('a projector shows eight lots at a time, and the sum', async (dashboard
     assert.ok(shown.length <= 8);
     for (const name of shown) seen.add(name);
     assert.equal(seen.size, 9);
-  }, 15_000);
+  }, 15_000 * SLOWNESS);
   await expectText(screen(dashboard).locator('.screen-code'), 'Scan to bid');
   // Legible from ten metres on a screen of two metres: at least 40 of its 1,920 pixels high.
   for (const part of ['.screen-name', '.screen-price', '.time-left']) {
@@ -51,15 +51,15 @@ scenario('a projector shows eight lots at a time, and the sum', async (dashboard
 
 scenario('the last minute of a lot has the whole screen, then its result', async (
   dashboard, gavel) => {
+  await dashboard.go('#/screen');
   const { id } = await gavel.createAuction({
     name: 'Brass clock', starting_bid: 10, duration_seconds: 8,
   });
   await gavel.placeBid(id, 'Mara', 64);
-  await dashboard.go('#/screen');
   const last = screen(dashboard).locator('.screen-last');
   await expectText(last, /Brass clock.*\$64.*Mara/s);
-  await expectText(last, /Sold to Mara/, 20_000);
-  await expectCount(screen(dashboard).locator('.screen-last:visible'), 0, 15_000);
+  await expectText(last, /Sold to Mara/, 20_000 * SLOWNESS);
+  await expectCount(screen(dashboard).locator('.screen-last:visible'), 0, 15_000 * SLOWNESS);
 });
 
 scenario('an operator describes the house, and every visitor sees it', async (dashboard, gavel) => {

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 
 import { faultsOn } from './axe.mjs';
-import { expectCount, expectText } from './expect.mjs';
+import { expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { scenario, withAnother } = scenarios();
@@ -170,15 +170,15 @@ scenario('“buy now at any time” ends the auction at that price', async (dash
 
 scenario('a late bid extends an auction with a soft close as often as the seller allows',
   async (dashboard, gavel) => {
-    await dashboard.sell({ name: 'Softly', startingBid: '5', seconds: 50,
+    await dashboard.sell({ name: 'Softly', startingBid: '5', seconds: 230,
       options: async (form) => {
-        await form.getByLabel('Extension in minutes').fill('1');
+        await form.getByLabel('Extension in minutes').fill('4');
         await form.getByLabel('Number of extensions').fill('1');
       } });
     const end = async () => (
       (await gavel.auctions()).find(({ name }) => name === 'Softly').closing_time);
     await expectText(dashboard.rules,
-      /A bid in the last 1 minute moves the end to 1 minute after the bid\. This happens once at most\./);
+      /A bid in the last 4 minutes moves the end to 4 minutes after the bid\. This happens once at most\./);
     const first = await end();
     await dashboard.bid(dashboard.sale, 'ann', '6');
     await expectText(dashboard.sale.locator('.time'), /^Last extension: \d/);
@@ -190,16 +190,17 @@ scenario('a late bid extends an auction with a soft close as often as the seller
   });
 
 scenario('no bid extends an auction past its hard end', async (dashboard, gavel) => {
-  const hardEnd = Math.ceil(Date.now() / 1000) + 55;
-  await dashboard.sell({ name: 'Not past', startingBid: '5', seconds: 40,
+  const hardEnd = Math.ceil(Date.now() / 1000) + 235;
+  await dashboard.sell({ name: 'Not past', startingBid: '5', seconds: 220,
     options: async (form) => {
-      await form.getByLabel('Extension in minutes').fill('1');
+      await form.getByLabel('Extension in minutes').fill('4');
+      await form.getByLabel('Ends', { exact: true }).fill(localTime(hardEnd - 15));
       await form.getByLabel('Latest end').fill(localTime(hardEnd));
     } });
   const end = async () => (
     (await gavel.auctions()).find(({ name }) => name === 'Not past').closing_time);
   await expectText(dashboard.rules,
-    /A bid in the last 1 minute moves the end[\s\S]*The lot ends .+ at the latest\./);
+    /A bid in the last 4 minutes moves the end[\s\S]*The lot ends .+ at the latest\./);
   await expectText(dashboard.rules, /^(?![\s\S]*No bid moves this end)/);
   await dashboard.bid(dashboard.sale, 'ann', '6');
   await expectText(dashboard.sale.locator('.time'), /^Last extension: \d+ seconds?\s/);
@@ -229,11 +230,11 @@ scenario('amounts have the symbol and the decimals of the auction’s currency',
 
 scenario('an auction without bids ends unsold', async (dashboard, gavel) => {
   const { id } = await gavel.createAuction({
-    name: 'Left over', starting_bid: 5, duration_seconds: 6, reserve: 7,
+    name: 'Left over', starting_bid: 5, duration_seconds: 6 * SLOWNESS, reserve: 7,
   });
   await dashboard.go(`#/auctions/${id}`);
   await expectText(dashboard.leader, 'No bids yet');
-  await expectText(dashboard.leader, 'Nobody bid', 20_000);
+  await expectText(dashboard.leader, 'Nobody bid', 20_000 * SLOWNESS);
   await expectText(dashboard.rules, /The lot was not sold/);
 });
 

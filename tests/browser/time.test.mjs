@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { eventually, expectCount, expectText } from './expect.mjs';
+import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { leanAuction, replayed, scenarios, streamEvent } from './scenarios.mjs';
 
 const { scenario } = scenarios();
@@ -24,6 +24,22 @@ function clockOff(milliseconds) {
   }, milliseconds);
 }
 
+/**
+ * @param {import('playwright-core').Locator} shown
+ * @param {number} end in Unix seconds
+ */
+async function expectTimeLeft(shown, end) {
+  await eventually(async () => {
+    const before = Date.now() / 1000;
+    const [, m, s] = /^(\d+)m (\d+)s$/.exec(await shown.innerText());
+    const after = Date.now() / 1000;
+    const left = Number(m) * 60 + Number(s);
+    // Rounded up to a second, drawn within a tenth of one.
+    assert.ok(left <= Math.ceil(end - before) + 0.2, `${left} of ${end - before}`);
+    assert.ok(left >= end - after - 0.2, `${left} of ${end - after}`);
+  });
+}
+
 for (const [words, minutes] of [['ahead', 10], ['behind', -10]]) {
   scenario(`a computer whose clock is ten minutes ${words} shows the correct time left`,
     async (dashboard, gavel) => {
@@ -32,15 +48,7 @@ for (const [words, minutes] of [['ahead', 10], ['behind', -10]]) {
       });
       const end = (await gavel.auction(id)).closing_time;
       const shown = dashboard.card(`Seen ${words}`).locator('.time-left');
-      await eventually(async () => {
-        const before = Date.now() / 1000;
-        const [, m, s] = /^(\d+)m (\d+)s$/.exec(await shown.innerText());
-        const after = Date.now() / 1000;
-        const left = Number(m) * 60 + Number(s);
-        // Rounded up to a second, drawn within a tenth of one.
-        assert.ok(left <= Math.ceil(end - before) + 0.2, `${left} of ${end - before}`);
-        assert.ok(left >= end - after - 0.2, `${left} of ${end - after}`);
-      });
+      await expectTimeLeft(shown, end);
       await dashboard.go('#/operators');
       await expectText(dashboard.metric('This computer’s clock'),
         new RegExp(`^(10m 00s|9m 59s) ${words}$`));
@@ -49,11 +57,13 @@ for (const [words, minutes] of [['ahead', 10], ['behind', -10]]) {
 
 scenario('the time left stays correct when the computer’s clock is set',
   async (dashboard, gavel) => {
-    await gavel.createAuction({ name: 'Set', starting_bid: 5, duration_seconds: 300 });
+    const { closing_time: end } = await gavel.createAuction({
+      name: 'Set', starting_bid: 5, duration_seconds: 300,
+    });
     const shown = dashboard.card('Set').locator('.time-left');
-    await expectText(shown, /^(4m 5\ds|5m 00s)$/);
+    await expectTimeLeft(shown, end);
     await dashboard.page.evaluate(() => { window.setTo(600_000); });
-    await expectText(shown, /^4m [45]\ds$/);
+    await expectTimeLeft(shown, end);
   }, {
     newContext: true,
     beforeLoad: (page) => page.addInitScript(() => {
@@ -68,7 +78,7 @@ scenario('the time left stays correct when the computer’s clock is set',
 async function open(dashboard, gavel, fields) {
   const { id } = await gavel.createAuction({ starting_bid: 5, ...fields });
   await expectCount(dashboard.card(fields.name), 1);
-  await dashboard.card(fields.name).getByRole('link').click();
+  await dashboard.go(`#/auctions/${id}`); // a click could miss, since cards move when a lot ends
   await expectText(dashboard.page.locator('.lot-title'), fields.name);
   return { id, time: dashboard.sale.locator('.time') };
 }
@@ -84,8 +94,8 @@ scenario('near the end the time left changes its colour and label and shows tent
   async (dashboard, gavel) => {
     const colours = [];
     for (const [seconds, phase, words] of [
-      [500, 'running', /^Time left\s+8m \d\ds$/], [50, 'soon', /^Ending soon\s+\d\ds$/],
-      [9, 'soon', /^Ending soon\s+\d\.\ds$/],
+      [539, 'running', /^Time left\s+8m \d\ds$/], [50, 'soon', /^Ending soon\s+\d\ds$/],
+      [4 + 5 * SLOWNESS, 'soon', /^Ending soon\s+\d\.\ds$/],
     ]) {
       const { time } = await open(dashboard, gavel, {
         name: `Ends in ${seconds} s`, duration_seconds: seconds,
