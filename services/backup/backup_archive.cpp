@@ -51,7 +51,7 @@ class Unpacker {
 
     // Returns the folder that contains the backup.
     fs::path unpack() {
-        std::optional<fs::path> list;
+        std::optional<fs::path> folder;
         for (std::size_t count = 0;; ++count) {
             archive_entry* entry = nullptr;
             const int status = archive_read_next_header(reader_.get(), &entry);
@@ -61,12 +61,15 @@ class Unpacker {
             if (archive_entry_filetype(entry) == AE_IFDIR) continue;
             const fs::path path = checked_path(entry);
             write(path);
-            // Subfolders of a backup contain their own backup.json, so use the outermost one.
-            const bool is_outermost = !list || path.native().size() < list->native().size();
-            if (path.filename() == list_file && is_outermost) list = path;
+            // Subfolders of a backup contain older backups, so use the outermost folder.
+            const fs::path parent = path.parent_path();
+            const bool is_outermost = !folder || parent.native().size() < folder->native().size();
+            if (is_outermost && is_part_of_backup(path.filename())) folder = parent;
         }
-        if (!list) refuse("it has no " + std::string(list_file) + ", so it may be incomplete");
-        return list->parent_path();
+        if (!folder || !fs::exists(*folder / list_file)) {
+            refuse("it has no " + std::string(list_file) + ", so it may be incomplete");
+        }
+        return *folder;
     }
 
   private:
@@ -93,7 +96,7 @@ class Unpacker {
         }
         if (depth == 0) refuse("it contains a file without a name");
         const auto size = static_cast<std::uintmax_t>(archive_entry_size(entry));
-        if (path.filename() == list_file && size > max_list_bytes) refuse("its list is too long");
+        if (path.extension() == ".json" && size > max_list_bytes) refuse("its list is too long");
         if (size > fs::space(target_).available) {
             throw std::runtime_error("the disk of " + target_.parent_path().string() +
                                      " has too little free space to unpack the backup");

@@ -8,6 +8,7 @@
 #include "services/auction/house/live_book.h"
 #include "services/auction/proofs/hash_chain.h"
 #include "services/backup/backup.h"
+#include "services/backup/backup_choice.h"
 #include "services/contract/limits.h"
 
 namespace gavel {
@@ -94,12 +95,17 @@ std::set<Digest> pictures_without(const auction::AuctionBook& book, const std::s
     return missing;
 }
 
-CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup) {
+CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup,
+                           DamagedPictures damaged) {
     for (const auto& file : backup.log) folder.check(file);
     for (const auto& [role, file] : backup.copies) folder.check(file);
     const BackupImages images(folder.path());
-    const std::set<Digest> files = images.list();
-    for (const Digest& sha256 : files) images.read(sha256);
+    std::set<Digest> files = images.list();
+    if (damaged == DamagedPictures::refuse) {
+        for (const Digest& sha256 : files) images.read(sha256);
+    } else {
+        std::erase_if(files, [&images](const Digest& sha256) { return !images.is_intact(sha256); });
+    }
 
     const auction::AuctionBook book = replay_backup(folder, backup);
     const auto pictures = pictures_without(book, files);
@@ -109,7 +115,7 @@ CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup) {
         missing += (missing.empty() ? "" : ", and ") + records_in_words(accounts);
     const auction::Billing& billing = book.billing();
     return {missing, billing.last_issued_number(), billing.last_statement_number(),
-            billing.last_receipt_number()};
+            billing.last_receipt_number(), files};
 }
 
 std::string pictures_in_words(const std::set<Digest>& pictures) {
@@ -122,21 +128,38 @@ std::string records_in_words(const std::vector<AccountNumber>& accounts) {
            listed(accounts, name_of_account);
 }
 
+std::string damaged_files_in_words(const std::vector<std::string>& names) {
+    return listed(names, [](const std::string& name) { return name; }) +
+           (names.size() == 1 ? " is" : " are") + " missing or damaged";
+}
+
+std::string backup_in_words(const Backup& backup) {
+    return "the backup of " + backup.time + " with " + std::to_string(backup.end.index) +
+           " log entries";
+}
+
 std::string verify_backup(const std::string& folder_path) {
     const BackupFolder folder(folder_path);
-    const Backup backup = folder.read_existing();
+    const BackupChoice choice = choose_backup(folder);
+    choice.require_all_files(folder);
+    const Backup& backup = choice.backup;
+    if (!choice.defects.empty()) {
+        throw std::runtime_error(folder_path + " is an incomplete copy: " + choice.defects +
+                                 ". Copy the folder again; until then, gavel restore tries " +
+                                 backup_in_words(backup));
+    }
+    folder.check_numbered_list(backup);
     for (const auto& name : backup.earlier) {
         const BackupFolder earlier(folder.path_of(name));
         replay_backup(earlier, earlier.read_existing());
     }
     folder.check_earlier(backup);
-    const std::string missing = check_backup(folder, backup).missing;
+    const std::string missing = check_backup(folder, backup, DamagedPictures::refuse).missing;
     if (!missing.empty()) {
         throw std::runtime_error(folder_path + " lacks " + missing +
                                  "; all else can be restored. Run gavel backup again");
     }
-    return "the backup of " + backup.time + " with " + std::to_string(backup.end.index) +
-           " log entries is complete";
+    return backup_in_words(backup) + " is complete";
 }
 
 }  // namespace gavel

@@ -34,12 +34,18 @@ struct CheckedBackup {
     std::uint64_t last_invoice_number = 0;
     std::uint64_t last_statement_number = 0;
     std::uint64_t last_receipt_number = 0;
+    std::set<Digest> pictures = {};  // the intact ones
 };
+enum class DamagedPictures { refuse, count_as_missing };
 // Checks and replays everything in a backup.
-CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup);
+CheckedBackup check_backup(const BackupFolder& folder, const Backup& backup,
+                           DamagedPictures damaged);
 
 // For messages: "the pictures A, B and 7 more", "the records of the accounts #1, #2".
 std::string pictures_in_words(const std::set<Digest>& pictures);
 std::string records_in_words(const std::vector<AccountNumber>& accounts);
+// "A, B are missing or damaged", "the backup of TIME with 7 log entries".
+std::string damaged_files_in_words(const std::vector<std::string>& names);
+std::string backup_in_words(const Backup& backup);
 
 }  // namespace gavel

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -25,6 +26,9 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* list_name = "backup.json";
+// Earlier releases delete files with this prefix, too, when they continue the folder.
+constexpr std::string_view numbered_list_prefix = "state-";
+constexpr std::size_t max_numbered_lists = 1'000;  // those with lower numbers are ignored
 // Release 0.2 knows only the first one. It would drop the people and subfolders of the second.
 constexpr int first_layout = 1;
 constexpr int layout_with_people = 2;
@@ -67,6 +71,10 @@ bool is_of_a_backup(const std::string& name) {
     if (number == 0 || end == number || end == std::string::npos || name[end] != '.') return false;
     const std::string role = name.substr(0, number - 1);
     return role == "log" || copy_roles.count(role) > 0;
+}
+
+std::string numbered_list_name(std::uint64_t number) {
+    return std::string(numbered_list_prefix) + std::to_string(number) + ".json";
 }
 
 std::string padded_index(std::uint64_t index) {
@@ -122,15 +130,53 @@ void LogPoint::pass(const BackupEntry& entry) {
 }
 
 std::optional<Backup> BackupFolder::read() const {
+    return read_list(list_name);
+}
+
+bool BackupFolder::has_truncated_list() const {
     const auto text = read_file(path_of(list_name));
+    return text && !text->ends_with("\n}\n") && !try_parse_json(*text).is_object();
+}
+
+std::vector<Backup> BackupFolder::read_numbered_lists() const {
+    std::set<std::uint64_t> numbers;
+    std::error_code no_folder;
+    for (const auto& file : std::filesystem::directory_iterator(path_, no_folder)) {
+        const std::string name = file.path().filename().string();
+        if (!name.starts_with(numbered_list_prefix)) continue;
+        std::uint64_t number = 0;
+        std::from_chars(name.data() + numbered_list_prefix.size(), name.data() + name.size(),
+                        number);
+        if (name == numbered_list_name(number)) numbers.insert(number);
+        if (numbers.size() > max_numbered_lists) numbers.erase(numbers.begin());
+    }
+    std::vector<Backup> backups;
+    for (const std::uint64_t number : numbers) {
+        try {
+            if (auto backup = read_list(numbered_list_name(number))) {
+                backups.push_back(std::move(*backup));
+            }
+        } catch (const std::runtime_error&) {
+            // A copy may have been interrupted in this file.
+        }
+    }
+    return backups;
+}
+
+void BackupFolder::check_numbered_list(const Backup& backup) const {
+    static_cast<void>(read_list(numbered_list_name(backup.number)));
+}
+
+std::optional<Backup> BackupFolder::read_list(const std::string& name) const {
+    const auto text = read_file(path_of(name));
     if (!text) return std::nullopt;
     try {
         json object = parse_json(*text);
         const std::string hash = object.at("sha256");
         object.erase("sha256");
-        if (hash != sha256_text(json_text(object))) throw_damaged(list_name);
+        if (hash != sha256_text(json_text(object))) throw_damaged(name);
         if (object.at("layout") != first_layout && object.at("layout") != layout_with_people) {
-            throw std::runtime_error(path_of(list_name) +
+            throw std::runtime_error(path_of(name) +
                                      ": a later version of gavel wrote this backup; use that one");
         }
         Backup backup;
@@ -150,10 +196,10 @@ std::optional<Backup> BackupFolder::read() const {
         // A backup may come from a stranger, who can compute the hash above.
         std::set<std::string> names = names_in(backup);
         names.insert(backup.earlier.begin(), backup.earlier.end());
-        if (!std::all_of(names.begin(), names.end(), is_plain_file_name)) throw_damaged(list_name);
+        if (!std::all_of(names.begin(), names.end(), is_plain_file_name)) throw_damaged(name);
         return backup;
     } catch (const json::exception&) {
-        throw_damaged(list_name);
+        throw_damaged(name);
     }
 }
 
@@ -214,8 +260,15 @@ void BackupFolder::complete(const Backup& backup) const {
     if (!backup.earlier.empty()) object["earlier"] = backup.earlier;
     if (!backup.setting_names.empty()) object["settings"] = backup.setting_names;
     object["sha256"] = sha256_text(json_text(object));
-    write_private_file(path_of(list_name), indented_json_text(object) + "\n");
-    const auto needed = names_in(backup);
+    const std::string text = indented_json_text(object) + "\n";
+    // The numbered list is written first, so that a full disk leaves the last backup in force. It
+    // appears second, because until backup.json is replaced, the next backup reuses its number.
+    FileWriter numbered_list(path_of(numbered_list_name(backup.number)));
+    numbered_list.write(text);
+    write_private_file(path_of(list_name), text);
+    numbered_list.commit();
+    auto needed = names_in(backup);
+    needed.insert(numbered_list_name(backup.number));
     for (const auto& file : std::filesystem::directory_iterator(path_)) {
         const std::string name = file.path().filename().string();
         if (is_of_a_backup(name) && needed.count(name) == 0) remove_file(file.path());
@@ -368,8 +421,7 @@ void BackupImages::clone_to(const BackupImages& other) const {
     sync_folder(other.folder_);
 }
 
-void BackupImages::restore_to(const std::string& database) const {
-    const std::set<Digest> all = list();
+void BackupImages::restore_to(const std::string& database, const std::set<Digest>& all) const {
     if (all.empty()) return;
     const DraftDatabase draft(database + ".new");
     write_all(all, draft.path());

@@ -68,7 +68,8 @@ struct Backup {
 
 // A folder with a backup. Files never change: a new backup adds files, then replaces backup.json,
 // which names them, and then deletes those that it no longer names. So an interrupted backup leaves
-// the last one intact.
+// the last one intact. Each backup also stores its list as state-N.json. In a copy of the folder,
+// this numbered list outlives the arrival of the next backup.json (backup_choice.h).
 //
 // All functions throw std::runtime_error with a sentence that says what to do.
 class BackupFolder {
@@ -82,6 +83,12 @@ class BackupFolder {
     std::optional<Backup> read() const;
     // Throws if there is none.
     Backup read_existing() const;
+    // True if only the beginning of backup.json is there.
+    bool has_truncated_list() const;
+    // Leaves out those that cannot be read. Their files may be missing.
+    std::vector<Backup> read_numbered_lists() const;
+    // Throws if it is damaged. Releases up to 0.5 wrote none, so it may be missing.
+    void check_numbered_list(const Backup& backup) const;
     void complete(const Backup& backup) const;
     // Moves the log of the backup to a subfolder, where it is a backup of its own, without people
     // and pictures. Its files stay here, too, until complete().
@@ -104,6 +111,7 @@ class BackupFolder {
                   const std::function<void(const BackupEntry&)>& visit) const;
 
   private:
+    std::optional<Backup> read_list(const std::string& name) const;
     [[noreturn]] void throw_damaged(const std::string& name) const;
 
     const std::string path_;
@@ -145,8 +153,8 @@ class BackupImages {
     std::string read(const Digest& sha256) const;
     void clone_to(const BackupImages& other) const;
 
-    // Creates the database of the auction service with all images; none if there are no images.
-    void restore_to(const std::string& database) const;
+    // Creates the database of the auction service with these images; none if there are no images.
+    void restore_to(const std::string& database, const std::set<Digest>& all) const;
 
   private:
     void write_all(const std::set<Digest>& all, const std::string& database) const;

@@ -15,6 +15,7 @@
 #include "services/auction/book/command.h"
 #include "services/backup/backup.h"
 #include "services/backup/backup_check.h"
+#include "services/backup/backup_choice.h"
 #include "services/backup/backup_folder.h"
 #include "services/backup/restored_log.h"
 #include "services/backup/stored_log.h"
@@ -93,6 +94,14 @@ std::string warning_about_invoices(const CheckedBackup& checked) {
     return text + ". " + invoice_numbers_warning;
 }
 
+// A line to append to the report; "" for a folder without defects.
+std::string warning_about_copy(const BackupChoice& choice) {
+    if (choice.defects.empty()) return "";
+    return "\nwarning: this copy of the backup folder is incomplete: " + choice.defects +
+           (choice.has_all_files ? ". Its newest complete backup was restored" : "") +
+           ". If you have a complete copy, restore that one instead";
+}
+
 // The part of a restore that concerns PostgreSQL. Borrows the folder and the backup.
 class DatabaseRestore {
   public:
@@ -111,12 +120,12 @@ class DatabaseRestore {
     // The database has the log, and so it has newer people and pictures than the backup.
     bool needs_nothing() const { return has_log_ && !is_unused_restore_; }
 
-    void write() {
+    void write(const std::set<Digest>& pictures) {
         if (!has_log_) write_entries();
         AttachmentTable& table = database_.attachments();
         store_people(table, people_in(folder_, backup_));
         const BackupImages images(folder_.path());
-        for (const Digest& sha256 : images.list()) table.add({{sha256, 0, images.read(sha256)}});
+        for (const Digest& sha256 : pictures) table.add({{sha256, 0, images.read(sha256)}});
     }
 
   private:
@@ -179,7 +188,9 @@ class DatabaseRestore {
 
 std::string restore_backup(const RestoreTarget& target, const std::string& folder_path) {
     const BackupFolder folder(folder_path);
-    const Backup backup = folder.read_existing();
+    const BackupChoice choice = choose_backup(folder);
+    if (target.has_log) choice.require_all_files(folder);  // other services need only their own
+    const Backup& backup = choice.backup;
     std::optional<DatabaseRestore> database;
     if (target.has_log && !target.database.empty()) {
         database.emplace(target.database, folder, backup);
@@ -209,7 +220,12 @@ std::string restore_backup(const RestoreTarget& target, const std::string& folde
     // It may have events after the end of the backup.
     if (target.has_log) refuse_existing(log_path + ".events");
     for (const auto& [file, path] : copies) folder.check(file);
-    const CheckedBackup checked = target.has_log ? check_backup(folder, backup) : CheckedBackup();
+    // No list has the lengths of pictures, so a truncated one looks like any other damaged one. It
+    // is no reason to return to an earlier backup, which has fewer bids.
+    const auto damaged =
+        choice.is_among_several ? DamagedPictures::count_as_missing : DamagedPictures::refuse;
+    const CheckedBackup checked =
+        target.has_log ? check_backup(folder, backup, damaged) : CheckedBackup();
 
     RestoredFiles restored;
     for (const auto& path : paths) restored.add(path);
@@ -222,21 +238,23 @@ std::string restore_backup(const RestoreTarget& target, const std::string& folde
     }
     for (const auto& [file, path] : copies) copy_durably(folder.path_of(file.name), path);
     // Release 0.2 has pictures only on the machines, also with PostgreSQL.
-    if (has_log_file || keeps_log) BackupImages(folder_path).restore_to(images_path);
+    if (has_log_file || keeps_log) {
+        BackupImages(folder_path).restore_to(images_path, checked.pictures);
+    }
     if (has_log_file) rename_file(new_log, log_path);
-    if (database && !keeps_log) database->write();
+    if (database && !keeps_log) database->write(checked.pictures);
     restored.complete();
 
     if (keeps_log) {
         return "the database still has the log, so this machine needs only its own files; restored "
                "those of the backup of " +
-               backup.time + " to " + target.data_dir;
+               backup.time + " to " + target.data_dir + warning_about_copy(choice);
     }
-    return "restored the backup of " + backup.time + " with " + std::to_string(backup.end.index) +
-           " log entries to " + (database ? "the database and " : "") +
+    return "restored " + backup_in_words(backup) + " to " + (database ? "the database and " : "") +
            (target.name.empty() ? target.data_dir : target.name) +
            (database ? "; start other machines with empty data folders" : "") +
            (checked.missing.empty() ? "" : "; the backup lacks " + checked.missing) +
+           warning_about_copy(choice) +
            (target.has_log ? "\n" + warning_about_invoices(checked) : "");
 }
 

@@ -38,6 +38,7 @@
 #include "services/auction/proofs/proof_check.h"
 #include "services/backup/backup.h"
 #include "services/backup/backup_archive.h"
+#include "services/backup/backup_choice.h"
 #include "services/backup/backup_folder.h"
 #include "services/backup/stored_log.h"
 #include "services/compatibility/bidder_tokens.h"
@@ -245,7 +246,7 @@ std::string restore(const std::string& path) {
     const RestoreTarget target = Settings::read(Environment()).restore_target();
     const OpenedBackup opened(path, target.data_dir);
     std::string done = restore_backup(target, opened.folder());
-    prepare_restored_folder(target.data_dir, BackupFolder(opened.folder()).read_existing());
+    prepare_restored_folder(target.data_dir, choose_backup(BackupFolder(opened.folder())).backup);
     return done;
 }
 

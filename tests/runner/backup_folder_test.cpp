@@ -72,7 +72,7 @@ TEST_CASE("until a backup is complete, the folder has the one before") {
     CHECK(count_entries(folder, *folder.read()) == 20);
     CHECK(std::filesystem::exists(directory.file("log-notes.txt")));
     const auto files = std::filesystem::directory_iterator(directory.path());
-    CHECK(std::distance(begin(files), end(files)) == 3);
+    CHECK(std::distance(begin(files), end(files)) == 4);  // with the log and both lists
 }
 
 TEST_CASE("a missing entry is noticed") {

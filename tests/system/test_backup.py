@@ -124,7 +124,7 @@ class Backups(DataFolderTest):
         self.assert_done(self.backup(gavel), "^saved ")
         data = self.folder / "data"
         for name in self.files():
-            if name == "backup.lock":
+            if name in ("backup.lock", "state-1.json"):  # a restore needs neither
                 continue
             with self.subTest(name):
                 file = self.folder / "backup" / name
@@ -133,6 +133,8 @@ class Backups(DataFolderTest):
                 file.write_bytes(content[:middle] + b"~" + content[middle + 1:])
                 self.assert_refused(self.restore(data), name)
                 file.unlink()
+                if name == "backup.json":
+                    file.with_name("state-1.json").unlink()  # which would replace it
                 self.assert_refused(self.restore(data), "backup")
                 file.write_bytes(content)
                 self.assertFalse(data.exists())

@@ -154,14 +154,14 @@ class Drill(RaftTest):
             if number == 4:
                 gavel.environment["AUCTION_SERVICE_URL"] = newcomer.url
                 self.back_up(gavel, "complete")
-                self.assertEqual(list((self.folder / "complete").glob("state-*")), [],
+                self.assertEqual(list((self.folder / "complete").glob("state-*.bin")), [],
                                  "the other nodes have entry 1")
             self.assert_answer(newcomer.call("DELETE", f"/raft/members/{leaving.id}"), 200)
             self.assertEqual(leaving.process.wait(10), 0)
             del cluster.nodes[leaving.id]
         gavel.environment["AUCTION_SERVICE_URL"] = cluster.wait_leader().url
         self.back_up(gavel)
-        self.assertTrue(list((self.folder / "backup").glob("state-*")), "no node has entry 1")
+        self.assertTrue(list((self.folder / "backup").glob("state-*.bin")), "no node has entry 1")
         self.back_up(gavel)
         self.lose(gavel, cluster)
         restored = self.restored()

@@ -7,7 +7,9 @@ from __future__ import annotations
 import json
 import shutil
 import signal
+import tarfile
 import unittest
+from pathlib import Path
 
 from harness.accounts import cards, sign_in
 from harness.command import run_gavel
@@ -229,6 +231,102 @@ class AnyMachine(RestoreTest):
         self.assertEqual(restored.settled_history(), gavel.settled_history())
         kept.unlink()
         self.assertIn(f"{kept} is missing", self.back_up(gavel, 1))
+
+
+class InterruptedCopies(RestoreTest):
+    """`older` is a copy of the first backup, and `saved` has the second one."""
+
+    def setUp(self) -> None:
+        self.gavel = self.platform()
+        self.ann = self.person(self.gavel, "Ann")
+        self.old_picture = self.lot_with_picture(self.gavel)
+        self.old_lots = self.gavel.auctions()
+        self.back_up(self.gavel)
+        self.older = shutil.copytree(self.saved, self.folder / "older")
+        self.new_picture = self.lot_with_picture(self.gavel, 2)
+        self.back_up(self.gavel)
+        self.copy = shutil.copytree(self.older, self.folder / "copy")
+        self.data = self.folder / "data"
+
+    def described(self, folder: Path) -> str:
+        listed = json.loads((folder / "backup.json").read_text())
+        return f"the backup of {listed['time']} with {listed['end']['index']} log entries"
+
+    def arrive(self, name: str, truncated: bool = False) -> None:
+        content = (self.saved / name).read_bytes()
+        (self.copy / name).write_bytes(content[:len(content) // 2] if truncated else content)
+
+    def assert_restores(self, original: Path) -> str:
+        said = self.command("restore", self.copy, DATA_DIR=str(self.data))
+        self.assertIn(f"restored {self.described(original)} to", said)
+        shutil.rmtree(self.data)
+        return said
+
+    def assert_refused(self, text: str, archive: Path | None = None) -> None:
+        self.assertIn(text, self.command("restore", archive or self.copy, status=1,
+                                         DATA_DIR=str(self.data)))
+        self.assertEqual(list(self.data.glob("*")), [])
+
+    def assert_check_fails(self, text: str) -> None:
+        self.assertIn(text, self.command("backup", "--verify", self.copy, status=1))
+
+    def packed(self) -> Path:
+        with tarfile.open(self.folder / "copy.tar", "w") as archive:
+            archive.add(self.copy, "copy")
+        return self.folder / "copy.tar"
+
+    def test_the_earlier_backup_is_restored_until_all_files_of_the_next_have_arrived(self) -> None:
+        self.arrive("backup.json", truncated=True)
+        self.assertIn("backup.json is missing or damaged", self.assert_restores(self.older))
+        self.assert_check_fails("backup.json is missing or damaged")
+        self.arrive("backup.json")
+        self.arrive(f"images/{self.new_picture}", truncated=True)
+        restored = self.unstarted_platform()
+        self.command("restore", self.packed(), on=restored)
+        self.assertEqual(restored.start().auctions(), self.old_lots)
+        self.assert_name(restored, self.ann, "Ann")
+        self.assert_picture(restored, self.old_picture)
+        for role in ("accounts", "history", "log", "people"):
+            [file] = self.saved.glob(f"{role}-*")
+            self.arrive(file.name, truncated=True)
+            self.assertRegex(self.assert_restores(self.older),
+                             f"warning: .*{file.name}.* in {self.described(self.saved)}")
+            self.assert_check_fails(file.name)
+            self.arrive(file.name)
+        self.assertIn(f"lacks the picture {self.new_picture}", self.assert_restores(self.saved))
+        self.assert_check_fails(f"{self.new_picture} is damaged")
+        self.arrive(f"images/{self.new_picture}")
+        self.arrive("state-2.json", truncated=True)
+        self.assertNotIn("incomplete", self.assert_restores(self.saved))
+        self.assert_check_fails("state-2.json")
+        self.arrive("state-2.json")
+        self.command("backup", "--verify", self.copy)
+
+    def test_a_backup_is_found_without_backup_json_unless_it_is_of_another_house(self) -> None:
+        shutil.copytree(self.saved, self.copy, dirs_exist_ok=True,
+                        ignore=shutil.ignore_patterns("backup.json"))
+        self.assertIn("backup.json still describes", self.assert_restores(self.saved))
+        self.assert_check_fails("backup.json still describes")
+        (self.copy / "backup.json").unlink()
+        self.assertIn("backup.json is missing", self.assert_restores(self.saved))
+        other = self.folder / "other"
+        self.command("backup", other, on=self.platform())
+        shutil.copytree(other, self.copy, dirs_exist_ok=True)
+        self.assertNotIn("incomplete", self.assert_restores(other))
+        (self.copy / "accounts-1.db").unlink()
+        self.assert_refused("has no complete backup")
+
+    def test_real_damage_and_a_copy_without_a_complete_backup_are_refused(self) -> None:
+        shutil.copytree(self.saved, self.copy, dirs_exist_ok=True)
+        people = self.copy / "people-2.txt"
+        people.write_bytes(people.read_bytes()[:-1] + b"~")
+        self.assert_refused("people-2.txt is missing or damaged")
+        shutil.copytree(self.older, self.copy / "before-upgrade-1")
+        for name in ("people-1.txt", "people-2.txt", "history-2.db"):
+            (self.copy / name).unlink()
+        self.assert_refused("has no complete backup: history-2.db, people-2.txt are missing")
+        (self.copy / "backup.json").unlink()
+        self.assert_refused("it has no backup.json", self.packed())
 
 
 class Generations(RestoreTest):

@@ -132,6 +132,20 @@ class Restore(VolumesTest):
         second.process.environment["DATA_DIR"] += "/set-aside-1"
         self.assert_does_not_start(second, "has another disk")
 
+    def test_backups_begin_anew_after_an_interrupted_copy_is_restored(self) -> None:
+        self.bid(10)
+        self.back_up()
+        copy = shutil.copytree(self.backups, self.folder / "copy")
+        self.bid(20)
+        self.back_up()
+        self.stop()
+        shutil.copy(self.backups / "backup.json", copy)
+        self.backups = copy
+        self.assert_done(self.restore("--replace"), "Its newest complete backup was restored")
+        self.start()
+        self.assertEqual(self.gavel.auctions()[0]["current_bid"], 10)
+        self.back_up()
+
     def test_a_backup_passes_over_a_node_that_has_no_cluster_yet(self) -> None:
         waiting = self.unstarted_cluster(2).nodes[1]
         waiting.start()

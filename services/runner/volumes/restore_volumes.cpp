@@ -12,6 +12,7 @@
 #include "consensus/raft/driver/node_identity.h"
 #include "services/backup/backup.h"
 #include "services/backup/backup_archive.h"
+#include "services/backup/backup_choice.h"
 #include "services/backup/backup_folder.h"
 #include "services/runner/backups/restored_folder.h"
 #include "services/runner/settings.h"
@@ -69,10 +70,15 @@ class VolumeRestoreRun {
         for (const Part& part : parts_) part.volume.block("a restore");
         for (const Part& part : parts_) {
             note("data", part.volume.install());
-            if (part.service.target.has_log) prepare_restored_folder(part.volume.folder(), backup_);
+            if (part.service.target.has_log) {
+                prepare_restored_folder(part.volume.folder(), choice_.backup);
+            }
         }
         if (has_other_backup()) note("backup", set_entries_aside(backup_dir_, is_part_of_backup));
         for (const Part& part : parts_) part.volume.unblock();
+        // This comes last, because a restore that is interrupted needs its backup again.
+        if (has_incomplete_copy())
+            note("backup", set_entries_aside(backup_dir_, is_part_of_backup));
         return report;
     }
 
@@ -101,7 +107,7 @@ class VolumeRestoreRun {
         // An archive is unpacked in a draft, so that the next run removes it after an interruption.
         const OpenedBackup opened(options_.backup.empty() ? backup_dir_ : options_.backup,
                                   parts_.back().volume.draft());
-        backup_ = BackupFolder(opened.folder()).read_existing();
+        choice_ = choose_backup(BackupFolder(opened.folder()));
         std::string report;
         for (const Part& part : parts_) {
             const RestoreTarget& target = part.service.target;
@@ -143,11 +149,17 @@ class VolumeRestoreRun {
         return !std::filesystem::equivalent(options_.backup, backup_dir_, missing);
     }
 
+    // Nor can they continue an incomplete copy that was restored from their own folder.
+    bool has_incomplete_copy() const {
+        return !backup_dir_.empty() && options_.only.empty() && !has_other_backup() &&
+               !choice_.defects.empty();
+    }
+
     const VolumeRestore& options_;
     const std::string backup_dir_;
     std::list<Part> parts_;
     std::optional<FileLock> backup_lock_;
-    Backup backup_;
+    BackupChoice choice_;
 };
 
 }  // namespace
