@@ -371,9 +371,14 @@ int run(std::vector<std::string> arguments) {
         ->needs("--acme-url")
         ->type_name("FILE");
 
-    command = add("allow-backups", "let the installed service write to a folder; needs root",
-                  [&] { std::cout << allow_backups(folder) << "\n"; });
-    command->add_option("DIR", folder, "a new or empty folder, or one with a backup")->required();
+    bool upgrades = false;
+    command = add("allow-backups", "let the installed service write to a folder; needs root", [&] {
+        std::cout << (upgrades ? upgrade_allowed_backups() : allow_backups(folder) + "\n");
+    });
+    command->add_option("DIR", folder, "a new or empty folder, or one with a backup");
+    command->add_flag("--upgrade", upgrades,
+                      "convert what release 0.5 allowed; the package runs this");
+    command->require_option(1);
 
     command = add("token", "print a token that proves a bidder's name, with BIDDER_TOKEN_KEY",
                   [&] { print_token(bidder, lifetime); });

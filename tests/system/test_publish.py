@@ -235,6 +235,56 @@ class InstalledPackage(unittest.TestCase):
         self.run_in("dpkg", "--no-triggers", "--purge", "gavel")
         self.run_in("test", "-f", "/var/backups/gavel/backup.json")
 
+    def test_umount_releases_the_drive_and_backups_resume_when_it_returns(self) -> None:
+        drive, folder = "/srv/a drive", "/srv/a drive/gavel"
+        # Outside a container, systemd makes all mounts shared. /srv/medium keeps the drive's files.
+        self.shell(f"mount --make-rshared / && mkdir /srv/medium '{drive}' && "
+                   "mount -t tmpfs -o mode=755 tmpfs /srv/medium")
+        mount = f"mount --bind /srv/medium '{drive}'"
+        service = "$(systemctl show --value --property MainPID gavel)"
+
+        def failure_of_backup() -> dict | None:
+            self.setup_at()
+            self.call("owner", "POST", f"{LOCAL}/api/setup/backup")
+            wait_for(lambda: not self.setup_at()["backup"]["is_running"], 30, "the backup ends")
+            return self.setup_at()["backup"]["failure"]
+
+        def assert_drive_is_used_and_released() -> None:
+            self.assertIsNone(failure_of_backup())
+            # Holds the lock file open in the service's namespace, as a running backup does.
+            self.assertIn("target is busy", self.shell(
+                f"umount '{drive}' 3>>/proc/{service}/root'{folder}/backup.lock'", False))
+            self.run_in("umount", drive)
+            self.assertNotIn(drive, self.shell(f"findmnt --list --types tmpfs --task {service}"))
+            self.assertEqual(failure_of_backup(), {"cause": "drive_missing",
+                                                   "detail": f"no drive is mounted at {drive}"})
+            self.assertEqual(self.run_in("ls", "-A", drive), "")
+
+        self.shell(f"{mount} && gavel allow-backups '{folder}'")
+        self.sign_in("owner", self.run_in("gavel", "link", "--setup"))
+        self.change(BACKUP_DIR=folder)
+        assert_drive_is_used_and_released()
+        self.assertIn("no drive is mounted", self.shell(f"gavel allow-backups '{folder}'", False))
+        self.shell(mount)
+        assert_drive_is_used_and_released()
+
+        # The package is upgraded, and the service starts, while the drive is away.
+        drop_in = self.shell("ls /etc/systemd/system/gavel.service.d/backups-*").strip()
+        converted = self.run_in("cat", drop_in)
+        of_release_0_5 = f'[Service]\nReadWritePaths="-{folder}"\n'
+        self.write(drop_in, of_release_0_5)
+        self.run_in("systemctl", "daemon-reload")
+        self.install()
+        self.assertNotIn(folder, self.shell("systemctl show --property ReadWritePaths gavel"))
+        self.assertEqual(self.run_in("cat", drop_in), converted)
+        self.shell(mount)
+        assert_drive_is_used_and_released()
+
+        self.write(drop_in, of_release_0_5)
+        self.shell(f"{mount} && gavel allow-backups --upgrade && gavel allow-backups /srv/plain")
+        self.assertEqual(self.run_in("cat", drop_in), converted)
+        self.assertIn('ReadWritePaths="-/srv/plain"', self.shell("systemctl cat gavel"))
+
 
 if __name__ == "__main__":
     main()

@@ -21,7 +21,9 @@ constexpr std::int64_t schedule_check_ms = 1'000;
 Diagnosis check_backup_drive(const BackupRecord& record) {
     if (record.good_s == 0) return {};
     const std::string mount_point = mount_point_of(record.folder);
-    if (mount_point.empty()) return {"drive_missing", record.folder + " no longer exists"};
+    if (mount_point.empty() && mount_point_of(record.mount_point) == record.mount_point) {
+        return {"drive_missing", record.folder + " no longer exists"};
+    }
     if (mount_point.size() >= record.mount_point.size()) return {};
     return {"drive_missing", "no drive is mounted at " + record.mount_point};
 }
@@ -32,11 +34,18 @@ BackupRecord attempt_backup(BackupRecord record, const BackupRecord::House& hous
     Diagnosis& failure = record.failure;
     failure = check_backup_drive(record);
     if (failure.cause.empty()) failure = test_backup_folder(record.folder);
+    // The drive can be unmounted as soon as the backup has ended, so look it up before.
+    const std::string mount_point = mount_point_of(record.folder);
     if (failure.cause.empty()) failure = run_backup_command(record.folder, false, cancelled);
     const bool verifies = failure.cause.empty() && record.needs_verification(now_s);
     if (verifies) failure = run_backup_command(record.folder, true, cancelled);
-    if (!failure.cause.empty()) return record;
-    record.mount_point = mount_point_of(record.folder);
+    if (!failure.cause.empty()) {
+        // If the drive was unmounted between two steps, the later one reports a misleading cause.
+        if (const Diagnosis drive = check_backup_drive(record); !drive.cause.empty())
+            failure = drive;
+        return record;
+    }
+    record.mount_point = mount_point;
     record.saved = house;
     record.good_s = now_s;
     if (verifies) record.verified_s = now_s;
