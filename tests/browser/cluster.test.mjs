@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 
 import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { GavelCluster } from './gavel_cluster.mjs';
+import { send } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const CLUSTER = '**/api/cluster';
@@ -124,6 +125,34 @@ scenario('without a majority the page says that bidding is paused, and later acc
     await expectText(dashboard.standing, 'You lead at $11.');
   });
 
+const adminToken = 'the-operator-of-this-cluster';
+scenario('without a majority Setup and Status tell an operator why they show less',
+  async (dashboard, gavel) => {
+    const { page } = dashboard;
+    const made = await send('POST', `${gavel.gatewayUrl}/api/links`, { role: 'operator', uses: 1 },
+      { Authorization: `Bearer ${adminToken}` });
+    await dashboard.go(new URL((await made.json()).link).hash);
+    await dashboard.join('Olga');
+    await expectText(page.locator('.next-steps'), /lots/);
+    await Promise.all([1, 2].map((id) => gavel.kill(id)));
+    await dashboard.go('#/operators/setup');
+    const notice = page.locator('.setup-notice:visible', { hasText: 'cannot be read or changed' });
+    await expectText(notice, /keeps trying/, 20_000);
+    await notice.getByRole('link').click();
+    await expectText(page.locator('.health-verdict'),
+      /^Bidding has stopped.+needs 2 of the 3 nodes.+cannot check who is signed in/s, 20_000);
+    await dashboard.go('#/operators/setup');
+    gavel.start(1);
+    await expectText(page.locator('.setup-part:visible'), /Address/, 20_000);
+    await expectCount(notice, 0);
+  }, { launch: () => GavelCluster.launch({ adminToken }), url: (gavel) => gavel.dashboardUrl });
+
+scenario('on PostgreSQL a forgotten node is not called recovered', async ({ page }) => {
+  await expectText(page.locator('#happened'), /Node 2 answers again, or is no longer checked/);
+}, answered({ body: { nodes: [], log: 'postgresql', events: [
+  { time: 1_700_000_000, kind: 'ended', problem: { code: 'node_lost', subject: '2' } },
+] } }));
+
 const noCluster = { body: { nodes: [] } };
 scenario('without a cluster there is no panel, and no verdict is not good health',
   async (dashboard) => {
@@ -150,9 +179,9 @@ scenario('elections, unreachable nodes and lost majorities are described', async
   election.body = { leader_id: 1, term: 8, nodes: [unreachable(1), node(2), node(3)] };
   await expectText(dashboard.clusterStatus, 'Node 1, the leader, does not answer');
   election.body = { leader_id: null, term: 8, nodes: [unreachable(1), unreachable(2), node(3)] };
-  await expectText(dashboard.clusterStatus, 'No majority: 1 of 3 nodes answer, bids wait');
+  await expectText(dashboard.clusterStatus, 'No majority: 1 of 3 nodes answers, so nobody can bid');
   election.body = null;
-  await expectText(dashboard.clusterStatus, 'The gateway does not answer');
+  await expectText(dashboard.clusterStatus, 'The server does not answer');
   election.body = { leader_id: null, term: null, nodes: [1, 2, 3].map(unreachable) };
   await expectText(dashboard.clusterStatus, 'No node answers');
 }, answered(election));

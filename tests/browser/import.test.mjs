@@ -153,7 +153,7 @@ scenario('pasted cells are read, and workbooks by libraries that load only then'
     await expectText(lines(dashboard).first(),
       /Bird bath\s+\$35\.50\s+May 20, 2098.*7:15.*Ready$/s);
     await form.getByLabel('Sheet', { exact: true }).selectOption('Kitchen');
-    await press(dashboard, 'Sell 1 lot', '1 of 1 lots are for sale.');
+    await press(dashboard, 'Sell 1 lot', '1 of 1 lot is for sale.');
     assert.deepEqual(await libraries(), ['workbook']);
     assert.deepEqual((await gavel.auctions()).filter(({ name }) => /^(S|W|Bird)/.test(name))
       .map(({ name, starting_bid: start, currency = null }) => [name, start, currency]).sort(),

@@ -118,7 +118,7 @@ scenario('the amount of a sheet competes with the bids on an open lot', async (d
   await choose('Lot,Name,Bid\n4,Ida Voss,50\n5,Ida Voss,10');
   await expectResults('Ready', 'Una leads at $10.00.',
     'The amount competes as a bid, so a higher maximum wins.', 'Left out', outbid(10));
-  await press('Award 1 lot', '0 of 1 lots are sold as in the file.');
+  await press('Award 1 lot', '0 of 1 lot is sold as in the file.');
   await expectResults(outbid(55), 'Left out', outbid(10));
   const sold = (await lots()).at(-2);
   assert.deepEqual([sold.outcome, sold.highest_bidder], ['SOLD', `#${una.number}`]);

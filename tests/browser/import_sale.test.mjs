@@ -77,7 +77,7 @@ scenario('a rehearsal gets no reserve of the catalogue', async (dashboard) => {
   await choose('Title,Starting bid,Reserve\nLadle,40,350');
   await expectResults('Ready', 'A rehearsal gets no reserves, because its bids and proofs would '
     + 'reveal them.');
-  await press('Sell 1 lot', '1 of 1 lots are for sale.');
+  await press('Sell 1 lot', '1 of 1 lot is for sale.');
   const [{ id }] = await lotsOf(rehearsal);
   assert.equal((await operator.request('GET', `/api/auctions/${id}/reserve`)).reserve, null);
   await dashboard.go(`#/sell?sale=${rehearsal.id}`);
@@ -105,11 +105,11 @@ scenario('lots that were withdrawn are sold again', async (dashboard) => {
   for (const sale of [(await createSale('Toys')).id, '']) {
     const { form, choose, press } = await importAt(dashboard, `#/sell/import?sale=${sale}`);
     await choose('Title,Price\nKite,4');
-    await press('Sell 1 lot', '1 of 1 lots are for sale.');
+    await press('Sell 1 lot', '1 of 1 lot is for sale.');
     const link = await form.getByRole('link', { name: 'See the lot' }).getAttribute('href');
     await operator.request('POST', `/api/${link.slice(2)}/cancel`, {});
     await choose('Title,Price\nKite,4');
-    await press('Sell 1 lot', '1 of 1 lots are for sale.');
+    await press('Sell 1 lot', '1 of 1 lot is for sale.');
   }
   const { auctions } = await operator.request('GET', '/api/auctions?status=OPEN');
   assert.equal(auctions.filter((lot) => lot.name === 'Kite' && !lot.sale_id).length, 1);
@@ -276,14 +276,14 @@ scenario('a guest with a companion gets the account and its addresses', async (d
   await choose('Name,Email,Guest First Name,Guest Last Name,Address,City,State,Zip\n'
     + 'Eva Lind,eva@example.org,Max,Roth,4 Elm Road,Ashby,OR,97000');
   await form.getByRole('button', { name: 'Name: Eva Lind' }).click();
-  await press('Save 1 guest', '1 of 1 guests are saved.');
+  await press('Save 1 guest', '1 of 1 guest is saved.');
   const { accounts } = await operator.request('GET', '/api/accounts');
   const { name, number } = accounts.find(({ email }) => email === 'eva@example.org');
   assert.equal(name, 'Eva Lind');
 
   const sheet = await importAt(dashboard, `#/operators/results?sale=${spring.id}`);
   await sheet.choose('Item title,Winner,Winning Price\nRug,Eva Lind,65');
-  await sheet.press('Award 1 lot', '1 of 1 lots are sold as in the file.');
+  await sheet.press('Award 1 lot', '1 of 1 lot is sold as in the file.');
   const { invoice } = await operator.request('GET', `/api/sales/${spring.id}/invoices/${number}`);
   assert.deepEqual([invoice.total, invoice.address], [65, '4 Elm Road\nAshby OR 97000']);
 });

@@ -92,7 +92,7 @@ scenario('the page shows the state of the gateway and its services', async (dash
     services: [{ name: 'auction', healthy: true, latency_ms: 1.25 },
       { name: '<img src=x onerror=alert(1)>', healthy: false, latency_ms: null }] };
   const answers = { status, cluster: { nodes: [], health: { state: 'degraded' } } };
-  scenario('the page names failed services and reports a silent gateway', async (dashboard) => {
+  scenario('the page names failed services and reports a silent server', async (dashboard) => {
     await dashboard.go('#/operators');
     const services = dashboard.page.locator('#services');
     const failed = services.locator('[data-tone="bad"]');
@@ -101,8 +101,9 @@ scenario('the page shows the state of the gateway and its services', async (dash
     assert.equal(await dashboard.metric('Subscribers').getAttribute('data-alarm'), 'true');
     answers.status = null;
     answers.cluster = null;
-    await expectText(failed.first(), /^Gateway\s+no answer$/);
-    await expectText(dashboard.page.locator('.headline'), 'The gateway does not answer.');
+    await expectText(failed.nth(0), /^Frontend\s+unknown$/);
+    await expectText(failed.nth(1), /^Gateway\s+unknown$/);
+    await expectText(dashboard.page.locator('.headline'), 'The server does not answer.');
   }, answered(answers));
 }
 
@@ -155,7 +156,7 @@ scenario('panels without data are hidden', async (dashboard) => {
     await panel.getByRole('button', { name: 'Show more' }).click();
     await expectCount(rows, 50);
     answers.transactions = null;
-    await expectText(panel.getByRole('status'), 'The gateway does not answer');
+    await expectText(panel.getByRole('status'), 'The server does not answer');
     answers.transactions = { transactions: [] };
     await expectCount(dashboard.page.locator('#transactions:visible'), 0);
   }, { ...answered(answers), viewport: { width: 360, height: 740 } });

@@ -268,7 +268,7 @@ scenario('bulk bids reject incomplete forms and large files', async (dashboard, 
   await expectText(dashboard.bulkForm.locator('.field-problem').first(),
     'Choose the lot that the bids are for.');
   await dashboard.bulkBid(`#${id}`, 'a, 2');
-  await expectText(dashboard.statusOf(dashboard.bulkForm), '1 of 1 bids accepted.');
+  await expectText(dashboard.statusOf(dashboard.bulkForm), '1 of 1 bid accepted.');
   await dashboard.bulkForm.getByLabel('CSV file').setInputFiles({
     name: 'big.csv', mimeType: 'text/csv', buffer: Buffer.alloc(2 * 1024 * 1024 + 1, 'x'),
   });

@@ -11,6 +11,10 @@ import { pause, write } from './writes.js';
 export class SetupWatch {
   /** @type {Api.Setup | null} null until it is known */
   setup = null;
+  /** Whether the last poll has failed, so that `setup` is missing or outdated. */
+  isUnavailable = false;
+  /** Until this time, a failed poll is expected, because save() has restarted the server. */
+  #restartsUntil = 0;
   #onChange;
   /** @type {Poll<Api.Setup>} */
   #poll;
@@ -23,7 +27,10 @@ export class SetupWatch {
     this.#onChange = onChange;
     this.#poll = new Poll('api/setup', {
       isAnswer: ({ address }) => address !== undefined,
-      show: (answer) => answer && this.#take(answer),
+      show: (answer) => {
+        if (answer) this.#take(answer);
+        else this.#noteUnavailable(answer === null && Date.now() > this.#restartsUntil);
+      },
       pauseMs,
     });
   }
@@ -53,7 +60,10 @@ export class SetupWatch {
     const before = await this.refresh();
     /** @type {{answer: Api.SetupChanged}} */
     const { answer } = await write('PATCH', 'api/setup', settings);
-    if (answer.restarts) onRestart();
+    if (answer.restarts) {
+      this.#restartsUntil = Date.now() + RESTART_WAIT_MS;
+      onRestart();
+    }
     for (const end = Date.now() + RESTART_WAIT_MS; Date.now() < end; await pause(RESTART_POLL_MS)) {
       const after = await this.refresh().catch((/** @type {RequestError} */ error) => {
         if (!error.isTemporary) throw error;
@@ -72,8 +82,16 @@ export class SetupWatch {
     await this.refresh();
   }
 
+  /** @param {boolean} isUnavailable */
+  #noteUnavailable(isUnavailable) {
+    if (isUnavailable === this.isUnavailable) return;
+    this.isUnavailable = isUnavailable;
+    this.#onChange();
+  }
+
   /** @param {Api.Setup} setup */
   #take(setup) {
+    this.#noteUnavailable(false);
     if (JSON.stringify(setup) === JSON.stringify(this.setup)) return;
     this.setup = setup;
     this.#onChange();

@@ -233,7 +233,7 @@ export class GuestImport {
   resultWords(rows) {
     const present = rows.filter(({ state }) => state === 'unchanged').length;
     return texts.importing.haveAccounts({
-      done: formatWhole(present), all: formatWhole(rows.length),
+      done: formatWhole(present), all: rows.length,
     });
   }
 

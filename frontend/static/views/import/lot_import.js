@@ -241,7 +241,7 @@ export class LotImport {
     const present = rows.filter(({ lot }) => lot !== undefined);
     const behind = present.filter(({ state }) => state !== 'unchanged').length;
     return [texts.importing.forSale({
-      done: formatWhole(present.length), all: formatWhole(rows.length),
+      done: formatWhole(present.length), all: rows.length,
     }),
       ...(behind === 0 ? [] : [texts.importing.behind({ count: behind })])].join(' ');
   }

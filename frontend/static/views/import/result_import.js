@@ -251,7 +251,7 @@ export class ResultImport {
   /** @param {ResultRow[]} rows */
   resultWords(rows) {
     const present = rows.filter(({ state }) => state === 'unchanged').length;
-    return texts.importing.areSold({ done: formatWhole(present), all: formatWhole(rows.length) });
+    return texts.importing.areSold({ done: formatWhole(present), all: rows.length });
   }
 
   /**

@@ -34,7 +34,7 @@ export class SlipLinks {
     const slips = [];
     for (const guest of guests) {
       status.show(texts.setup.slipsMade(
-        { made: formatWhole(slips.length), all: formatWhole(guests.length) }), 'waiting');
+        { made: formatWhole(slips.length), all: guests.length }), 'waiting');
       const { link, qr } = this.#links.get(guest.number) ?? await this.#linkTo(guest.number);
       slips.push({ ...guest, name: guest.name ?? '', paddle: guest.paddle ?? null, link, qr });
     }

@@ -127,7 +127,7 @@ export class BulkForm {
     if (!right) return;
     this.#status.follow((onRetry) => this.#place(id, ready, onRetry), (accepted) => (
       texts.selling.bidsAccepted({
-        accepted: formatWhole(accepted), all: formatWhole(ready.length),
+        accepted: formatWhole(accepted), all: ready.length,
       })));
   }
 

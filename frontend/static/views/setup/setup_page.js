@@ -10,7 +10,7 @@ import { AddressPart } from './address_part.js';
 import { BackupPart } from './backup_part.js';
 import { CardsPart } from './cards_part.js';
 import { MailPart } from './mail_part.js';
-import { command } from './setup_form.js';
+import { actions, command } from './setup_form.js';
 import { SetupNotices } from './setup_notices.js';
 
 /** @type {Record<string, string>} those of the manual, by part */
@@ -27,6 +27,10 @@ export class SetupPage {
   #refusal = element('p');
   #link = command('');
   #barrier = element('div', { className: 'setup-notice', hidden: true }, this.#refusal, this.#link);
+  #unavailable = element('div', { className: 'setup-notice', role: 'alert', hidden: true },
+    element('p', { textContent: texts.setup.unavailable }), actions(element('a', {
+      className: 'button', href: '#/operators/status', textContent: texts.setup.openStatus,
+    })));
   #waiting = element('p');
   #chosen = 'address';
 
@@ -39,7 +43,7 @@ export class SetupPage {
     const watch = new SetupWatch(() => {
       // The server has answered, so reconnect now: after a restart the stream would wait for
       // seconds.
-      if (model.stream.state === 'reconnecting') model.stream.reconnect();
+      if (!watch.isUnavailable && model.stream.state === 'reconnecting') model.stream.reconnect();
       requestDraw();
     }, SETUP_POLL_MS);
     this.#watch = watch;
@@ -60,7 +64,7 @@ export class SetupPage {
     }));
     const tabs = element('nav', { className: 'tabs', ariaLabel: this.title },
       ...this.#parts.map(({ tab }) => tab));
-    this.root = element('div', { className: 'view sheet' }, this.#notices.root,
+    this.root = element('div', { className: 'view sheet' }, this.#unavailable, this.#notices.root,
       this.#barrier, tabs, this.#waiting, ...this.#parts.map(({ section }) => section));
   }
 
@@ -78,9 +82,10 @@ export class SetupPage {
   tick() {}
 
   draw() {
-    const { setup } = this.#watch;
+    const { setup, isUnavailable } = this.#watch;
+    this.#unavailable.hidden = !isUnavailable;
     const isKnown = setup !== null && !setup.unknown_parts?.includes(this.#chosen);
-    this.#waiting.hidden = isKnown;
+    this.#waiting.hidden = isKnown || isUnavailable;
     setText(this.#waiting, setup === null ? texts.shell.loading : texts.setup.unknownPart);
     for (const { name, tab, section } of this.#parts) {
       section.hidden = !isKnown || name !== this.#chosen;
@@ -103,7 +108,7 @@ export class SetupPage {
       plain_http: texts.setup.plainHttp({ url: address.local_url }),
     };
     const reason = readOnly ?? refusal;
-    this.#barrier.hidden = reason === null;
+    this.#barrier.hidden = reason === null || this.#watch.isUnavailable;
     setText(this.#refusal, reason === null ? '' : words[reason]);
     this.#link.hidden = readOnly !== null;
     const number = this.#identity.account?.number ?? '';

@@ -6,9 +6,11 @@ import { wordsForProblem } from './problem_words.js';
 import { ShortList } from './short_list.js';
 
 export class EventsPanel {
+  #dropsLostNodes = false;
   /** @type {ShortList<Api.HealthEvent>} */
   #list = new ShortList((event) => element('li', { className: 'health-event' },
-    timeElement(event.time), ' ', element('span', { textContent: wordsForEvent(event) })));
+    timeElement(event.time), ' ',
+    element('span', { textContent: wordsForEvent(event, this.#dropsLostNodes) })));
   root = element('section', { id: 'happened', ariaLabel: texts.health.happened, hidden: true },
     element('div', { className: 'panel-head' },
       element('h3', { textContent: texts.health.happened })), this.#list.root);
@@ -18,15 +20,22 @@ export class EventsPanel {
     if (cluster === null) return;
     const events = cluster?.events ?? [];
     this.root.hidden = events.length === 0;
+    this.#dropsLostNodes = cluster?.log === 'postgresql';
     this.#list.show(events);
   }
 }
 
-/** @param {Api.HealthEvent} event */
-function wordsForEvent({ kind, problem, node_id: id, term }) {
+/**
+ * @param {Api.HealthEvent} event
+ * @param {boolean} dropsLostNodes whether a lost node leaves the list of nodes by itself
+ */
+function wordsForEvent({ kind, problem, node_id: id, term }, dropsLostNodes) {
   if (problem === undefined) return texts.health.elected({ id: String(id), term: String(term) });
   const { code: cause, subject: name } = problem;
-  if (cause === 'node_lost' && kind === 'ended') return texts.health.nodeBack({ name });
+  if (cause === 'node_lost' && kind === 'ended') {
+    return dropsLostNodes ? texts.health.nodeBackOrDropped({ name })
+      : texts.health.nodeBack({ name });
+  }
   const { fact } = wordsForProblem(problem);
   return kind === 'ended' ? texts.health.resolved({ fact }) : fact;
 }

@@ -19,7 +19,7 @@ export class SystemMap {
   #isStale = false;
   #drawing = element('div', { className: 'system-map' });
   root = element('section', { id: 'services', ariaLabel: texts.operators.services, hidden: true },
-    this.#drawing);
+    this.#drawing, element('p', { className: 'note', textContent: texts.health.notChecked }));
 
   /** @param {Api.Status | null | undefined} status null if the gateway gave no answer */
   drawStatus(status) {
@@ -50,12 +50,13 @@ export class SystemMap {
       .filter(({ name }) => isWanted(name)).map((service) => serviceBox(service, cluster));
     const before = boxesOf((name) => BEFORE_LOG.includes(name));
     before.splice(1, 0, ...coordinatorBoxes(cluster));
+    // Without an answer, the page cannot tell whether the frontend or the gateway has failed.
+    const entrance = (/** @type {string} */ name, /** @type {string} */ note) => stage(
+      [this.#isStale ? box(name, texts.health.unknown, 'bad') : box(name, note)]);
     this.#drawing.replaceChildren(
-      stage([box(texts.health.frontend,
-        texts.health.viewers({ count: status.stream.subscribers }))]),
-      stage([this.#isStale ? box(texts.operators.gateway, texts.health.noAnswer, 'bad')
-        : box(texts.operators.gateway,
-          texts.health.bidRate({ rate: formatTenths(this.#bidsASecond) }))]),
+      entrance(texts.health.frontend, texts.health.viewers({ count: status.stream.subscribers })),
+      entrance(texts.operators.gateway,
+        texts.health.bidRate({ rate: formatTenths(this.#bidsASecond) })),
       stage(before),
       cluster.nodes.length > 0 ? nodeGroup(cluster) : stage(boxesOf((name) => name === AUCTIONS)),
       stage([...boxesOf((name) => name !== AUCTIONS && !BEFORE_LOG.includes(name)),

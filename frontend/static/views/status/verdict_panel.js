@@ -48,7 +48,9 @@ function headlineOf(cluster) {
     const count = cluster.nodes.filter(({ reachable }) => !reachable).length;
     return count > 0 ? texts.health.worksWithoutNodes({ count }) : texts.health.needsAttention;
   }
-  if (problems === undefined) return texts.health.somethingFails;
+  if (problems === undefined) {
+    return lacksLeader(cluster) ? texts.health.biddingStopped : texts.health.somethingFails;
+  }
   const cause = problems[0]?.code;
   return cause === 'no_coordinator' ? texts.health.onlyBidsWork : texts.health.biddingStopped;
 }
@@ -63,11 +65,19 @@ function linesOf(cluster) {
   const { state, problems } = cluster.health;
   const nodes = lineOfLostNodes(cluster);
   if (problems === undefined) {
-    return [...nodes, { fact: texts.health.forStaff, consequence: texts.health.howToSee,
-      remedy: 'monitoring.html#the-verdict-on-health' }];
+    const words = lacksLeader(cluster)
+      ? { fact: texts.health.signInUnchecked, consequence: texts.health.useCommand }
+      : { fact: texts.health.forStaff, consequence: texts.health.howToSee };
+    return [...nodes, { ...words, remedy: 'monitoring.html#the-verdict-on-health' }];
   }
   const others = problems.filter(({ code: cause }) => cause !== 'node_lost').map(wordsForProblem);
   return state === 'down' ? [...others, ...nodes] : [...nodes, ...others];
+}
+
+/** @param {Api.Cluster} cluster */
+function lacksLeader({ nodes, health }) {
+  return health?.state === 'down' && nodes.length > 0
+    && !nodes.some(({ role }) => role === 'leader');
 }
 
 /**
