@@ -20,7 +20,7 @@ for (const [device, viewport, colorScheme] of [
       const { page } = dashboard;
       const names = [`Open, ${device}, ${colorScheme}`, `Over, ${device}, ${colorScheme}`];
       const open = await gavel.createAuction({
-        name: names[0], starting_bid: 5, duration_seconds: 50, description: 'Short',
+        name: names[0], starting_bid: 5, duration_seconds: 290, description: 'Short',
       });
       const over = await gavel.createAuction({ name: names[1], starting_bid: 5 });
       await gavel.placeBid(open.id, 'amy', 6);
