@@ -137,13 +137,14 @@ scenario('without a majority Setup and Status tell an operator why they show les
     await Promise.all([1, 2].map((id) => gavel.kill(id)));
     await dashboard.go('#/operators/setup');
     const notice = page.locator('.setup-notice:visible', { hasText: 'cannot be read or changed' });
-    await expectText(notice, /keeps trying/, 20_000);
+    await expectText(notice, /keeps trying/, 20_000 * SLOWNESS);
     await notice.getByRole('link').click();
     await expectText(page.locator('.health-verdict'),
-      /^Bidding has stopped.+needs 2 of the 3 nodes.+cannot check who is signed in/s, 20_000);
+      /^Bidding has stopped.+needs 2 of the 3 nodes.+cannot check who is signed in/s,
+      20_000 * SLOWNESS);
     await dashboard.go('#/operators/setup');
     gavel.start(1);
-    await expectText(page.locator('.setup-part:visible'), /Address/, 20_000);
+    await expectText(page.locator('.setup-part:visible'), /Address/, 20_000 * SLOWNESS);
     await expectCount(notice, 0);
   }, { launch: () => GavelCluster.launch({ adminToken }), url: (gavel) => gavel.dashboardUrl });
 
