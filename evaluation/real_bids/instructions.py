@@ -88,6 +88,7 @@ def measure(bench: Bench) -> None:
     if not shutil.which("valgrind"):
         print("valgrind is missing; as root: apt-get install valgrind", file=sys.stderr)
         return
+    bench.results.mkdir(parents=True, exist_ok=True)
     cases = {"gavel": functools.partial(count, bench, "real-bids.callgrind")}
     if bench.baseline:
         cases["baseline"] = functools.partial(count, bench.baseline, "baseline.callgrind")
