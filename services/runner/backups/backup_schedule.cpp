@@ -41,8 +41,9 @@ BackupRecord attempt_backup(BackupRecord record, const BackupRecord::House& hous
     if (verifies) failure = run_backup_command(record.folder, true, cancelled);
     if (!failure.cause.empty()) {
         // If the drive was unmounted between two steps, the later one reports a misleading cause.
-        if (const Diagnosis drive = check_backup_drive(record); !drive.cause.empty())
+        if (const Diagnosis drive = check_backup_drive(record); !drive.cause.empty()) {
             failure = drive;
+        }
         return record;
     }
     record.mount_point = mount_point;

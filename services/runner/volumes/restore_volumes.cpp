@@ -77,8 +77,9 @@ class VolumeRestoreRun {
         if (has_other_backup()) note("backup", set_entries_aside(backup_dir_, is_part_of_backup));
         for (const Part& part : parts_) part.volume.unblock();
         // This comes last, because a restore that is interrupted needs its backup again.
-        if (has_incomplete_copy())
+        if (has_incomplete_copy()) {
             note("backup", set_entries_aside(backup_dir_, is_part_of_backup));
+        }
         return report;
     }
 
