@@ -577,7 +577,8 @@ class InvoicesHandler : public JSONRequestHandler {
         read_provider_fields(fields, sale_in(request).details.currency, payment);
         read_received_day(fields, time_zone_of(sale_in(request)), house_.host().wall_clock_us(),
                           payment);
-        // Authorize the caller before the lookup, because a 404 would reveal who is not a buyer.
+        // find_buyer() checks the caller's rights before it looks up the name. Otherwise a guest
+        // could learn from the status code whether that person exists.
         const auto find_buyer = [&](const std::string& text) {
             require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
             return redirected(request, party_named(request, text));
