@@ -11,6 +11,7 @@
 #include <ctime>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
@@ -51,7 +52,8 @@ class Unpacker {
 
     // Returns the folder that contains the backup.
     fs::path unpack() {
-        std::optional<fs::path> folder;
+        std::optional<fs::path> list;
+        std::set<fs::path> with_backup_files;
         for (std::size_t count = 0;; ++count) {
             archive_entry* entry = nullptr;
             const int status = archive_read_next_header(reader_.get(), &entry);
@@ -61,15 +63,21 @@ class Unpacker {
             if (archive_entry_filetype(entry) == AE_IFDIR) continue;
             const fs::path path = checked_path(entry);
             write(path);
-            // Subfolders of a backup contain older backups, so use the outermost folder.
-            const fs::path parent = path.parent_path();
-            const bool is_outermost = !folder || parent.native().size() < folder->native().size();
-            if (is_outermost && is_part_of_backup(path.filename())) folder = parent;
+            // Subfolders of a backup contain their own backup.json, so use the outermost one.
+            const bool is_outermost = !list || path.native().size() < list->native().size();
+            if (path.filename() == list_file && is_outermost) list = path;
+            if (is_part_of_backup(path.filename())) with_backup_files.insert(path.parent_path());
         }
-        if (!folder || !fs::exists(*folder / list_file)) {
+        fs::path folder = list.value_or(fs::path()).parent_path();
+        // If the main backup lacks its list, the older backup in its subfolder must not replace it.
+        const std::string name = folder.filename();
+        const bool is_subfolder =
+            (is_part_of_backup(name) || name.starts_with("before-upgrade-")) &&
+            with_backup_files.contains(folder.parent_path());
+        if (!list || is_subfolder) {
             refuse("it has no " + std::string(list_file) + ", so it may be incomplete");
         }
-        return *folder;
+        return folder;
     }
 
   private:

@@ -316,6 +316,13 @@ class InterruptedCopies(RestoreTest):
         (self.copy / "accounts-1.db").unlink()
         self.assert_refused("has no complete backup")
 
+    def test_a_file_beside_the_folder_in_an_archive_is_ignored(self) -> None:
+        packed = self.packed()
+        with tarfile.open(packed, "a") as archive:
+            archive.addfile(tarfile.TarInfo("log-2026.txt"))
+        self.assertIn(f"restored {self.described(self.older)} to",
+                      self.command("restore", packed, DATA_DIR=str(self.data)))
+
     def test_real_damage_and_a_copy_without_a_complete_backup_are_refused(self) -> None:
         shutil.copytree(self.saved, self.copy, dirs_exist_ok=True)
         people = self.copy / "people-2.txt"
