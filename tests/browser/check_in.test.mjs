@@ -1,4 +1,5 @@
-// The desk's forms store only the limits that somebody has decided.
+// The desk's forms store only the limits that somebody has decided, and other desks' changes cost
+// no press.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -70,6 +71,34 @@ test('the guest list', async (t) => {
     await expectEntry('Eve', { limit: 300, checked_in: true });
     await expectEntry('Fay', { limit: 0, checked_in: true });
     await expectEntry('Dee', { limit: 500 });
+  });
+
+  await t.test('a press and the focus survive another desk’s change to the row', async () => {
+    for (const name of ['Hal', 'Ida', 'Jo']) {
+      guests[name] = await room.operator.invite(name, 0);
+      await change(guests[name], {});
+    }
+    const arrive = (name) => desk.part(`[name="arrive-${guests[name].number}"]`);
+    await arrive('Jo').waitFor();
+    await arrive('Ida').hover();
+    await desk.page.mouse.down();
+    // Her row moves to the top, and she no longer needs the limit that a check-in would give her.
+    await room.operator.request('PATCH', `/api/accounts/${guests.Ida.number}`, { name: 'Aida' });
+    await change(guests.Ida, { limit: 700 });
+    await desk.shows('.guest-table tbody tr:first-child', 'Aida', '€700.00');
+    await expectCount(arrive('Ida').and(desk.part(':focus')), 1);
+    await desk.page.mouse.up();
+    await expectEntry('Aida', { limit: 700, checked_in: true });
+    await desk.part(`[name="guest-${guests.Ida.number}"]:focus`).waitFor();
+
+    // Leaving the button still cancels a press.
+    await arrive('Hal').hover();
+    await desk.page.mouse.down();
+    await desk.page.mouse.move(0, 0);
+    await desk.page.mouse.up();
+    await checkIn('Jo');
+    await expectEntry('Jo', { checked_in: true });
+    await expectEntry('Hal', { checked_in: false });
   });
 
   await t.test('a new name does not undo another desk’s approval', async () => {

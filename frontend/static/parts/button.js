@@ -8,7 +8,5 @@ import { element } from './element.js';
  * @returns {HTMLButtonElement}
  */
 export function button(textContent, onClick, className = 'button') {
-  const node = element('button', { className, type: 'button', textContent });
-  node.addEventListener('click', onClick);
-  return node;
+  return element('button', { className, type: 'button', textContent, onclick: onClick });
 }

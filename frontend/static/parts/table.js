@@ -1,10 +1,12 @@
 // A table. On phones each row becomes a block, in which the cells have the names of their columns.
 
-import { element, replaceKeepingFocus } from './element.js';
+import { element } from './element.js';
+import { keyed, KeyedList } from './keyed_list.js';
 
 export class Table {
   #columns;
   #body = element('tbody');
+  #rows = new KeyedList(this.#body);
 
   // columns: { name, isNumber, isHeader }; a cell of the header column names its row.
   constructor(label, columns, className = '') {
@@ -17,8 +19,9 @@ export class Table {
     this.root.setAttribute('aria-label', label);
   }
 
+  // key: identifies the row from one show() to the next.
   // Each cell is a string, a node or an array of both. state: for the style, see tables.css.
-  row(cells, state = '') {
+  row(key, cells, state = '') {
     const row = element('tr', {}, ...cells.map((content, i) => {
       const { name, isNumber = false, isHeader = false } = this.#columns[i];
       const cell = element(isHeader ? 'th' : 'td', { className: isNumber ? 'number' : '' },
@@ -28,12 +31,12 @@ export class Table {
       return cell;
     }));
     if (state !== '') row.dataset.state = state;
-    return row;
+    return keyed(key, row);
   }
 
-  // rows: from row(). The focus stays on a control with the same name.
+  // rows: from row(). Only what differs is changed; keyed_list.js has the rules for handlers.
   show(rows) {
-    replaceKeepingFocus(this.#body, ...rows);
+    this.#rows.show(rows);
   }
 
   focus(name) {

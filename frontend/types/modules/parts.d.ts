@@ -23,6 +23,8 @@ declare module '*/element.js' {
   function element<Tag extends keyof HTMLElementTagNameMap>(tag: Tag,
     properties?: Partial<HTMLElementTagNameMap[Tag]>, ...children: (Node | string)[]
   ): HTMLElementTagNameMap[Tag];
+  function svgElement(tag: string, attributes?: Record<string, string | number>,
+    ...children: Node[]): SVGElement;
   function timeElement(unixSeconds: number): HTMLTimeElement;
   function setData(node: HTMLElement, name: string, value: string): void;
   function newId(prefix: string): string;
@@ -76,6 +78,7 @@ declare module '*/qr_code.js' {
 declare module '*/router.js' {
   function addressIn(hash: string): { path: string[]; query: URLSearchParams };
   function hashOf(path: string[], parameters?: Record<string, string | null>): string;
+  function hashAt(url?: URL): string;
   function replaceHash(hash: string): void;
 }
 
@@ -92,7 +95,8 @@ declare module '*/table.js' {
   class Table {
     constructor(label: string, columns: Column[], className?: string);
     readonly root: HTMLTableElement;
-    row(cells: (Node | string | (Node | string)[])[], state?: string): HTMLTableRowElement;
+    row(key: string | number, cells: (Node | string | (Node | string)[])[], state?: string):
+      HTMLTableRowElement;
     show(rows: HTMLElement[]): void;
     focus(name: string): void;
   }

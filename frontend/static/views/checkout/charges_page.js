@@ -15,7 +15,9 @@ import { PageSale, saleHash } from '../frame/page_sale.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 
 /** @type {Api.Work['kind'][]} */
-const CHANGES_BILLS = ['knocked_down', 'unknown_paddle', 'card_case', 'found_payment'];
+const CHANGES_BILLS = [
+  'knocked_down', 'unknown_paddle', 'card_case', 'found_payment', 'postage',
+];
 /** @type {Api.Charge['status'][]} those that need attention first */
 const RESULT_ORDER = ['given_up', 'failed', 'pending', 'skipped', 'succeeded'];
 
@@ -30,7 +32,9 @@ export class ChargesPage {
   #polls = [];
   /** @type {Api.ChargePreview | null} */
   #preview = null;
-  #drawn = { preview: '', results: '' };
+  #isUnreachable = false;
+  /** @type {string | null} changes whenever a charge is added or decided */
+  #lastProgress = null;
   #failure = element('section', { className: 'panel', role: 'alert', hidden: true },
     element('h3', { textContent: texts.charging.failingTitle }),
     element('p', { textContent: texts.charging.failing }));
@@ -84,7 +88,7 @@ export class ChargesPage {
 
   #forget() {
     this.#preview = null;
-    this.#drawn = { preview: '', results: '' };
+    this.#lastProgress = null;
     this.#resultPanel.hidden = true;
   }
 
@@ -99,7 +103,8 @@ export class ChargesPage {
         pauseMs: INVOICES_POLL_MS,
         show: (/** @type {Api.ChargePreview | null | undefined} */ answer) => {
           this.#preview = answer ?? null;
-          this.#drawPreview(answer === null);
+          this.#isUnreachable = answer === null;
+          this.#drawPreview();
         },
       }),
       new Poll(chargesPath(id), {
@@ -142,23 +147,20 @@ export class ChargesPage {
     ].filter(Boolean);
   }
 
-  #drawPreview(isUnreachable = false) {
+  #drawPreview() {
     const preview = this.#preview;
     const { isOperator } = this.#model.identity;
     const warnings = [...this.#warnings(), ...isOperator ? [] : [texts.charging.onlyOperators]];
-    const drawn = JSON.stringify([preview, warnings, isUnreachable]);
-    if (drawn === this.#drawn.preview) return;
-    this.#drawn.preview = drawn;
     const { due = [], total = 0, currency = '', restore } = preview ?? {};
     const waiting = due.filter(({ obstacle }) => obstacle !== 'charge_pending');
     const [count, amount] = [due.filter(isReady).length, moneyOf(total, currency)];
-    const unknown = isUnreachable ? texts.errors.unreachable : texts.shell.loading;
+    const unknown = this.#isUnreachable ? texts.errors.unreachable : texts.shell.loading;
     setText(this.#sum, preview === null ? unknown : texts.charging.ready({ count, amount }));
     this.#notes.replaceChildren(...warnings.map((words) => element('li', {}, words)));
     setText(this.#charge, texts.charging.chargeAll({ count, amount }));
     this.#charge.hidden = !isOperator || restore !== undefined || !due.some(isSent);
     this.#due.root.hidden = waiting.length === 0;
-    this.#due.show(waiting.map((row) => this.#due.row([
+    this.#due.show(waiting.map((row) => this.#due.row(row.bidder, [
       this.#buyerOf(row), cardWords(row.card), dataText(remarkOn(row)),
       moneyOf(row.amount, currency),
     ], row.obstacle === null ? '' : 'bad')));
@@ -166,10 +168,8 @@ export class ChargesPage {
 
   /** @param {Api.ChargeList} list */
   #drawResults({ charges, progress, total, currency }) {
-    const drawn = JSON.stringify([progress, charges.length]);
-    if (drawn === this.#drawn.results) return;
-    const hadResults = this.#drawn.results !== '';
-    this.#drawn.results = drawn;
+    const before = this.#lastProgress ?? JSON.stringify(progress);
+    this.#lastProgress = JSON.stringify(progress);
     this.#resultPanel.hidden = charges.length === 0;
     this.#bar.max = charges.length;
     this.#bar.value = charges.length - progress.pending;
@@ -182,10 +182,10 @@ export class ChargesPage {
     }) + (charges.length > CHARGES_SHOWN ? ` ${texts.charging.someShown}` : ''));
     const rank = (/** @type {Api.Charge} */ { status }) => RESULT_ORDER.indexOf(status);
     this.#results.show(charges.sort((a, b) => rank(a) - rank(b)).slice(0, CHARGES_SHOWN)
-      .map((row) => this.#results.row(
+      .map((row) => this.#results.row(`${row.bidder} ${row.batch}`,
         [this.#buyerOf(row), moneyOf(row.amount, currency), dataText(resultWords(row))],
         row.status === 'failed' || row.status === 'given_up' ? 'bad' : '')));
-    if (!hadResults || progress.pending > 0) return;
+    if (before === this.#lastProgress || progress.pending > 0) return;
     this.#model.openWork?.refresh();
     this.#readAgain();
   }

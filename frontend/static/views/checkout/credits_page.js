@@ -17,7 +17,6 @@ const OF_BUYER = [{ name: texts.checkout.buyer, isHeader: true }, { name: texts.
 export class CreditsPage {
   #cardStatus;
   #found;
-  #drawn = '';
   #note = element('p', { className: 'note', role: 'status', textContent: texts.shell.loading });
   #credits = new Table(texts.paying.credits,
     [...OF_BUYER, { name: texts.invoice.amount, isNumber: true }]);
@@ -67,14 +66,12 @@ export class CreditsPage {
     }
     const { credits, card_cases: cases } = answer;
     setText(this.#note, credits.length === 0 ? texts.paying.noCredits : texts.paying.creditsHint);
-    if (JSON.stringify(answer) === this.#drawn) return;
-    this.#drawn = JSON.stringify(answer);
     this.#credits.root.hidden = credits.length === 0;
-    this.#credits.show(credits.map((one) => (
-      this.#credits.row([...buyerCells(one), moneyOf(-one.balance, one.currency)]))));
+    this.#credits.show(credits.map((one) => this.#credits.row(`${one.sale_id} ${one.bidder}`,
+      [...buyerCells(one), moneyOf(-one.balance, one.currency)])));
     this.#casePanel.hidden = cases.length === 0;
     cases.sort((a, b) => Number(isTrouble(b)) - Number(isTrouble(a)) || b.time - a.time);
-    this.#cases.show(cases.map((one) => this.#cases.row([
+    this.#cases.show(cases.map((one) => this.#cases.row(`${one.payment} ${one.time}`, [
       ...buyerCells(one), timeElement(one.time), dataText(caseWords(one, one.currency)),
     ], isTrouble(one) ? 'bad' : '')));
   }

@@ -14,7 +14,6 @@ import { askToAssignPayment, purchaseWords } from './assign_dialog.js';
 
 export class FoundPayments {
   #model;
-  #drawn = '';
   #isPanel = false;
   #table = new Table(texts.found.title, [
     { name: texts.checkout.buyer, isHeader: true }, { name: texts.found.purpose },
@@ -56,25 +55,18 @@ export class FoundPayments {
   #show({ found, payments, refunds }) {
     const count = payments + refunds - found.length;
     setText(this.#more, count === 0 ? '' : texts.found.more({ count }));
-    const names = found.map(({ bidder, sale_id: saleId }) => (
-      bidder === null ? texts.found.noBuyer : displayName(bidder, saleId)));
-    const drawn = JSON.stringify([found, names]);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
     this.root.hidden = found.length === 0;
     if (this.#isPanel && found[0]?.to_assign && this.root.previousElementSibling !== null) {
       this.root.parentElement?.prepend(this.root);
     }
-    this.#table.show(found.map((one, i) => this.#row(one, names[i])));
+    this.#table.show(found.map((one) => this.#row(one)));
   }
 
-  /**
-   * @param {Api.FoundMoney} one
-   * @param {string} name of its buyer
-   */
-  #row(one, name) {
+  /** @param {Api.FoundMoney} one */
+  #row(one) {
+    const name = one.bidder === null ? texts.found.noBuyer : displayName(one.bidder, one.sale_id);
     const href = saleHash(one.sale_id, 'checkout', { party: one.bidder });
-    return this.#table.row([
+    return this.#table.row(one.id, [
       one.bidder === null ? name : element('a', { className: 'data', href }, name),
       element('div', {}, ...purchaseWords(one).map((words) => element('div', {}, dataText(words)))),
       timeElement(one.time),

@@ -11,11 +11,12 @@ import { formatWhole } from '../../format/locale.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/controls.js';
-import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { dueWords } from '../../parts/fee_words.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { labelOf, resembling } from '../../state/people.js';
@@ -52,10 +53,10 @@ export class SettlementPage {
     element('option', { value: 'waiting', textContent: texts.settlement.notCollected })));
   #status = statusLine();
   #list = element('div');
+  #panels = new KeyedList(this.#list);
   #paper = element('div', { className: 'paper' });
   #winners = [];
   #readAt = 0;
-  #isPoll = false;
   #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
 
   constructor(model) {
@@ -98,7 +99,6 @@ export class SettlementPage {
     if (document.hidden || performance.now() < this.#readAt + INVOICES_POLL_MS) return;
     this.#readAt = performance.now();
     if (!this.#winners.some(({ lots }) => lots.some((lot) => lot.sale_id))) return;
-    this.#isPoll = true;
     this.#refresh.now();
   }
 
@@ -118,8 +118,6 @@ export class SettlementPage {
 
   async #read() {
     const id = this.#saleId;
-    const before = this.#isPoll ? JSON.stringify(this.#winners) : null;
-    this.#isPoll = false;
     const winners = await readSettlement(id);
     if (id !== this.#saleId) return;
     this.#readAt = performance.now();
@@ -127,8 +125,7 @@ export class SettlementPage {
     this.#winners = winners.map((winner) => (
       { ...winner, lots: winner.lots.filter((lot) => id !== null || !lot.rehearsal) }
     )).filter(({ lots }) => lots.length > 0);
-    // Drawing takes the focus from buttons without a name.
-    if (JSON.stringify(this.#winners) !== before) this.#show();
+    this.#show();
   }
 
   #show() {
@@ -144,7 +141,7 @@ export class SettlementPage {
     const fits = resembling(this.#search.value);
     const found = this.#winners.filter((winner) => CHOICES[this.#choice.value](winner)
       && fits(personOf(winner)));
-    replaceKeepingFocus(this.#list, ...found.map((winner) => this.#winner(winner)));
+    this.#panels.show(found.map((winner) => keyed(winner.bidder, this.#winner(winner))));
   }
 
   #debtWords(words) {
@@ -162,7 +159,7 @@ export class SettlementPage {
       { name: texts.settlement.paid }, { name: texts.settlement.collected },
       { name: texts.settlement.next },
     ], 'settlement-table');
-    table.show(lots.map((lot) => table.row([
+    table.show(lots.map((lot) => table.row(lot.auction_id, [
       dataText(titleOf(lot, this.#model.store)),
       lot.price === undefined ? '' : dueWords(lot, lot.price),
       isSold ? this.#payment(bidder, lot) : '',
@@ -200,7 +197,7 @@ export class SettlementPage {
   #mark(bidder, lot, name, checked) {
     const box = element('input', { type: 'checkbox', name: `${name}-${lot.auction_id}`, checked });
     box.setAttribute('aria-label', `${texts.settlement[name]}: ${lot.name}`);
-    box.addEventListener('change', () => this.#change([lot], { bidder, [name]: box.checked }));
+    box.onchange = ({ target }) => this.#change([lot], { bidder, [name]: target.checked });
     return box;
   }
 
@@ -251,7 +248,6 @@ export class SettlementPage {
       if (!(error instanceof RequestError)) throw error;
       showError(this.#status, error);
     }
-    this.#isPoll = false; // a refused mark must be drawn again
     await this.#refresh.now();
   }
 

@@ -154,7 +154,7 @@ function table() {
   const shown = new Table('Bids', [
     { name: 'Lot', isHeader: true }, { name: 'Bidder' }, { name: 'Bid', isNumber: true },
   ]);
-  shown.show([shown.row(['Brass ship’s clock', 'Ken', formatMoney(1_301.5)]),
-    shown.row(['Enamel coffee pot', 'Priya', formatMoney(14)])]);
+  shown.show([shown.row(1, ['Brass ship’s clock', 'Ken', formatMoney(1_301.5)]),
+    shown.row(2, ['Enamel coffee pot', 'Priya', formatMoney(14)])]);
   return shown.root;
 }

@@ -21,7 +21,6 @@ import { guestWords } from '../guest_fields/guest_field.js';
 export class GuestTable {
   #identity;
   #listener;
-  #drawn = '';
   #table = new Table(texts.guests.title, [
     { name: texts.operators.name, isHeader: true }, { name: texts.invoice.paddle },
     { name: texts.guests.table }, { name: texts.account.limit, isNumber: true },
@@ -45,11 +44,8 @@ export class GuestTable {
    * @param {string} currency
    */
   show(guests, currency) {
-    const drawn = JSON.stringify([guests, currency, [...this.chosen]]);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
     this.root.hidden = guests.length === 0;
-    this.#table.show(guests.map((guest) => this.#table.row([
+    this.#table.show(guests.map((guest) => this.#table.row(guest.number, [
       this.#who(guest, currency),
       dataText([guest.paddle ?? '–', ...guest.other_paddles ?? []].join(', ')),
       dataText(guest.table ?? '–'),
@@ -89,12 +85,11 @@ export class GuestTable {
     if (!this.mayChange(guest)) return [dataText(name), ...notes, email];
     const box = element('input', {
       type: 'checkbox', name: `choose-${guest.number}`, checked: this.chosen.has(guest.number),
-    });
-    box.setAttribute('aria-label', texts.guests.choose({ name }));
-    box.addEventListener('change', () => {
-      if (box.checked) this.chosen.add(guest.number);
-      else this.chosen.delete(guest.number);
-      this.#listener.onChoice();
+      ariaLabel: texts.guests.choose({ name }),
+      onchange: () => {
+        if (!this.chosen.delete(guest.number)) this.chosen.add(guest.number);
+        this.#listener.onChoice();
+      },
     });
     const open = button(name, () => this.#listener.edit(guest), 'link-button data');
     open.name = `guest-${guest.number}`;

@@ -108,7 +108,7 @@ export class HistoryPage {
         if (!known.has(raw.id)) rows.push({ id: raw.id, event: readEvent(raw) });
       }
     }
-    this.#table.show(rows.map(({ event }) => this.#row(event)));
+    this.#table.show(rows.map(({ id, event }) => this.#row(id, event)));
     this.#showStatus(rows.length);
     this.#newest.hidden = this.#isNewest;
     this.#newest.href = this.#address({ before: null });
@@ -175,14 +175,14 @@ export class HistoryPage {
     this.#requestDraw();
   }
 
-  #row(event) {
+  #row(id, event) {
     const auction = this.#store.auction(event.auction_id);
     const name = auction?.name ?? texts.lot.number({ id: event.auction_id });
     const lot = element('a', {
       className: 'data clipped', href: hashOf(['auctions', event.auction_id]),
       textContent: shortened(name, TEXT_SHOWN),
     });
-    return this.#table.row([timeElement(event.timestamp), lot, sentenceOf(event, auction)]);
+    return this.#table.row(id, [timeElement(event.timestamp), lot, sentenceOf(event, auction)]);
   }
 }
 

@@ -47,6 +47,7 @@ const ACTIONS = [
   [/^POST \/api\/sales\/(\d+)\/(?:open|resume)$/, texts.operators.didOpenSale],
   [/^POST \/api\/sales\/(\d+)\/pause$/, texts.operators.didPauseSale],
   [/^POST \/api\/sales\/(\d+)\/close$/, texts.operators.didCloseSale],
+  [/^POST \/api\/sales\/(\d+)\/end_timed_lots$/, texts.operators.didEndTimedLots],
   [/^POST \/api\/sales\/(\d+)\/items$/, texts.operators.didCreateItem],
   [/^PATCH \/api\/sales\/(\d+)\/items\/(\d+)$/, texts.operators.didChangeItem],
   [/^DELETE \/api\/sales\/(\d+)\/items\/(\d+)$/, texts.operators.didDeleteItem],
@@ -67,9 +68,10 @@ const ACTIONS = [
   [/^POST \/api\/cards\/confirm_restore$/, texts.charging.confirmRestore],
   [/^POST \/api\/restore\/confirm$/, texts.restore.confirm],
   [/^POST \/api\/cards\/test$/, texts.operators.didTestCards],
-  [/^(?:POST|PATCH|DELETE) \/api\/sales\/(\d+)\/(?:invoices|statements)\/.*$/,
+  [/^(?:POST|PUT|PATCH|DELETE) \/api\/sales\/(\d+)\/(?:invoices|statements)\/.*$/,
     texts.operators.didChangeInvoice],
-  [/^PUT \/api\/accounts\/(\d+)\/(?:address|email)$/, texts.operators.didChangeAccount],
+  [/^PUT \/api\/accounts\/(\d+)\/address$/, texts.operators.didChangeAccount],
+  [/^PUT \/api\/accounts\/(\d+)\/email$/, texts.emails.didSet],
   [/^POST \/api\/settlement$/, texts.receipts.actSettled],
   [/^POST \/api\/settlement\/reminders$/, texts.settlement.remind],
   [/^POST \/api\/outbox\/retry$/, texts.operators.didRetryMails],
@@ -136,7 +138,7 @@ export class AuditPage {
   draw({ people }) {
     if (!this.#changed && !people) return;
     this.#changed = false;
-    this.#table.show(this.#rows.map((row) => this.#rowOf(row)));
+    this.#table.show(this.#rows.map((row, i) => this.#rowOf(`${this.#round} ${i}`, row)));
     this.#older.hidden = this.#next === null;
   }
 
@@ -173,13 +175,13 @@ export class AuditPage {
     this.#requestDraw();
   }
 
-  #rowOf({ time, account, address, action, target, status, count, change }) {
+  #rowOf(key, { time, account, address, action, target, status, count, change }) {
     const text = (value) => shortened(String(value ?? ''), TEXT_SHOWN);
     const request = `${action} ${target}`;
     const [pattern, words] = ACTIONS.find(([known]) => known.test(request)) ?? [/^/, request];
     const [, id, item] = pattern.exec(request);
     const what = text(typeof words === 'string' ? words : words({ id, item }));
-    return this.#table.row([
+    return this.#table.row(key, [
       timeElement(time),
       account === null ? '–' : dataText(text(displayName(`#${account}`))),
       [dataText(count > 1 ? texts.operators.times({ action: what, count: formatWhole(count) })

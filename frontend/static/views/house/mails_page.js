@@ -6,6 +6,7 @@ import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { TEXT_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
@@ -14,13 +15,13 @@ import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
 import { language } from '../../texts/texts.js';
 import { emailField, emailProblem } from '../account/sign_in_ways.js';
+import { askToCorrectEmail } from '../guest_fields/email_fields.js';
 import { troubleOf } from './mail_hint.js';
 import { panelWithTable } from '../frame/table_panel.js';
 
 /**
  * @typedef {import('../../connection/mail_watch.js').Mail} Mail
  * @typedef {import('../../connection/mail_watch.js').Outbox} Outbox
- * @typedef {import('../../state/store.js').Store} Store
  */
 
 // A mail of the kind `lost` is sent only for a withdrawn lot, hence its label.
@@ -33,6 +34,7 @@ const KINDS = new Map([
 
 export class MailsPage {
   #store;
+  #identity;
   #watch;
   #headline = element('p', { className: 'headline', role: 'status' });
   #reason = element('p', { className: 'mail-reason data' });
@@ -42,21 +44,24 @@ export class MailsPage {
     { name: texts.mails.about }, { name: texts.operators.time }, { name: texts.mails.reason },
   ]);
   #retry = element('button', { className: 'button' });
+  #retryForm = element('form', { className: 'mail-form' }, this.#retry, statusLine());
+  #status = new FormStatus(this.#retryForm);
   #outbox = panelWithTable({
     id: 'outbox', title: texts.mails.outbox, summary: [this.#counts], table: this.#table,
   });
   #test = element('section', { className: 'panel', hidden: true },
     element('h3', { textContent: texts.mails.test }), this.#testForm());
-  #drawn = '';
 
   /**
-   * @param {{ store: Store }} model
+   * @param {Model} model
    * @param {() => void} requestDraw
    */
-  constructor({ store }, requestDraw) {
+  constructor({ store, identity }, requestDraw) {
     this.#store = store;
+    this.#identity = identity;
     this.#watch = new MailWatch(requestDraw);
-    this.#outbox.append(this.#retryForm());
+    this.#retryForm.addEventListener('submit', (event) => this.#sendAgain(event));
+    this.#outbox.append(this.#retryForm);
     this.root = element('div', { className: 'view sheet' }, this.#headline,
       this.#reason, this.#outbox, this.#test);
   }
@@ -108,11 +113,6 @@ export class MailsPage {
     setText(this.#retry, status === 'on' ? texts.mails.retry : texts.mails.turnOn);
     this.#retry.hidden = status === 'on' && mails.length === 0;
     this.#table.root.hidden = mails.length === 0;
-    // The names of accounts and lots can arrive later than the mails.
-    const drawn = JSON.stringify(mails.map((mail) => (
-      [mail, displayName(`#${mail.account}`), this.#store.auction(mail.auction_id)?.name])));
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
     this.#table.show(mails.map((mail) => this.#row(mail)));
   }
 
@@ -121,36 +121,49 @@ export class MailsPage {
    * @returns {HTMLElement}
    */
   #row({ account, kind, auction_id: id, time, status, reason }) {
+    const lot = this.#store.auction(id);
     const hasFailed = status === 'failed';
     const about = element('span', {}, KINDS.get(kind) ?? dataText(kind));
     if (id !== null) {
       about.append(': ', element('a', {
         className: 'data', href: hashOf(['auctions', id]),
-        textContent: shortened(this.#store.auction(id)?.name ?? `#${id}`, TEXT_SHOWN),
+        textContent: shortened(lot?.name ?? `#${id}`, TEXT_SHOWN),
       }));
     }
-    return this.#table.row([
-      dataText(shortened(displayName(`#${account}`), TEXT_SHOWN)),
+    const why = element('div', { className: 'mail-refusal' },
+      reason === null ? '–' : dataText(shortened(reason, TEXT_SHOWN)));
+    if (hasFailed && this.#identity.isOperator) {
+      why.append(button(texts.emails.correct, () => this.#correct(account)));
+    }
+    return this.#table.row(`${account} ${kind} ${id} ${time}`, [
+      dataText(shortened(displayName(`#${account}`, lot?.sale_id), TEXT_SHOWN)),
       element('span', {
         className: 'state', textContent: hasFailed ? texts.mails.failed : texts.mails.waiting,
       }),
-      about, timeElement(time), reason === null ? '–' : dataText(shortened(reason, TEXT_SHOWN)),
+      about, timeElement(time), why,
     ], hasFailed ? 'bad' : 'waiting');
   }
 
-  /** @returns {HTMLFormElement} */
-  #retryForm() {
-    const form = element('form', { className: 'mail-form' }, this.#retry, statusLine());
-    const status = new FormStatus(form);
-    form.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
-      const isOff = this.#watch.outbox?.status === 'off';
-      status.follow((/** @type {() => void} */ onRetry) => (
-        isOff ? write('PATCH', 'api/outbox', { status: 'on' }, onRetry)
-          : write('POST', 'api/outbox/retry', {}, onRetry)
-      ), () => (isOff ? texts.account.saved : texts.mails.retried));
-    });
-    return form;
+  /** @param {number} account */
+  async #correct(account) {
+    try {
+      if (!await askToCorrectEmail(this.#identity, account)) return;
+      this.#status.show(texts.emails.corrected, 'done');
+      this.#retry.focus();
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      this.#status.showError(error);
+    }
+  }
+
+  /** @param {Event} event */
+  #sendAgain(event) {
+    event.preventDefault();
+    const isOff = this.#watch.outbox?.status === 'off';
+    this.#status.follow((/** @type {() => void} */ onRetry) => (
+      isOff ? write('PATCH', 'api/outbox', { status: 'on' }, onRetry)
+        : write('POST', 'api/outbox/retry', {}, onRetry)
+    ), () => (isOff ? texts.account.saved : texts.mails.retried));
   }
 
   /** @returns {HTMLFormElement} */

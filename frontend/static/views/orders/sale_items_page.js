@@ -73,7 +73,7 @@ export class SaleItemsPage {
       return node;
     };
     const href = saleHash(sale.id, 'orders', { item: id });
-    return this.#table.row([
+    return this.#table.row(id, [
       element('a', { className: 'data', href, textContent: name }),
       price === undefined ? texts.orders.appeal : money(price),
       [count, stock ?? []].flat().map(formatWhole).join(' / '),

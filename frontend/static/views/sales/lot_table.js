@@ -10,7 +10,7 @@ import { showStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
-import { hasBids, isOpen } from '../../state/auction.js';
+import { countedBids, hasBids, isOpen } from '../../state/auction.js';
 import { byCatalogue, matcher } from '../../state/list_order.js';
 import { isPaused } from '../../state/rules.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -28,7 +28,7 @@ const SORTS = {
   category: [texts.selling.category, (a, b) => collator.compare(a.category, b.category)],
   start: [texts.selling.start, (a, b) => a.starting_bid - b.starting_bid],
   price: [texts.list.price, (a, b) => priceOf(b) - priceOf(a)],
-  bids: [texts.staff.fewestBids, (a, b) => a.bid_count - b.bid_count],
+  bids: [texts.staff.fewestBids, (a, b) => countedBids(a) - countedBids(b)],
   end: [texts.selling.end, (a, b) => a.closing_time - b.closing_time],
 };
 
@@ -42,10 +42,6 @@ export class LotTable {
   /** @type {Set<string>} */
   #selected = new Set();
   #most = TABLE_LOTS;
-  /** @type {Map<string, {drawn: string, row: HTMLElement, box: HTMLInputElement}>} by id */
-  #rows = new Map();
-  /** @type {HTMLElement[]} */
-  #shown = [];
   #search = new Field(texts.list.search, textInput('search', { type: 'search' }));
   #sort = new Field(texts.list.sort, select('sort',
     Object.fromEntries(Object.entries(SORTS).map(([name, [words]]) => [name, words]))));
@@ -93,7 +89,6 @@ export class LotTable {
   open(saleId) {
     this.#saleId = saleId;
     this.#selected.clear();
-    this.#rows.clear();
     this.#most = TABLE_LOTS;
     this.#search.control.value = '';
     showStatus(this.#status, '', 'none');
@@ -105,11 +100,7 @@ export class LotTable {
     const [, compare] = SORTS[this.#sort.value];
     this.#found = this.#all.filter(matcher(this.#search.value))
       .sort((a, b) => compare(a, b) || byCatalogue(a, b));
-    const rows = this.#found.slice(0, this.#most).map((lot) => this.#row(lot));
-    if (rows.length !== this.#shown.length || rows.some((row, i) => row !== this.#shown[i])) {
-      this.#shown = rows;
-      this.#table.show(rows);
-    }
+    this.#table.show(this.#found.slice(0, this.#most).map((lot) => this.#row(lot)));
     this.#more.hidden = this.#found.length <= this.#most;
     const { length } = this.#chosen;
     setText(this.#count,
@@ -124,33 +115,23 @@ export class LotTable {
   /** @param {Lot} lot */
   #row(lot) {
     const { id, lot_number: number, currency } = lot;
-    const cells = [
-      `${number}. ${shortened(lot.name, TEXT_SHOWN)}`,
-      hasBids(lot) ? formatMoney(priceOf(lot), currency) : '–',
-      formatMoney(lot.starting_bid, currency), lot.category || '–',
-      hasBids(lot) ? displayName(lot.highest_bidder, lot.sale_id) : '–', endOf(lot),
-    ];
-    const drawn = JSON.stringify(cells);
-    let known = this.#rows.get(id);
-    if (known?.drawn !== drawn) {
-      const [title, price, start, category, bidder, end] = cells;
-      const box = element('input', { type: 'checkbox', name: `lot-${id}` });
-      box.setAttribute('aria-label', texts.lot.number({ id: number }));
-      box.addEventListener('change', () => {
-        if (box.checked) this.#selected.add(id);
-        else this.#selected.delete(id);
+    const box = element('input', {
+      type: 'checkbox', name: `lot-${id}`, checked: this.#selected.has(id),
+      ariaLabel: texts.lot.number({ id: number }),
+      onchange: () => {
+        if (!this.#selected.delete(id)) this.#selected.add(id);
         this.draw();
-      });
-      const link = element('a', {
-        className: 'data', name: `link-${id}`, href: hashOf(['auctions', id]), textContent: title,
-      });
-      known = { drawn, box, row: this.#table.row([
-        element('div', {}, box, link), price, start, dataText(category), dataText(bidder), end,
-      ]) };
-      this.#rows.set(id, known);
-    }
-    known.box.checked = this.#selected.has(id);
-    return known.row;
+      },
+    });
+    const link = element('a', {
+      className: 'data', name: `link-${id}`, href: hashOf(['auctions', id]),
+      textContent: `${number}. ${shortened(lot.name, TEXT_SHOWN)}`,
+    });
+    return this.#table.row(id, [
+      element('div', {}, box, link), hasBids(lot) ? formatMoney(priceOf(lot), currency) : '–',
+      formatMoney(lot.starting_bid, currency), dataText(lot.category || '–'),
+      dataText(hasBids(lot) ? displayName(lot.highest_bidder, lot.sale_id) : '–'), endOf(lot),
+    ]);
   }
 
   /** @param {typeof askToChange} ask */

@@ -4,8 +4,9 @@ import { Refresh } from '../../connection/refresh.js';
 import { readList } from '../../connection/lists.js';
 import { read } from '../../connection/requests.js';
 import { SetupWatch } from '../../connection/setup.js';
+import { salePath } from '../../connection/writes.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
-import { LINK_MAX_SECONDS, PEOPLE_SHOWN, SETUP_NOTICES_POLL_MS } from '../../limits.js';
+import { LINK_MAX_SECONDS, SETUP_NOTICES_POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { saleNameOf } from '../../parts/sale_words.js';
@@ -13,10 +14,8 @@ import { Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { MailHint } from '../house/mail_hint.js';
 import { SetupNotices } from '../setup/setup_notices.js';
-import { NextSteps } from './next_steps.js';
+import { comingSale, NextSteps } from './next_steps.js';
 import { stateWords } from './state_words.js';
-
-/** @typedef {import('../frame/sale_field.js').Sale} Sale */
 
 export class SalesPage {
   #model;
@@ -29,15 +28,14 @@ export class SalesPage {
   }, SETUP_NOTICES_POLL_MS);
   #notices = new SetupNotices(this.#setup);
   #steps = new NextSteps(() => this.#drawSteps());
-  #known = { hasGuests: false, hasRecovery: false };
+  /** @type {{withGuests: string | null, hasRecovery: boolean}} */
+  #known = { withGuests: null, hasRecovery: false };
   // Without an answer these steps are shown as not done.
   #refresh = new Refresh(() => this.#read(), () => {});
   #table = new Table(texts.staff.title, [
     { name: texts.staff.sale, isHeader: true }, { name: texts.staff.total, isNumber: true },
     { name: texts.operators.lots, isNumber: true }, { name: texts.operators.state },
   ]);
-  /** @type {Sale[] | null} */
-  #drawn = null;
 
   actions = element('a', {
     className: 'button', href: '#/operators/sales/new', textContent: texts.staff.newSale,
@@ -68,10 +66,8 @@ export class SalesPage {
   draw() {
     this.#drawSteps();
     const { all } = this.#model.sales;
-    if (all === this.#drawn) return;
-    this.#drawn = all;
     this.#table.root.hidden = all.length === 0;
-    this.#table.show([...all].reverse().map((sale) => this.#table.row([
+    this.#table.show([...all].reverse().map((sale) => this.#table.row(sale.id, [
       element('a', {
         className: 'data', href: hashOf(['operators', 'sales', sale.id]),
         textContent: saleNameOf(sale),
@@ -94,13 +90,16 @@ export class SalesPage {
   }
 
   async #read() {
-    this.#model.sales.refresh();
-    /** @type {[Promise<Api.Accounts>, Promise<Api.Links>]} */
-    const reads = [read(`api/accounts?limit=${PEOPLE_SHOWN}`), readList('api/links', ['links'])];
-    const [{ accounts = [] }, { links = [] }] = await Promise.all(reads);
+    const reading = this.#model.sales.refresh();
+    /** @type {Api.Links} */
+    const { links = [] } = await readList('api/links', ['links']);
+    await reading;
+    const id = comingSale(this.#model.sales.all)?.id ?? null;
+    /** @type {Api.Guests | null} */
+    const list = id === null ? null : await read(`${salePath(id)}/guests?limit=1`);
     const own = this.#model.identity.account?.number;
     this.#known = {
-      hasGuests: accounts.some(({ role }) => role === 'bidder'),
+      withGuests: list?.counts?.guests ? id : null,
       hasRecovery: links.some((link) => (
         link.account === own && link.expires_at - link.created_at > LINK_MAX_SECONDS)),
     };

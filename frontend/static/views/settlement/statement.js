@@ -16,22 +16,25 @@ export function statement(lots, { store, house }) {
     { name: texts.settlement.lot, isHeader: true },
     { name: texts.settlement.state }, { name: texts.settlement.price, isNumber: true },
   ]);
-  table.show(lots.map((lot) => table.row([
+  table.show(lots.map((lot) => table.row(lot.auction_id, [
     dataText(titleOf(lot, store)), isPrivate(lot) ? '' : stateOf(lot),
     dueWords(lot, lot.price),
   ])));
   const owed = lots.filter((lot) => !isPaid(lot));
-  const sum = owed.length === 0 ? texts.settlement.allPaid
-    : texts.settlement.toPay({ amount: sumWords(owed) });
   const differs = owed.some((lot) => lot.owed !== undefined
     && lot.owed !== amountDue(lot, lot.price));
   const { payment, opening_hours: hours } = house.profile;
   return element('div', { className: 'statement' }, table.root,
-    element('p', {
-      className: 'statement-sum', textContent: lots.some(isPrivate) ? texts.invoice.atDesk : sum,
-    }),
+    element('p', { className: 'statement-sum', textContent: owedWords(lots) }),
     ...[differs ? texts.invoice.seeInvoice : '', payment, hours].filter((text) => text !== '')
       .map((textContent) => element('p', { className: 'house-text data', textContent })));
+}
+
+export function owedWords(lots) {
+  if (lots.some(isPrivate)) return texts.invoice.atDesk;
+  const owed = lots.filter((lot) => !isPaid(lot));
+  return owed.length === 0 ? texts.settlement.allPaid
+    : texts.settlement.toPay({ amount: sumWords(owed) });
 }
 
 export function sumWords(lots) {

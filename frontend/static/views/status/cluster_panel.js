@@ -30,7 +30,6 @@ export class ClusterPanel {
     { name: texts.operators.lag, isNumber: true },
     { name: texts.operators.lastElection },
   ]);
-  #drawn = '';
 
   constructor() {
     this.#leader.setAttribute('role', 'status');
@@ -64,9 +63,6 @@ export class ClusterPanel {
     setText(this.#leader, words);
     setText(this.#term, Number.isFinite(cluster.term)
       ? texts.operators.termNumber({ term: formatWhole(cluster.term) }) : '');
-    const drawn = JSON.stringify(nodes);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
     this.#table.show(nodes.map((node) => this.#row(node)));
   }
 
@@ -77,7 +73,7 @@ export class ClusterPanel {
     const known = Object.hasOwn(ROLES, role) ? ROLES[role] : UNKNOWN;
     const { words, tone } = reachable === true ? known : UNREACHABLE;
     const election = node.last_election_ms;
-    return this.#table.row([
+    return this.#table.row(id ?? url, [
       [name, ' ', element('span', { className: 'node-url data', textContent: String(url ?? '') })],
       element('span', { className: 'state', textContent: words }),
       formatWhole(term), formatWhole(index), formatWhole(lag),

@@ -23,7 +23,6 @@ export class WinnerNoticesPanel {
     { name: texts.operators.amount, isNumber: true }, { name: texts.operators.reason },
     { name: texts.operators.time },
   ]);
-  #drawn = '';
 
   constructor(store) {
     this.#store = store;
@@ -39,22 +38,18 @@ export class WinnerNoticesPanel {
     if (answer === null) return;
     const notices = answer.notifications.slice(-NOTICES_LISTED).reverse();
     this.root.hidden = notices.length === 0;
-    // The names of accounts arrive later than the notices.
-    const drawn = JSON.stringify(notices.map((notice) => [notice, displayName(notice.winner)]));
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
     this.#table.show(notices.map((notice) => this.#row(notice)));
   }
 
   #row({ auction_id: id, winner, amount, reason, time }) {
     const auction = this.#store.auction(String(id));
     const text = (value) => shortened(String(value ?? ''), TEXT_SHOWN);
-    return this.#table.row([
+    return this.#table.row(`${id} ${winner}`, [
       element('a', {
         className: 'data', href: hashOf(['auctions', String(id)]),
         textContent: text(auction?.name ?? `#${id}`),
       }),
-      dataText(text(displayName(winner))),
+      dataText(text(displayName(winner, auction?.sale_id))),
       formatMoney(amount, auction?.currency),
       REASONS[reason] ?? dataText(text(reason)),
       Number.isFinite(time) ? timeElement(time) : '–',
