@@ -331,7 +331,7 @@ scenario('sellers sell and close their own auctions, and cannot bid on them',
 
     await withAnother(dashboard, async (other) => {
       const ann = await joinAs(other, 'bidder', 'Ann');
-      await other.go(new URL(dashboard.page.url()).hash);
+      await other.go(`#/auctions/${dashboard.page.url().split('/').pop()}`);
       await expectText(other.rules, new RegExp(`Sold by Sue ${number}, who cannot bid\\.`));
       await expectCount(button(other.sale, 'Close the lot'), 0);
       await other.typeBid('9');
@@ -432,7 +432,7 @@ scenario('operators change limits, suspend, delete and give out new links', asyn
   const link = await dialog.locator('.new-link p').innerText();
   assert.deepEqual(await faultsOn(page), []);
   await button(dialog, 'Close').click();
-  await expectText(row, /^Philippa #\d+ Suspended\s+Seller\s+\d+\s+–\s+\$250\.00/);
+  await expectText(row, /^Philippa Suspended\s+Seller\s+\d+\s+–\s+\$250\.00/);
 
   await withAnother(dashboard, (other) => join(other, link, 'Philippa'));
   await operator.request('PATCH', `/api/accounts/${guest.number}`, { name: 'Pippa' });

@@ -43,6 +43,32 @@ test('people are found by what the desk types, and by nothing else', () => {
     [text, findPeople(people, text).map(({ number }) => number)]))), expected);
 });
 
+// This scenario comes first, since it needs a house without any sale.
+scenario('the desk approves with one press, and merges two accounts', async (dashboard, gavel) => {
+  const { page, dialog } = dashboard;
+  const house = await atDesk(dashboard, gavel);
+  const [cy, twin] = [await house.invite('Cy O’Hart', 0), await house.invite('Cyril', 0)];
+  await house.makeCards(1, 0);
+  await dashboard.go('#/operators/desk');
+  await page.getByRole('link', { name: '2 guests are waiting to bid' }).click();
+  await page.getByRole('heading', { name: 'Waiting for approval: 2' }).waitFor();
+  await field(page, `approve-${cy.number}`).click();
+  await page.getByText(`Cy O’Hart #${cy.number} can bid.`).waitFor();
+
+  await field(page, `account-${twin.number}`).waitFor();
+  assert.deepEqual(await faultsOn(page), []);
+  await field(page, `account-${twin.number}`).click();
+  await button(dialog, 'Merge').click();
+  await field(page, 'into').fill('O\'Hart, Cy');
+  await page.keyboard.press('Enter');
+  await button(page.getByRole('dialog', { name: 'Is this one person?' }), 'Merge').click();
+  await expectCount(dialog, 0);
+  await page.getByText(`Merged into Cy O’Hart #${cy.number}`).waitFor();
+  await expectCount(field(page, `approve-${twin.number}`), 0);
+  const { account } = await twin.request('GET', '/api/me');
+  assert.deepEqual([account.number, account.limit], [cy.number, 100]);
+});
+
 scenario('a typed number is a paddle on every page', async (dashboard, gavel) => {
   const { page, dialog } = dashboard;
   const house = await atDesk(dashboard, gavel);
@@ -95,31 +121,6 @@ scenario('a typed number is a paddle on every page', async (dashboard, gavel) =>
   }
 });
 
-scenario('the desk approves with one press, and merges two accounts', async (dashboard, gavel) => {
-  const { page, dialog } = dashboard;
-  const house = await atDesk(dashboard, gavel);
-  const [cy, twin] = [await house.invite('Cy O’Hart', 0), await house.invite('Cyril', 0)];
-  await house.makeCards(1, 0);
-  await dashboard.go('#/operators/desk');
-  await page.getByRole('heading', { name: 'Waiting for approval: 2' }).waitFor();
-  await field(page, `approve-${cy.number}`).click();
-  await page.getByText('Cy O’Hart can bid.').waitFor();
-
-  await dashboard.go('#/operators/people');
-  await field(page, `account-${twin.number}`).waitFor();
-  assert.deepEqual(await faultsOn(page), []);
-  await field(page, `account-${twin.number}`).click();
-  await button(dialog, 'Merge').click();
-  await field(page, 'into').fill('O\'Hart, Cy');
-  await page.keyboard.press('Enter');
-  await button(page.getByRole('dialog', { name: 'Is this one person?' }), 'Merge').click();
-  await expectCount(dialog, 0);
-  await page.getByText(`Merged into #${cy.number}`).waitFor();
-  await expectCount(field(page, `approve-${twin.number}`), 0);
-  const { account } = await twin.request('GET', '/api/me');
-  assert.deepEqual([account.number, account.limit], [cy.number, 100]);
-});
-
 scenario('a printed name stays, and the lead of a merged card is the own', async (guest, gavel) => {
   const { page } = guest;
   const house = await Account.join(gavel, gavel.makeSignInLink(), 'Otto');
@@ -143,4 +144,41 @@ scenario('a printed name stays, and the lead of a merged card is the own', async
   const { account } = await twin.request('POST', '/api/sign_in',
     { link: second.link, name: 'Annie', keep_name: true });
   assert.equal(account.name, 'Ann Archer');
+});
+
+scenario('People has the paddles of the sale, and adds a helper', async (dashboard, gavel) => {
+  const { page, dialog } = dashboard;
+  const house = await atDesk(dashboard, gavel);
+  const [ann, bob] = [await house.invite('Ann', 50), await house.invite('Bob', 0)];
+  const { sale } = await house.request('POST', '/api/sales', { name: 'Gala', currency: 'USD' });
+  await house.request('PATCH', `/api/sales/${sale.id}/guests`,
+    { guests: [{ account: ann.number, paddle: '104', limit: 300 }] });
+  const rows = page.locator('.people-table tbody tr');
+  await dashboard.go('#/operators/people');
+  await field(page, 'search').fill('104');
+  await expectText(rows, /^Ann\s+Bidder\s+104\s+–\s+\$300\.00/);
+  await button(page, 'Ann').click();
+  await expectText(dialog.getByRole('heading'), 'Ann (Paddle 104)');
+  await expectCount(field(dialog, 'paddle'), 0);
+  await page.keyboard.press('Escape');
+  await field(page, 'search').fill(String(ann.number));
+  await expectCount(rows, 0);
+
+  await field(page, 'search').fill('Cleo');
+  await button(page, 'Add a helper').click();
+  await button(dialog, 'Add a helper').click();
+  await expectCount(dialog.locator('[name="name"][aria-invalid]'), 1);
+  await field(dialog, 'name').fill('Cleo');
+  await page.keyboard.press('Enter');
+  const link = await dialog.locator('.new-link p').innerText();
+  assert.deepEqual(await faultsOn(page), []);
+  await button(dialog, 'Close').click();
+  await expectText(rows, /^Cleo\s+Clerk/);
+  const { account } = await (await Account.join(gavel, link, 'Cleo')).request('GET', '/api/me');
+  assert.deepEqual([account.role, account.limit], ['clerk', 0]);
+
+  await expectCount(field(page, `approve-${bob.number}`), 0);
+  await page.getByRole('link', { name: '1 guest is waiting to bid' }).click();
+  await field(page.locator('.guests-page'), `approve-${bob.number}`).click();
+  await page.getByText('Bob can bid.').waitFor();
 });

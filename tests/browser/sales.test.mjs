@@ -101,6 +101,11 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   const { page, dialog, createForm } = dashboard;
   await signIn(dashboard, 'operator');
   const next = shown(page.locator('[aria-current="step"]'));
+  const stepsThatAre = (badge) => shown(page.locator('.next-steps li'))
+    .filter({ has: page.getByText(badge, { exact: true }) }).getByRole('link');
+  // The house has accounts of guests, but no sale yet.
+  await expectText(next, /^Let the guests/);
+  await expectText(shown(page.locator('.next-steps .badge')), 'Done');
   for (const step of [/^Let the guests/, /^Set up mail/, /^Set up card/, /^Turn on backups/]) {
     await expectText(next, step);
     await press(page, 'Skip');
@@ -166,13 +171,15 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await eventually(async () => (
     assert.equal(await createForm.getByLabel('Lot number').inputValue(), '3')));
   await createForm.getByLabel('Reserve').fill('30');
-  await createForm.getByLabel('Seller’s number').fill(String(operator.number));
+  await createForm.getByLabel('Seller’s name or number').fill(String(operator.number));
   await press(createForm, 'Save');
   await expectText(page.locator('h2:visible'), 'Vase');
   await dashboard.go('#/operators');
   await expectText(next, /^Write the public page/);
   await press(page, 'Skip');
-  await expectText(next, 'Rehearse with a copy');
+  await expectText(next, /^Add the guests/);
+  await press(page, 'Skip');
+  await expectText(next, /^Rehearse with a copy/);
   await expectUsable(dashboard, 'first page');
 
   // A copy that was interrupted continues.
@@ -198,8 +205,14 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await dialog.locator('[name="rehearsal"]').check();
   await expectText(dialog, /gets no reserves/);
   await press(dialog, 'Cancel');
+  await dashboard.go(`#/operators/sales/${spring.id}`);
+  await follow(dashboard, 'Finish the rehearsal, and discard it');
+  await pressAndConfirm(dashboard, 'Open the sale');
+  await expectText(facts(dashboard), /^Open/);
   await chooseAndConfirm(dashboard, 'Discard');
   await expectText(next, 'Open the sale');
+  await expectText(stepsThatAre('Done'), 'Enter your name and currency\nPrint a recovery code\n'
+    + 'Create the sale\nEnter the lots\nRehearse with a copy');
 }, { timeout: 120_000 });
 
 scenario('a sale opens, pauses and moves as a whole, and many lots change at once',
@@ -322,7 +335,7 @@ scenario('operators correct bids, texts and results on the lot’s page', async 
   const eve = await operator.invite('Eve', 600);
   await bidUpTo(eve, hamper, 300);
   await dashboard.go('#/operators/people');
-  await press(page, `Eve #${eve.number}`);
+  await press(page, 'Eve');
   await press(dialog, 'Suspend');
   await expectText(dialog.last(), /its bids on 1 lot can still win/);
   await press(dialog.last(), 'Void');

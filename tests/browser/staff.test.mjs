@@ -117,6 +117,25 @@ scenario('operators see why a mail has failed, and send it again', async (dashbo
   await expectCount(rows, 0);
 });
 
+scenario('a refused mail leads to the correction of its address', async (dashboard) => {
+  const { page, dialog } = dashboard;
+  const vera = await operator.invite('Vera', 500);
+  await operator.request('PUT', `/api/accounts/${vera.number}/email`, { email: 'v@example.org' });
+  server().allowFault(/refuses a mail: 552/, 'the mail server refuses');
+  await mails.start({ refuses: true });
+  await sellTo([vera], 'Vase');
+  await joinAs(dashboard, 'operator', 'Oskar');
+  await dashboard.go('#/operators/mails');
+  await button(page, 'Correct the address').click();
+  await dialog.getByLabel('E-mail address').fill('vera@example.org');
+  await expectUsable(dashboard, 'the correction of an address');
+  await button(dialog, 'Correct the address').click();
+  await expectCount(status(dashboard, 'The address is corrected'), 1);
+  await mails.start();
+  await button(page, 'Try again now').click();
+  await mails.link('vera@example.org', 'in', 'Won');
+});
+
 scenario('operators can turn the mails about lots on again', async (dashboard) => {
   await operator.request('PATCH', '/api/outbox', { status: 'off' });
   await joinAs(dashboard, 'operator', 'Oskar');
@@ -136,6 +155,19 @@ scenario('a sign-in mail has the language of the page', async (dashboard) => {
 
 // ---- The house -------------------------------------------------------------------
 
+async function expectEndInZoneOfSale() {
+  const { sale } = await operator.request('POST', '/api/sales', {
+    name: 'Winter', currency: 'USD', time_zone: 'America/Chicago',
+    closes_at: Date.UTC(new Date().getFullYear() + 1, 0, 4, 2) / 1_000,
+  });
+  const { id } = await operator.createAuction({ name: 'Sled', starting_bid: 5, sale_id: sale.id });
+  await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+  await (await signUp('Carla', 'carla@example.org')).placeBid(id, 10);
+  await (await operator.invite('Dan', 500)).placeBid(id, 20);
+  await eventually(() => assert.match(mails.texts('carla@example.org').at(-1),
+    /Bidding ends on (Jan 3|3 Jan).* (8:00.PM|20:00) CST/));
+}
+
 scenario('the form of the house keeps what it does not change', async (dashboard) => {
   const { page } = dashboard;
   const choices = async () => {
@@ -151,6 +183,7 @@ scenario('the form of the house keeps what it does not change', async (dashboard
   await dashboard.go('#/operators/house');
   await page.getByRole('textbox', { name: 'Name', exact: true }).fill('Hall');
   await save(['Hall', 'Europe/Vienna', undefined, undefined, undefined]);
+  await expectEndInZoneOfSale();
   await page.getByLabel('Time zone').selectOption('Europe/Paris');
   await page.getByLabel('Language of e-mails').selectOption('Deutsch');
   await page.getByLabel('Bidders see').selectOption('Numbers only');
@@ -294,7 +327,7 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   await withAnother(dashboard, async (other) => {
     await joinAs(other, 'operator', 'Oskar');
     await other.go('#/operators/people');
-    await button(other.page, `Carl #${number}`).click();
+    await other.page.locator(`[name="account-${number}"]`).click();
     await other.dialog.getByLabel('Role').selectOption('Clerk');
     await button(other.dialog, 'Save').click();
     await expectText(other.statusOf(other.dialog), 'Saved.');
@@ -308,10 +341,11 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   const people = rowsOf(dashboard, 'People');
   await expectText(people.filter({ hasText: 'Carl' }), /Clerk/);
   await expectCount(people.filter({ hasText: 'Olga' }).getByRole('button'), 0);
+  await expectCount(button(page, 'Add a helper'), 0);
   await expectUsable(dashboard, 'people');
 
   await page.getByRole('searchbox', { name: 'Search', exact: true }).fill('gus@');
-  await expectText(people, /^Gus #(\d+)\s+Bidder\s+\1\s+gus@example\.org/);
+  await expectText(people, /^Gus\s+Bidder\s+\d+\s+gus@example\.org/);
   await people.getByRole('button').click();
   await expectText(dialog.getByRole('button'), 'Close\nSave\nNew link\nSign out\nMerge\nSuspend');
   await expectCount(dialog.getByRole('combobox'), 0);
@@ -326,11 +360,10 @@ scenario('an operator makes a clerk, who looks after guests and cards', async (d
   await button(dialog, 'New link').click();
   await expectCount(dialog.locator('.new-link p'), 1);
   await button(dialog, 'Close').click();
-  await expectText(people, /^Gustav #.*\$40\.00/s);
+  await expectText(people, /^Gustav\s.*\$40\.00/s);
 
   await dashboard.go('#/operators/cards');
   await page.getByLabel('Number of slips').fill('2');
-  await expectCount(page.getByRole('combobox', { name: 'Role' }), 0);
   await button(page, 'Make slips').click();
   await expectCount(page.locator('.guest-card'), 2);
   await dashboard.go('#/operators/poster');

@@ -61,13 +61,14 @@ export async function readGuests(saleId, parameters = {}) {
 }
 
 /**
- * Reads all accounts, each with its paddle in this sale. For files that refer to many people.
+ * Reads all accounts, each with its paddle and its limit in this sale.
  * @param {string | null} saleId
+ * @param {Promise<Account[]>} reading the accounts; the result has their order
  * @returns {Promise<Guest[]>}
  */
-export async function readPeopleOf(saleId) {
-  if (saleId === null) return readAccounts();
-  const [accounts, guests] = await Promise.all([readAccounts(), readGuests(saleId, { all: 1 })]);
+export async function readPeopleOf(saleId, reading = readAccounts()) {
+  if (saleId === null) return reading;
+  const [accounts, guests] = await Promise.all([reading, readGuests(saleId, { all: 1 })]);
   // A merged account keeps its own paddle only if the account that it was merged into also uses its
   // own paddle in this sale.
   const byNumber = new Map(guests.map((guest) => [guest.number, guest]));

@@ -27,6 +27,29 @@ declare module '*/auction_card.js' {
   function stateOf(auction: Lot): string;
 }
 
+declare module '*/bids_page.js' {
+  class BidReceipts {
+    constructor(model: Model, requestDraw: () => void);
+    readonly root: HTMLElement;
+    open(address: { query: URLSearchParams }, isSought: boolean, isReturn: boolean): void;
+    close(): void;
+    draw(): void;
+  }
+}
+
+declare module '*/purchases_page.js' {
+  class Purchases {
+    constructor(model: Model, onChange: () => void);
+    readonly root: HTMLElement;
+    readonly otherPapers: HTMLElement;
+    readonly invoices: Invoice[];
+    readonly isEmpty: boolean;
+    open(areUnfolded: boolean): void;
+    close(): void;
+    draw(changes: { ids: Set<string> }): void;
+  }
+}
+
 declare module '*/ask_name.js' {
   function askName(identity: Model['identity']): Promise<unknown>;
   function identifyBidder(identity: Model['identity']): Promise<string | null>;
@@ -51,6 +74,9 @@ declare module '*/notices.js' {
 declare module '*/account_fields.js' {
   import { Field } from '*/field.js';
 
+  class RoleField extends Field<HTMLSelectElement> {
+    constructor(role: Api.Role, roles?: Api.Role[]);
+  }
   class LimitField extends Field<HTMLInputElement> {
     constructor(text: string);
     read(): Api.Limit | undefined;
@@ -114,6 +140,7 @@ declare module '*/rule_options.js' {
     set hasEnd(hasEnd: boolean);
     draw(): void;
     read(): Partial<Api.NewAuction> | null;
+    refuseSeller(problem: string): void;
   }
 }
 

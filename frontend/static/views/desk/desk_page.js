@@ -51,7 +51,7 @@ export class DeskPage {
   constructor(model) {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.draw());
-    this.#waiting = new WaitingGuests(model);
+    this.#waiting = new WaitingGuests(model, 'desk');
     const fields = [this.#lot, this.#guest, this.#amount];
     this.#form = element('form', { id: 'desk-form', noValidate: true },
       element('div', { className: 'desk-fields' }, ...fields.map(({ root }) => root)),

@@ -3,7 +3,8 @@
 
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { button } from '../../parts/button.js';
-import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf } from '../../parts/router.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -16,12 +17,15 @@ import { saleHash } from './page_sale.js';
  * @property {string} detail
  * @property {string} action the words of the remedy
  * @property {string | null} href null if the user cannot remedy it
+ * @property {string} [lotId] if the row is about one lot
  * @property {KnockedDown} [lot] it has a winner, and can be finished at once
  * @property {boolean} [isNormal] see isNormal()
  */
 
+const OFFERS_NAMED = 3;
+
 /** @type {Api.Work['kind'][]} */
-const SETTLED_AT_THE_END = ['unpaid', 'uncollected', 'unpaid_consignor'];
+const SETTLED_AT_THE_END = ['unpaid', 'uncollected', 'unpaid_consignor', 'delivery_unchosen'];
 
 /** @type {Record<import('../../connection/open_work.js').OpenWorkWatch['state'], string>} */
 const NOTES = {
@@ -48,12 +52,25 @@ export function countOfWork(entries, sale) {
     .reduce((sum, { kind, count }) => sum + (kind === 'knocked_down' ? count : 1), 0);
 }
 
+/**
+ * "Lot 3: Vase · £40" for one offer, and the first lots' numbers for several.
+ * @param {NonNullable<Api.Work['offers']>} offers
+ * @param {number} count
+ * @param {string} sum
+ */
+function offerWords(offers, count, sum) {
+  const numbers = offers.map(({ lot_number: id }) => texts.lot.number({ id }));
+  const lots = count === 1 ? `${numbers[0]}: ${offers[0].name}`
+    : [...numbers.slice(0, OFFERS_NAMED), ...(count > OFFERS_NAMED ? ['…'] : [])].join(', ');
+  return `${lots} · ${sum}`;
+}
+
 export class OpenWorkList {
   #identity;
   #options;
   #list = element('ul', { className: 'work-list' });
   #note = element('p', { className: 'empty' });
-  #drawn = '';
+  #rows = new KeyedList(this.#list);
 
   root = element('div', { className: 'open-work' }, this.#list, this.#note);
 
@@ -74,15 +91,14 @@ export class OpenWorkList {
   draw(sale, { entries, state = 'current' }) {
     const rows = entries
       .flatMap((work) => this.#rowsOf(work, sale)
-        .map((row) => ({ ...row, isNormal: isNormal(work, sale) })))
+        .map((row) => ({
+          ...row, key: `${work.kind} ${row.lotId ?? ''}`, isNormal: isNormal(work, sale),
+        })))
       .sort((a, b) => Number(a.isNormal) - Number(b.isNormal));
     const isDone = rows.length === 0 && state === 'current' && !this.#options.isOfGuest;
     setText(this.#note, isDone ? texts.work.none : NOTES[state]);
     this.#list.hidden = rows.length === 0;
-    const drawn = JSON.stringify(rows);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
-    replaceKeepingFocus(this.#list, ...rows.map((row) => this.#itemOf(row)));
+    this.#rows.show(rows.map((row) => keyed(row.key, this.#itemOf(row))));
   }
 
   /** @param {Row} row */
@@ -106,7 +122,8 @@ export class OpenWorkList {
    * @param {Api.Sale} sale
    * @returns {Row[]}
    */
-  #rowsOf({ kind, count, amount = 0, lots = [], orders = [], givers = [] }, sale) {
+  #rowsOf(work, sale) {
+    const { kind, count, amount = 0, lots = [], orders = [], givers = [], offers = [] } = work;
     const { isAtDesk, isOperator } = this.#identity;
     const sum = amount === 0 ? '' : formatMoneyBriefly(amount, sale.currency);
     /** @type {(page: string, parameters?: Record<string, string | null>) => string | null} */
@@ -118,7 +135,8 @@ export class OpenWorkList {
       case 'knocked_down': {
         const more = count - lots.length;
         return [
-          ...lots.map((lot) => this.#rowOfLot(lot, sale, inSale('live'))),
+          ...lots.map((lot) => (
+            { ...this.#rowOfLot(lot, sale, inSale('live')), lotId: lot.auction_id })),
           ...(more === 0 ? [] : row(texts.work.moreLots({ count: more }),
             texts.overview.openConsole, inSale('live'), '')),
         ];
@@ -133,6 +151,19 @@ export class OpenWorkList {
       }
       case 'waiting_guest':
         return row(texts.work.waiting({ count }), texts.work.approve, inSale('guests'));
+      case 'open_offer':
+        return row(texts.work.openOffers({ count }), texts.work.see, inSale('settlement'),
+          offerWords(offers, count, sum));
+      case 'below_reserve':
+        return row(texts.work.belowReserve({ count }), texts.work.makeOffer,
+          isOperator ? inSale('settlement') : null, offerWords(offers, count, sum));
+      case 'delivery_unchosen':
+        return row(texts.parcels.unchosenCount({ count }), texts.work.check, inSale('parcels'));
+      case 'postage':
+        return row(texts.parcels.postageCount({ count }), texts.parcels.setPostage,
+          inSale('parcels'));
+      case 'unsent_parcel':
+        return row(texts.parcels.unsentCount({ count }), texts.parcels.sendAll, inSale('parcels'));
       case 'pending_charge':
         return row(texts.work.pendingCharges({ count }), texts.work.check, inSale('charges'));
       case 'failed_charge':
@@ -166,7 +197,7 @@ export class OpenWorkList {
    * @param {string | null} href of the console
    * @returns {Row}
    */
-  #rowOfLot(lot, { currency }, href) {
+  #rowOfLot(lot, { id, currency }, href) {
     const { lot_number: number, name, bidder, paddle } = lot;
     const amount = formatMoneyBriefly(lot.amount, currency);
     if (bidder === null) {
@@ -181,7 +212,7 @@ export class OpenWorkList {
         words: texts.work.guestLot({ number, amount }), detail: texts.work.notBilled, ...remedy,
       };
     }
-    const winner = paddle === null ? displayName(bidder) : texts.work.paddle({ paddle });
+    const winner = paddle === null ? displayName(bidder, id) : texts.work.paddle({ paddle });
     return {
       words: texts.work.unfinished({ number }), detail: `${name} · ${amount} · ${winner}`,
       ...remedy,

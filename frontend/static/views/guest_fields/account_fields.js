@@ -15,9 +15,9 @@ const HINTS = {
 };
 
 export class RoleField extends Field {
-  constructor(role = 'bidder') {
-    super(texts.account.role, element('select', { name: 'role' }, ...Object.entries(ROLE_WORDS).map(
-      ([value, textContent]) => element('option', { value, textContent }))), HINTS[role]);
+  constructor(role, roles = Object.keys(ROLE_WORDS)) {
+    super(texts.account.role, element('select', { name: 'role' }, ...roles.map(
+      (value) => element('option', { value, textContent: ROLE_WORDS[value] }))), HINTS[role]);
     this.control.value = role;
     this.control.addEventListener('input', () => this.setHint(HINTS[this.value]));
   }

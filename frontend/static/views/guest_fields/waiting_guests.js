@@ -1,15 +1,20 @@
-// The guests who have signed up and have the limit 0, each with a button that approves.
+// The guests who have signed up and have the limit 0. They are approved on one page: under Guests,
+// or under People if there is no sale. Other pages show their number, with a link to that page.
 
-import { changeGuests, readGuests } from '../../connection/guests.js';
+import { changeGuests, lacksLimit, readGuests } from '../../connection/guests.js';
 import { readAccounts } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
 import { WAITING_SHOWN } from '../../limits.js';
-import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
+import { hashOf } from '../../parts/router.js';
 import { labelOf } from '../../state/people.js';
+import { NO_SALE } from '../../state/sales.js';
 import { texts } from '../../texts/staff_texts.js';
+import { saleHash } from '../frame/page_sale.js';
 import { SaleLimitField } from './sale_limit_field.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
@@ -17,17 +22,21 @@ import { SaleLimitField } from './sale_limit_field.js';
 
 /**
  * Requires a name or an email address, which excludes sign-in slips that nobody has used.
- * @param {Account} account
+ * @param {Guest} guest
  */
-function isWaiting({ role, state, limit, name, email, merged_into: holder }) {
-  return role === 'bidder' && state === 'active' && limit === 0 && !holder && !!(name || email);
+function isWaiting(guest) {
+  return lacksLimit(guest) && !guest.merged_into && Boolean(guest.name || guest.email);
 }
 
 export class WaitingGuests {
+  #page;
+  #link = element('a');
+  #notice = element('p', {}, this.#link);
   #heading = element('h3', { tabIndex: -1 });
   #limit;
   #list = element('ul');
-  #drawn = '';
+  #rows = new KeyedList(this.#list);
+  #panel;
   #hasApproved = false;
   #onApproved;
   #status;
@@ -37,21 +46,27 @@ export class WaitingGuests {
 
   /**
    * @param {Model} model
+   * @param {'guests' | 'people' | 'desk'} page the one that shows it
    * @param {() => Promise<void>} [onApproved] reads the guests again
    */
-  constructor(model, onApproved = () => this.refresh(0)) {
+  constructor(model, page, onApproved = () => this.refresh(0)) {
+    this.#page = page;
     this.#onApproved = onApproved;
     this.#limit = new SaleLimitField(model);
-    this.root = element('section', { className: 'panel waiting-guests', hidden: true },
+    this.#panel = element('section', { className: 'panel' },
       this.#heading, this.#limit.root, this.#list, statusLine());
+    this.root = element('div', { className: 'waiting-guests', hidden: true },
+      this.#notice, this.#panel);
     this.#status = new FormStatus(this.root);
   }
+
+  get #approvesHere() { return this.#page === (this.#sale === null ? 'people' : 'guests'); }
 
   /** @param {Sale | null} sale */
   follow(sale) {
     if (sale?.id !== this.#sale?.id) this.#readAt = -Infinity;
     this.#sale = sale;
-    if (!this.root.hidden) this.#limit.follow(sale);
+    if (!this.root.hidden && this.#approvesHere) this.#limit.follow(sale);
   }
 
   /**
@@ -74,14 +89,17 @@ export class WaitingGuests {
   /** @param {Guest[]} accounts at least those who wait */
   show(accounts) {
     const waiting = accounts.filter(isWaiting);
-    const shown = waiting.slice(-WAITING_SHOWN);
-    this.root.hidden = waiting.length === 0 && !this.#hasApproved;
+    const shown = this.#approvesHere ? waiting.slice(-WAITING_SHOWN) : [];
+    this.root.hidden = waiting.length === 0 && !(this.#hasApproved && this.#approvesHere);
+    this.#notice.hidden = this.#approvesHere;
+    this.#panel.hidden = !this.#approvesHere;
+    this.#link.href = this.#sale === null ? hashOf(['operators', 'people'], { sale: NO_SALE })
+      : saleHash(this.#sale.id, 'guests');
+    setText(this.#link, texts.work.waiting({ count: waiting.length }));
     this.follow(this.#sale);
     this.#limit.root.hidden = waiting.length === 0;
     setText(this.#heading, texts.desk.waiting({ count: formatWhole(waiting.length) }));
-    if (JSON.stringify(shown) === this.#drawn) return;
-    this.#drawn = JSON.stringify(shown);
-    replaceKeepingFocus(this.#list, ...shown.map((account) => this.#row(account)));
+    this.#rows.show(shown.map((account) => keyed(account.number, this.#row(account))));
   }
 
   /** @param {Guest} account */
@@ -91,7 +109,7 @@ export class WaitingGuests {
       className: 'button', name: `approve-${account.number}`, textContent: texts.desk.approve,
     });
     // Ignore the second click of a double click: it would approve the guest who has moved up a row.
-    approve.addEventListener('click', ({ detail }) => { if (detail < 2) this.#approve(account); });
+    approve.onclick = ({ detail }) => { if (detail < 2) this.#approve(account); };
     approve.setAttribute('aria-label', `${texts.desk.approve}: ${labelOf(account)}`);
     return element('li', {}, approve, element('span', { className: 'data', textContent }));
   }

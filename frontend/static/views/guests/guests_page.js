@@ -62,7 +62,7 @@ export class GuestsPage {
     this.#model = model;
     this.#sale = new PageSale(model, () => this.#enterSale());
     this.#links = new SlipLinks(model, true);
-    this.#waiting = new WaitingGuests(model, async () => {
+    this.#waiting = new WaitingGuests(model, 'guests', async () => {
       this.#model.openWork?.refresh();
       await Promise.all([this.#waiting.refresh(0), this.#read()]);
     });

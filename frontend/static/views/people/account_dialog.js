@@ -9,14 +9,16 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
 import { nameProblem } from '../../state/identity.js';
-import { ownPaddleOf, paddleProblem, wordsOf } from '../../state/people.js';
+import { labelOf, ownPaddleOf, paddleProblem, wordsOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { offerToVoidBids } from '../corrections/open_bids.js';
 import { confirmDeletion } from './deletion_question.js';
 import { askToMerge, mayMerge } from './merge_dialog.js';
 import { LimitField, RoleField } from '../guest_fields/account_fields.js';
+import { EmailFields } from '../guest_fields/email_fields.js';
 
-// account: one of `accounts`, as the server lists them. Resolves when the dialog is closed.
+// account: as the server lists it. accounts: all, with their paddles in the chosen sale. Resolves
+// when the dialog is closed.
 export function changeAccount(account, identity, accounts) {
   return opened(new AccountDialog(account, identity, accounts).root);
 }
@@ -27,6 +29,8 @@ class AccountDialog {
   #path;
   #name;
   #savedName;
+  #number;
+  #email;
   #paddle;
   #savedPaddle;
   #isMerged;
@@ -41,6 +45,7 @@ class AccountDialog {
 
   constructor(account, identity, accounts) {
     const { number, name, role, state, limit } = account;
+    const inSale = accounts.find((one) => one.number === number);
     this.#isMerged = account.merged_into !== undefined;
     this.#identity = identity;
     this.#others = accounts.filter((one) => one.number !== number && one.state !== 'deleted');
@@ -50,11 +55,15 @@ class AccountDialog {
       name: 'name', maxLength: 255, autocomplete: 'off', value: this.#savedName,
     }));
     this.#name.root.hidden = state === 'deleted' || this.#isMerged;
+    this.#number = number;
+    this.#email = new EmailFields(identity, account);
+    this.#email.root.hidden = role !== 'bidder' || state === 'deleted' || this.#isMerged;
     this.#savedPaddle = ownPaddleOf(account) ?? '';
     this.#paddle = new Field(texts.invoice.paddle, element('input', {
       name: 'paddle', autocomplete: 'off', value: this.#savedPaddle,
     }), texts.operators.paddleHint);
-    this.#paddle.root.hidden = state === 'deleted';
+    this.#paddle.root.hidden = state === 'deleted'
+      || (inSale.paddle !== account.paddle && !this.#isMerged);
     this.#limit = new LimitField(limit === null ? '' : formatForField(limit));
     this.#limit.setHint(`${texts.operators.limitHint} ${texts.guests.replacesOwn}`);
     this.#role = new RoleField(role);
@@ -63,7 +72,11 @@ class AccountDialog {
     this.#limit.root.hidden = this.#isMerged;
     this.#role.root.hidden = !identity.isOperator || this.#isMerged;
     const title = element('h2', {
-      id: 'account-title', className: 'data', textContent: `${name ?? ''} #${number}`.trim(),
+      id: 'account-title', className: 'data', textContent: labelOf(inSale, Infinity),
+    });
+    const inLog = element('p', {
+      className: 'note', textContent: texts.operators.inAuditLog({ number: `#${number}` }),
+      hidden: !identity.isOperator || title.textContent.endsWith(`#${number}`),
     });
     const newLink = button(texts.operators.newLink);
     const signOut = button(texts.account.signOut);
@@ -75,13 +88,13 @@ class AccountDialog {
       className: 'button', type: 'button', textContent: texts.operators.closeDialog,
     });
     const line = statusLine();
-    const form = element('form', { noValidate: true }, title, this.#name.root, this.#paddle.root,
-      this.#limit.root, this.#role.root, line, this.#link,
+    const form = element('form', { noValidate: true }, title, this.#name.root, this.#email.root,
+      this.#paddle.root, this.#limit.root, this.#role.root, line, this.#link,
       element('div', { className: 'dialog-actions' }, close,
         element('button', { className: 'button button-primary', textContent: texts.account.save })),
       element('div', {
         className: 'account-actions', hidden: state === 'deleted' || this.#isMerged,
-      }, newLink, signOut, merge, this.#suspend, remove));
+      }, newLink, signOut, merge, this.#suspend, remove), inLog);
     this.root = element('dialog', { className: 'dialog' }, form);
     this.root.setAttribute('aria-labelledby', title.id);
     this.#status = new FormStatus(form);
@@ -100,7 +113,7 @@ class AccountDialog {
       }, (voided) => voided ?? texts.account.saved);
     });
     merge.addEventListener('click', async () => {
-      if (await askToMerge(account, accounts, identity)) this.root.close();
+      if (await askToMerge(inSale, accounts, identity)) this.root.close();
     });
     signOut.addEventListener('click', () => this.#signOut(title.textContent));
     remove.addEventListener('click', () => this.#remove(title.textContent));
@@ -111,22 +124,19 @@ class AccountDialog {
   }
 
   // A field is sent only after a change, since somebody else may have written it meanwhile.
-  #save() {
+  async #save() {
     const name = this.#name.value;
     const isRenamed = name !== this.#savedName;
     const limit = this.#limit.read();
     const isName = this.#name.showProblem(isRenamed ? nameProblem(name) : null);
     const paddle = this.#paddle.value.trim();
     if (!this.#paddle.showProblem(paddleProblem(paddle)) || !isName || limit === undefined) return;
+    if (!this.#email.check() || !await this.#email.confirm()) return;
     const fields = limit === this.#savedLimit || this.#isMerged ? {} : { limit };
     if (paddle !== this.#savedPaddle || this.#isMerged) fields.paddle = paddle || null;
     if (isRenamed) fields.name = name;
     const role = this.#role.value;
     if (role !== this.#savedRole) fields.role = role;
-    if (Object.keys(fields).length === 0) {
-      this.#status.show(texts.account.saved, 'done');
-      return;
-    }
     this.#change(fields, () => {
       this.#savedLimit = limit;
       this.#savedRole = role;
@@ -150,8 +160,10 @@ class AccountDialog {
   }
 
   #change(fields, onDone) {
-    this.#status.follow((onRetry) => write('PATCH', this.#path, fields, onRetry),
-      () => `${texts.account.saved} ${onDone()}`.trim());
+    this.#status.follow(async (onRetry) => {
+      await this.#email.save(this.#number, onRetry);
+      if (Object.keys(fields).length > 0) await write('PATCH', this.#path, fields, onRetry);
+    }, () => `${texts.account.saved} ${onDone()}`.trim());
   }
 
   #makeLink(account) {

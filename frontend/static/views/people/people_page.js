@@ -1,20 +1,24 @@
 // All accounts, for the desk. A click on a name opens a dialog that changes the account.
 
+import { readPeopleOf } from '../../connection/guests.js';
 import { readAccounts } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { PEOPLE_SHOWN, PEOPLE_UPDATE_MS, TEXT_SHOWN } from '../../limits.js';
+import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { saleNameOf } from '../../parts/sale_words.js';
 import { dataText, Table } from '../../parts/table.js';
 import { ROLE_WORDS } from '../../parts/role_words.js';
-import { resembling } from '../../state/people.js';
+import { holderOf, labelOf, resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
-import { PageSale, saleHash } from '../frame/page_sale.js';
+import { PageSale } from '../frame/page_sale.js';
+import { guestWords } from '../guest_fields/guest_field.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
 import { changeAccount } from './account_dialog.js';
+import { addHelper } from './helper_dialog.js';
 
 export class PeoplePage {
   #identity;
@@ -30,21 +34,24 @@ export class PeoplePage {
     { name: texts.account.limit, isNumber: true }, { name: texts.account.used, isNumber: true },
   ], 'people-table');
   #waiting;
-  #accounts = [];
+  #accounts = new Map(); // by number
+  #people = []; // the accounts, with their paddles and limits in the chosen sale
   #reads = 0; // the number of requests for the accounts
   #shownRead = 0; // which of them the page shows
-  #drawn = '';
   #timer = null;
   #limits = element('p', { className: 'note table-end data' });
 
-  actions = element('a', { className: 'button', textContent: texts.importing.guests });
+  actions = button(texts.helpers.add, async () => {
+    await addHelper();
+    await this.#read();
+  }, 'button button-primary');
 
   constructor(model) {
     const { identity } = model;
     this.#identity = identity;
     this.#house = model.house;
-    this.#waiting = new WaitingGuests(model, () => this.#read());
-    this.#sale = new PageSale(model, () => this.#drawRows());
+    this.#waiting = new WaitingGuests(model, 'people', () => this.#read());
+    this.#sale = new PageSale(model, () => this.#show([], []));
     this.#status.setAttribute('role', 'status');
     this.#search.control.addEventListener('input', () => this.#drawRows());
     this.root = element('div', { className: 'view sheet' }, this.#waiting.root,
@@ -54,7 +61,6 @@ export class PeoplePage {
 
   open(address) {
     this.#sale.open(address);
-    this.actions.href = saleHash(address.saleId, 'guest_import');
     this.#read();
     this.#timer = setInterval(() => { if (!document.hidden) this.#read(); }, PEOPLE_UPDATE_MS);
   }
@@ -67,36 +73,41 @@ export class PeoplePage {
 
   draw() {
     const { sale } = this.#sale;
+    this.actions.hidden = !this.#identity.isOperator;
     setText(this.#limits, sale === null ? '' : texts.staff.limitHint({ name: saleNameOf(sale) }));
   }
 
   async #read() {
     this.#reads += 1;
     const read = this.#reads;
+    const { id } = this.#sale;
     try {
-      const accounts = await readAccounts();
-      if (read < this.#shownRead) return; // a later answer was faster
+      const reading = readAccounts();
+      const [accounts, people] = await Promise.all([reading, readPeopleOf(id, reading)]);
+      if (read < this.#shownRead || id !== this.#sale.id) return; // a later answer was faster
       this.#shownRead = read;
-      this.#accounts = accounts;
-      this.#waiting.follow(this.#sale.sale);
-      this.#waiting.show(accounts);
-      this.#drawRows();
+      this.#show(accounts, people);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       setText(this.#status, error.message);
     }
   }
 
+  #show(accounts, people) {
+    this.#accounts = new Map(accounts.map((account) => [account.number, account]));
+    this.#people = people;
+    this.#waiting.follow(this.#sale.sale);
+    this.#waiting.show(people);
+    this.#drawRows();
+  }
+
   #drawRows() {
-    const found = this.#accounts.filter(resembling(this.#search.control.value));
+    const found = this.#people.filter(resembling(this.#search.control.value));
     const shown = found.slice(0, PEOPLE_SHOWN);
     const count = formatWhole(found.length);
     setText(this.#status, found.length > shown.length
       ? texts.operators.accountsFirst({ count, shown: formatWhole(PEOPLE_SHOWN) })
       : texts.operators.accounts({ count: found.length }));
-    const drawn = JSON.stringify([shown, this.#identity.isOperator, this.#sale.id, this.#currency]);
-    if (drawn === this.#drawn) return;
-    this.#drawn = drawn;
     this.#table.show(shown.map((account) => this.#row(account)));
   }
 
@@ -122,27 +133,28 @@ export class PeoplePage {
     }
     if (account.merged_into) {
       who.push(' ', element('span', {
-        className: 'badge', textContent: texts.account.mergedInto({ number: account.merged_into }),
+        className: 'badge data',
+        textContent: texts.operators.mergedWith({ name: labelOf(holderOf(this.#people, account)) }),
       }));
     }
-    return this.#table.row([who, ROLE_WORDS[role] ?? role, dataText(account.paddle ?? '–'),
+    return this.#table.row(account.number, [who, ROLE_WORDS[role] ?? role,
+      dataText(account.paddle ?? '–'),
       email ? dataText(email) : '–',
       limit === null ? texts.account.noLimit : formatMoney(limit, this.#currency),
-      this.#usedBy(account)]);
+      this.#usedBy(this.#accounts.get(account.number))]);
   }
 
   #nameOf(account) {
-    const textContent = `${shortened(account.name ?? '', TEXT_SHOWN)} #${account.number}`.trim();
+    const unnamed = account.state === 'deleted' ? labelOf : guestWords;
+    const textContent = account.name ? shortened(account.name, TEXT_SHOWN) : unnamed(account);
     if (!this.#identity.mayManage(account)) return dataText(textContent);
     const open = element('button', {
       className: 'link-button data', type: 'button', name: `account-${account.number}`, textContent,
     });
-    open.addEventListener('click', async () => {
-      await changeAccount(account, this.#identity, this.#accounts);
+    open.onclick = async () => {
+      await changeAccount(this.#accounts.get(account.number), this.#identity, this.#people);
       await this.#read();
-      // The rows may be new, so the browser cannot return the focus.
-      this.#table.focus(open.name);
-    });
+    };
     return open;
   }
 }

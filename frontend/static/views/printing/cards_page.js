@@ -13,13 +13,11 @@ import { qrCode } from '../../parts/qr_code.js';
 import { ownPaddleOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { PageSale } from '../frame/page_sale.js';
-import { RoleField } from '../guest_fields/account_fields.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { houseLine, PrintForm, PrintPanel, withLimit } from './print_panel.js';
 
 export class CardsPage {
   #model;
-  #identity;
   #count = new Field(texts.operators.cardsCount, element('input', {
     name: 'count', inputMode: 'numeric', autocomplete: 'off', value: '100',
   }));
@@ -28,17 +26,14 @@ export class CardsPage {
   }), texts.operators.paddleHint);
   #limit;
   #sale;
-  #role = new RoleField();
   #form;
   #result = new PrintPanel();
 
   constructor(model) {
-    const { identity } = model;
     this.#model = model;
-    this.#identity = identity;
     this.#limit = new SaleLimitField(model);
     this.#sale = new PageSale(model);
-    this.#form = new PrintForm([this.#count, this.#first, this.#limit, this.#role],
+    this.#form = new PrintForm([this.#count, this.#first, this.#limit],
       texts.operators.makeCards, () => this.#make());
     this.root = element('div', { className: 'view sheet print-view' },
       element('p', { className: 'lead', textContent: texts.operators.cardsHint }), this.#form.root,
@@ -55,7 +50,6 @@ export class CardsPage {
 
   draw() {
     this.#limit.follow(this.#sale.sale);
-    this.#role.root.hidden = !this.#identity.isOperator;
   }
 
   #make() {
@@ -68,7 +62,7 @@ export class CardsPage {
     const isFirst = this.#first.showProblem(/^\d{0,9}$/.test(first) ? null
       : texts.operators.firstPaddleWanted);
     if (!right || !isFirst || limit === undefined) return;
-    const fields = { count, limit, role: this.#identity.isOperator ? this.#role.value : 'bidder' };
+    const fields = { count, limit, role: 'bidder' };
     this.#form.status.follow((onRetry) => this.#create(fields, first, onRetry), (made) => {
       const { paddle: last } = made.at(-1);
       if (first !== '') this.#first.control.value = paddlesFrom(last, 2)[1];
@@ -80,7 +74,7 @@ export class CardsPage {
 
   // The paddles of a sale's guests go into its list. Without a first one they continue the list.
   async #create(fields, first, onRetry) {
-    const sale = fields.role === 'bidder' ? this.#sale.sale : null;
+    const { sale } = this.#sale;
     const listed = sale === null ? [] : (await readGuests(sale.id)).filter((one) => one.listed);
     await this.#model.sales.refresh();
     const hasPaddles = sale !== null && this.#sale.sale?.has_paddles;
