@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { chooseMethod, chooseOnLine, openBill, PAY, STATUS, typeAmount } from './checkout_page.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
 import { eventually, expectCount, SLOWNESS } from './expect.mjs';
 import { startFakeStripe } from './fake_stripe.mjs';
@@ -10,7 +11,6 @@ import { GalaRoom } from './gala_room.mjs';
 
 const timeout = 90_000 * SLOWNESS;
 const ENTRIES = 'ol.order-rows';
-const STATUS = '.party-panel > .form-status';
 
 let browser;
 before(async () => { browser = await launchBrowser(); });
@@ -43,14 +43,13 @@ async function atCheckout(room, role = 'clerk', page = 'checkout') {
   await desk.part('.party-list tbody tr').first().waitFor();
   return Object.assign(desk, {
     async find(paddle, name) {
-      await desk.fill({ party: paddle });
-      await desk.type('\n');
+      await openBill(desk.page, paddle);
       await desk.shows('.party-panel h3', name);
     },
     async handOver(paddle, name, amount) {
       await desk.find(paddle, name);
-      await desk.part('[name="amount"]:focus').waitFor();
-      await desk.type(`${amount}\n`);
+      await typeAmount(desk.page, amount);
+      await desk.type('\n');
       await desk.dialog.waitFor();
     },
   });
@@ -87,16 +86,17 @@ scenario('a paddle in the amount field is not booked', async (room, { checkout }
   await desk.type('\n');
   await desk.confirm(checkout.openInstead({ name: 'Bob (Paddle 104)' }));
   await desk.shows('.party-panel h3', 'Bob');
-  await desk.part('[name="amount"]:focus').waitFor();
+  await desk.part(`${PAY}:focus`).waitFor();
   await desk.type('\n');
   await desk.shows(STATUS, '€40.00 taken from Bob');
   assert.deepEqual(await billOf(room, ann), { lines: ['charge 300'], payments: [], documents: 0 });
   assert.deepEqual((await billOf(room, bob)).payments, [40]);
 
   await desk.handOver('103', 'Ann', 104);
-  await desk.confirm('Take €104.00');
+  await desk.confirm('Take €104.00 in cash');
   await desk.shows(STATUS, '€104.00 taken from Ann');
-  await desk.fill({ amount: '50.00' });
+  await desk.shows('.bill-balance', '€196.00');
+  await typeAmount(desk.page, '50.00');
   await desk.type('\n');
   await desk.shows('.bill-balance', '€146.00');
 });
@@ -135,6 +135,54 @@ scenario('a rounded amount is one donation and one payment', async (room, { chec
   assert.deepEqual(await billOf(room, ann), { ...whole, documents: 1 });
 }, 'de-DE');
 
+scenario('two presses settle a bill, and only a buyer at the desk collects', async (room, texts) => {
+  const { checkout } = texts;
+  const guests = [];
+  for (const [name, paddle] of [['Ann', '71'], ['Bob', '72'], ['Cy', '73'], ['Dee', '74']]) {
+    const lot = await room.operator.createAuction(
+      { name: 'Vase', starting_bid: 10, sale_id: room.sale.id });
+    guests.push(await room.seat(name, paddle));
+    await guests.at(-1).placeBid(lot.id, 20);
+  }
+  await room.api('POST', 'close', {});
+  const expectCollected = (...wanted) => eventually(async () => {
+    const { invoices } = await room.api('GET', 'invoices');
+    assert.deepEqual(invoices.filter(({ lines }) => lines[0].collected_at).map(({ name }) => name),
+      wanted);
+  });
+  const desk = await atCheckout(room);
+  await desk.find('72', 'Bob');
+  await desk.type('71\n'); // a paddle that is typed on an open bill goes to the search
+  await desk.shows('.party-panel', 'Ann', 'Take €20.00 in cash', checkout.willCollect);
+  assert.equal(await desk.part('.party-list').count(), 0);
+  await desk.type('\n');
+  await desk.shows(STATUS, 'taken from Ann');
+  await expectCollected('Ann');
+
+  await desk.find('72', 'Bob');
+  await chooseMethod(desk.page, 'transfer');
+  await desk.shows('.payment-form', checkout.wontCollect);
+  await desk.press('Record €20.00 as paid by transfer');
+  await desk.shows(STATUS, 'taken from Bob');
+  await expectCollected('Ann');
+  await chooseOnLine(desk.page, 'Vase', checkout.markCollected);
+  await expectCollected('Ann', 'Bob');
+
+  await desk.find('73', 'Cy');
+  await chooseOnLine(desk.page, 'Vase', checkout.giveDiscount);
+  await desk.fill({ amount: '5' });
+  await desk.confirm(texts.account.save);
+  await desk.shows('.bill-balance', '€15.00');
+  await desk.press(checkout.withAnother);
+  await desk.part('[name="second"]:focus').waitFor();
+  await desk.type('74\n');
+  await desk.confirm('Take €35.00 in cash');
+  await expectCollected('Ann', 'Bob', 'Cy', 'Dee');
+  assert.deepEqual((await billOf(room, guests[3])).payments, [20]);
+  await desk.press('4 of 4 bills are paid · €0 is open');
+  await expectCount(desk.part('.party-list tbody tr'), 4);
+});
+
 scenario('a commercial sale offers no donation', async (room, { checkout }) => {
   await room.operator.request('PATCH', `/api/sales/${room.sale.id}`,
     { fees: { premium: [{ percent: 15 }] } });
@@ -162,12 +210,12 @@ scenario('one payment settles two bills, each once', async (room, { checkout }) 
   await desk.shows('dialog :focus', 'Cancel');
   await desk.inspect('two-bills');
   await loseAnswers(desk, '**/payments');
-  await desk.press('Take €150.00', desk.dialog);
+  await desk.press('Take €150.00 in cash', desk.dialog);
   await desk.part('dialog [data-outcome="refused"]').waitFor();
   await desk.page.unrouteAll();
   assert.deepEqual([(await billOf(room, ann)).payments, (await billOf(room, bob)).payments],
     [[60], [90]]);
-  await desk.confirm('Take €150.00');
+  await desk.confirm('Take €150.00 in cash');
   await desk.shows(STATUS, '€60.00 taken from Ann', '€90.00 taken from Bob');
   await expectCount(desk.page.locator('.papers .letter'), 2);
   assert.deepEqual([await billOf(room, ann), await billOf(room, bob)], [
@@ -181,9 +229,10 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
   const [ann, bob] = [await debtor(room, 'Ann', '71', 92), await debtor(room, 'Bob', '72', 50)];
   const desk = await atCheckout(room);
   await desk.find('71', 'Ann');
-  await desk.part('[name="method"]').selectOption('cheque');
+  await chooseMethod(desk.page, 'cheque');
   const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
-  await desk.fill({ received_on: day, amount: '150' });
+  await desk.fill({ received_on: day });
+  await typeAmount(desk.page, 150);
   await desk.type('\n');
   await desk.press(checkout.secondBill);
   await desk.part('[name="second"]:focus').waitFor();
@@ -191,13 +240,13 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
   await desk.shows('dialog', checkout.leftOverToRepay({ amount: '€8.00' }), checkout.receivedOn);
   await desk.part('[name="donates"]').check();
   await desk.inspect('two-bills-and-donation');
-  await desk.confirm('Take €150.00');
+  await desk.confirm('Record €150.00 as paid by cheque');
   await desk.shows(STATUS, checkout.donationAdded({ amount: '€8.00' }));
   assert.deepEqual((await billOf(room, bob)).payments, [50]);
 
   await desk.page.route('**/lines/*', (route) => route.fulfill({ status: 409, json: { error: 'no' } }),
     { times: 1 });
-  await desk.press(checkout.undo);
+  await chooseOnLine(desk.page, 'Cheque', checkout.undo);
   await desk.shows('dialog', checkout.roundUpGoes({ amount: '€8.00' }));
   await desk.press('Undo', desk.dialog);
   await desk.shows('dialog', 'may still be on the bill');
@@ -223,7 +272,7 @@ scenario('during an upgrade, an excess takes a request of its own', async (room,
   await desk.press(checkout.secondBill);
   await desk.part('[name="second"]:focus').waitFor();
   await desk.type('72\n');
-  await desk.confirm('Take €100.00');
+  await desk.confirm('Take €100.00 in cash');
   await desk.shows(STATUS, '€60.00 taken from Ann', '€40.00 taken from Bob');
   await desk.handOver('72', 'Bob', 55);
   await desk.confirm(checkout.donateRest({ amount: '€5.00' }));
@@ -241,8 +290,8 @@ scenario('a cheque is recorded with the day of its arrival', async (room, { chec
   await desk.find('71', 'Ann');
   const field = desk.part('[name="received_on"]');
   assert.equal(await field.isVisible(), false);
-  await desk.part('[name="method"]').selectOption('cheque');
-  await desk.fill({ amount: '45.00' });
+  await chooseMethod(desk.page, 'cheque');
+  await typeAmount(desk.page, '45.00');
   await field.fill(dayIn(3));
   await field.press('Enter');
   await desk.shows('[name="received_on"] ~ .field-problem', checkout.receivedWanted);
@@ -275,7 +324,7 @@ test('a ticket is refunded out of its own card payment', { timeout }, async (t) 
   const { paying } = room.texts;
   const desk = await room.visit('Cleo', 'clerk',
     `#/operators/checkout?sale=${room.sale.id}&party=%23${ann.number}`);
-  await desk.press(paying.refund);
+  await desk.chooseMore(paying.refund);
   await desk.part('[name="reduced"]').selectOption('0');
   await desk.fill({ quantity: '1' });
   await desk.confirm(paying.refund);
@@ -316,6 +365,38 @@ scenario('a pledge that a clerk may not enter is kept', async (room, { orders })
   await expectRaised(room, 250);
 });
 
+scenario('a level without its star is a question that later entries wait for', async (room) => {
+  await room.api('POST', 'items', { name: 'Roof', levels: [500, 250, 100] });
+  for (const paddle of ['71', '72', '73', '80', '100']) await room.seat(`Guest ${paddle}`, paddle);
+  const desk = await atPaddleRaise(room);
+  desk.page.removeAllListeners('dialog');
+  desk.page.on('dialog', (question) => question.accept()); // whether to leave the page
+  const expectGifts = (amounts) => eventually(async () => {
+    const { orders } = await room.api('GET', 'items/1/orders');
+    assert.deepEqual(orders.map(({ amount }) => amount), amounts);
+  });
+  const LEVEL = '.item-levels [aria-pressed="true"]';
+  await desk.type('*500\n71\n80\n250\n72\n71\n-\n73\n100\n');
+  await desk.shows('.level-question', 'Is 250 the new level');
+  await desk.shows(LEVEL, '€500');
+  await expectCount(desk.part('[data-entry="held"]'), 2);
+  await expectGifts([500, 500]);
+  await desk.inspect('level-question');
+  await desk.type('*\n');
+  await desk.shows(LEVEL, '€250');
+  await desk.shows('.level-question', 'Is 100 the new level');
+  await desk.type('/\n71\n');
+  await expectGifts([500, 500, 250, 250, 250, 250]);
+
+  // A round number that is nobody's paddle. The question survives a reload, and its answer does
+  // not reach past the next level.
+  await desk.type('40\n-\n75\n72\n*20\n73\n');
+  await expectCount(desk.part('[data-entry="held"]'), 2);
+  await desk.page.reload();
+  await desk.press('Level €75');
+  await expectGifts([500, 500, 250, 250, 250, 250, 75, 20]);
+});
+
 scenario('unconfirmed pledges survive a reload and count once', async (room, { orders }) => {
   await room.api('POST', 'items', { name: 'Roof' });
   for (const paddle of ['71', '72', '73']) await room.seat(`Guest ${paddle}`, paddle);
@@ -345,10 +426,10 @@ scenario('a deposit without a purchase can be printed', async (room, { paying, c
   await room.seat('Ann', '71');
   const desk = await atCheckout(room);
   await desk.find('71', 'Ann');
-  await desk.press(paying.deposit);
+  await desk.chooseMore(paying.deposit);
   await desk.fill({ amount: '500' });
   await desk.confirm(checkout.record);
-  await desk.part('[name="print"]').click();
+  await desk.chooseMore('Print');
   await desk.page.emulateMedia({ media: 'print' });
   await desk.shows('.papers', 'Hill School', 'Ann', paying.depositPaper, 'Cash', '€500.00');
 });
@@ -366,8 +447,8 @@ scenario('the paddle of a merged account finds its bill', async (room) => {
   for (const paddle of ['72', '71']) {
     await desk.find(paddle, 'Ann');
     await desk.shows('.party-details', '€200.00');
-    await desk.find('74', 'Bob (Paddle 73)'); // an unpaid bill moves with the merge
-    await desk.shows('.bill-balance', 'Owes €30.00');
+    await desk.find('74', '73 Bob'); // an unpaid bill moves with the merge
+    await desk.shows('.bill-balance', 'To pay €30.00');
   }
 });
 
@@ -386,13 +467,13 @@ scenario('a missing tax number matters only with tax', async (room, { checkout }
   const ann = await debtor(room, 'Ann', '71', 60);
   const desk = await atCheckout(room);
   await desk.find('71', 'Ann');
-  await desk.press(checkout.issueAll);
-  for (const part of ['.party-notes', 'dialog']) {
+  await desk.chooseMore(checkout.issueAll);
+  for (const part of ['.party-details', 'dialog']) {
     await desk.shows(part, checkout.lacksHouseAddress);
     assert.doesNotMatch(await desk.part(part).innerText(), /tax number/);
   }
   await desk.confirm('Cancel');
   await room.api('POST', `invoices/${ann.number}/lines`,
     { kind: 'shipping', amount: 10, tax_percent: 20 });
-  await desk.shows('.party-notes', checkout.lacksTaxNumber);
+  await desk.shows('.party-details', checkout.lacksTaxNumber);
 });

@@ -1,6 +1,9 @@
 // Sends the desk's entries one after the other, so that the clerk never waits for an answer. An
 // entry is kept, with its idempotency key, until the server has answered it. It is stored before
 // each request, so after a reload the same request is repeated.
+//
+// An entry that may be a mistyped level is not sent until the clerk has said what it is. All later
+// entries are held until then, since their amounts depend on the answer.
 
 import { findGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
@@ -24,8 +27,11 @@ import { loadEntries, storeEntries } from './stored_entries.js';
  * @property {string} who as typed, and then the guest's label
  * @property {With<Api.NewOrder, 'amount'>} fields
  * @property {'waiting' | 'counted' | 'kept' | 'passed' | 'duplicate' | 'refused' | 'unsent'
- *   | 'unknown' | 'undone'} state passed: kept for somebody who may enter it. unknown: it has no
- *   answer, and is not sent again
+ *   | 'unknown' | 'undone' | 'asked' | 'held' | 'level'} state passed: kept for somebody who may
+ *   enter it. unknown: it has no answer, and is not sent again. asked: the clerk must settle its
+ *   `doubt`. held: behind such an entry. level: the clerk has answered that it is a level
+ * @property {import('./level_doubt.js').Doubt} [doubt] until it is settled
+ * @property {string} [levelId] changes whenever the clerk sets the level
  * @property {string} note
  * @property {{bidders: string[], paddle: string}} [guest] once it is known
  * @property {boolean} [wasSent] the server may have it
@@ -35,7 +41,9 @@ import { loadEntries, storeEntries } from './stored_entries.js';
  */
 
 /** @param {Entry} entry */
-const isUnsaved = ({ state }) => state === 'waiting' || state === 'unsent';
+const isUnsaved = ({ state }) => ['waiting', 'unsent', 'asked', 'held'].includes(state);
+/** @param {Entry} entry */
+const isInDoubt = (entry) => isUnsaved(entry) && entry.doubt !== undefined;
 /** @param {Entry} entry */
 const isUnfinished = (entry) => isUnsaved(entry) || entry.undoing !== undefined;
 /** @param {RequestError} error */
@@ -66,6 +74,12 @@ export class OrderQueue {
 
   get isFull() { return this.entries.filter(isUnsaved).length >= ORDERS_AHEAD; }
 
+  /** The entry about which the clerk is asked. Questions come in the order of their entries. */
+  get question() {
+    const oldest = this.entries.findLast(isInDoubt);
+    return oldest?.state === 'asked' ? oldest : undefined;
+  }
+
   /**
    * Takes up the entries that this clerk has left unfinished in this browser.
    * @param {string} clerk like "#7"
@@ -84,17 +98,35 @@ export class OrderQueue {
     }
   }
 
-  /** @param {{sale: Api.Sale, item: Api.Item} & Pick<Entry, 'who' | 'fields'>} typed */
-  add({ sale, item, who, fields }) {
+  /**
+   * @param {{sale: Api.Sale, item: Api.Item}
+   *   & Pick<Entry, 'who' | 'fields' | 'doubt' | 'levelId'>} typed
+   */
+  add({ sale, item, ...typed }) {
     /** @type {Entry} */
     const entry = {
-      id: newIdempotencyKey(), clerk: this.#clerk, typedAt: Date.now(), who, fields,
+      id: newIdempotencyKey(), clerk: this.#clerk, typedAt: Date.now(), ...typed,
       sale: { id: sale.id, currency: sale.currency },
-      item: { id: item.id, isAppeal: isAppeal(item) }, state: 'waiting', note: '',
+      item: { id: item.id, isAppeal: isAppeal(item) }, note: '',
+      state: typed.doubt?.unlessKnown === false ? 'asked' : 'waiting',
     };
     this.entries = [entry, ...this.entries].filter((one, i) => (
       i < (['refused', 'unknown'].includes(one.state) ? ORDERS_AHEAD : DESK_ENTRIES_SHOWN)
       || isUnfinished(one)));
+    this.#then(() => this.#send(entry));
+  }
+
+  /**
+   * A level applies to the entries that were typed after it, until the clerk set another.
+   * @param {Entry} entry the question
+   * @param {number | null} level null: the entry is a paddle
+   */
+  answer(entry, level) {
+    delete entry.doubt;
+    entry.state = level === null ? 'held' : 'level';
+    for (const one of this.entries.slice(0, this.entries.indexOf(entry) + 1)) {
+      if (level !== null && one.levelId === entry.levelId) one.fields.amount = level;
+    }
     this.#then(() => this.#send(entry));
   }
 
@@ -114,7 +146,8 @@ export class OrderQueue {
 
   /** Takes back the newest entry that is not undone. For a duplicate, the first gift stays. */
   undo() {
-    const entry = this.entries.find((one) => one.state !== 'undone' && one.undoing !== 'queued');
+    const entry = this.entries.find(({ state, undoing }) => (
+      state !== 'undone' && state !== 'level' && undoing !== 'queued'));
     if (entry === undefined || entry.state === 'unknown') return;
     entry.undoing = 'queued';
     this.#then(() => this.#takeBack(entry));
@@ -139,7 +172,7 @@ export class OrderQueue {
 
   /** @param {() => Promise<void>} step */
   #then(step) {
-    this.#last = this.#last.then(step).then(() => {
+    this.#last = this.#last.then(step).then(() => this.#sendHeld()).then(() => {
       this.#store();
       this.#onChange(true);
     }).catch(reportError);
@@ -152,7 +185,28 @@ export class OrderQueue {
   }
 
   /** @param {Entry} entry */
+  #olderThan(entry) {
+    return this.entries.slice(this.entries.indexOf(entry) + 1);
+  }
+
+  /** @param {Entry} entry */
+  #mustHold(entry) {
+    return isUnsaved(entry) && !entry.wasSent
+      && this.#olderThan(entry).some((one) => isInDoubt(one) || one.state === 'held');
+  }
+
+  async #sendHeld() {
+    for (const entry of this.entries.filter(({ state }) => state === 'held').reverse()) {
+      const isNext = this.#olderThan(entry).every(({ state }) => state !== 'waiting');
+      if (!isNext || this.#mustHold(entry)) return;
+      await this.#send(entry);
+      this.#onChange(false);
+    }
+  }
+
+  /** @param {Entry} entry */
   async #takeBack(entry) {
+    if (isInDoubt(entry) || this.#mustHold(entry)) entry.state = 'undone';
     // Send it again first, since only an answer shows whether the server has recorded the entry.
     await this.#send(entry);
     try {
@@ -177,7 +231,12 @@ export class OrderQueue {
 
   /** @param {Entry} entry */
   async #send(entry) {
-    if (!isUnsaved(entry)) return;
+    if (!isUnsaved(entry) || entry.state === 'asked') return;
+    if (this.#mustHold(entry)) {
+      entry.state = 'held';
+      return;
+    }
+    if (entry.state === 'held') entry.state = 'waiting';
     const { fields } = entry;
     try {
       await this.#enter(entry);
@@ -209,6 +268,11 @@ export class OrderQueue {
     const { sale, item, fields } = entry;
     if (!fields.bidder && !fields.paddle) await this.#name(entry);
     const { guest } = entry;
+    if (entry.doubt && !guest) {
+      Object.assign(entry, { state: 'asked', note: '' });
+      return;
+    }
+    delete entry.doubt;
     // Once it was sent, only the server's answer tells whether the entry counts.
     if (guest && fields.once && !entry.wasSent
       && await hasOwnGift(sale.id, item.id, guest.bidders, fields.amount)) {

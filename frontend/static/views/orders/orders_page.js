@@ -2,12 +2,14 @@
 
 import { ItemWatch } from '../../connection/items.js';
 import { onReconnect } from '../../connection/stream.js';
+import { newIdempotencyKey } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/controls.js';
-import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
+import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
 import { dataText } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -16,6 +18,7 @@ import { GuestField } from '../guest_fields/guest_field.js';
 import { isAppeal, ItemProgress } from '../items/item_progress.js';
 import { QuantityField } from '../items/order_dialog.js';
 import { CalledLevel } from './called_level.js';
+import { doubtAbout } from './level_doubt.js';
 import { OrderList, sumWords } from './order_list.js';
 import { OrderQueue } from './order_queue.js';
 
@@ -26,6 +29,7 @@ const STATES = {
   waiting: texts.shell.sending, counted: '', kept: texts.orders.kept,
   duplicate: texts.orders.duplicate, refused: texts.orders.refused, unsent: texts.orders.unsent,
   undone: texts.orders.undone, passed: texts.orders.keptForOthers, unknown: '',
+  asked: texts.orders.awaitsAnswer, held: texts.orders.awaitsAnswer, level: texts.orders.newLevel,
 };
 
 export class OrdersPage {
@@ -34,7 +38,8 @@ export class OrdersPage {
   #isOpen = false;
   /** @type {string | null} */
   #itemId = null;
-  #drawn = { options: '', levels: '', item: '' };
+  #drawn = { options: '', item: '' };
+  #levelId = '';
   #items = new ItemWatch(() => this.draw());
   /** @type {OrderQueue} */
   #queue = new OrderQueue((isAnswer) => this.#drawEntries(isAnswer));
@@ -46,12 +51,14 @@ export class OrdersPage {
   /** @type {CalledLevel} */
   #called = new CalledLevel(() => this.#guest.control.focus({ preventScroll: true }));
   #levels = element('div', { className: 'item-levels' });
+  #levelButtons = new KeyedList(this.#levels);
   #amount = new AmountField(texts.orders.level, { name: 'amount' });
   #quantity = new QuantityField();
   #guest = new GuestField(() => this.#sale.id);
   #keys = element('p', { className: 'note' });
   #spoken = element('p', { className: 'visually-hidden data', role: 'status' });
   #entries = element('ol', { className: 'order-rows', ariaLabel: texts.desk.entries });
+  #rows = new KeyedList(this.#entries);
   #form = element('form', { noValidate: true }, this.#levels,
     element('div', { className: 'desk-fields' },
       this.#amount.root, this.#quantity.root, this.#guest.root),
@@ -80,6 +87,7 @@ export class OrdersPage {
       this.#submit();
     });
     this.#amount.control.addEventListener('change', () => this.#callLevel());
+    this.#amount.control.addEventListener('input', () => this.#drawLevels());
     onReconnect(() => this.#queue.sendAgain());
   }
 
@@ -127,19 +135,12 @@ export class OrdersPage {
    * @param {Api.Item} item
    */
   #drawItem({ id: saleId, currency }, item) {
-    const { levels = [] } = item;
     const options = this.#items.all.map(({ id, name }) => [name, id]);
-    const drawn = {
-      options: String(options), levels: `${currency} ${levels}`, item: `${saleId} ${item.id}`,
-    };
+    const drawn = { options: String(options), item: `${saleId} ${item.id}` };
     if (drawn.options !== this.#drawn.options) {
       this.#choice.control.replaceChildren(...options.map(([name, id]) => new Option(name, id)));
     }
-    if (drawn.levels !== this.#drawn.levels) {
-      this.#levels.replaceChildren(...levels.map((level) => this.#action(
-        formatMoneyBriefly(level, currency),
-        () => this.#setLevel(formatForField(level, currency)))));
-    }
+    this.#drawLevels();
     // No level is preset: after a reload it would be the wrong one.
     if (drawn.item !== this.#drawn.item) this.#setLevel('');
     this.#drawn = drawn;
@@ -149,6 +150,17 @@ export class OrdersPage {
     setText(this.#keys, isAppeal(item) ? texts.orders.giftKeys : texts.orders.unitKeys);
     this.#progress.draw(item, currency);
     this.#screen.href = hashOf(['screen'], { sale: saleId, item: item.id });
+  }
+
+  #drawLevels() {
+    const currency = this.#sale.sale?.currency;
+    const current = this.#amount.peek({ currency });
+    this.#levelButtons.show((this.#item?.levels ?? []).map((level) => {
+      const node = this.#action(formatMoneyBriefly(level, currency),
+        () => this.#setLevel(formatForField(level, currency)));
+      node.setAttribute('aria-pressed', String(level === current));
+      return keyed(level, node);
+    }));
   }
 
   /** @param {string} text */
@@ -161,6 +173,8 @@ export class OrdersPage {
   #callLevel() {
     const [{ sale }, item] = [this.#sale, this.#item];
     if (sale === null || item === undefined) return;
+    this.#levelId = newIdempotencyKey();
+    this.#drawLevels();
     this.#called.call(sale.id, item.id,
       isAppeal(item) ? this.#amount.peek({ currency: sale.currency }) : 0);
   }
@@ -169,12 +183,26 @@ export class OrdersPage {
     const [{ sale }, item, { control }] = [this.#sale, this.#item, this.#guest];
     if (sale === null || item === undefined) return;
     const text = control.value.trim();
-    if (text === '-') this.#queue.undo();
+    const { question } = this.#queue;
+    if (question && (text === '*' || text === '/')) this.#answer(question, text === '*');
+    else if (text === '-') this.#queue.undo();
     else if (text === '+') this.#queue.insist();
     else if (!this.#enter(sale, item, text)) return;
     control.value = '';
     this.#guest.draw();
     control.focus();
+  }
+
+  /**
+   * @param {Entry} question
+   * @param {boolean} isLevel
+   */
+  #answer(question, isLevel) {
+    const level = isLevel ? question.doubt?.level ?? null : null;
+    this.#queue.answer(question, level);
+    if (level === null || question.levelId !== this.#levelId) return;
+    this.#setLevel(formatForField(level, question.sale.currency));
+    this.#levelId = question.levelId; // a later question may still change the same entries
   }
 
   /**
@@ -196,7 +224,9 @@ export class OrdersPage {
     }
     if (isSetting) this.#callLevel();
     if (isSetting || text === '') return true;
-    this.#queue.add({ sale, item, who: text, fields });
+    const doubt = amount === undefined ? undefined
+      : doubtAbout(text, { levels: item.levels, current: amount, currency: sale.currency });
+    this.#queue.add({ sale, item, who: text, fields, doubt, levelId: this.#levelId });
     this.#quantity.control.value = '1';
     return true;
   }
@@ -216,14 +246,26 @@ export class OrdersPage {
 
   /** @param {boolean} isAnswer */
   #drawEntries(isAnswer) {
-    const rows = this.#queue.entries.map((entry) => this.#rowOf(entry));
-    // Later entries must not push an unconfirmed one out of sight.
-    const unsent = rows.filter((row) => row.dataset.entry === 'unsent');
-    replaceKeepingFocus(this.#entries, ...new Set([...unsent, ...rows]));
+    const { entries, question } = this.#queue;
+    // Later entries must not push a question or an unconfirmed entry out of sight.
+    const unsent = entries.filter(({ state }) => state === 'unsent');
+    const shown = [...new Set([...question ? [question] : [], ...unsent, ...entries])];
+    this.#rows.show(shown.map((entry) => (
+      keyed(entry.id, entry === question ? this.#questionRow(entry) : this.#rowOf(entry)))));
     if (!isAnswer) return;
-    setText(this.#spoken, rows[0]?.innerText ?? '');
+    const newest = this.#entries.children[shown.indexOf(question ?? entries[0])];
+    setText(this.#spoken, newest instanceof HTMLElement ? newest.innerText : '');
     this.#items.refresh();
     this.#list.refresh();
+  }
+
+  /** @param {Entry} entry */
+  #questionRow(entry) {
+    const amount = formatMoneyBriefly(entry.doubt?.level ?? 0, entry.sale.currency);
+    return element('li', { className: 'level-question' },
+      element('p', {}, texts.orders.levelQuestion({ typed: entry.who })),
+      this.#action(texts.orders.asLevel({ amount }), () => this.#answer(entry, true)),
+      this.#action(`${texts.invoice.paddle} ${entry.who}`, () => this.#answer(entry, false)));
   }
 
   /** @param {Entry} entry */
