@@ -72,6 +72,12 @@ void copy_database(const std::string& path, const std::string& copy) {
     Statement(database, "VACUUM INTO ?").bind_text(1, copy).run();
 }
 
+void copy_database_unsynced(const std::string& path, const std::string& copy) {
+    Database database(path, Database::Mode::read_only);
+    database.execute("PRAGMA synchronous = OFF");  // VACUUM applies it to the copy
+    Statement(database, "VACUUM INTO ?").bind_text(1, copy).run();
+}
+
 void make_private(const std::string& path) {
     using std::filesystem::perms;
     for (const char* suffix : {"", "-wal", "-shm", ".lock"}) {

@@ -38,6 +38,9 @@ void remove_database(const std::string& path);
 // Writes a consistent copy of the database to a new file, also while another process changes it.
 // The copy has no deleted content. Throws StorageError.
 void copy_database(const std::string& path, const std::string& copy);
+// The same without fsync, for a copy that is read once and deleted. Every fsync delays those of the
+// log on the same disk.
+void copy_database_unsynced(const std::string& path, const std::string& copy);
 
 // Removes the permissions of other users on the files of a database: older versions let them read
 // the files. Ignores files that are missing or belong to another user.

@@ -165,8 +165,9 @@ void BackupHandler::send_events(const JSONRequest& request, const Responder& res
     when_current(request, respond, [this, respond](std::uint64_t) {
         on_disk(respond, [this] {
             const std::string path = log_path_ + ".events";
-            return copy_response(host_.loop(), *disk_, path,
-                                 [&path](const std::string& copy) { copy_database(path, copy); });
+            return copy_response(host_.loop(), *disk_, path, [&path](const std::string& copy) {
+                copy_database_unsynced(path, copy);
+            });
         });
     });
 }

@@ -289,13 +289,14 @@ void HistoryStore::upgrade_rows() {
 }
 
 void copy_posted_events(const std::string& path, const std::string& copy) {
-    {
-        HistoryStore posted(copy);
-        Database& database = posted.database();
-        Statement(database, "ATTACH ?1 AS live").bind_text(1, path).run();
-        database.execute("INSERT INTO posted_events SELECT * FROM live.posted_events");
-    }
-    remove_file(copy + ".lock");
+    // A store on disk would sync each step of its creation.
+    HistoryStore empty(":memory:");
+    empty.database().execute("PRAGMA synchronous = OFF");
+    Statement(empty.database(), "VACUUM INTO ?").bind_text(1, copy).run();
+    Database posted(copy);
+    posted.execute("PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF");
+    Statement(posted, "ATTACH ?1 AS live").bind_text(1, path).run();
+    posted.execute("INSERT INTO posted_events SELECT * FROM live.posted_events");
 }
 
 // ---- reading -----------------------------------------------------------------------------------

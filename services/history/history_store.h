@@ -91,7 +91,7 @@ struct HistoryQuery {
 };
 
 // Writes a new history file that has only the events which clients have posted: the others follow
-// from the log.
+// from the log. The file is not synced.
 void copy_posted_events(const std::string& path, const std::string& copy);
 
 struct HistoryAnswer {
