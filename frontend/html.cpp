@@ -29,8 +29,9 @@ std::string text_in(const nlohmann::json& object, const char* name) {
 std::string content_security_policy(std::string_view style, bool has_base) {
     const std::string hash =
         style.empty() ? "" : " 'sha256-" + base64(bytes_of(sha256_of({style}))) + "'";
+    // The page draws an SVG file from a data: address, in order to convert it before the upload.
     return "default-src 'none'; script-src 'self'; style-src 'self'" + hash +
-           "; img-src 'self'; font-src 'self'; "
+           "; img-src 'self' data:; font-src 'self'; "
            "connect-src 'self'; manifest-src 'self'; frame-ancestors 'none'; base-uri " +
            (has_base ? "'self'" : "'none'") +
            "; form-action 'none'; require-trusted-types-for 'script'; trusted-types service-worker";

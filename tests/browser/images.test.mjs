@@ -174,6 +174,50 @@ scenario('a file that is no picture gives a message, and a lot has at most eight
     await expectCount(dashboard.createForm.locator('.image-add:visible'), 0);
   });
 
+scenario('an SVG file becomes a picture, and a light one gets a dark ground',
+  async (dashboard) => {
+    const bar = (fill) => `<rect x="20" y="20" width="200" height="40" fill="${fill}"/>`;
+    const svg = (attributes, content) => Buffer.from(`<?xml version="1.0"?><!-- <svg> -->
+      <svg ${attributes}>${content}</svg>`);
+    const sized = 'xmlns="http://www.w3.org/2000/svg" width="240" height="80"';
+    const whitePng = Buffer.from(await dashboard.page.evaluate(async () => {
+      const canvas = new OffscreenCanvas(240, 80);
+      Object.assign(canvas.getContext('2d'), { fillStyle: 'white' }).fillRect(20, 20, 200, 40);
+      return [...new Uint8Array(await (await canvas.convertToBlob()).arrayBuffer())];
+    }));
+    // Each file with its proportion, and the brightness of its corner and its centre.
+    const files = [
+      [svg(sized, `${bar('black')}<script>alert(1)</script>`), '3 light dark'],
+      [svg('viewBox="0,0,240,80" width="100%"', `<style>rect{fill:#000}</style>${bar('white')}`),
+        '3 light dark'],
+      [svg('', bar('black')), '4 light dark'], // cut to the bar, with a margin
+      [svg(sized, bar('#f4f0e0')), '3 dark light'],
+      [svg(sized, `<rect width="240" height="80" rx="30" fill="white"/>${bar('black')}`),
+        '3 light dark'],
+      [whitePng, '3 dark light'],
+    ];
+    await dashboard.go('#/sell');
+    await choose(dashboard, ...[...files.map(([file]) => file), svg(sized, '<g>'), svg(sized, '')]
+      .map((buffer) => ({ name: 'logo', mimeType: 'application/octet-stream', buffer })));
+    await expectCount(tiles(dashboard, 'done'), files.length, 20_000 * SLOWNESS);
+    await expectCount(tiles(dashboard, 'failed').getByText('SVG file is damaged or empty'), 2);
+    const images = await dashboard.page.evaluate(() => (
+      JSON.parse(localStorage.getItem('gavel.draft')).images));
+    for (const [i, { small }] of images.entries()) {
+      const seen = await dashboard.page.evaluate(async (path) => {
+        const file = await (await fetch(path)).blob();
+        const bitmap = await createImageBitmap(file);
+        const { width, height } = bitmap;
+        const context = new OffscreenCanvas(width, height)
+          .getContext('2d', { willReadFrequently: true });
+        context.drawImage(bitmap, 0, 0);
+        const at = (x, y) => (context.getImageData(x, y, 1, 1).data[1] < 99 ? 'dark' : 'light');
+        return [file.type, Math.round(width / height), at(0, 0), at(width / 2, height / 2)];
+      }, `api/images/${small}`);
+      assert.equal(seen.join(' '), `image/webp ${files[i][1]}`, `file ${i}`);
+    }
+  });
+
 scenario('a picture that was not uploaded can be sent again', async (dashboard) => {
   let isBroken = true;
   await dashboard.page.route('**/api/images', (route) => (

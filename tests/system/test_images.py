@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import sqlite3
 import threading
+from hashlib import sha256
 
 from harness.accounts import ACCOUNTS, people
 from harness.gavel_process import OPERATOR
@@ -49,6 +50,17 @@ class Images(SystemTest):
                 (row["account"], row["action"], row["target"], row["status"]) for row in rows]
 
         wait_for(audited, 10, "the removal is in the audit log")
+
+    def test_an_svg_file_is_neither_stored_nor_served(self):
+        gavel = self.platform()
+        svg = b'<svg xmlns="http://www.w3.org/2000/svg"><script>alert(1)</script></svg>'
+        for kind in ("image/svg+xml", "image/webp"):
+            self.assert_answer(gavel.call("POST", "/api/images", svg, {"Content-Type": kind}), 415)
+        self.assert_answer(gavel.call("GET", f"/api/images/{sha256(svg).hexdigest()}"), 404)
+        stored = gavel.call("POST", "/api/images", image_file(1), {"Content-Type": "image/svg+xml"})
+        shown = gavel.call("GET", stored.headers["location"], service="frontend")
+        self.assertEqual((shown.headers["content-type"], shown.headers["x-content-type-options"]),
+                         ("image/webp", "nosniff"))
 
 
 class ImagesOfACluster(RaftTest):

@@ -12,7 +12,7 @@ import { ImageProblem, shrinkImage } from './shrink_image.js';
 
 const PROBLEMS = {
   heic: texts.selling.imageHeic, unreadable: texts.selling.imageUnreadable,
-  tooLarge: texts.selling.imageTooLarge,
+  tooLarge: texts.selling.imageTooLarge, svg: texts.selling.imageSvg,
 };
 
 export function problemOf(error) {

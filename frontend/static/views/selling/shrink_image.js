@@ -3,6 +3,8 @@
 
 import { IMAGE_BYTES, IMAGE_FILE_BYTES } from '../../limits.js';
 import { element } from '../../parts/element.js';
+import { groundOf } from './picture_ground.js';
+import { drawSvg, isSvg } from './svg_image.js';
 
 // The longest side in pixels.
 const LARGE = 1600;
@@ -11,7 +13,7 @@ const TYPES = ['image/webp', 'image/jpeg'];
 // The first one is enough for most images.
 const QUALITIES = [0.82, 0.6, 0.4];
 
-// kind: tooLarge, heic or unreadable.
+// kind: tooLarge, heic, svg or unreadable.
 export class ImageProblem extends Error {
   constructor(kind) {
     super(kind);
@@ -25,9 +27,9 @@ export class ImageProblem extends Error {
 export async function shrinkImage(file, onDecoded = () => {}, types = TYPES) {
   if (file.size > IMAGE_FILE_BYTES) throw new ImageProblem('tooLarge');
   const bitmap = await decoded(file);
-  const large = scaled(bitmap, LARGE);
+  const large = scaled(bitmap, LARGE, file.type === 'image/jpeg' ? 'white' : groundOf(bitmap));
   bitmap.close(); // frees its memory at once: 100 MB for 24 megapixels
-  const small = scaled(large, SMALL);
+  const small = scaled(large, SMALL, 'white');
   onDecoded(small);
   const [largeFile, smallFile] = await Promise.all([encoded(large, types), encoded(small, types)]);
   return { large: largeFile, small: smallFile };
@@ -35,9 +37,12 @@ export async function shrinkImage(file, onDecoded = () => {}, types = TYPES) {
 
 // The browser decodes in another thread.
 async function decoded(file) {
+  const isDrawing = await isSvg(file).catch(() => false);
   try {
-    return await createImageBitmap(file, { imageOrientation: 'from-image' });
+    const source = isDrawing ? await drawSvg(file, LARGE) : file;
+    return await createImageBitmap(source, { imageOrientation: 'from-image' });
   } catch {
+    if (isDrawing) throw new ImageProblem('svg');
     throw new ImageProblem(await isHeic(file) ? 'heic' : 'unreadable');
   }
 }
@@ -49,7 +54,7 @@ async function isHeic(file) {
   return /^ftyp(?:hei|hev|mif1|msf1)/.test(begin);
 }
 
-function scaled(source, longest) {
+function scaled(source, longest, ground) {
   const scale = Math.min(1, longest / Math.max(source.width, source.height));
   const canvas = element('canvas', {
     width: Math.max(1, Math.round(source.width * scale)),
@@ -57,7 +62,7 @@ function scaled(source, longest) {
   });
   const context = canvas.getContext('2d', { alpha: false });
   // JPEG has no transparency.
-  context.fillStyle = 'white';
+  context.fillStyle = ground;
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.imageSmoothingQuality = 'high';
   context.drawImage(source, 0, 0, canvas.width, canvas.height);
