@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { account, bidsIn, GUESTS, guestsIn, lotsCalled } from './sheet_plans.mjs';
+import { readVcards } from '../../frontend/static/format/sheets/vcards.js';
+import { account, bidsIn, GUESTS, guestsIn, guestsOfSaleIn, lotsCalled } from './sheet_plans.mjs';
 
 // Each row is its description if the button would save it, and else its state.
 function outcomesOf({ rows, doubts, grid }, describe) {
@@ -21,6 +22,13 @@ async function expectGuests(text, expected, options) {
 async function expectAwards(text, expected, options) {
   assert.deepEqual(outcomesOf(await bidsIn(text, options), ({ cells, bidder, price }) => (
     `${cells()[0].split('.')[0]} ${bidder} ${price}`)), expected, text);
+}
+
+// The name, e-mail address, postal address and table of each guest.
+async function expectContacts(sheet, ...expected) {
+  assert.deepEqual(outcomesOf(await guestsOfSaleIn(sheet), ({ fields }) => (
+    [fields.name, fields.email, fields.address, fields.table].filter(Boolean).join('|'))),
+  expected);
 }
 
 const asked = ({ doubts }) => doubts.flatMap(({ choices }) => (
@@ -59,6 +67,24 @@ test('the parts of a name are joined once', async () => {
   ]) await expectGuests(text, ['Ida Voss']);
   await expectGuests('Name,Surname\nJames,James', ['James James']);
   await expectGuests('Name,First,Last\nLiv Berg,Ida,Voss', ['wrong']);
+});
+
+test('middle names, particles and second surnames stand in their places', async () => {
+  for (const [text, name] of [
+    ['Achternaam;Tussenvoegsel;Voornaam\nBeek;van de;Mila', 'Mila van de Beek'],
+    ['Voornaam;Tussenvoegsel;Naam\nMila;ter;Beek', 'Mila ter Beek'],
+    ['Voornaam;Tussenvoegsel;Achternaam\nMila;ter;ter Beek', 'Mila ter Beek'],
+    ['First name,Prefix,Last name\nMila,van der,Beek', 'Mila van der Beek'],
+    ['Vorname;Namenszusatz;Name\nIda;von;Voss', 'Ida von Voss'],
+    ['Name (Prefix),Name (First),Name (Middle),Name (Last)\nDr.,Ida,M.,Voss', 'Ida M. Voss'],
+    ['First name,Second name,Surname\nIda,May,Voss', 'Ida May Voss'],
+    ['Name,Given Name,Additional Name,Family Name\nIda May Voss,Ida,May,Voss', 'Ida May Voss'],
+    ['Apellido 1;Apellido 2;Nombre\nRey;Luna;Paz', 'Paz Rey Luna'],
+    ['Nombre;Segundo nombre;Apellido paterno;Apellido materno\nAna;Paz;Rey;Rey', 'Ana Paz Rey Rey'],
+    ['name,first_name,last_name\nIda,Ida,', 'Ida'], ['Guest name,Surname\nIda,Voss', 'Ida Voss'],
+    ['Nom (en majuscules),Prénom\nVOSS,Ida', 'Ida VOSS'],
+    ['Billing First Name,Billing Last Name\nIda,Voss', 'Ida Voss'],
+  ]) await expectGuests(text, [name]);
 });
 
 test('a list without a header keeps its first guest', async () => {
@@ -110,13 +136,126 @@ test('a second person in a line is a question', async () => {
     'Name,Email,Guest Name\nIda Voss,i@example.org,Tom Dea\nTom Dea,t@example.org,Ida Voss',
     'Purchaser,Email,Attendee Name\nIda Voss,i@example.org,Tom Dea',
     'Vorname;Name;E-Mail;Name des Gastes\nIda;Voss;i@example.org;Tom Dea',
+    ...['Attendee,Email,Guest name', 'Guest,Email,Partner', 'Name,Email,Begleitung',
+      'Name 1,Email,Name 2', 'Name,Email,Name', 'Ticket holder,Email,+1', 'Donor,Email,Attendee',
+      'Invité,Courriel,Nom du conjoint', 'Nombre,Correo,Acompañante', 'Naam,Email,Naam introducé',
+      'Ospite,Email,Accompagnatore', 'Name,Email,Who are you bringing?', 'Name,Email,Gość',
+    ].map((names) => `${names}\nIda Voss,i@example.org,Tom Dea`),
   ]) {
     const { doubts, rows: [{ fields }] } = await guestsIn(text);
     assert.deepEqual([doubts.length, fields.name, fields.email], [1, 'Ida Voss', 'i@example.org'],
       text);
   }
-  await expectGuests('Name,Email,Begleitung\nIda,i@example.org,Tom', ['Ida i@example.org']);
+  await expectGuests('First,Last,Guest,Company,Event name,City\nIda,Voss,yes,Oak Co,Gala,Le Mans',
+    ['Ida Voss']);
   await expectGuests('Guest Name,First,Last\nIda Voss,Ida,Voss', ['Ida Voss']);
+});
+
+test('of two people, each is offered with the own address only', async () => {
+  const offered = async (text) => (await guestsIn(text)).doubts[0].choices.map((choice) => (
+    [choice, ...choice.also].filter(({ field }) => field).map(({ column }) => column.index)));
+  for (const [text, expected] of [
+    ['Guest name,Email,Table host\nTom Dea,voss@example.org,Ida Voss', [[2, 1], [0]]],
+    ['Partner,Name,Email\nTom Dea,Ida Voss,x@example.org', [[1, 2], [0]]],
+    ['Name,Email,Name,Email\nIda,x@example.org,Tom,y@example.org', [[0, 1], [2, 3]]],
+    ['Guest 1,Guest 2,Email 2,Email 1\nIda,Tom,x@example.org,y@example.org', [[0, 3], [1, 2]]],
+    ['Attendee,Buyer,Buyer email\nTom Dea,Ida Voss,x@example.org', [[1, 2], [0]]],
+  ]) assert.deepEqual(await offered(text), expected, text);
+});
+
+test('a guest who is not coming needs consent', async () => {
+  for (const [header, yes, ...noes] of [
+    ['Attendee Status', 'Checked In', 'Not Attending', 'Refunded', 'canceled'],
+    ['RSVP', 'Joyfully accepts', 'Regretfully declines', 'N', 'Out of town'],
+    ['Will you attend?', 'Yes, gladly', 'Sorry, can’t make it', 'No, thanks'],
+    ['Response', 'No reply', 'Declined'], ['Confirmed', '1', '0'], ['Coming', 'x', ''],
+    ['Cancelled at', '', '2031-01-02'], ['Abgesagt', 'nein', 'x'],
+    ['Zusage/Absage', 'ja', 'nein'], ['Rückmeldung', 'kommt', 'kommt nicht', 'nimmt nicht teil'],
+    ['Réponse', 'Présente', 'Je ne pourrai pas venir', 'Absent'], ['Statut', 'Validé', 'Remboursé'],
+    ['Asistencia', 'Sí', 'No asistirá', 'No'], ['Stato', 'Confermato', 'Annullato', 'Non viene'],
+    ['Aanwezig', 'ja', 'nee', 'afgemeld'], ['Notes', 'not cancelled', 'cannot come this year'],
+  ]) {
+    const lines = [yes, ...noes].map((cell, i) => `Ida ${'ABCD'[i]};${i + 1};${cell}`);
+    await expectGuests(`Name;Paddle;${header}\n${lines.join('\n')}`,
+      ['1 Ida A', ...noes.map((_, i) => `${i + 2} Ida ${'BCD'[i]}?`)]);
+  }
+  await expectGuests('Name,Paid,Checked in,Photo consent,Partner coming\nIda,no,no,declined,no',
+    ['Ida']);
+  await expectGuests('Name,Limit\nIda (cancelled),5\nLiv,6\nDeclined,\nTom,7',
+    ['Ida (cancelled) 5?', 'Liv 6', 'skipped', 'Tom 7?']);
+});
+
+test('a cancelled line takes nothing from a guest who is coming', async () => {
+  await expectGuests('Name,Email,Status\nIda,i@example.org,Refunded\nIda,i@example.org,Paid\n'
+    + 'Jon,v@example.org,Refunded\nLiv,v@example.org,Paid',
+  ['wrong', 'Ida i@example.org', 'Jon?', 'Liv v@example.org']);
+});
+
+test('the cells show what a column with an unknown header holds', async () => {
+  await expectContacts('Name,Kontakt,Seated at\nIda Voss,i@example.org,Table 4',
+    'Ida Voss|i@example.org|Table 4');
+  await expectContacts('Email,Name,Your name,Your email\nanonymous,,Ida Voss,i@example.org',
+    'Ida Voss|i@example.org');
+  for (const [text, field] of [
+    ['Kto,Email\nIda Voss,i@example.org', 'name'], ['First name,Kto\nIda,Voss', 'last_name'],
+    ['Name,Kto\nIda Voss,4 Elm Road', 'address'], ['Name,Kto\nIda Voss,3\nLiv Berg,3', 'table'],
+    ['Name,Street,Kto\nIda Voss,Polna 4,00-950', 'postcode'],
+    ['Name,Street,Zip,Kto\nIda Voss,Polna 4,00-950,Radom', 'city'],
+    ['Name,Street,Kto,City\nIda Voss,Polna,4,Radom', 'house_number'],
+  ]) assert.deepEqual(asked(await guestsOfSaleIn(text)), [`Kto ${field}`, 'Kto null'], text);
+  assert.deepEqual(asked(await guestsIn('Name,Spouse email\nIda Voss,t@example.org')),
+    ['Spouse email email', 'Spouse email null']);
+});
+
+test('a table is no paddle, in any language', async () => {
+  for (const header of ['Table #', 'Tisch-Nr.', 'N° de table', 'Nº mesa', 'Tavolo', 'Tafel']) {
+    await expectContacts(`Name;${header}\nIda;3\nLiv;5`, 'Ida|3', 'Liv|5');
+    await expectGuests(`Name;${header}\nIda;3\nLiv;5`, ['Ida', 'Liv']);
+  }
+});
+
+test('of several e-mail addresses in a cell, the first is taken', async () => {
+  for (const between of [' ::: ', ';', ', ', ' ', ' / ', ' or ', '\n']) {
+    await expectGuests(`Name,Email\nIda,"i@example.org${between}v@example.org"`,
+      ['Ida i@example.org']);
+  }
+  await expectGuests('Name;Email\nIda;Voss, I. <i@example.org>, V <v@example.org>\n'
+    + 'Liv;liv berg@example.org', ['Ida i@example.org', 'wrong']);
+});
+
+test('the export of an address book gives the best addresses of each contact', async () => {
+  for (const [before, ida, liv] of [
+    ['Name Prefix,Organization Name,E-mail 1 - Label,E-mail 1 - Value,E-mail 2 - Value,'
+      + 'Address 1 - Formatted,Address 1 - Street,Address 1 - City,Address 2 - Street,'
+      + 'Address 2 - City', 'Dr.,Oak Works,* Home,i@example.org,v@example.org,"4 Elm Road\nAshby",'
+      + '4 Elm Road ::: 5 Elm Road,Ashby ::: Ely', ',,,,l@example.org,,,'],
+    ["Assistant's Name,E-mail Display Name,E-mail Address,E-mail 2 Address,Home Street,Home City,"
+      + 'Business Street,Business City',
+    'Tom Dea,Ida (i@example.org),i@example.org,,4 Elm Road,Ashby', ',,,l@example.org,,'],
+    ['Display Name,Birth Month,Primary Email,Secondary Email,Home Address,Home City,Work Address,'
+      + 'Work City', 'Mum,3,i@example.org,,4 Elm Road,Ashby', 'Liv Berg,4,,l@example.org,,'],
+  ]) {
+    await expectContacts(`First Name,Last Name,${before}\nIda,Voss,${ida},1 Dock St,York\n`
+      + `Liv,Berg,${liv},2 Dock St,York`,
+    'Ida Voss|i@example.org|4 Elm Road\nAshby', 'Liv Berg|l@example.org|2 Dock St\nYork');
+  }
+});
+
+test('vCards are read as a list', async () => {
+  const card = (...lines) => ['BEGIN:VCARD', 'VERSION:3.0', ...lines, 'END:VCARD\r\n'].join('\r\n');
+  await expectContacts(readVcards(
+    card('N:Voss;Ida;May;Dr.;', 'FN:Dr. Ida Voss', 'EMAIL;type=WORK:v@example.org',
+      'item1.EMAIL;type=INTERNET;type=pref:i@exam', ' ple.org', 'PHOTO;ENCODING=b:AAAA',
+      'item2.ADR;type=HOME:;;4 Elm Road\\nBack\\, left;Ashby;OR;97000;')
+    + card('N;CHARSET=UTF-8;ENCODING=QUOTED-PRINTABLE:B=C3=', '=B6ll;Liv') + card('FN:Tom Dea'), 9),
+  'Ida May Voss|i@example.org|4 Elm Road\nBack, left\nAshby OR 97000', 'Liv Böll', 'Tom Dea');
+});
+
+test('the export of a ticket shop leads to no question', async () => {
+  await expectContacts('Order #,Order Date,First Name,Last Name,Email,Quantity,Ticket Name,'
+    + 'Attendee #,Total Paid,Event Name,Buyer First Name,Buyer Last Name,Buyer Email\n'
+    + '701,2031-01-02,Ida,Voss,i@example.org,2,Early Bird,51,90.00,Gala,Ida,Voss,i@example.org',
+  'Ida Voss|i@example.org');
 });
 
 test('years and days in the header do not hide it', async () => {
@@ -135,6 +274,19 @@ test('the parts of a postal address are joined in the order of their country', a
     ['Address 1,Address 2,Town,Postcode,Country', '4 Elm Road,Flat 2,Leeds,LS1 4AB,UK',
       '4 Elm Road\nFlat 2\nLeeds LS1 4AB\nUK'],
     ['Straße,Nr.,Ort,PLZ', 'Am Bach,4,Jena,07743', 'Am Bach 4\n07743 Jena'],
+    ['Straat,Huisnummer,Toevoeging,Postcode,Plaats', 'Kade,7,A,1234 AB,Ede',
+      'Kade 7 A\n1234 AB Ede'],
+    ['Adres,Nr,Toev.,Woonplaats', 'Kade,7,2,Ede', 'Kade 7-2\nEde'],
+    ['N°,Rue,Complément d’adresse,Ville,CP', '7 bis,rue Haute,Bât. B,Sens,89100',
+      '7 bis rue Haute\nBât. B\n89100 Sens'],
+    ['Piso,Calle,Número,C.P.,Población', '2,Calle Alta,7,42001,Soria',
+      'Calle Alta 7\nPiso 2\n42001 Soria'],
+    ['Via,N. civico,Comune,CAP,Prov.', 'Via Alta,7,Rieti,02100,RI', 'Via Alta 7\n02100 Rieti RI'],
+    ['House no,Street,Postcode,Town', '4,Elm Road,LS1 4AB,Leeds', '4 Elm Road\nLeeds LS1 4AB'],
+    ['Straße privat,Ort privat,Postleitzahl privat', 'Am Bach 4,Jena,07743',
+      'Am Bach 4\n07743 Jena'],
+    ['Address (Street Address),Address (City)', '4 Elm Road,Ashby', '4 Elm Road\nAshby'],
+    ['Address,Bus,Via', '4 Elm Road,yes,phone', '4 Elm Road'],
     ['Anschrift', '"Am Bach 4\n07743 Jena"', 'Am Bach 4\n07743 Jena'],
     ['Home Address,Home City,Billing Address,Billing City', '4 Elm Road,Ashby,PO Box 7,Leeds',
       'PO Box 7\nLeeds'],

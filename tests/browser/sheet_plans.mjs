@@ -35,5 +35,9 @@ async function planOf(kind, sheet, { accounts, lots = LOTS, chosen = [], hasName
 export const guestsIn = (sheet, options) => (
   planOf(new GuestImport(MODEL, { read: () => null }), sheet, { accounts: [], ...options }));
 
+export const guestsOfSaleIn = (sheet, options) => planOf(
+  new GuestImport(MODEL, { read: () => null }, () => {}, () => ({ id: '1' })), sheet,
+  { accounts: [], ...options });
+
 export const bidsIn = (sheet, options) => (
   planOf(new ResultImport(MODEL, () => '1'), sheet, { accounts: GUESTS, ...options }));

@@ -13,6 +13,8 @@ import { isGeneral, namesWithin, plainName } from './header_words.js';
  * @property {string} [foreign] its names in French, Spanish, Italian and Dutch
  * @property {boolean} [isMany] several columns can have it
  * @property {boolean} [isSecret] the public does not see it
+ * @property {boolean} [isRefined] refine() finds its columns, and asks the questions about them
+ * @property {(header: string) => boolean} [isName] knows further headers, which refine() assigns
  * @property {boolean} [isUsual] most files have it, although it is not required
  */
 /** @typedef {Record<string, FieldOfSheet>} Fields */
@@ -66,7 +68,8 @@ export function gridOf(sheet, kind, chosen = new Map(), hasNames = undefined) {
   // Drop a tie if refine() has reassigned its column and asks its own question about that field.
   const ties = doubts.filter(({ field, choices: [{ column }] }) => (
     column.field === field || !refined.some((doubt) => doubt.field === field)));
-  return { grid, doubts: [...ties, ...open, ...refined] };
+  const general = [...ties, ...open].filter(({ field }) => !fields[field].isRefined);
+  return { grid, doubts: [...general, ...refined] };
 }
 
 /**
@@ -101,12 +104,22 @@ function meaningsOf(fields) {
  */
 export function nameTest(fields) {
   const meanings = meaningsOf(fields);
-  return (/** @type {Cell} */ cell) => readingsOf(cell).some((name) => meanings.has(name));
+  const tests = Object.values(fields).flatMap(({ isName }) => isName ?? []);
+  return (/** @type {Cell} */ cell) => readingsOf(cell).some((name) => meanings.has(name))
+    || tests.some((isName) => isName(String(cell)));
 }
 
 /** @param {Line} line */
 export function filledCells({ cells }) {
   return cells.filter((cell) => cell !== '');
+}
+
+/**
+ * Whether the column has data that the import leaves out.
+ * @param {Column} column
+ */
+export function isLeftOut({ field, values }) {
+  return field === null && values.length > 0;
 }
 
 /** @param {Cell} cell */
@@ -270,11 +283,20 @@ function proposalsFor(columns, isGuessed, fields, required) {
       const field = meaningsWithin(column, fields, meanings).find(isWanted)?.field;
       return field === undefined ? [] : [{ column, field }];
     });
-  return [...new Set(proposed.map(({ field }) => field))].map((field) => {
-    const choices = proposed.filter((choice) => choice.field === field);
-    const [none, ...also] = choices.map(({ column }) => ({ column, field: null }));
-    return { field, choices: [...choices, { ...none, also }] };
-  });
+  return [...new Set(proposed.map(({ field }) => field))].flatMap((field) => anyOrNone(
+    proposed.filter((choice) => choice.field === field).map(({ column }) => column), field));
+}
+
+/**
+ * Asks which of the columns has this field, if any has it.
+ * @param {Column[]} columns
+ * @param {string} field
+ * @returns {Doubt[]}
+ */
+export function anyOrNone(columns, field) {
+  if (columns.length === 0) return [];
+  const [none, ...also] = columns.map((column) => ({ column, field: null }));
+  return [{ field, choices: [...columns.map((column) => ({ column, field })), { ...none, also }] }];
 }
 
 /**

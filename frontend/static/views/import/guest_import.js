@@ -10,14 +10,11 @@ import { paddleKey } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { limitWords } from '../frame/sale_field.js';
 import { nameOf, SheetReader } from '../sheets/cell_reader.js';
-import { areAmounts, areNumbers } from '../sheets/lot_columns.js';
 import { People, plainPerson } from '../sheets/people.js';
-import { companionDoubts } from '../reading/companions.js';
 import { either } from '../sheets/doubts.js';
+import { GUEST_COLUMNS, refineGuestColumns, TABLE_COLUMN } from '../reading/guest_columns.js';
 import { readGuests } from '../reading/guest_lines.js';
 import { skippedRow } from '../reading/other_lines.js';
-import { PADDLE_NAMES, PERSON_COLUMNS } from '../reading/person_columns.js';
-import { POSTAL_COLUMNS, refinePostalColumns } from '../reading/postal_address.js';
 import { patiently } from '../sheets/server_lots.js';
 import { listed } from '../sheets/summary.js';
 
@@ -29,8 +26,6 @@ import { listed } from '../sheets/summary.js';
 /** @typedef {import('../sheets/import_form.js').Row} Row */
 /** @typedef {Row & {account?: Person, releases?: Person, fields: Guest}} GuestRow */
 
-const TABLE_NAMES = 'table, table number, table no, tisch, tischnummer, tisch nr';
-
 export class GuestImport {
   words = texts.importing.guestWords;
   required = [['name', 'first_name', 'last_name']];
@@ -39,17 +34,7 @@ export class GuestImport {
     { name: texts.account.email }, { name: texts.account.limit, isNumber: true },
   ];
   /** @type {import('../../format/sheets/columns.js').Fields} */
-  fields = {
-    ...PERSON_COLUMNS,
-    paddle: {
-      label: texts.importing.paddle, names: [PADDLE_NAMES, 'bidder, bieter'], fits: areNumbers,
-    },
-    limit: {
-      label: texts.account.limit, fits: areAmounts, foreign: 'limite, plafond, limiet',
-      names: ['limit, spending limit, bid limit, credit limit, bietlimit, höchstbetrag', 'budget'],
-    },
-    ...POSTAL_COLUMNS,
-  };
+  fields = { ...GUEST_COLUMNS };
   #model;
   #limit;
   #onCards;
@@ -75,18 +60,17 @@ export class GuestImport {
 
   /** @type {import('../sheets/import_form.js').Kind<GuestRow>['refine']} */
   refine = (columns, isGuessed) => {
-    refinePostalColumns(columns, isGuessed);
+    const doubts = refineGuestColumns(columns, isGuessed, this.fields);
     const guessed = columns.filter((column) => isGuessed(column) && column.values.length > 0);
-    return [...companionDoubts(guessed), ...this.#numberDoubts(columns, guessed)];
+    return [...doubts, ...this.#numberDoubts(guessed)];
   };
 
   /**
    * A column of numbers can hold paddles, the numbers of this house's sign-in slips, or neither.
-   * @param {Column[]} columns
    * @param {Column[]} guessed those with values that the user has not assigned
    * @returns {import('../../format/sheets/columns.js').Doubt[]}
    */
-  #numberDoubts(columns, guessed) {
+  #numberDoubts(guessed) {
     const [paddle, number] = ['paddle', 'number'].map((wanted) => (
       guessed.find(({ field }) => field === wanted)));
     const isBlankCard = (/** @type {string | number} */ cell) => (
@@ -100,18 +84,13 @@ export class GuestImport {
           { column: paddle, field, words: this.fields[field].label })),
       }];
     }
-    const other = !columns.some(({ field }) => field === 'paddle') && guessed.find((column) => (
-      column.field === null && /[\p{L}#№]/u.test(column.name) && areNumbers(column.values)
-      && !/table|tisch|seat|platz|zip|plz|post|phone|mobil|^tel|^cell|handy/i.test(column.name)
-      && column.values.every((cell) => !/\d{5}/.test(String(cell)))
-      && 2 * new Set(column.values).size > column.values.length));
-    return [...either(number, 'number'), ...either(other, 'paddle')];
+    return either(number, 'number');
   }
 
   async load() {
     const sale = this.#saleOf();
     delete this.fields.table;
-    if (sale !== null) this.fields.table = { label: texts.guests.table, names: [TABLE_NAMES] };
+    if (sale !== null) this.fields.table = TABLE_COLUMN;
     const people = await readPeopleOf(sale?.id ?? null);
     // While the sale has no paddles of its own, the accounts' paddles are ignored, so that they
     // cannot conflict with those in the file. Only a blank sign-in slip keeps its number.
@@ -291,7 +270,9 @@ export class GuestImport {
             await send('PUT', `/${card.number}/address`, { address });
             this.#addresses.set(card.number, address);
           }
-          if (email !== undefined) await send('PUT', `/${card.number}/email`, { email });
+          if (email !== undefined) {
+            await send('PUT', `/${card.number}/email`, { email, replaces: null });
+          }
           return { words: texts.account.saved };
         });
       }

@@ -1,86 +1,148 @@
-// Recognises a list that has two people in each line, as in "Name, Email, Guest name".
+// Decides whose name and e-mail address a list gives, and asks if its lines name several people, as
+// in "Attendee, Email, Guest name".
 
-import { nameTest } from '../../format/sheets/columns.js';
+import { anyOrNone } from '../../format/sheets/columns.js';
 import { texts } from '../../texts/staff_texts.js';
-import { areWords } from '../sheets/lot_columns.js';
-import { hasWordsOf } from '../sheets/people.js';
-import { PERSON_COLUMNS } from './person_columns.js';
+import { COMPANION, OTHER_SUBJECT } from './header_parts.js';
+import { DISPLAYED, NAME_PARTS } from './person_columns.js';
+import { areSame, emailsIn, likenessOf, namesOf, personsIn } from './persons.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
-
-const OF_GUEST = /guest|attendee|bidder|gast(?!geber)|gäste|bieter/i;
-const OF_HOST = new RegExp('^(?:(?:your|ihr) name|(?:purchaser|buyer|host|member|contact|registrant'
-  + '|käufer|gastgeber|mitglied|besteller)(?:in|\\W?name)?)\\W*$', 'i');
-const NAME_PARTS = ['name', 'first_name', 'last_name'];
-const TESTS = [...NAME_PARTS, 'email'].map((field) => (
-  { field, isName: nameTest({ [field]: PERSON_COLUMNS[field] }) }));
-
-/** @param {Column} column */
-function meaningOf({ field, name, values }) {
-  if (field !== null) return field;
-  const isHost = OF_HOST.test(name) && areWords(values);
-  return isHost ? 'name' : TESTS.find(({ isName }) => isName(name))?.field ?? null;
-}
+/** @typedef {import('../../format/sheets/columns.js').Doubt} Doubt */
+/** @typedef {import('./persons.js').Person} Person */
+/** @typedef {ReturnType<typeof emailsIn>} Emails */
 
 /**
- * The first column with each part of a name, and the first with an e-mail address.
- * @param {Column[]} columns
+ * Of the persons that are the same one, keeps the one with the most names, or else the longest.
+ * @param {Person[]} persons
  */
-function personIn(columns) {
-  return TESTS.flatMap(({ field }) => {
-    const column = columns.find((one) => meaningOf(one) === field);
-    return column === undefined ? [] : [{ column, field }];
-  });
+function withoutRepeats(persons) {
+  const count = (/** @type {Person} */ one) => namesOf(one).filter(Boolean).length;
+  const length = (/** @type {Person} */ one) => namesOf(one).join('').length;
+  const ranked = [...persons].sort((a, b) => Number(b.isSure) - Number(a.isSure)
+    || count(b) - count(a) || length(b) - length(a));
+  return persons.filter((one) => (
+    !ranked.slice(0, ranked.indexOf(one)).some((better) => areSame(better, one))));
 }
 
 /**
- * Whether each line with a host has the same name, or a part of it, in the columns of the guest.
- * @param {Column[]} host
- * @param {Column[]} guest
+ * The persons to whom a column of addresses can belong. Its header decides, then its cells, and
+ * then its place.
+ * @param {Emails[number]} email
+ * @param {Emails} emails all of them
+ * @param {Person[]} persons
  */
-function areSamePeople(host, guest) {
-  return host[0].cells.every((_, line) => {
-    const [one, other] = [host, guest].map((columns) => (
-      columns.map(({ cells }) => cells[line]).join(' ').trim()));
-    return one === '' || (other !== '' && (hasWordsOf(one, other) || hasWordsOf(other, one)));
-  });
+function ownersOf({ column, owner, isSure }, emails, persons) {
+  const called = persons.filter((one) => (
+    one.owner === owner || (/^\d+$/.test(owner) && one.owner.split(' ').includes(owner))));
+  if (owner !== '' && called.length === 1) return called;
+  if (COMPANION.test(owner) || OTHER_SUBJECT.test(owner)) return [];
+  if (!isSure && emails.some((other) => other.isSure)) return [];
+  const likeness = persons.map((one) => likenessOf(one, column));
+  const alike = persons.filter((_, i) => likeness[i] === Math.max(...likeness));
+  if (alike.length === 1) return alike;
+  const before = persons.findLast(({ parts }) => parts[0].column.index < column.index);
+  if (before && emails.some((other) => other.column !== column && other.owner === owner)) {
+    return [before];
+  }
+  return alike.filter((one) => !COMPANION.test(one.owner));
 }
 
 /**
- * @param {ReturnType<typeof personIn>} person
- * @param {Column[]} unused
+ * Asks which of the persons each line means. Meanwhile the preview has the most likely one.
+ * @param {Person[]} persons
+ * @param {Column[]} names the columns of all names
+ * @param {Emails} emails
+ * @returns {Doubt[]}
  */
-function choiceOf([first, ...others], unused) {
-  return { ...first, also: [...others, ...unused.map((column) => ({ column, field: null }))] };
+function whoIsMeant(persons, names, emails) {
+  const all = [...names, ...emails.map(({ column }) => column)];
+  const choices = persons.map((person) => {
+    const own = emails.filter((email) => ownersOf(email, emails, persons).includes(person));
+    const used = [...person.parts, ...own.map(({ column }) => ({ column, field: 'email' }))];
+    const unused = all.filter((column) => !used.some((part) => part.column === column));
+    // Each sign against the person weighs more than all later ones.
+    const rank = [
+      COMPANION.test(person.owner), own.length === 0,
+      own[0]?.column.index < person.parts[0].column.index, !person.isSure,
+    ].reduce((sum, isAgainst) => 2 * sum + Number(isAgainst), 0);
+    const also = [...used.slice(1), ...unused.map((column) => ({ column, field: null }))];
+    return { rank, choice: { ...used[0], also } };
+  }).sort((a, b) => a.rank - b.rank).map(({ choice }) => choice);
+  for (const { column, field } of [choices[0], ...choices[0].also]) column.field = field;
+  const words = persons.some(({ isSure }) => isSure) ? texts.importing.twoPeople : undefined;
+  return [{ field: 'name', words, choices }];
 }
 
+/** @param {Person[]} persons */
+const columnsOf = (persons) => persons.flatMap(({ parts }) => parts.map(({ column }) => column));
+
 /**
- * "Guest name" is the guest's name in one list, and that of a companion in another. If further
- * columns hold the names of different people, the preview uses those columns, and the page asks the
- * user which of the two people each line means.
+ * The question for a bid sheet whose headers name several people.
  * @param {Column[]} guessed the columns that the user has not assigned
- * @returns {import('../../format/sheets/columns.js').Doubt[]}
+ * @returns {Doubt[]}
  */
 export function companionDoubts(guessed) {
-  const named = guessed.filter((column) => (
-    column.values.length > 0 && TESTS.some(({ field }) => field === meaningOf(column))));
-  const ofGuest = named.filter(({ name }) => OF_GUEST.test(name));
-  const ofHost = named.filter((column) => !ofGuest.includes(column));
-  const [host, guest] = [personIn(ofHost), personIn(ofGuest)];
-  const [hostNames, guestNames] = [host, guest].map((parts) => (
-    parts.filter(({ field }) => field !== 'email').map(({ column }) => column)));
-  if (hostNames.length === 0 || !guestNames.some(({ field }) => field !== null)) return [];
-  // "Guest name" and "Surname" can also be the two parts of one name.
-  const isOneName = host.every(({ field }) => field === 'last_name' || field === 'email')
-    && guest.every(({ field }) => field !== 'last_name');
-  if (isOneName || areSamePeople(hostNames, guestNames)) return [];
+  const filled = guessed.filter(({ values }) => values.length > 0);
+  const all = personsIn(filled).filter(({ isSure }) => isSure);
+  const persons = withoutRepeats(all);
+  if (persons.length < 2 || columnsOf(all).every(({ field }) => field === null)) return [];
+  return whoIsMeant(persons, columnsOf(all), emailsIn(filled).filter(({ isSure }) => isSure));
+}
 
-  // An email address under a neutral header can be that of either person.
-  const isShared = (/** @type {Column} */ column) => (
-    meaningOf(column) === 'email' && !guest.some(({ field }) => field === 'email'));
-  const choices = [
-    choiceOf(host, ofGuest), choiceOf(guest, ofHost.filter((column) => !isShared(column))),
-  ];
-  for (const { column, field } of [choices[0], ...choices[0].also]) column.field = field;
-  return [{ field: 'name', words: texts.importing.twoPeople, choices }];
+/**
+ * Takes the columns with the addresses of a list that has one person in each line.
+ * @param {Emails} emails
+ * @param {Person[]} persons who are all the same one
+ * @returns {Doubt[]}
+ */
+function takeEmails(emails, persons) {
+  const possible = emails.filter(({ owner }) => (
+    !COMPANION.test(owner) && !OTHER_SUBJECT.test(owner)));
+  const own = possible.filter(({ owner, isSure }) => (
+    (isSure && !/\p{L}/u.test(owner)) || persons.some((one) => owner && one.owner === owner)));
+  const taken = own.length === 0 && possible.length === 1 ? possible : own;
+  for (const { column } of taken) column.field = 'email';
+  return taken.length > 0 ? [] : anyOrNone(emails.map(({ column }) => column), 'email');
+}
+
+/**
+ * Assigns the columns of a guest list that have the guest's name and e-mail address.
+ * @param {Column[]} guessed the columns with values that the user has not assigned
+ * @param {Column[]} chosen those that the user has assigned
+ * @returns {Doubt[]}
+ */
+export function findGuest(guessed, chosen) {
+  const emails = chosen.some(({ field }) => field === 'email') ? [] : emailsIn(guessed);
+  for (const column of guessed) if (column.field === 'email') column.field = null;
+  const isNameChosen = chosen.some(({ field }) => field === 'name' || field === 'first_name');
+  const all = isNameChosen ? [] : personsIn(guessed);
+  const persons = withoutRepeats(all);
+  const isDisplayed = guessed.some(({ field, name }) => field === 'name' && DISPLAYED.test(name));
+  const [person] = persons;
+  if (person === undefined || (isDisplayed && !persons.some(({ isSure }) => isSure))) {
+    return takeEmails(emails, all);
+  }
+  const names = guessed.filter((column) => columnsOf(all).includes(column)
+    || ((column.field ?? '') in NAME_PARTS && !DISPLAYED.test(column.name)
+      && (column.field !== 'first_name' || persons.length > 1))); // initials stay
+  if (persons.length > 1) {
+    for (const column of guessed) if (column.field === 'name') column.field = null;
+    return whoIsMeant(persons, names, emails);
+  }
+  const parts = person.parts.filter(({ field }) => !chosen.some((one) => one.field === field));
+  if (parts.length === 0) return takeEmails(emails, all);
+  for (const column of guessed) {
+    if (names.includes(column) || parts.some(({ field }) => field === column.field)) {
+      column.field = null;
+    }
+  }
+  if (person.isSure && !COMPANION.test(person.owner)) {
+    for (const { column, field } of parts) column.field = field;
+    return takeEmails(emails, all);
+  }
+  const [first, ...also] = parts;
+  const [none, ...others] = parts.map(({ column }) => ({ column, field: null }));
+  const choices = [{ ...first, also }, { ...none, also: others }];
+  return [{ field: 'name', choices }, ...takeEmails(emails, all)];
 }

@@ -5,9 +5,10 @@ import { labelOf, paddleKey, paddleProblem, wordsOf } from '../../state/people.j
 import { texts } from '../../texts/staff_texts.js';
 import { CellReader } from '../sheets/cell_reader.js';
 import { nameKey } from '../sheets/people.js';
+import { absenceReader, declines, isDeclineAlone } from './attendance.js';
 import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './other_lines.js';
 import { readAddress, readName } from './person_columns.js';
-import { readPostalAddress } from './postal_address.js';
+import { postalReader } from './postal_address.js';
 
 /** @typedef {import('../sheets/people.js').People} People */
 /** @typedef {import('../../connection/guests.js').Guest} Person */
@@ -27,6 +28,7 @@ import { readPostalAddress } from './postal_address.js';
  * @property {Guest & {name: string}} guest
  * @property {string} skipped why the line is no guest, or ''
  * @property {string[]} warnings
+ * @property {boolean} [isAbsent] the list says that the guest is not coming
  * @property {Person} [account]
  * @property {Person} [releases] has the paddle, and gets another one in its own line
  */
@@ -44,7 +46,10 @@ const HEADING = /^(?:table|tisch|mesa|tavolo|tafel) (?:\d+|\w)\b|:$|^[-=*#]|^\d+
  * @param {People} people
  */
 export function readGuests(sheet, people) {
-  const all = sheet.grid.lines.map((line) => readLine(sheet, new CellReader(sheet, line)));
+  const postalAddressOf = postalReader(sheet.grid.columns);
+  const all = sheet.grid.lines.map((line) => (
+    readLine(new CellReader(sheet, line), postalAddressOf)));
+  markAbsent(all, sheet.grid);
   const lines = all.filter(({ skipped }) => !skipped);
   const bare = lines.filter(({ cells }) => mayBeHeading(cells));
   if (sheet.has('paddle') && 2 * bare.length < lines.length) {
@@ -56,6 +61,8 @@ export function readGuests(sheet, people) {
   if (last && isSum && !last.guest.email && !last.guest.paddle) {
     last.warnings.push(texts.importing.mayBeTotal);
   }
+  // A cancelled line must not take the account, address or paddle from a guest who is coming.
+  lines.sort((a, b) => Number(a.isAbsent) - Number(b.isAbsent));
   findAccounts(lines, people);
   checkRepeats(lines, people);
   checkPaddles(lines, people);
@@ -63,11 +70,29 @@ export function readGuests(sheet, people) {
 }
 
 /**
- * @param {import('../sheets/cell_reader.js').SheetReader} sheet
+ * Warns about the guests whose cells, or whose heading, say that they are not coming.
+ * @param {GuestLine[]} all
+ * @param {import('../sheets/cell_reader.js').Grid} grid
+ */
+function markAbsent(all, { columns, lines }) {
+  const absencesIn = absenceReader(columns);
+  let isBelowDeclined = false;
+  all.forEach((line, i) => {
+    if (line.skipped) isBelowDeclined = declines(line.cells.filled[0]);
+    const absences = absencesIn(lines[i]);
+    const [remark = ''] = /[([].*| [-–] .*/.exec(line.guest.name) ?? [];
+    if (isBelowDeclined || declines(remark)) absences.push(texts.importing.notComing);
+    line.isAbsent = absences.length > 0;
+    line.warnings.push(...absences);
+  });
+}
+
+/**
  * @param {CellReader} cells
+ * @param {ReturnType<typeof postalReader>} postalAddressOf
  * @returns {GuestLine}
  */
-function readLine(sheet, cells) {
+function readLine(cells, postalAddressOf) {
   /** @type {GuestLine['guest']} */
   const guest = { name: readName(cells) };
   const problem = guest.name === '' ? texts.importing.nameWanted : nameProblem(guest.name);
@@ -81,13 +106,14 @@ function readLine(sheet, cells) {
   if (ofPaddle !== null) cells.refuse('paddle', ofPaddle);
   if (NO_LIMIT.test(cells.text('limit'))) guest.limit = null;
   else if (cells.optionalText('limit')) guest.limit = cells.amount('limit', null, { zero: true });
-  const address = readPostalAddress(sheet, cells);
+  const address = postalAddressOf(cells);
   if (address !== '') guest.address = address;
 
   const [first] = cells.filled;
   const isKnown = guest.email !== undefined || /\d/.test(paddle);
   let skipped = '';
-  if (mayBeHeading(cells) && !guest.email && (guest.name === '' || HEADING.test(first))) {
+  const isTitle = HEADING.test(first) || isDeclineAlone(first);
+  if (mayBeHeading(cells) && !guest.email && (guest.name === '' || isTitle)) {
     skipped = texts.importing.heading;
   }
   const isTotal = ONLY_TOTAL.test(guest.name) || ONLY_TOTAL.test(paddle)

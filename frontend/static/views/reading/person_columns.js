@@ -15,31 +15,68 @@ export function areEmails(values) {
   return 2 * values.filter((cell) => String(cell).includes('@')).length >= values.length;
 }
 
+export const PARTICLE = new RegExp("^(?:(?:v[ao]n|vom|v\\.?/?d?\\.?|de[nrl]?|d[aiou]s?"
+  + "|dell[ao]|te[nr]?|l[ae]s?|los|zu[mr]?|und|het|in|op|aan|uit|['’]?t|d['’])(?: |$))+$", 'i');
+/** The header of a name that an address book shows, which can be "Mum" or an e-mail address. */
+export const DISPLAYED = /display|anzeige|affich|mostr|visualizz|weergave/i;
+const WHOLE = /full|voll|complet/i;
+const ADDRESSES_SEEN = 1_000; // characters
+
+/** The headers of the parts of a name, without the words that say whose name it is. */
+export const NAME_PARTS = {
+  name: 'full name, first and last name, name and surname, vollständiger name, vor und nachname, '
+    + 'vorname und nachname, name vorname, nom complet, nom et prénom, prénom et nom, nom prénom, '
+    + 'prénom nom, nombre completo, nombre y apellidos, nombre y apellido, apellidos y nombre, '
+    + 'nome completo, nome e cognome, cognome e nome, nominativo, volledige naam, '
+    + 'voor en achternaam, wie heißt du, wie heißen sie, cómo te llamas, come ti chiami, '
+    + 'hoe heet je',
+  first_name: 'first name, first, name first, given name, given names, forename, forenames, '
+    + 'christian name, fname, vorname, vornamen, prénom, prénoms, primer nombre, nombre de pila, '
+    + 'voornaam, roepnaam',
+  middle_name: 'middle name, middle names, middle, name middle, middle initial, additional name, '
+    + 'zweiter vorname, weitere vornamen, zweitname, deuxième prénom, particule, segundo nombre, '
+    + 'secondo nome, tweede voornaam, tussenvoegsel, tussenvoegsels, tussenv',
+  last_name: 'last name, last, name last, surname, family name, second name, lname, first surname, '
+    + 'nachname, familienname, zuname, nom de famille, apellido, apellidos, primer apellido, '
+    + '1er apellido, apellido paterno, cognome, primo cognome, achternaam, familienaam',
+  second_last_name: 'second surname, second last name, zweiter nachname, segundo apellido, '
+    + 'apellido materno, secondo cognome, tweede achternaam',
+};
+/** Each of these headers means the whole name, or the part that no other column has. */
+export const ANY_NAME = 'name, names, nom, nombre, nombres, nome, naam';
+export const EMAIL_NAMES = 'email, email address, mail, email adresse, mailadresse, courriel, '
+  + 'adresse email, adresse mail, adresse électronique, adresse de messagerie, correo, '
+  + 'correo electrónico, dirección de correo electrónico, indirizzo email, posta elettronica, '
+  + 'emailadres, mailadres';
+
 /** @type {import('../../format/sheets/columns.js').Fields} */
 export const PERSON_COLUMNS = {
   name: {
     label: texts.operators.name,
-    names: ['full name, guest full name, guest name, bidder name, winner name, buyer name, '
-      + 'attendee name, display name, vollständiger name, gastname, name des gastes, name gast',
-    'name, nom, nombre, nome, naam', 'guest, guests, attendee, bidder, gast, gäste, bieter'],
+    names: [`${NAME_PARTS.name}, guest full name, guest name, bidder name, winner name, `
+      + 'buyer name, attendee name, gastname, name des gastes, name gast', ANY_NAME,
+    'guest, guests, attendee, bidder, gast, gäste, bieter, display name, anzeigename, '
+      + 'nom à afficher, nombre mostrado, nome visualizzato, weergavenaam'],
     fits: areWords,
   },
   first_name: {
-    label: texts.importing.firstName, foreign: 'prénom, voornaam',
-    names: ['first name, first, given name, forename, christian name, fname, guest first name, '
-      + 'attendee first name, bidder first name, winner first name, buyer first name, vorname'],
+    label: texts.importing.firstName,
+    names: [`${NAME_PARTS.first_name}, guest first name, attendee first name, bidder first name, `
+      + 'winner first name, buyer first name', 'voorletters'],
+  },
+  middle_name: {
+    label: texts.importing.middleName, names: [NAME_PARTS.middle_name], isMany: true,
   },
   last_name: {
     label: texts.importing.lastName,
-    foreign: 'nom de famille, apellido, apellidos, cognome, achternaam',
-    names: ['last name, last, surname, family name, second name, lname, guest last name, '
-      + 'attendee last name, bidder last name, winner last name, buyer last name, nachname, '
-      + 'familienname, zuname'],
+    names: [`${NAME_PARTS.last_name}, guest last name, attendee last name, bidder last name, `
+      + 'winner last name, buyer last name'],
   },
+  second_last_name: { label: texts.importing.secondLastName, names: [NAME_PARTS.second_last_name] },
   email: {
-    label: texts.account.email, foreign: 'courriel, correo, correo electrónico, emailadres',
-    names: ['email, email address, email primary, primary email, mail, guest email, bidder email, '
-      + 'winner email, buyer email, email adresse, mailadresse', 'address, adresse'],
+    label: texts.account.email,
+    names: [`${EMAIL_NAMES}, email primary, primary email, guest email, bidder email, `
+      + 'winner email, buyer email', 'address, adresse'],
     fits: (values) => values.length > 0 && areEmails(values),
   },
   number: {
@@ -48,28 +85,50 @@ export const PERSON_COLUMNS = {
   },
 };
 
+/** @param {string[]} parts of a name */
+function joined(...parts) {
+  return parts.join(' ').replace(/\s+/g, ' ').trim().replace(/\b(d['’]) /, '$1');
+}
+
 /**
  * Joins the parts of a name. A column "Name" can have the whole name, or the part that the other
- * column lacks.
+ * columns lack.
  * @param {import('../sheets/cell_reader.js').CellReader} cells
  */
 export function readName(cells) {
-  const [name, first, last] = ['name', 'first_name', 'last_name'].map((field) => (
-    cells.text(field).replace(/\s+/g, ' ')));
-  const parts = `${first} ${last}`.trim();
-  if (name === '' || parts === '') return name || parts;
-  if (hasWordsOf(name, parts) && wordsOf(name).length > wordsOf(parts).length) return name;
-  if (first === '' || last === '') {
-    return cells.isCalled('name', /full|voll/i) ? name : `${first} ${name} ${last}`.trim();
+  const [name, first, surname] = ['name', 'first_name', 'last_name'].map((field) => (
+    joined(cells.text(field))));
+  const last = joined(surname, cells.optionalText('second_last_name'));
+  // Some lists repeat the particle in the column of the surname.
+  const middle = joined(...cells.optionalTexts('middle_name').filter((part) => (
+    !` ${last || name} `.toLowerCase().includes(` ${part.toLowerCase()} `))));
+  if (first === '' && surname === '') {
+    const words = name.split(' ');
+    return name && joined(...words.slice(0, -1), middle, ...words.slice(-1), last);
+  }
+  const parts = joined(first, middle, last);
+  const isDisplayed = cells.isCalled('name', DISPLAYED);
+  if (name === '' || (isDisplayed && (name.includes('@') || (first && surname)))) return parts;
+  const known = joined(first, surname);
+  if (hasWordsOf(name, known) && wordsOf(name).length > wordsOf(known).length) {
+    return first && surname && hasWordsOf(parts, name) ? parts : name;
+  }
+  if (first === '' || surname === '') {
+    const hasBoth = cells.cells('first_name').length > 0 && cells.cells('last_name').length > 0;
+    const isWhole = isDisplayed || cells.isCalled('name', WHOLE);
+    if (isWhole || (hasBoth && hasWordsOf(name, known))) return name;
+    return first === '' ? joined(name, middle, last) : joined(first, middle, name, last);
   }
   if (!hasWordsOf(parts, name)) cells.refuse('name', texts.importing.otherName({ name: parts }));
   return parts;
 }
 
 /**
- * The first email address in the cell, or ''.
+ * The first email address of the line, or ''. A cell can have several, with any sign between them.
  * @param {import('../sheets/cell_reader.js').CellReader} cells
  */
 export function readAddress(cells) {
-  return cells.optionalText('email').replace(/^.*<|>$|^mailto:/g, '').split(/[,;]/)[0].trim();
+  const [text = ''] = cells.optionalTexts('email');
+  return text.slice(0, ADDRESSES_SEEN).replace(/^[^<@]*<|^mailto:/, '')
+    .replace(/^([^\s@]+@[^\s/|:]+)[\s/|:].*@.*$/s, '$1').replace(/^.*<|[>,;].*$/gs, '').trim();
 }

@@ -140,12 +140,16 @@ export class CellReader {
   cell(field) { return this.cells(field)[0] ?? ''; }
 
   /** @param {string} field */
-  cells(field) {
-    return this.#sheet.columns(field).map((column) => {
-      const cell = this.#cells[column.index] ?? '';
-      if (GROUPED[field]?.test(String(cell))) return String(cell).replace(/\D/, '');
-      return this.#sheet.withPoint.has(column) ? String(cell).replace(WITH_POINT, '$1') : cell;
-    });
+  cells(field) { return this.#sheet.columns(field).map((column) => this.#cellIn(column)); }
+
+  /** @param {Column} column */
+  textIn(column) { return String(this.#cellIn(column)); }
+
+  /** @param {Column} column */
+  #cellIn(column) {
+    const cell = this.#cells[column.index] ?? '';
+    if (GROUPED[column.field ?? '']?.test(String(cell))) return String(cell).replace(/\D/, '');
+    return this.#sheet.withPoint.has(column) ? String(cell).replace(WITH_POINT, '$1') : cell;
   }
 
   /** The cells of the visible columns that have no field. */

@@ -1,5 +1,6 @@
 // Shows which field each column of a sheet has, and lets the user choose another one.
 
+import { isLeftOut } from '../../format/sheets/columns.js';
 import { shortened } from '../../format/text.js';
 import { select } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -43,7 +44,9 @@ export class ColumnPanel {
     /** @type {Record<string, string>} */
     const choices = { '': texts.importing.notUsed, ...labels };
     this.root.hidden = columns.length === 0;
-    this.#list.replaceChildren(...columns.map((column) => {
+    // The export of an address book has dozens of empty columns.
+    const shown = columns.filter(({ field, values }) => field !== null || values.length > 0);
+    this.#list.replaceChildren(...shown.map((column) => {
       const control = select(`column_${column.index}`, choices);
       control.value = column.field ?? '';
       control.addEventListener('input', (/** @type {Event} */ event) => {
@@ -54,7 +57,7 @@ export class ColumnPanel {
       root.classList.add('data');
       return root;
     }));
-    const unused = columns.filter(({ field }) => field === null).map(nameOf).join(', ');
+    const unused = columns.filter(isLeftOut).map(nameOf).join(', ');
     this.#unused.textContent =
       `${unused && texts.importing.unused({ names: unused })} ${note}`.trim();
     [...this.#list.querySelectorAll('select')].find(({ name }) => name === focused)?.focus();

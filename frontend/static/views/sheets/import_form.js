@@ -149,7 +149,7 @@ export class ImportForm {
     this.#consent.root.hidden = true;
     this.#hasNames.root.hidden = true;
     const paste = new Field(texts.importing.paste, element('textarea', { name: 'cells', rows: 1 }));
-    const accept = `.csv,.tsv,.txt,.xlsx,text/csv${kind.takeFile ? ',image/*' : ''}`;
+    const accept = `.csv,.tsv,.txt,.xlsx,text/csv,${kind.takeFile ? 'image/*' : '.vcf'}`;
     const drop = element(
       'div',
       { className: 'import-drop' },

@@ -5,6 +5,7 @@ import { textOfFile } from '../../format/csv.js';
 import { formatWhole } from '../../format/locale.js';
 import { nameTest } from '../../format/sheets/columns.js';
 import { readCsv } from '../../format/sheets/csv_lines.js';
+import { isVcards, readVcards } from '../../format/sheets/vcards.js';
 import { IMPORT_COLUMNS, IMPORT_FILE_BYTES, IMPORT_LINES } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
@@ -45,6 +46,7 @@ export async function sheetsOfFile(file, fields) {
 export function sheetsOfText(text, fields) {
   if (text.length > IMPORT_FILE_BYTES) return tooLarge();
   if (text.includes('\0')) return texts.importing.otherFormat;
+  if (isVcards(text)) return [readVcards(text, IMPORT_LINES)];
   return [readCsv(text, IMPORT_LINES + MORE_LINES, nameTest(fields))];
 }
 

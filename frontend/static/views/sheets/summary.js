@@ -1,7 +1,7 @@
 // Says above the button what an import will do, and which parts of the file it leaves out.
 
 import { formatMoney, formatWhole } from '../../format/locale.js';
-import { filledCells } from '../../format/sheets/columns.js';
+import { filledCells, isLeftOut } from '../../format/sheets/columns.js';
 import { shortened } from '../../format/text.js';
 import { IMPORT_ROWS_SHOWN } from '../../limits.js';
 import { element } from '../../parts/element.js';
@@ -54,7 +54,7 @@ function omissionsOf({ columns, above, hidden }, others) {
       : texts.importing.lines({ count: numbers.length, numbers: listed(numbers) }));
   const linesOf = (/** @type {Row['state'][]} */ ...states) => (
     lines(others.filter(({ state }) => states.includes(state)).map(({ line }) => line)));
-  const unused = columns.filter(({ field }) => field === null);
+  const unused = columns.filter(isLeftOut);
   return [
     [texts.importing.wrongLines, linesOf('wrong')],
     [texts.importing.waitingLines, linesOf('new', 'changed')],
