@@ -183,7 +183,8 @@ Dashboard::Page Dashboard::page(const std::string& language, const json& house,
         const auto value = values.find(place);
         return value != values.end() ? value->second : escaped(text(language, place));
     });
-    return {std::move(html), content_security_policy(style, !document.root.empty())};
+    // The script adds a <base> to the front page before it shows the address of a lot.
+    return {std::move(html), content_security_policy(style, true)};
 }
 
 }  // namespace gavel::frontend

@@ -1,6 +1,7 @@
 #include "frontend/documents.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
@@ -59,6 +60,11 @@ std::string image_path(const std::string& hash) {
     return "api/images/" + percent_encode(hash);
 }
 
+// Several chat apps show a preview's picture only if it is a JPEG.
+std::string preview_image_url(const Site& site, const std::string& hash) {
+    return site.public_url + '/' + image_path(hash) + "?format=jpeg";
+}
+
 // Joins the parts that are not empty.
 std::string joined(std::initializer_list<std::string> parts) {
     std::string text;
@@ -115,33 +121,111 @@ std::string currency_of(const json& lot) {
     return currency.empty() ? "USD" : currency;
 }
 
-// Returns the current bid or, once the lot has ended, the price that the winner pays.
-json price_of(const json& lot) {
-    return lot.value(lot.contains("price") ? "price" : "current_bid", json(0));
-}
-
-std::string price_text(const Site& site, const json& lot) {
-    const json price = price_of(lot);
-    const Money amount = money_from_double(price.is_number() ? price.get<double>() : 0).money;
-    return format_amount(site.language, amount, currency_of(lot));
-}
-
 bool is_open(const json& lot) {
     return text_in(lot, "status") == "OPEN";
-}
-
-std::string price_label(const Site& site, const json& lot) {
-    const bool has_bids = number_in(lot, "bid_count") > 0;
-    if (is_open(lot)) return has_bids ? say(site, "lot.highestBid") : say(site, "lot.startingBid");
-    const std::string outcome = text_in(lot, "outcome");
-    const bool is_sold =
-        outcome.empty() ? has_bids && !is_true(lot, "cancelled") : outcome == "SOLD";
-    return is_sold ? say(site, "lot.soldFor") : say(site, "lot.unsold");
 }
 
 std::string number_text(const Site& site, const json& lot) {
     const std::string number = text_in(lot, "lot_number");
     return number.empty() ? "" : say(site, "lot.number", {{"id", number}});
+}
+
+// ---- Prices -------------------------------------------------------------------------------------
+// These functions follow static/views/auction/auction_facts.js. The browser tests of the public
+// pages compare both for each kind of lot.
+
+const json& object_in(const json& object, const char* name) {
+    static const json empty = json::object();
+    const auto found = object.find(name);
+    return found != object.end() && found->is_object() ? *found : empty;
+}
+
+Money money_in(const json& object, const char* name) {
+    return money_from_double(number_in(object, name)).money;
+}
+
+Money fallen_price(const Site& site, const json& lot) {
+    const json& fall = object_in(lot, "dutch");
+    const double interval = number_in(fall, "interval_seconds");
+    const double seconds = static_cast<double>(site.unix_us) / 1e6 - number_in(lot, "opens_at");
+    const Money start = money_in(lot, "starting_bid");
+    if (text_in(lot, "state") == "SCHEDULED" || seconds <= 0 || interval <= 0) return start;
+    const Money lowest = money_in(fall, "floor");
+    const double fallen =
+        std::floor(seconds / interval) * static_cast<double>(money_in(fall, "step").units);
+    if (fallen >= static_cast<double>(start.units - lowest.units)) return lowest;
+    return {start.units - static_cast<std::int64_t>(fallen)};
+}
+
+struct Price {
+    std::string label;
+    Money each;             // of one unit
+    std::string note = {};  // why a lot that is over was not sold
+};
+
+Price open_price(const Site& site, const json& lot) {
+    const std::string format = text_in(lot, "format");
+    if (format == "dutch") return {say(site, "lot.priceNow"), fallen_price(site, lot)};
+    if (format == "sealed_first_price" || format == "vickrey") {
+        return {say(site, "lot.lowestBid"), money_in(lot, "starting_bid")};
+    }
+    const Money bid = money_in(lot, "current_bid");
+    if (text_in(object_in(lot, "live"), "stage") == "KNOCKED_DOWN") {
+        return {say(site, "lot.soldFor"), bid};
+    }
+    const bool has_leader = !text_in(lot, "highest_bidder").empty();
+    return {has_leader ? say(site, "lot.highestBid") : say(site, "lot.startingBid"), bid};
+}
+
+Price final_price(const Site& site, const json& lot) {
+    // After the end, another bidder can have accepted the lot for a lower price.
+    const json& settlement = object_in(lot, "settlement");
+    if (settlement.contains("price"))
+        return {say(site, "lot.soldFor"), money_in(settlement, "price")};
+    const std::string outcome = text_in(lot, "outcome");
+    if (outcome == "SOLD") return {say(site, "lot.soldFor"), money_in(lot, "price")};
+
+    const Money bid = money_in(lot, "current_bid");
+    const json& corrections = list_in(lot, "corrections");
+    const bool is_voided = std::any_of(corrections.begin(), corrections.end(), [](const json& one) {
+        return text_in(one, "kind") == "void_result";
+    });
+    if (outcome == "UNSOLD" && is_voided) return {say(site, "lot.unsold"), bid};
+    const bool has_leader = !text_in(lot, "highest_bidder").empty();
+    const std::string label =
+        has_leader ? say(site, "lot.highestBid") : say(site, "lot.startingBid");
+    if (is_true(lot, "cancelled") || outcome == "CANCELLED") {
+        return {label, bid, say(site, "lot.withdrawn")};
+    }
+    if (has_leader && outcome.empty()) return {say(site, "lot.soldFor"), bid};
+    return {label, bid, say(site, "lot.unsold")};
+}
+
+Price price_of(const Site& site, const json& lot) {
+    return is_open(lot) ? open_price(site, lot) : final_price(site, lot);
+}
+
+// The bids on a lot of several units are for one unit, and the winner takes all.
+std::int64_t units_of(const json& lot) {
+    return std::max<std::int64_t>(1, static_cast<std::int64_t>(number_in(lot, "units")));
+}
+
+Money total_of(const json& lot, const Price& price) {
+    return {price.each.units * units_of(lot)};
+}
+
+// Like "€80.00", or "6 × €100.00 = €600.00".
+std::string amount_text(const Site& site, const json& lot, const Price& price) {
+    std::string total = format_amount(site.language, total_of(lot, price), currency_of(lot));
+    if (units_of(lot) == 1) return total;
+    return std::to_string(units_of(lot)) + " × " +
+           format_amount(site.language, price.each, currency_of(lot)) + " = " + total;
+}
+
+// Like "Highest bid €80.00 · Not sold".
+std::string price_line(const Site& site, const json& lot) {
+    const Price price = price_of(site, lot);
+    return joined({price.label + ' ' + amount_text(site, lot, price), price.note});
 }
 
 // ---- Markup -------------------------------------------------------------------------------------
@@ -193,7 +277,8 @@ std::string head_of(const Site& site, const Preview& preview) {
         meta("property", "og:title", preview.title) +
         meta("property", "og:description", preview.summary) + meta("property", "og:url", url);
     if (!picture.empty()) {
-        head += meta("property", "og:image", site.public_url + '/' + image_path(picture)) +
+        head += meta("property", "og:image", preview_image_url(site, picture)) +
+                meta("property", "og:image:type", "image/jpeg") +
                 meta("property", "og:image:alt", preview.title);
     }
     if (!preview.image.empty()) head += meta("property", "twitter:card", "summary_large_image");
@@ -209,7 +294,7 @@ std::string structured_data(const Site& site, const Preview& preview, const json
     thing["name"] = preview.title;
     thing["url"] = site.public_url + '/' + preview.path;
     thing["description"] = text_in(source, "description");
-    if (!preview.image.empty()) thing["image"] = site.public_url + '/' + image_path(preview.image);
+    if (!preview.image.empty()) thing["image"] = preview_image_url(site, preview.image);
     return R"(<script type="application/ld+json">)" + for_script_element(json_text(thing)) +
            "</script>\n";
 }
@@ -249,7 +334,7 @@ std::string lots_html(const Site& site, const json& sale, const json& page) {
         if (sale.is_null() && lot.contains("sale_id")) continue;
         const std::string title = joined({number_text(site, lot), text_in(lot, "name")});
         html.append("<li>").append(link("lots/" + text_in(lot, "id"), title));
-        html.append(" <span>").append(escaped(price_text(site, lot))).append("</span></li>\n");
+        html.append(" <span>").append(escaped(price_line(site, lot))).append("</span></li>\n");
     }
     return html + "</ol>\n";
 }
@@ -351,12 +436,12 @@ Document sale_document(const Site& site, const json& sale, const json& page,
 // Strangers can sell lots, so a URL in a description does not become a link.
 Document lot_document(const Site& site, const json& lot, const json& sale) {
     const std::string id = text_in(lot, "id");
-    const std::string price = price_text(site, lot);
+    const Price price = price_of(site, lot);
     const std::string description = text_in(lot, "description");
     const json& images = list_in(lot, "images");
     const Preview preview{.path = "lots/" + id,
                           .title = text_in(lot, "name"),
-                          .summary = joined({price, summary_of(description)}),
+                          .summary = joined({price_line(site, lot), summary_of(description)}),
                           .image = images.empty() ? "" : text_in(images.front(), "large"),
                           .type = "product",
                           .is_indexed = is_indexed(sale)};
@@ -368,19 +453,25 @@ Document lot_document(const Site& site, const json& lot, const json& sale) {
         "<p>" + link("sales/" + sale_id, sale_name(site, sale)) + "</p>\n" +
         (images.empty() ? "" : image(text_in(images.front(), "small"))) +
         element("p", number_text(site, lot), "label") + element("h2", preview.title) +
-        element("p", price_label(site, lot), "label") + element("p", price, "document-price") +
+        element("p", price.label, "label") +
+        element("p", amount_text(site, lot, price), "document-price") + element("p", price.note) +
         story(description, Links::as_text) + "<p>" +
         link(address, say(site, "event.openLot"), "button button-primary") + "</p>\n";
     Document document = document_of(site, preview, address, content);
+    const json total = static_cast<double>(total_of(lot, price).units) / Money::units_per_whole;
     const json offer{{"@type", "Offer"},
-                     {"price", price_of(lot)},
+                     {"price", total},
                      {"priceCurrency", currency_of(lot)},
                      {"availability",
                       is_open(lot) ? "https://schema.org/InStock" : "https://schema.org/SoldOut"}};
-    document.head += meta("property", "product:price:amount", json_text(price_of(lot))) +
+    document.head += meta("property", "product:price:amount", json_text(total)) +
                      meta("property", "product:price:currency", currency_of(lot)) +
                      structured_data(site, preview, lot, {{"@type", "Product"}, {"offers", offer}});
     return document;
+}
+
+Document unavailable_document(const Site& site, int status) {
+    return {.status = status, .title = escaped(house_name(site)), .root = "../"};
 }
 
 Document missing_lot_document(const Site& site) {

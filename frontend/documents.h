@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
@@ -26,6 +27,7 @@ struct Site {
     const std::string& language;
     const std::string& public_url;
     const nlohmann::json& house;  // null if the gateway has not answered
+    std::int64_t unix_us = 0;     // the present time, on which falling prices depend
 };
 
 Document front_document(const Site& site);
@@ -38,6 +40,8 @@ Document sale_document(const Site& site, const nlohmann::json& sale, const nlohm
                        const std::string& after);
 // `sale` is null if the lot has none.
 Document lot_document(const Site& site, const nlohmann::json& lot, const nlohmann::json& sale);
+// For the address of a lot or a sale that could not be read. The page's script keeps trying.
+Document unavailable_document(const Site& site, int status);
 Document missing_lot_document(const Site& site);
 Document missing_sale_document(const Site& site);
 

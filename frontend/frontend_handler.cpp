@@ -91,12 +91,14 @@ std::shared_ptr<const Dashboard> dashboard_in(const std::filesystem::path& direc
 
 FrontendHandler::FrontendHandler(ServiceClient& gateway,
                                  const std::filesystem::path& static_directory,
-                                 std::string public_url, const Scheduler* clock)
+                                 std::string public_url, const Scheduler* clock,
+                                 PublicPages::WallClock wall_clock)
     : JSONRequestHandler("frontend"),
       gateway_(gateway),
       clock_(clock),
       dashboard_(dashboard_in(static_directory)),
-      pages_(std::make_unique<PublicPages>(gateway, *dashboard_, std::move(public_url))) {}
+      pages_(std::make_unique<PublicPages>(gateway, *dashboard_, std::move(public_url),
+                                           std::move(wall_clock))) {}
 
 void FrontendHandler::handle_unmatched(const JSONRequest& request, const Responder& respond) const {
     const auto path = request.path();

@@ -20,8 +20,10 @@ class FrontendHandler : public JSONRequestHandler {
     // An empty `static_directory` means the files in the executable. Throws std::runtime_error when
     // the directory has no dashboard. `public_url` is the dashboard's, without a slash at its end.
     // Without a `clock`, which is borrowed, traces have no entry for the frontend.
+    // Without a `wall_clock`, public pages show a falling price at its start.
     FrontendHandler(ServiceClient& gateway, const std::filesystem::path& static_directory,
-                    std::string public_url, const Scheduler* clock = nullptr);
+                    std::string public_url, const Scheduler* clock = nullptr,
+                    PublicPages::WallClock wall_clock = {});
 
   private:
     void handle_unmatched(const JSONRequest& request, const Responder& respond) const override;

@@ -78,8 +78,12 @@ struct PublicPages::Sitemap {
     }
 };
 
-PublicPages::PublicPages(ServiceClient& gateway, const Dashboard& dashboard, std::string public_url)
-    : gateway_(gateway), dashboard_(dashboard), public_url_(std::move(public_url)) {}
+PublicPages::PublicPages(ServiceClient& gateway, const Dashboard& dashboard, std::string public_url,
+                         WallClock wall_clock)
+    : gateway_(gateway),
+      dashboard_(dashboard),
+      public_url_(std::move(public_url)),
+      wall_clock_(std::move(wall_clock)) {}
 
 bool PublicPages::has(std::string_view path) const {
     if (is_front(path)) return dashboard_.has_places();
@@ -207,15 +211,29 @@ void PublicPages::add_lots(const Shared& visit, const std::shared_ptr<Sitemap>& 
 }
 
 void PublicPages::read(const Shared& visit, std::string target, UseAnswer then) {
-    const auto use = [visit, then = std::move(then)](ServiceResult result) {
-        if (!result.ok()) return visit->respond(as_page(answer_for_failure(result.failure)));
+    const auto use = [this, visit, then = std::move(then)](ServiceResult result) {
+        if (!result.ok()) return fail(visit, answer_for_failure(result.failure));
         if (result.response.status == 404) return then(nullptr);
         const json found = object_or_null(result.response.body);
         if (result.response.status == 200 && found.is_object()) return then(found);
-        visit->respond(as_page(std::move(result.response)));
+        fail(visit, std::move(result.response));
     };
     gateway_.send(question_for(visit->request, std::move(target), limits::gateway_timeout_ms),
                   lifetime_.guard(use));
+}
+
+// The address bar keeps the address of a lot or a sale. A guest who reloads it during an outage
+// gets the dashboard, which reconnects by itself.
+void PublicPages::fail(const Shared& visit, Response failure) {
+    const std::string_view path = visit->request.path();
+    const bool is_kept = !id_in(path, "/lots/").empty() || !id_in(path, "/sales/").empty();
+    const std::string accepted(visit->request.header("Accept").value_or(""));
+    if (!is_kept || accepted.find("text/html") == std::string::npos) {
+        return visit->respond(as_page(std::move(failure)));
+    }
+    answer(visit, [status = failure.status](const Site& site) {
+        return unavailable_document(site, status);
+    });
 }
 
 void PublicPages::read_house(const Shared& visit, std::function<void(const std::string&)> then) {
@@ -230,7 +248,8 @@ void PublicPages::answer(const Shared& visit, Write write) {
     read_house(visit, [this, visit, write = std::move(write)](const std::string& house) {
         const json profile = object_or_null(house);
         const std::string language = language_of(*visit, text_in(profile, "language"));
-        const Document document = write({dashboard_, language, public_url_, profile});
+        const Document document =
+            write({dashboard_, language, public_url_, profile, wall_clock_ ? wall_clock_() : 0});
         Dashboard::Page page = dashboard_.page(language, profile, document);
         Response response = text_response("text/html; charset=utf-8", std::move(page.html));
         response.status = document.status;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -20,8 +21,11 @@ namespace gavel::frontend {
 // other, so that no turn of the loop is long. Loop thread only; borrows its parts.
 class PublicPages {
   public:
+    using WallClock = std::function<std::int64_t()>;  // returns Unix time in microseconds
+
     // `public_url` is the dashboard's, without a slash at its end.
-    PublicPages(ServiceClient& gateway, const Dashboard& dashboard, std::string public_url);
+    PublicPages(ServiceClient& gateway, const Dashboard& dashboard, std::string public_url,
+                WallClock wall_clock);
 
     bool has(std::string_view path) const;
     // REQUIRES: it has() the path, and the request is a read
@@ -44,6 +48,7 @@ class PublicPages {
 
     // After a failure it answers the visit, and does not call `then`.
     void read(const Shared& visit, std::string target, UseAnswer then);
+    void fail(const Shared& visit, Response failure);
     // Passes "" after a failure, so that the page is still served, without the house's profile.
     void read_house(const Shared& visit, std::function<void(const std::string&)> then);
     void answer(const Shared& visit, Write write);
@@ -52,6 +57,7 @@ class PublicPages {
     ServiceClient& gateway_;
     const Dashboard& dashboard_;
     const std::string public_url_;
+    const WallClock wall_clock_;
 
     // Every guest in a hall loads the front page, so it is cached until the house's profile
     // changes.

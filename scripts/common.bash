@@ -13,7 +13,7 @@ build_packages=("${compiler_packages[@]}" ccache:ccache cmake:cmake ninja:ninja-
     libcpp-httplib-dev nlohmann-json3-dev libspdlog-dev libsqlite3-dev libssl-dev libqrencode-dev
     libcctz-dev tzdata libcurl4-openssl-dev libdeflate-dev libpq-dev libutf8proc-dev libzstd-dev zlib1g-dev
     libicu-dev libarchive-dev esbuild cmark-gfm prometheus-cpp-dev libgoogle-perftools-dev
-    ca-certificates python3:python3)
+    libwebp-dev libturbojpeg0-dev ca-certificates python3:python3)
 # Gavel builds without these, so it is no error if apt does not have them.
 optional_packages=(libgoogle-perftools-dev)
 run_packages=(restic:restic)  # for the off-site copy; Gavel runs without it until one is set up

@@ -54,7 +54,8 @@ list(TRANSFORM listed_services PREPEND gavel_)
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway docs/*)
 gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/accounts gateway/stream
   gateway/health
-  LINKS gavel_contract gavel_documentation PkgConfig::qrencode)
+  LINKS gavel_contract gavel_documentation PkgConfig::qrencode PkgConfig::webp
+        PkgConfig::turbojpeg)
 
 # Only these four libraries put folders together.
 gavel_library(gavel_backup LIGHT FOLDER backup backup/origin backup/release_0_1

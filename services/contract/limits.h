@@ -390,6 +390,9 @@ inline constexpr std::size_t auctions_compared_at_once = 1'000;  // in a turn of
 // In a gateway. Of the images that it has, those are dropped that were not asked for longest.
 inline constexpr std::size_t image_cache_bytes = 64 * 1024 * 1024;
 inline constexpr std::int64_t image_cache_us = 10 * 1'000'000;  // then it asks for a removal
+// The JPEG that a gateway makes of an image, for the preview of a link.
+inline constexpr int preview_image_pixels = 1'200;        // on each side; a larger one is scaled
+inline constexpr std::size_t max_image_conversions = 16;  // waiting in a gateway; more: 503
 
 // ---- People's records -----------------------------------------------------------------------
 inline constexpr std::size_t max_record_of_person_bytes = 64 * 1024;  // a longer one: 409

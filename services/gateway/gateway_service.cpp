@@ -46,7 +46,8 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       accounts_({host, clients.auctions, clients.accounts, writes_, lookup_, operator_link_,
                  clients.access, clients.public_url, &setup_sessions_}),
       credentials_({host, clients.auctions, writes_, lookup_, clients.public_url}),
-      images_(loop_, clients.auctions, writes_),
+      converter_(host.make_thread("jpeg", {.background = true})),
+      images_(loop_, clients.auctions, writes_, *converter_),
       activity_(host, view_, hub_),
       settlement_(loop_, clients.auctions, accounts_, clients.accounts),
       relay_(

@@ -120,6 +120,7 @@ class GatewayService : public JSONRequestHandler {
     SetupSessions setup_sessions_;
     AccountsAPI accounts_;
     CredentialsAPI credentials_;
+    const std::unique_ptr<Executor> converter_;  // a thread that converts images
     ImagesAPI images_;
     Activity activity_;
     SettlementAPI settlement_;

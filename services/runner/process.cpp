@@ -339,8 +339,9 @@ void Process::make_gateway() {
 
 void Process::make_frontend() {
     auto& gateway = client_for(gateway_.get(), settings_.gateway_url);
-    frontend_ = std::make_unique<frontend::FrontendHandler>(gateway, settings_.static_dir,
-                                                            settings_.public_url, &loop_);
+    frontend_ = std::make_unique<frontend::FrontendHandler>(
+        gateway, settings_.static_dir, settings_.public_url, &loop_,
+        [this] { return host_.wall_clock_us(); });
     listen_to_clients(*frontend_, settings_.frontend_port, report_nothing);
 }
 

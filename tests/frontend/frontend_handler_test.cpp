@@ -185,6 +185,7 @@ TEST_CASE("a lot's link answers with Open Graph data in which markup is text") {
     CHECK(frontend.gateway.last().target == "/api/auctions/12?bids=0");
     frontend.gateway.answer(200, R"({"auction":{"id":"12","name":"<b>\"Jug\" & 'lid'</b>",
         "description":"\"><script>","current_bid":62.5,"currency":"GBP",
+        "status":"OPEN","highest_bidder":"ann",
         "images":[{"large":"abc","small":"def"}]}})");
     frontend.gateway.fail(ServiceFailure::timed_out);  // the house
     CHECK(page->status() == 200);
@@ -193,15 +194,25 @@ TEST_CASE("a lot's link answers with Open Graph data in which markup is text") {
     const std::string name = "&lt;b&gt;&quot;Jug&quot; &amp; &#39;lid&#39;&lt;/b&gt;";
     for (const std::string& part :
          {"<title>" + name + " – Gavel</title>", "\"og:title\" content=\"" + name + "\"",
-          std::string(R"("og:description" content="£62.50 · &quot;&gt;&lt;script&gt;")"),
+          std::string(
+              R"("og:description" content="Highest bid £62.50 · &quot;&gt;&lt;script&gt;")"),
           std::string(R"("og:url" content="https://x.example/gavel/lots/12")"),
-          std::string(R"("og:image" content="https://x.example/gavel/api/images/abc")"),
+          std::string(R"("og:image" content="https://x.example/gavel/api/images/abc?format=jpeg")"),
           std::string(R"("product:price:amount" content="62.5")"),
           std::string(R"("product:price:currency" content="GBP")"),
           std::string(R"(<base href="../")"), std::string(R"( href="#/auctions/12">)")}) {
         CAPTURE(part);
         CHECK(page->body().find(part) != std::string::npos);
     }
+}
+
+TEST_CASE("a browser gets the dashboard at a lot's address while the gateway is away") {
+    Frontend frontend;
+    const auto page = ask(frontend.handler, "GET", "/lots/9", "", {{"Accept", "text/html,*/*"}});
+    frontend.gateway.fail(ServiceFailure::unreachable);
+    frontend.gateway.fail(ServiceFailure::unreachable);  // the house
+    CHECK(page->status() == 502);
+    CHECK(page->body().find(R"(<base href="../")") != std::string::npos);
 }
 
 TEST_CASE("the link of an unknown lot is 404 with a link to all lots") {

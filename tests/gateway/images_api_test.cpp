@@ -8,6 +8,7 @@
 
 #include "tests/gateway/feed.h"
 #include "tests/support/fake_service_client.h"
+#include "tests/support/manual_executor.h"
 #include "tests/support/manual_scheduler.h"
 #include "tests/support/recording_sink.h"
 
@@ -21,12 +22,14 @@ struct Images {
     AuctionsView view{scheduler};
     testing::FakeServiceClient auctions;
     WritePath writes{auctions, auctions, view, {}};
-    ImagesAPI api{scheduler, auctions, writes};
+    testing::ManualExecutor converter;
+    ImagesAPI api{scheduler, auctions, writes, converter};
 
-    std::shared_ptr<Response> ask(const std::string& method, const std::string& name = hash) {
+    std::shared_ptr<Response> ask(const std::string& method, const std::string& name = hash,
+                                  const std::string& query = "") {
         auto answer = std::make_shared<Response>();
         answer->status = 0;
-        JSONRequest request(method, "/api/images/" + name);
+        JSONRequest request(method, "/api/images/" + name + query);
         request.set_path_parameters({{"sha256", name}});
         const Responder respond([answer](Response response) { *answer = std::move(response); });
         method == "DELETE" ? api.remove(request, respond) : api.read(request, respond);
@@ -55,6 +58,29 @@ TEST_CASE("requests for one image cause one request to the auction service") {
         CHECK(answer->headers.find("X-Content-Type-Options") == "nosniff");
     }
     CHECK(images.auctions.requests().size() == 1);
+}
+
+TEST_CASE("an image is converted to JPEG once, and only so many conversions wait") {
+    Images images;
+    const auto ask_jpeg = [&images](std::size_t number) {
+        std::string name = std::to_string(number);
+        name.resize(hash.size(), 'a');
+        auto answer = images.ask("GET", name, "?format=jpeg");
+        if (images.auctions.waiting() > 0) {
+            images.auctions.answer(200, "damaged", {{"Content-Type", "image/webp"}});
+        }
+        return answer;
+    };
+    const auto first = ask_jpeg(0);
+    for (std::size_t number = 0; number < limits::max_image_conversions; ++number) ask_jpeg(number);
+    CHECK(images.converter.queued() == limits::max_image_conversions);
+    CHECK(ask_jpeg(limits::max_image_conversions)->status == 503);
+
+    images.converter.run_all();
+    images.scheduler.advance_ms(1);
+    CHECK(first->status == 409);
+    CHECK(ask_jpeg(0)->status == 409);
+    CHECK(images.converter.queued() == 0);
 }
 
 TEST_CASE("a removal at another gateway is noticed, and a failure of the auction service is not") {

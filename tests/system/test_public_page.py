@@ -129,7 +129,8 @@ class Crawlers(PublicTest):
         page = self.page(f"/sales/{self.gala}")
         self.assert_has(page.meta, **{
             "og:title": "Gala", "og:site_name": "Hill School",
-            "og:url": f"{SITE}/sales/{self.gala}", "og:image": f"{SITE}/api/images/{cover}"})
+            "og:url": f"{SITE}/sales/{self.gala}",
+            "og:image": f"{SITE}/api/images/{cover}?format=jpeg"})
         self.assertRegex(page.meta["og:description"], r"^01\.07\.2031, 19:00 · The hall · A story")
         self.assert_has(page.data[0], **{"@type": "Event", "name": "Gala",
                                          "startDate": "2031-07-01T19:00:00+01:00"})

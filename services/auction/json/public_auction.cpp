@@ -1,5 +1,7 @@
 #include "services/auction/json/public_auction.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -101,6 +103,42 @@ void append_corrections(std::string& out, const Auction& auction, const PublicCl
     out += ']';
 }
 
+// Removes from `standing` the bids that the correction has voided. `lead` is the entry that the
+// correction has added to the list of bids. Only public values decide, so that the number of bids
+// does not show whether a bidder has raised a maximum.
+void remove_voided(std::vector<Bid>& standing, const Correction& voiding, const Bid& lead) {
+    const bool still_leads = lead.bidder == voiding.bidder;
+    // The latest offer is the last bid that the bidder placed, and the automatic ones after it.
+    const auto placed = std::find_if(standing.rbegin(), standing.rend(), [&](const Bid& bid) {
+        return bid.bidder == voiding.bidder && !bid.automatic;
+    });
+    const bool is_all = voiding.all || placed == standing.rend();
+    const auto first = is_all ? standing.begin() : std::prev(placed.base());
+    const auto is_voided = [&](const Bid& bid) {
+        return bid.bidder == voiding.bidder && (!still_leads || bid.amount > lead.amount);
+    };
+    standing.erase(std::remove_if(first, standing.end(), is_voided), standing.end());
+    // These were answers to a voided bid.
+    std::erase_if(standing,
+                  [&](const Bid& bid) { return bid.automatic && bid.amount > lead.amount; });
+}
+
+// The number of entries in the list of bids that do not count as bids because the house has voided
+// some: the voided bids, and the entry that records each correction.
+std::size_t uncounted_bids(const Auction& auction) {
+    std::vector<Bid> standing;
+    std::size_t read = 0;
+    auto next = auction.bids.begin();
+    for (const Correction& one : auction.corrections) {
+        if (one.kind != CorrectionKind::void_bid || one.bid_number >= auction.bids.size()) continue;
+        for (; read <= one.bid_number; ++read, ++next) {
+            if (read < one.bid_number) standing.push_back(*next);
+        }
+        remove_voided(standing, one, auction.bids[one.bid_number]);
+    }
+    return read - standing.size();
+}
+
 // "$60.0" as in the history's bids, but "EUR 60.0" for a lot in another currency.
 std::string summary_amount(const Auction& auction, Money amount) {
     const std::optional<Currency> currency = auction.rules_or_plain().currency;
@@ -129,8 +167,11 @@ std::string public_details(const Auction& auction, const PublicClock& clock) {
         members.text("lot_number", auction.place->lot_number);
         if (auction.place->is_discarded) members.flag("discarded", true);
     }
-    if (!auction.corrections.empty())
+    if (!auction.corrections.empty()) {
         append_corrections(members.begin("corrections"), auction, clock);
+        const auto uncounted = static_cast<std::uint32_t>(uncounted_bids(auction));
+        if (uncounted != 0) members.number("uncounted_bids", uncounted);
+    }
     if (auction.details) append_details(members, *auction.details);
     return out;
 }
