@@ -9,7 +9,9 @@ import { localSeconds, serverClock } from './connection/server_clock.js';
 import { UpdateStream } from './connection/stream.js';
 import { CLOCK_FIRST_MS, CLOCK_MEASURED_MS, EARLY_NOTICES_KEPT, TICK_MS } from './limits.js';
 import { setText } from './parts/element.js';
-import { addressIn, replaceHash } from './parts/router.js';
+import {
+  addressIn, followPublicAddresses, hashAt, replaceHash, showAddress,
+} from './parts/router.js';
 import { parseEventId } from './state/auction.js';
 import { House } from './state/house.js';
 import { Identity } from './state/identity.js';
@@ -93,21 +95,23 @@ function requestDraw() {
 function draw() {
   // What the server has written stays until the page can show the same.
   if (store.loaded) document.getElementById('document')?.remove();
-  scope.update(addressIn(location.hash).path, !list.root.hidden || !eventPage.root.hidden);
+  scope.update(addressIn(hashAt()).path, !list.root.hidden || !eventPage.root.hidden);
   const changes = store.takeChanges();
   if (redrawAll) changes.all = true;
   redrawAll = false;
   views.draw(changes);
   const outbid = masthead.draw(store.auction(views.auctionId), views.section);
-  setText(document.querySelector('title'),
-    texts.shell.title({ outbid, view: views.title, house: house.name }));
+  if (views.title !== null) {
+    setText(document.querySelector('title'),
+      texts.shell.title({ outbid, view: views.title, house: house.name }));
+  }
   if (store.loaded && !deferredRequested) loadDeferred();
   deferred?.followScreen();
 }
 
 function lotsOnScreen() {
   const { auctionId } = views;
-  const isLotPage = auctionId !== null && addressIn(location.hash).path[0] === 'auctions';
+  const isLotPage = auctionId !== null && addressIn(hashAt()).path[0] === 'auctions';
   return isLotPage ? { ids: [auctionId], dependsOnAll: false } : eventPage.screen ?? list.screen;
 }
 
@@ -136,10 +140,11 @@ function loadDeferred() {
 async function openAddress(event) {
   // The address has changed just before the page started, which has opened and shortened it.
   if (event !== undefined && event.newURL !== location.href && location.href === openedUrl) return;
-  const address = addressIn(location.hash);
+  const address = addressIn(hashAt());
   // First of all, this removes the secret of a sign-in link from the address bar and the browser's
   // history.
   if (address.path[0] === 'in') replaceHash('#/in');
+  showAddress();
   openedUrl = location.href;
   await views.open(address, event?.oldURL);
   masthead.open(views.section); // of another address, if the user has gone on meanwhile
@@ -161,6 +166,7 @@ document.getElementById('skip').addEventListener('click', (event) => {
   document.getElementById('main').focus();
 });
 
+followPublicAddresses();
 addEventListener('hashchange', openAddress);
 setInterval(() => {
   if (document.hidden) return;

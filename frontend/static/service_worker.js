@@ -20,8 +20,8 @@ function show(event) {
  */
 function isDashboard({ url }) {
   const { origin, pathname, hash } = new URL(url);
-  return origin + pathname.replace(/index\.html$/, '') === worker.registration.scope
-    && !hash.startsWith('#/screen');
+  const folder = pathname.replace(/(index\.html|(lots|sales)\/\d+)$/, '');
+  return origin + folder === worker.registration.scope && !hash.startsWith('#/screen');
 }
 
 /** @param {string} path the part of the address after "#/" */

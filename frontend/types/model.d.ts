@@ -30,7 +30,7 @@ interface Changes {
 /** The result of readAuction(). A missing text is ''. */
 interface Lot extends Record<LotFieldName<'text' | 'note'>, string>, Required<Pick<Api.Auction,
   'id' | 'lot_number' | 'lot' | 'images' | 'starting_bid' | 'current_bid' | 'highest_bidder'
-  | 'duration_seconds' | 'status' | 'closing_time' | 'bid_count'>> {
+  | 'duration_seconds' | 'status' | 'closing_time' | 'bid_count' | 'uncounted_bids'>> {
   sale_id: string | null;
   /** numberKey() of `lot_number`. */
   order: string;

@@ -24,13 +24,37 @@ scenario('a shared address opens the lot with its price, description and bids',
   async (dashboard, gavel) => {
     const id = await sold(gavel, 'Shared lamp', [11, 12.5, 15]);
     await dashboard.page.goto(`${gavel.dashboardUrl}lots/${id}`);
-    await dashboard.page.waitForURL(`${gavel.dashboardUrl}#/auctions/${id}`);
+    await dashboard.sale.waitFor();
     await expectText(dashboard.page.getByRole('heading', { level: 2 }).first(), 'Shared lamp');
     await expectText(dashboard.sale, /Highest bid\s+\$15\.00\s+by ann · 3 bids/);
     await expectText(dashboard.page.locator('.lot-description'), 'With a past.');
     await expectText(dashboard.bids,
       /^ann[\s\S]*\$15\.00\s+bo[\s\S]*\$12\.50\s+ann[\s\S]*\$11\.00$/);
     assert.match(await dashboard.page.title(), /^Shared lamp – Gavel$/);
+    assert.equal(dashboard.page.url(), `${gavel.dashboardUrl}lots/${id}`);
+  });
+
+scenario('a lot that a guest opens shows its public address, and no step loads the page again',
+  async (dashboard, gavel) => {
+    const { page } = dashboard;
+    const id = await sold(gavel, 'Found lamp', [11]);
+    const expectPlace = async (address, title) => {
+      await eventually(async () => assert.deepEqual([page.url(), await page.title()],
+        [gavel.dashboardUrl + address, `${title} – Gavel`]));
+      assert.ok(await page.evaluate(() => globalThis.isSameDocument));
+    };
+    await dashboard.go('#/auctions');
+    await page.evaluate(() => { globalThis.isSameDocument = true; });
+    await dashboard.card('Found lamp').getByRole('link').click();
+    await expectPlace(`lots/${id}`, 'Found lamp');
+    await page.getByRole('link', { name: 'My lots' }).click();
+    await expectPlace('#/mine', 'My lots');
+    await page.goBack();
+    await expectPlace(`lots/${id}`, 'Found lamp');
+    await page.locator('a.back:visible').click();
+    await expectPlace('#/auctions', 'Lots');
+    await page.goForward();
+    await expectPlace(`lots/${id}`, 'Found lamp');
   });
 
 scenario('price, bids and chart update live', async (dashboard, gavel) => {
@@ -113,7 +137,7 @@ scenario('automatic bids are folded, except the one that made the price', async 
 scenario('closing asks for confirmation and names the lot and its leader',
   async (dashboard, gavel) => {
     await dashboard.sell({ name: 'Closed lamp', startingBid: '10' });
-    const id = new URL(dashboard.page.url()).hash.split('/').pop();
+    const id = dashboard.page.url().split('/').pop();
     await gavel.placeBid(id, 'ann', 11);
     const button = dashboard.sale.getByRole('button', { name: 'Close the lot' });
     await button.click();

@@ -104,11 +104,12 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
     const storyOf = ({ page }) => page.locator('.story:visible').evaluate((node) => (
       node.innerHTML.replaceAll(' target="_blank"', '')));
     const crawler = await stranger(step, url, { javaScriptEnabled: false });
-    await expectText(crawler.page.locator('#document'), /Gala.*Great Hall.*Old atlases\s+€20\.00/s);
+    await expectText(crawler.page.locator('#document'), /Gala.*Great Hall.*Old atlases\s+Starting bid €20\.00/s);
     const visitor = await stranger(step, url);
     await expectText(tabsOf(visitor), 'Event\nLots\nGive');
     await expectCount(visitor.cards, 4);
-    assert.equal(visitor.page.url(), `${room.server.dashboardUrl}#/sales/${id}/event`);
+    assert.deepEqual([visitor.page.url(), await visitor.page.title()],
+      [url, await crawler.page.title()]);
     await expectCount(visitor.page.locator('.story:visible a'), 3);
     assert.equal(await storyOf(visitor), await storyOf(crawler));
     await inspect(visitor, 'event');

@@ -170,11 +170,18 @@ scenario('a guest whose bid is voided is not told that she was outbid', async (d
   await expectText(dashboard.standing, 'The house has voided your bid.');
   assert.equal(await dashboard.standing.getAttribute('data-standing'), 'voided'); // not red
   assert.doesNotMatch(await dashboard.page.locator('main').innerText(), /Your bid of \$150/);
+  await expectText(dashboard.leader, /· 1 bid$/);
+  await dashboard.go('#/mine');
+  await dashboard.page.reload();
+  await expectText(dashboard.page.locator('[data-kind="voided"]'), /Hamper.*Bid voided/s);
+  await expectCount(dashboard.page.locator('.nav-count:visible'), 0);
 
+  await dashboard.go(`#/auctions/${id}`);
   await dashboard.typeBid('30');
   await expectText(dashboard.price, '$30.00');
   await bidByRival(40);
   await expectText(dashboard.standing, /^Outbid/);
+  await expectText(dashboard.leader, /· 3 bids$/);
 });
 
 scenario('a lot shows each correction, and its bidder gets a notice', async (dashboard) => {

@@ -7,6 +7,9 @@ import './texts.mjs';
 import { costOf } from '../../frontend/static/state/fees.js';
 import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
+import {
+  chooseMethod, chooseOnLine, openBill, PAY, switchOff, typeAmount,
+} from './checkout_page.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
 import { GavelProcess } from './gavel_process.mjs';
 import { scenarios } from './scenarios.mjs';
@@ -98,11 +101,7 @@ async function expectUsable(dashboard, what) {
 const expectFocus = ({ page }, name) => eventually(async () => (
   assert.equal(await page.evaluate(() => document.activeElement.name), name)));
 
-async function find(dashboard, text) {
-  const search = shown(dashboard.page.locator('[name="party"]'));
-  await search.fill(String(text));
-  await search.press('Enter');
-}
+const find = ({ page }, text) => openBill(page, text);
 
 async function finish({ dialog }, name) {
   await press(dialog, name);
@@ -200,7 +199,7 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
   await expectText(dashboard.standing, 'You won: €33.33, €41.33 with premium and tax.');
 
   await dashboard.go('#/mine/purchases');
-  await expectText(balance(dashboard), 'To pay: €1,576.33');
+  await expectText(balance(dashboard), '€1,576.33');
   // A sale with a premium asks for donations only in a house that issues gift receipts.
   await expectCount(page.getByRole('button', { name: 'Add a donation' }), 0);
   const profile = await operator.request('GET', '/api/house');
@@ -224,7 +223,7 @@ scenario('a guest sees the cost before bidding, and then the invoice', async (da
     /Preliminary bill .* Balance €1,601\.33 Pay within a week\. Key for bid receipts: [\da-f ]{39}$/);
 }, { viewport: PHONE });
 
-scenario('five keyboard actions take a payment, hand over the lots and print', async (
+scenario('the keyboard alone takes a payment, hands over the lots and prints', async (
   dashboard) => {
   const { keyboard } = dashboard.page;
   await signIn(dashboard, 'clerk', '#/operators/checkout');
@@ -236,10 +235,10 @@ scenario('five keyboard actions take a payment, hand over the lots and print', a
   await expectFocus(dashboard, 'party');
   await keyboard.type(String(ann.number));
   await keyboard.press('Enter');
-  await expectFocus(dashboard, 'amount');
-  await expectText(balance(dashboard), 'Owes €1,601.33');
+  await dashboard.page.locator(`${PAY}:focus`).waitFor();
+  await expectText(balance(dashboard), 'To pay €1,601.33');
   await expectUsable(dashboard, 'checkout');
-  for (const key of ['Tab', 'ArrowDown', 'Enter']) await keyboard.press(key);
+  for (const key of ['Shift+Tab', 'Shift+Tab', 'ArrowDown', 'Enter']) await keyboard.press(key);
   await expectText(status(dashboard),
     `Recorded that Ann Lee #${ann.number} has paid €1,601.33 at your card terminal.`);
   await expectFocus(dashboard, 'party');
@@ -270,15 +269,15 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   await field(dialog, 'Amount').fill('10');
   await field(dialog, 'Tax rate in %').fill('20');
   await finish(dashboard, 'Save');
-  await expectText(balance(dashboard), 'Owes €143.00');
-  await field(page, 'Exempt from tax').check();
+  await expectText(balance(dashboard), 'To pay €143.00');
+  await dashboard.chooseMore('Exempt from tax');
   await finish(dashboard, 'Save');
-  await expectText(balance(dashboard), 'Owes €130.00');
-  await field(page, 'Exempt from tax').uncheck();
-  await expectText(balance(dashboard), 'Owes €143.00');
-  await press(page, 'Remove: Shipping');
-  await expectText(balance(dashboard), 'Owes €131.00');
-  await press(page, 'Show payment codes');
+  await expectText(balance(dashboard), 'To pay €130.00');
+  await dashboard.chooseMore('End the exemption from tax');
+  await expectText(balance(dashboard), 'To pay €143.00');
+  await chooseOnLine(page, 'Shipping', 'Remove');
+  await expectText(balance(dashboard), 'To pay €131.00');
+  await dashboard.chooseMore('Show payment codes');
   await expectCount(dialog.getByRole('img'), 2);
   await finish(dashboard, 'Close');
 
@@ -286,27 +285,27 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
     await signIn(other, 'clerk', '#/operators/checkout');
     await find(other, bob.number);
     for (const clerk of [other, dashboard]) {
-      await field(clerk.page, 'Issue and print the invoice').uncheck();
-      await field(clerk.page, 'Amount').fill('50.00');
+      await switchOff(clerk.page, 'prints');
+      await typeAmount(clerk.page, '50.00');
     }
-    await press(other.page, 'Take €50.00');
-    await expectText(balance(other), 'Owes €81.00');
+    await press(other.page, 'Take €50.00 in cash');
+    await expectText(balance(other), 'To pay €81.00');
   });
   // Also after the page has shown the other payment.
-  await expectText(balance(dashboard), 'Owes €81.00');
-  await press(page, 'Take €50.00');
+  await expectText(balance(dashboard), 'To pay €81.00');
+  await press(page, 'Take €50.00 in cash');
   await expectText(status(dashboard), /^Nothing was recorded: .* The balance is now €81\.00\.$/);
   assert.deepEqual(await paymentsOf(bob), ['50 cash']);
   assert.equal((await invoiceOf(bob)).lines[0].collected_at, undefined);
 
-  await press(page, 'Refund');
+  await dashboard.chooseMore('Refund');
   await field(dialog, 'Amount').fill('60');
   await field(dialog, 'Is the price reduced too?').selectOption('no');
   await press(dialog, 'Record');
   await expectText(dashboard.problemOf(dialog), 'The amount is more than was paid.');
   await field(dialog, 'Amount').fill('10');
   await finish(dashboard, 'Record');
-  await expectText(balance(dashboard), 'Owes €91.00');
+  await expectText(balance(dashboard), 'To pay €91.00');
   await dashboard.go('#/operators/settlement');
   await expectCount(page.getByRole('link', { name: 'Not paid yet' }), 1);
   const mark = page.waitForRequest((request) => request.method() === 'POST');
@@ -316,65 +315,65 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   await expectCount(page.getByRole('button', { name: /^Print|^Mark as paid/ }), 0);
   await expectUsable(dashboard, 'collection');
   await page.getByRole('link', { name: 'Not paid yet' }).click();
-  await expectText(balance(dashboard), 'Owes €91.00');
+  await expectText(balance(dashboard), 'To pay €91.00');
 });
 
 scenario('a credit note, refund and payout leave a report without open balances', async (
   dashboard) => {
   const { page, dialog } = dashboard;
   const follow = (name) => shown(page.getByRole('link', { name, exact: true })).click();
-  const csv = async () => (
-    await dashboard.download(shown(page.getByRole('button', { name: 'Download CSV' })))).text;
+  const csv = async () => (await dashboard.downloadFromMenu('The report (CSV)')).text;
   await operator.request('POST', `/api/auctions/${lots.Jug.id}/corrections`,
     { kind: 'void_result', reason: 'item_problem' });
   await signIn(dashboard, 'operator', '#/operators/report');
-  await expectText(shown(page.locator('.headline')),
+  await expectText(shown(page.locator('.report-balance > p')),
     'Open balances: 3. Invoices not issued yet: 2.');
   assert.match(await csv(), new RegExp(`,-41\\.33,{6}\r\n'=Bob Lee #${bob.number},91,{6}\r\n`));
   await expectUsable(dashboard, 'report');
 
   await follow('Checkout');
-  await press(page, 'Issue all invoices');
+  await dashboard.chooseMore('Issue all invoices');
   await finish(dashboard, 'Issue');
   await expectText(main(dashboard), /Documents issued: 2\./);
   await press(page, `Ann Lee #${ann.number}`);
-  await press(page, 'Pay out €41.33');
+  await press(page, 'Pay out €41.33 in cash');
   await expectPrinted(dashboard,
     /Credit note 2 .* Total -€41\.33 .* Refunded .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);
-  await press(page, `=Bob Lee #${bob.number}`);
+  await find(dashboard, '=bob');
   // The answer is lost twice, and the clerk presses again.
   await page.route('**/payments', (route) => route.fetch().then(() => route.abort()), { times: 2 });
   const lost = page.waitForEvent('requestfailed', (request) => request.method() === 'POST');
-  await press(page, 'Take €91.00');
+  await press(page, 'Take €91.00 in cash');
   await lost;
   await expectCount(page.locator('.party-panel[aria-busy="true"]'), 0);
-  await press(page, 'Take €91.00');
+  await press(page, 'Take €91.00 in cash');
   await expectPrinted(dashboard,
     /Invoice 3 .* Tax of 7% on €100\.00 €7\.00 .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);
   assert.deepEqual(await paymentsOf(bob), ['50 cash', '-10 cash', '91 cash']);
-  await press(page, 'Print all');
+  await dashboard.chooseMore('Print all');
   await expectPrinted(dashboard, /Invoice 1 Item/, /Credit note 2 Amends: Invoice 1/,
     /Invoice 3 Item/);
 
   await follow('Consignors');
   await press(page, `Cora #${cora.number}`);
-  for (const [percent, owed] of [['0', 'Gets €1,247.60'], ['', 'Gets €1,097.60']]) {
-    await press(page, 'Own fees');
+  for (const [percent, owed] of [['0', 'To pay out €1,247.60'], ['', 'To pay out €1,097.60']]) {
+    await dashboard.chooseMore('Own fees');
     await field(dialog, 'Consignor’s commission in %').fill(percent);
     await finish(dashboard, 'Save');
     await expectText(balance(dashboard), owed);
   }
   await expectUsable(dashboard, 'consignors');
-  await field(page, 'Method').selectOption('Transfer');
-  await press(page, 'Pay out €1,097.60');
+  await chooseMethod(page, 'transfer');
+  await press(page, 'Pay out €1,097.60 by transfer');
   await expectPrinted(dashboard,
     /statement S1 .* -€127\.00 .* -€25\.40 Total €1,097\.60 .* Rug Not sold .* Balance €0\.00$/);
 
   await follow('Report');
-  await expectText(shown(page.locator('.headline')), 'No open balances.');
+  await expectText(shown(page.locator('.report-balance > p')), 'No open balances.');
   assert.match(await csv(), /\r\n20%,384\.5,76\.9,{5}\r\n.*\r\nCash,141,51\.33,0,89\.67,,,\r\n/s);
   await press(page, 'Print');
-  await expectPrinted(dashboard, /Report No open balances\. .* Cash box €89\.67/);
+  await expectPrinted(dashboard,
+    /Report €509\.50 Buyer’s .* No open balances\. .* Cash box €89\.67 .* By method and clerk/);
 
   await withAnother(dashboard, async (other) => {
     await signInAs(other, cora, 'Cora', '#/mine/purchases');
@@ -384,10 +383,9 @@ scenario('a credit note, refund and payout leave a report without open balances'
 });
 
 scenario('a German spreadsheet gets its numbers, and an auditor the report', async (dashboard) => {
-  const { page } = dashboard;
   const auditor = await operator.invite('Ada', null, 'auditor');
   await signInAs(dashboard, auditor, 'Ada', '#/operators/report');
-  const { text } = await dashboard.download(page.getByRole('button', { name: /CSV/ }));
+  const { text } = await dashboard.downloadFromMenu('Bericht (CSV)');
   assert.match(text, /^\ufeffAuktion;Spring;{6}\r\n.*\r\nBar;141;51,33;0;89,67;;;\r\n/s);
   await expectUsable(dashboard, 'German report');
 }, { live: false, contextOptions: { locale: 'de-DE', viewport: PHONE } });
@@ -411,14 +409,14 @@ scenario('a sale without fees has no word about them', async (dashboard) => {
   await press(page, 'Bid £5');
   await expectText(dashboard.standing, /You lead/);
   await operator.request('POST', `/api/sales/${sale.id}/close`, {});
-  await expectPlain('#/mine/purchases', /To pay: £5\.00/);
+  await expectPlain('#/mine/purchases', /To pay · Fair\s+£5\s/);
   await expectPlain(`#/operators/report?sale=${sale.id}`, /Open balances: 2/);
   for (const [view, name, words] of [
     ['checkout', 'operator', 'Take'], ['consignors', 'Cora', 'Pay out'],
   ]) {
     await expectPlain(`#/operators/${view}?sale=${sale.id}`, new RegExp(`${name} #\\d+\\s+£5`));
     await find(dashboard, name);
-    await press(page, `${words} £5.00`);
+    await press(page, `${words} £5.00 in cash`);
     await expectPrinted(dashboard, new RegExp(`^(?!.*(${FEE_WORDS.source})).*Cake £5\\.00`, 'i'));
     await expectPlain(`#/operators/${view}?sale=${sale.id}`, /Everything is settled/);
   }

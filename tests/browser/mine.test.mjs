@@ -1,4 +1,4 @@
-// "My lots" and "My bids": bids, wins and sales of the user, from any browser.
+// "My lots": bids, wins and sales of the user, from any browser.
 
 import assert from 'node:assert/strict';
 
@@ -9,7 +9,7 @@ const { scenario } = scenarios();
 
 const MANY = 1_050; // more than the snapshot or a page of auctions contains
 
-scenario('“My lots” and “My bids” include bids from other browsers',
+scenario('“My lots” includes bids from other browsers',
   async (dashboard, gavel) => {
     const made = {};
     for (const name of ['Outbid long ago', 'Won long ago', 'Lost long ago', 'Led', 'Not mine']) {
@@ -43,21 +43,41 @@ scenario('“My lots” and “My bids” include bids from other browsers',
     await standings();
     await expectText(dashboard.page.locator('.mine'),
       /You are outbid.*Outbid long ago.*You lead.*Led.*Yours.*Won long ago.*Lost long ago/s);
-    await dashboard.page.getByRole('link', { name: 'My bids', exact: true }).click();
+    await expectCount(dashboard.ownBids, 0);
+    await dashboard.page.getByText('Bids and bid receipts').click();
     await expectCount(dashboard.ownBids, 4);
     await expectText(dashboard.ownBids.first(), /^Led\s+Leading\s+Bid \$10\.00/);
     // Another browser bids while the page is open.
     await gavel.placeBid(made['Not mine'], 'mira', 20);
     await expectText(dashboard.ownBids.first(), /^Not mine\s+Leading\s+Bid \$20\.00/);
+    await dashboard.go('#/mine/bids');
     await dashboard.page.reload();
     await expectCount(dashboard.ownBids, 5);
+    await expectCount(dashboard.cards, 5);
     await expectText(dashboard.page.locator('.table-status'), '5 entries of mira.');
     await dashboard.bidAs('nobody');
     await expectText(dashboard.page.locator('.table-status'), 'nobody has not bid yet.');
     await expectCount(dashboard.ownBids, 0);
   }, { timeout: 90_000 });
 
-scenario('“My bids” shows older bids on request', async (dashboard, gavel) => {
+scenario('a house without accounts has the bill on the same page', async (dashboard, gavel) => {
+  const { page } = dashboard;
+  const { id } = await gavel.createAuction({ name: 'Jug', starting_bid: 5 });
+  await gavel.placeBid(id, 'una', 12);
+  await dashboard.bidAs('una');
+  await dashboard.go('#/mine');
+  await expectText(page.locator('[data-kind="leading"]'), /Jug/);
+  await gavel.closeAuction(id);
+  await expectText(page.locator('.own-paper'), /^My purchases\s+To pay: \$12\.00\s+See the bill$/);
+  await dashboard.go('#/mine/purchases');
+  await expectText(page.locator('.statement'), /Jug\s+Not paid yet\s+\$12\.00/);
+  await expectText(page.locator('.nav [aria-current]'), 'My lots');
+  await page.evaluate(() => { window.print = () => {}; });
+  await page.getByRole('button', { name: 'Print' }).click();
+  assert.match(await page.locator('.papers').textContent(), /Jug.*To pay: \$12\.00/);
+});
+
+scenario('“My lots” shows older bids on request', async (dashboard, gavel) => {
   const { id } = await gavel.createAuction({ name: 'Fought for', starting_bid: 1 });
   await gavel.placeBids(id, Array.from({ length: 120 }, (_, i) => (
     { bidder: i % 2 === 0 ? 'long' : 'other', amount: i + 2 })));

@@ -64,8 +64,11 @@ async function useDashboard(dashboard, { gavel, outside }) {
   const card = dashboard.card('Lamp');
   await dashboard.bid(card, 'ann', '7');
   await expectText(dashboard.leader, 'by ann · 1 bid');
-  await dashboard.go('#/auctions');
   const [{ id }] = await gavel.auctions();
+  await dashboard.page.reload();
+  await expectText(dashboard.standing, 'You lead at $7.');
+  assert.equal(new URL(dashboard.page.url()).pathname, `${FOLDER}lots/${id}`);
+  await dashboard.page.getByRole('link', { name: 'Lots', exact: true }).click();
   await gavel.placeBid(id, 'bob', 9);
   await expectText(card.locator('.price'), '$9.00');
 

@@ -77,7 +77,7 @@ scenario('a mailed link makes an account', async (dashboard) => {
   await button(page, 'Join').click();
   await page.getByRole('textbox', { name: 'Your name' }).fill('Ann');
   await button(page, 'Save').click();
-  await expectText(page.locator('#account'), /^Ann\s+#\d+\s+\$0\.00 left$/);
+  await expectText(page.locator('#account'), /^Ann\s+#\d+$/);
   assert.equal(await page.getByRole('textbox', { name: 'E-mail address' }).inputValue(),
     'ann@example.org');
 }, SITE);
@@ -101,7 +101,7 @@ scenario('a stranger signs up from a lot, returns, and awaits approval', async (
   await page.getByRole('textbox', { name: 'Your name' }).fill('Eve');
   await button(page, 'Save').click();
   await expectText(page.locator('.bid-box .form-hint'), /^The house must approve you/);
-  assert.equal(new URL(page.url()).hash, `#/auctions/${id}`);
+  assert.equal(new URL(page.url()).pathname, `/lots/${id}`);
 
   await operator.request('PATCH', `/api/accounts/${operator.number + 1}`, { limit: 500 });
   await page.locator('.bid-main button').waitFor({ timeout: 15_000 * SLOWNESS });
@@ -146,9 +146,9 @@ scenario('the link in a message about a lot signs in and leads to it', async (da
   await dashboard.go(link);
   await button(page, 'Join').click();
   await expectText(page.locator('#account'), /^Dora/);
-  await eventually(() => assert.equal(new URL(page.url()).hash, `#/auctions/${id}`));
+  await eventually(() => assert.equal(new URL(page.url()).pathname, `/lots/${id}`));
   await dashboard.go(link); // it was used, but leads to the lot
-  await eventually(() => assert.equal(new URL(page.url()).hash, `#/auctions/${id}`));
+  await eventually(() => assert.equal(new URL(page.url()).pathname, `/lots/${id}`));
 
   await dashboard.go(await mails.link('dora@example.org', 'unsubscribe', 'Outbid: Vase'));
   await button(page, 'Unsubscribe').click();

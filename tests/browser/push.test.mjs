@@ -190,7 +190,7 @@ test('a tap goes to a tab of the dashboard, or opens one', async () => {
   });
   const others = ['https://example.org/', `${scope}docs`, `${scope}#/screen`];
   assert.equal(await tap(others), `new ${scope}#/mine`);
-  for (const own of [`${scope}#/auctions/1`, `${scope}index.html?a=1`]) {
+  for (const own of [`${scope}#/mine`, `${scope}lots/1`, `${scope}index.html?a=1`]) {
     assert.equal(await tap([...others, own]), own);
   }
 });
@@ -290,7 +290,7 @@ scenario('the page subscribes, its worker shows a message, and signing out ends 
     }), JSON.stringify({ title, body, path }));
     assert.deepEqual([shown[0], shown[1].body, shown[1].data], [title, body, `auctions/${id}`]);
     await worker.evaluate((to) => self.openPage(to).catch(() => {}), path); // focus needs a tap
-    await page.waitForURL(`**/#/auctions/${id}`);
+    await page.waitForURL(`**/lots/${id}`);
 
     const manifest = await page.locator('link[rel=manifest]').evaluate(({ href }) => href);
     assert.equal((await (await fetch(manifest)).json()).display, 'standalone');

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import './texts.mjs';
 import { SALE_TERMS_BYTES } from '../../frontend/static/limits.js';
 import { textProblem } from '../../frontend/static/parts/lot_entries.js';
-import { readAuction, winnerOf } from '../../frontend/static/state/auction.js';
+import { countedBids, readAuction, winnerOf } from '../../frontend/static/state/auction.js';
 import { inOrder, matcher } from '../../frontend/static/state/list_order.js';
 import { LOT_FIELDS, NOTES, TEXT_FIELDS } from '../../frontend/static/state/lot_fields.js';
 import { EBAY_INCREMENTS, incrementAt } from '../../frontend/static/state/rules.js';
@@ -158,6 +158,91 @@ test('the page names the winner that the settlement names', async () => {
     assert.equal(winnerOf(readAuction(await server().auction(id))), winner?.bidder ?? '',
       `${name}, ${JSON.stringify(rules)}`);
   }
+});
+
+test('a voided bid is not counted, and neither are the automatic answers to it', async () => {
+  const bid = (bidder, amount) => ['bid', { bidder, amount }];
+  const most = (bidder, amount) => ['bid', { bidder, max_amount: amount }];
+  const voiding = (bidder, all = false) => (
+    ['corrections', { kind: 'void_bid', reason: 'other', bidder, all }]);
+  const four = [bid('ann', 10), bid('bob', 20), bid('ann', 30), bid('bob', 40)];
+  const proxy = { proxy: true, increments: 1 };
+  for (const [rules, steps, count] of [
+    [{}, [...four, voiding('bob')], 3],
+    [{}, [...four, voiding('ann')], 3],
+    [{}, [...four, voiding('bob', true)], 2],
+    [{}, [...four, voiding('bob'), voiding('bob'), bid('cy', 50)], 3],
+    [{ increments: 1 }, [bid('ann', 10), voiding('ann')], 0],
+    [proxy, [most('ann', 100), bid('bob', 50), voiding('bob')], 1],
+    [proxy, [most('ann', 100), bid('bob', 50), voiding('ann')], 1],
+    [proxy, [most('ann', 100), most('ann', 200), voiding('ann')], 1],
+  ]) {
+    const { id } = await server().createAuction({ name: 'Jug', starting_bid: 5, ...rules });
+    for (const [path, body] of steps) await post(`auctions/${id}/${path}`, body);
+    assert.equal(countedBids(readAuction(await server().auction(id))), count, JSON.stringify(steps));
+  }
+});
+
+scenario('the HTML of each kind of lot has the price of the dashboard', async (dashboard) => {
+  const bid = (bidder, amount) => ['bid', { bidder, amount }];
+  const correct = (fields) => ['corrections', { reason: 'other', ...fields }];
+  const bids = [bid('ann', 20), bid('bob', 30)];
+  const closed = [...bids, ['close']];
+  const dutch = { format: 'dutch', dutch: { floor: 4, step: 6, interval_seconds: 1 } };
+  const { id: saleId } = await saleWith([]);
+  await post(`sales/${saleId}/open`);
+  const kinds = {
+    'without bids': [{}, [], 'Starting bid $10.00'],
+    falling: [dutch, [], 'Price now $4.00'],
+    open: [{}, bids, 'Highest bid $30.00'],
+    sealed: [{ format: 'vickrey' }, bids, 'Lowest bid $10.00'],
+    'second price': [{ format: 'vickrey' }, closed, 'Sold for $20.00'],
+    sold: [{}, closed, 'Sold for $30.00'],
+    'below the reserve': [{ reserve: 100 }, closed, 'Highest bid $30.00 · Not sold'],
+    cancelled: [{}, [...bids, ['cancel']], 'Highest bid $30.00 · Withdrawn'],
+    'voided bid': [{}, [bids[0], correct({ kind: 'void_bid', bidder: 'ann' })],
+      'Starting bid $10.00'],
+    'voided result': [{}, [...closed, correct({ kind: 'void_result' })], 'Not sold $30.00'],
+    awarded: [{}, [...closed, correct({ kind: 'award', bidder: 'cy', price: 15, force: true })],
+      'Sold for $15.00'],
+    'passed on': [{}, [...closed, ['offer', { bidder: 'ann' }], ['offer/accept', { bidder: 'ann' }]],
+      'Sold for $20.00'],
+    'six chairs': [{ sale_id: saleId, units: 6, live: true },
+      [correct({ kind: 'award', bidder: 'cy', price: 100 })], 'Sold for 6 × €100.00 = €600.00'],
+  };
+  for (const [name, [rules, steps, line]] of Object.entries(kinds)) {
+    const seller = rules.sale_id === undefined ? server() : operator;
+    const { id } = await seller.createAuction({ name, starting_bid: 10, ...rules });
+    for (const [path, body] of steps) await post(`auctions/${id}/${path}`, body);
+    await dashboard.go(`#/auctions/${id}`);
+    await expectText(dashboard.page.locator('.lot-title'), name);
+    await eventually(async () => {
+      const html = await (await fetch(dashboard.page.url())).text();
+      assert.equal(/"og:description" content="([^"]*)"/.exec(html)[1], line);
+      const label = await dashboard.sale.locator('.price-box .label').textContent();
+      const units = await dashboard.page.locator('.lot-note', { hasText: '×' }).count();
+      assert.ok(line.replace(/\d+ × /, '').startsWith(
+        `${label} ${await dashboard.price.textContent()}`), `${name}: ${label}`);
+      assert.equal(units, Number(line.includes('×')), name);
+    });
+  }
+});
+
+scenario('the preview of a lot with a WebP picture is a JPEG', async (dashboard) => {
+  const file = await readFile(new URL('../../evaluation/catalogue/desk-lamp.webp', import.meta.url));
+  const upload = await fetch(`${server().dashboardUrl}api/images`, { method: 'POST', body: file });
+  const { hash, width, height } = await upload.json();
+  const { id } = await create({ images: [{ large: hash, small: hash }] });
+  const html = await (await fetch(`${server().dashboardUrl}lots/${id}`)).text();
+  const { pathname, search } = new URL(/"og:image" content="([^"]*)"/.exec(html)[1]);
+  const picture = await dashboard.page.evaluate(async (path) => {
+    const blob = await (await fetch(path)).blob();
+    const bitmap = await createImageBitmap(blob);
+    const start = [...new Uint8Array(await blob.slice(0, 2).arrayBuffer())];
+    return { type: blob.type, start, side: Math.max(bitmap.width, bitmap.height) };
+  }, pathname + search);
+  assert.deepEqual(picture,
+    { type: 'image/jpeg', start: [0xff, 0xd8], side: Math.min(1_200, Math.max(width, height)) });
 });
 
 scenario('the list of a small sale finds a word of the description', async (dashboard) => {

@@ -3,11 +3,13 @@
 // loads it first.
 
 // A page that the server has written, such as /lots/12, becomes the dashboard at the same place.
-// This comes first, since other code reads the address.
+// This comes first, since other code reads the address. That of a lot or a sale stays (router.js).
 const base = document.querySelector('base');
+const [, publicFolder, publicId] = /\/(lots|sales)\/(\d{1,19})$/.exec(location.pathname) ?? [];
 if (base !== null) {
   base.setAttribute('href', base.href); // so that it does not follow the new address
-  history.replaceState(history.state, '', base.href + base.dataset.address);
+  const isKept = publicId !== undefined;
+  if (!isKept) history.replaceState(history.state, '', base.href + base.dataset.address);
 }
 
 // saleId: null for the lots of all sales and those without one. isQuick: a ping each second.
@@ -17,13 +19,14 @@ export function streamPath(saleId, isQuick = false) {
 }
 
 // The sale whose link the user has opened, or null.
-export const FIRST_SALE = /^#\/sales\/(\d{1,19})(?:$|[/?])/.exec(location.hash)?.[1] ?? null;
+export const FIRST_SALE = /^#\/sales\/(\d{1,19})(?:$|[/?])/.exec(location.hash)?.[1]
+  ?? (publicFolder === 'sales' && location.hash === '' ? publicId : null);
 export const STREAM_TYPES = ['snapshot', 'auction', 'history', 'notice', 'ping', 'totals'];
 
 // Tabs with this name share one stream (shared_stream.js): those of the same server, folder and
 // sale.
 export function streamName(saleId, isQuick) {
-  return new URL(streamPath(saleId, isQuick), location.href).href;
+  return new URL(streamPath(saleId, isQuick), document.baseURI).href;
 }
 
 // Browsers have Web Locks only with HTTPS and on localhost.

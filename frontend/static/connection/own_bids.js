@@ -4,8 +4,6 @@
 import { HISTORY_EXPORT_MAX, HISTORY_EXPORT_PAGE, OWN_BIDS_KEPT } from '../limits.js';
 import { loadJson, saveText } from '../state/storage.js';
 import { readHistory } from './reads.js';
-import { RequestError } from './requests.js';
-import { onceReconnected } from './stream.js';
 
 const KEY = 'gavel.bids';
 const OUTCOMES = new Set(['closed', 'ended']);
@@ -59,7 +57,8 @@ class OwnBids {
       const mine = this.#model.identity.is(event.bidder);
       if (mine && event.event_type === 'bid') this.#add(event);
       if (mine && (event.event_type === 'bid' || OUTCOMES.has(event.event_type))) {
-        this.#model.standings.join(String(event.auction_id));
+        const bidAt = event.event_type === 'bid' ? event.timestamp : 0;
+        this.#model.standings.join(String(event.auction_id), bidAt);
       }
     }
     this.#read += events.length;
@@ -86,17 +85,6 @@ class OwnBids {
 export function ownBidsOf(model) {
   model.ownBids ??= new OwnBids(model);
   return model.ownBids;
-}
-
-// Adds the auctions on which the user bid to "My auctions". If a request fails, the list stays as
-// it is until the next reconnect.
-export async function findMine(model) {
-  try {
-    await ownBidsOf(model).update();
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-    if (error.isTemporary) onceReconnected(() => findMine(model));
-  }
 }
 
 function keptFor(name) {

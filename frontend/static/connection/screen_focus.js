@@ -193,7 +193,7 @@ class Turn {
     if (!CAN_SHARE || this.#request !== null) return false;
     const request = new AbortController();
     this.#request = request;
-    lockStream(new URL('named-lots', location.href).href, { signal: request.signal })
+    lockStream(new URL('named-lots', document.baseURI).href, { signal: request.signal })
       .then((lock) => {
         if (this.#request !== request) {
           lock?.release();

@@ -104,7 +104,7 @@ export class UpdateStream {
   narrow(path, receive) {
     const { since = Date.now(), lastId = this.#lastEventId } = this.#narrow ?? {};
     this.#narrow = { path, receive, since, lastId };
-    this.#shared.moveTo(new URL(path, location.href).href);
+    this.#shared.moveTo(new URL(path, document.baseURI).href);
   }
 
   widen() {

@@ -16,8 +16,6 @@ export { HistoryPage } from '../views/history/history_page.js';
 export { ItemsPage } from '../views/items/items_page.js';
 export { PhonePage } from '../views/live/phone_page.js';
 export { MinePage } from '../views/mine/mine_page.js';
-export { BidsPage } from '../views/receipts/bids_page.js';
 export { VerifyPage } from '../views/receipts/verify_page.js';
 export { AboutPage } from '../views/room/about_page.js';
 export { HelloPage } from '../views/room/hello_page.js';
-export { PurchasesPage } from '../views/settlement/purchases_page.js';

@@ -1,5 +1,67 @@
 // Reads and writes the part of the address after "#", which says what the page shows.
 // `#/auctions?q=lamp` is { path: ['auctions'], query: q=lamp }.
+//
+// A lot and a sale's public page also have a public address, such as lots/12, for which the server
+// writes a preview. The address bar shows that one, so read the address with hashAt().
+
+const PUBLIC_PAGES = [
+  { hash: /^#\/auctions\/(\d{1,19})$/, path: /^lots\/(\d+)$/,
+    pathOf: (id) => `lots/${id}`, hashOf: (id) => `#/auctions/${id}` },
+  { hash: /^#\/sales\/(\d{1,19})\/event$/, path: /^sales\/(\d+)$/,
+    pathOf: (id) => `sales/${id}`, hashOf: (id) => `#/sales/${id}/event` },
+];
+
+let shownPath = null;
+
+function folder() {
+  return new URL('.', document.baseURI);
+}
+
+// The "#/…" of one of the dashboard's URLs, also of a public address.
+export function hashAt(url = location) {
+  if (url.hash.startsWith('#/')) return url.hash;
+  const inFolder = url.pathname.slice(folder().pathname.length);
+  const page = PUBLIC_PAGES.find(({ path }) => path.test(inFolder));
+  return page?.hashOf(page.path.exec(inFolder)[1]) ?? url.hash;
+}
+
+// Puts the open page's public address into the address bar, or else its "#/…".
+export function showAddress() {
+  const hash = hashAt();
+  const hasBase = document.querySelector('base') !== null;
+  // The policy of a house's own index.html, which the server does not fill, forbids a <base>.
+  const mayHaveBase = hasBase || document.querySelector('meta[property="og:url"]') !== null;
+  const page = mayHaveBase ? PUBLIC_PAGES.find((one) => one.hash.test(hash)) : undefined;
+  if (page !== undefined && !hasBase) {
+    // Relative URLs must not follow the address.
+    document.head.prepend(Object.assign(document.createElement('base'), { href: folder().href }));
+  }
+  const url = new URL(page?.pathOf(page.hash.exec(hash)[1]) ?? hash, folder());
+  const isShown = url.pathname === location.pathname && url.hash === location.hash;
+  if (!isShown && (page !== undefined || hasBase)) {
+    history.replaceState(history.state, '', url);
+    // Browsers share this URL instead of the address.
+    document.querySelector('link[rel=canonical]')?.remove();
+  }
+  shownPath = location.pathname;
+}
+
+// A link to "#/…" has another path than a public address. Browsers would load the page again for
+// it, and send no hashchange for a step between the two in the history.
+export function followPublicAddresses() {
+  addEventListener('click', (event) => {
+    const link = event.target.closest?.('a[href^="#/"]');
+    const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey);
+    if (!link || link.target !== '' || !isPlain || event.defaultPrevented) return;
+    if (link.pathname === location.pathname && link.search === location.search) return;
+    event.preventDefault();
+    if (link.hash !== hashAt()) location.hash = link.hash;
+  });
+  addEventListener('popstate', () => {
+    if (location.pathname === shownPath) return;
+    dispatchEvent(new HashChangeEvent('hashchange', { newURL: location.href }));
+  });
+}
 
 export function addressIn(hash) {
   const [path, query = ''] = hash.replace(/^#?\/?/, '').split('?', 2);

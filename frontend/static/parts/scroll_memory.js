@@ -4,6 +4,7 @@
 
 import { PLACES_KEPT, RETURN_MS } from '../limits.js';
 import { loadForTab, saveForTab } from '../state/storage.js';
+import { hashAt } from './router.js';
 
 const KEY = 'gavel.places';
 const INPUTS = ['wheel', 'touchstart', 'pointerdown', 'keydown'];
@@ -32,11 +33,11 @@ export class ScrollMemory {
   // Call this after each change of the address, before the page changes. before: the earlier
   // address, if there is one. Returns true if the user has returned to an entry of the history.
   enter(before) {
-    if (this.#entry !== null) this.#keep(location.hash);
+    if (this.#entry !== null) this.#keep(hashAt());
     this.#entry = history.state?.entry ?? null;
     if (this.#entry === null) {
       this.#entry = `${Date.now()}-${Math.random()}`;
-      const from = before === undefined ? null : new URL(before).hash;
+      const from = before ? hashAt(new URL(before)) : null;
       history.replaceState({ entry: this.#entry, from }, '');
     }
     this.#wanted = this.#places.get(this.#entry) ?? null;

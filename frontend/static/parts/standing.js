@@ -12,7 +12,7 @@ const STATUS_WORDS = {
 };
 export const STANDING_WORDS = {
   leading: texts.lot.leading, outbid: texts.lot.outbid, waiting: texts.lot.waiting,
-  won: texts.lot.won, lost: texts.lot.lost,
+  voided: texts.lot.bidVoided, won: texts.lot.won, lost: texts.lot.lost,
 };
 
 // A lead below the reserve wins nothing.

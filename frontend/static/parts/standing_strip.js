@@ -20,17 +20,13 @@ export class StandingStrip {
     this.root = element('p', { className: 'standing data' });
   }
 
-  // most: the user's highest offer, or null if it is unknown. isVoided: the house has voided a bid
-  // of the user.
-  draw(auction, most = null, isVoided = false, fees = {}) {
+  // most: the user's highest offer, or null if it is unknown.
+  draw(auction, most = null, fees = {}) {
     const standing = this.#standings.of(auction);
     this.root.hidden = standing === null || isAfterHammer(auction);
     if (standing === null) return;
-    const hasNoBidLeft = standing === 'outbid' && (auction.highest_bidder === '' || most === null);
-    const showsVoid = isVoided && hasNoBidLeft;
-    setData(this.root, 'standing', showsVoid ? 'voided' : standing);
-    setText(this.root,
-      showsVoid ? texts.lot.ownVoided : sentenceFor(standing, auction, most, fees));
+    setData(this.root, 'standing', standing);
+    setText(this.root, sentenceFor(standing, auction, most, fees));
   }
 }
 
@@ -55,6 +51,7 @@ function sentenceFor(standing, auction, most, fees) {
     // Nobody leads after a retraction of all bids.
     case 'outbid': return other === ''
       ? texts.lot.noBids : texts.lot.outbidWords({ price: money(price), leader: other });
+    case 'voided': return texts.lot.ownVoided;
     case 'waiting': return most === null
       ? texts.lot.waitingWords : texts.lot.waitingMostWords({ amount: money(most) });
     case 'won': {

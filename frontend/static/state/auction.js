@@ -55,6 +55,7 @@ export function readAuction(raw, before) {
     status: raw.status,
     closing_time: Number.isFinite(raw.closing_time) ? raw.closing_time : 0,
     bid_count: Number.isSafeInteger(count) ? count : 0,
+    uncounted_bids: Number.isSafeInteger(raw.uncounted_bids) ? raw.uncounted_bids : 0,
     rules,
     live: Number.isSafeInteger(raw.live?.sequence) ? raw.live : null,
     units: Number.isSafeInteger(raw.units) ? raw.units : 1,
@@ -168,6 +169,11 @@ export function isOpen(auction) {
 
 export function hasBids(auction) {
   return auction.highest_bidder !== '';
+}
+
+// The number of bids that users see. `bid_count` also counts voided bids, and their corrections.
+export function countedBids({ bid_count: entries, uncounted_bids: uncounted }) {
+  return Math.max(0, entries - uncounted);
 }
 
 // '' for a lot that is open or not sold.

@@ -1,6 +1,6 @@
 // Searches and sorts lots.
 
-import { byNewest, isOpen, lotNumberOf, numberKey, searchable } from './auction.js';
+import { byNewest, countedBids, isOpen, lotNumberOf, numberKey, searchable } from './auction.js';
 import { fieldsWhere } from './lot_fields.js';
 
 const SEARCHED = fieldsWhere(({ searched }) => searched);
@@ -23,7 +23,7 @@ export const SORTS = {
     || (a.closing_time > 0 || a.sale_id !== null ? byCatalogue(a, b) : 0),
   newest: byNewest,
   price: (a, b) => b.current_bid - a.current_bid,
-  bids: (a, b) => b.bid_count - a.bid_count,
+  bids: (a, b) => countedBids(b) - countedBids(a),
 };
 export const FIRST_SORT = 'ending';
 

@@ -3,7 +3,7 @@
 // changed since.
 
 import { MINE_KEPT } from '../limits.js';
-import { isOpen, winnerOf } from './auction.js';
+import { isOpen, voidedAt, winnerOf } from './auction.js';
 import { loadJson, saveText } from './storage.js';
 import { isSealed } from './rules.js';
 
@@ -12,8 +12,9 @@ const SAVE_MS = 500;
 // For an auction of the user that is not in the store yet.
 const UNKNOWN = 'unknown';
 
-// 'waiting': the bids are sealed, so the standing is unknown until the end.
-export const STANDINGS = ['leading', 'outbid', 'waiting', 'won', 'lost'];
+// 'waiting': the bids are sealed, so the standing is unknown until the end. 'voided': the house
+// has voided the user's last bid.
+export const STANDINGS = ['leading', 'outbid', 'voided', 'waiting', 'won', 'lost'];
 
 export class Standings {
   #store;
@@ -22,6 +23,7 @@ export class Standings {
   #listener = (...change) => this.#pending.push(change);
   #log = null; // the id of the server's log; auction ids are valid only in it
   #mine = new Map(); // id to last known standing, oldest first
+  #bidAt = new Map(); // id to the last time at which the user is known to have had a valid bid
   #saveTimer = null;
 
   constructor(store, identity) {
@@ -36,7 +38,7 @@ export class Standings {
     addEventListener('pagehide', () => this.#saveNow());
     identity.listen((renamed) => {
       if (!renamed) return;
-      this.#mine.clear();
+      this.#forget();
       this.#readAll();
       this.#saveLater();
     });
@@ -52,13 +54,14 @@ export class Standings {
 
   // Call this before the store gets a snapshot of that log.
   enterLog(log) {
-    if (this.#log !== null && this.#log !== log) this.#mine.clear();
+    if (this.#log !== null && this.#log !== log) this.#forget();
     this.#log = log;
   }
 
   // Adds an auction whose public state does not show the user's bid: it is sealed, or not in the
-  // store.
-  join(id) {
+  // store. bidAt: the time of that bid, if it is known.
+  join(id, bidAt = 0) {
+    this.#noteBid(id, bidAt);
     if (this.#mine.has(id)) return;
     const auction = this.#store.auction(id);
     this.#keep(id, auction === undefined ? UNKNOWN : this.#standing(auction));
@@ -92,7 +95,9 @@ export class Standings {
     const first = this.#identity.is(auction.highest_bidder);
     if (isOpen(auction)) {
       if (isSealed(auction)) return 'waiting';
-      return first ? 'leading' : 'outbid';
+      if (first) return 'leading';
+      const isVoided = voidedAt(auction, this.#identity) > (this.#bidAt.get(auction.id) ?? 0);
+      return isVoided ? 'voided' : 'outbid';
     }
     return this.#identity.is(winnerOf(auction)) ? 'won' : 'lost';
   }
@@ -107,6 +112,7 @@ export class Standings {
     const before = this.#mine.get(auction.id);
     if (before === undefined && !this.#identity.is(auction.highest_bidder)) return;
     const after = this.#standing(auction);
+    if (after === 'leading') this.#noteBid(auction.id, voidedAt(auction, this.#identity));
     if (before === after) return;
     this.#keep(auction.id, after);
     if (before !== UNKNOWN) this.#listener(auction, before, after);
@@ -117,15 +123,37 @@ export class Standings {
     if (event.event_type !== 'bid' || this.#identity.name === '') return;
     if (!this.#identity.is(event.bid?.bidder)) return;
     const auction = this.#store.auction(event.auction_id);
-    if (auction === undefined || this.#mine.has(auction.id)) return;
+    if (auction === undefined) return;
+    this.#noteBid(auction.id, event.timestamp);
+    if (this.#mine.has(auction.id)) return;
     const standing = this.#standing(auction);
     this.#keep(auction.id, standing);
+  }
+
+  // A later bid ends the standing 'voided', even if the lot never shows the user as its leader.
+  #noteBid(id, time) {
+    if (!(time > (this.#bidAt.get(id) ?? 0))) return;
+    this.#bidAt.set(id, time);
+    this.#saveLater();
+    const auction = this.#store.auction(id);
+    if (this.#mine.get(id) !== 'voided' || auction === undefined) return;
+    if (this.#standing(auction) === 'outbid') this.#keep(id, 'outbid');
+    this.#store.redraw(id);
+  }
+
+  #forget() {
+    this.#mine.clear();
+    this.#bidAt.clear();
   }
 
   #keep(id, standing) {
     this.#mine.delete(id);
     this.#mine.set(id, standing);
-    if (this.#mine.size > MINE_KEPT) this.#mine.delete(this.#mine.keys().next().value);
+    if (this.#mine.size > MINE_KEPT) {
+      const [oldest] = this.#mine.keys();
+      this.#mine.delete(oldest);
+      this.#bidAt.delete(oldest);
+    }
     this.#saveLater();
   }
 
@@ -133,9 +161,10 @@ export class Standings {
     const kept = loadJson(KEY);
     if (kept?.name !== this.#identity.name || !Array.isArray(kept?.mine)) return;
     this.#log = String(kept.log);
-    for (const [id, standing] of kept.mine.slice(-MINE_KEPT)) {
+    for (const [id, standing, bidAt] of kept.mine.slice(-MINE_KEPT)) {
       const known = STANDINGS.includes(standing) || standing === UNKNOWN;
       if (known) this.#mine.set(String(id), standing);
+      if (known && Number.isFinite(bidAt)) this.#bidAt.set(String(id), bidAt);
     }
   }
 
@@ -149,7 +178,8 @@ export class Standings {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = null;
     saveText(KEY, JSON.stringify({
-      log: this.#log, name: this.#identity.name, mine: [...this.#mine],
+      log: this.#log, name: this.#identity.name,
+      mine: [...this.#mine].map(([id, standing]) => [id, standing, this.#bidAt.get(id) ?? 0]),
     }));
   }
 }

@@ -4,7 +4,7 @@
 // Several servers may share a host name, and so the browser's storage, behind a reverse proxy: each
 // has a folder of its own.
 function folder() {
-  const { pathname } = new URL('.', location.href);
+  const { pathname } = new URL('.', document.baseURI);
   return pathname === '/' ? '' : pathname;
 }
 

@@ -2,7 +2,7 @@
 // again.
 
 import { AUCTIONS_KEPT, EVENTS_KEPT } from '../limits.js';
-import { InvalidData, isLater, isOpen, readAuction, readEvent } from './auction.js';
+import { countedBids, InvalidData, isLater, isOpen, readAuction, readEvent } from './auction.js';
 
 export class Store {
   #auctions = new Map();
@@ -186,7 +186,7 @@ export class Store {
     this.#written.delete(auction.id);
     this.#discarded.add(auction.id);
     this.#totals.open -= Number(isOpen(auction));
-    this.#totals.bids -= auction.bid_count;
+    this.#totals.bids -= countedBids(auction);
     this.#changes.all = true;
     this.#notify('discarded', auction);
   }
@@ -200,10 +200,10 @@ export class Store {
       this.#changes.ends = true;
     }
     this.#totals.open += Number(isOpen(after)) - Number(before !== undefined && isOpen(before));
-    this.#totals.bids += after.bid_count - (before?.bid_count ?? 0);
+    this.#totals.bids += countedBids(after) - (before === undefined ? 0 : countedBids(before));
     const { highest } = this.#totals;
     // Amounts in other currencies cannot be compared.
-    const comparable = after.bid_count > 0 && after.currency === null;
+    const comparable = countedBids(after) > 0 && after.currency === null;
     if (comparable && (highest === null || after.current_bid > highest)) {
       this.#totals.highest = after.current_bid;
     }

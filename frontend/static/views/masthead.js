@@ -59,10 +59,12 @@ export class Masthead {
     this.open(section); // that of the front page is known only with the sales
     const { identity, sales, house } = this.#model;
     const where = lot ?? identity.limitScope(sales.current, house.currency);
-    const left = sales.loaded ? identity.leftFor(where) : null;
+    const sale = lot === undefined ? sales.current : sales.find(lot.sale_id) ?? null;
+    // The rest of a limit is shown only while there is one, and something to spend it on.
+    const left = sales.loaded && sale?.state !== 'CLOSED' ? identity.leftFor(where) : null;
     setText(this.#account.lastElementChild,
-      left === null ? '' : texts.shell.amountLeft({ amount: formatMoney(left, where.currency) }));
-    this.#drawSaleLinks(lot === undefined ? sales.current : sales.find(lot.sale_id) ?? null);
+      left > 0 ? texts.shell.amountLeft({ amount: formatMoney(left, where.currency) }) : '');
+    this.#drawSaleLinks(sale);
     const { outbid } = this.#model.standings.count();
     this.#outbid.parentElement.hidden = outbid === 0;
     setText(this.#outbid, outbid === 0 ? '' : formatWhole(outbid));

@@ -34,7 +34,11 @@ export class Views {
     this.#memory = new ScrollMemory(requestDraw);
   }
 
-  get title() { return this.#title ?? this.#open?.title ?? texts.list.title; }
+  // Null while it is not known. The title that the server has written stays until then.
+  get title() {
+    if (this.#open === null || this.#open.title === null) return null;
+    return this.#title ?? this.#open.title ?? texts.list.title;
+  }
 
   // The section of the navigation that the address belongs to.
   get section() {

@@ -22,10 +22,6 @@ declare module '*/images.js' {
   function uploadImage(file: Blob, onProgress: (share: number) => void): Promise<Api.ImageHash>;
 }
 
-declare module '*/own_bids.js' {
-  function findMine(model: Model): Promise<void>;
-}
-
 declare module '*/poll.js' {
   class Poll<Answer = unknown> {
     constructor(path: string, options: {
@@ -61,6 +57,7 @@ declare module '*/refresh.js' {
     constructor(read: () => Promise<void>,
       showError: (error: import('*/requests.js').RequestError) => void);
     open(): void;
+    now(): Promise<void>;
     close(): void;
   }
 }

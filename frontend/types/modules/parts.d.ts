@@ -56,6 +56,7 @@ declare module '*/form_status.js' {
     follow<Answer>(request: (onRetry: () => void) => Promise<Answer>,
       onAnswer: (answer: Answer) => string): Promise<void>;
     show(words: string, outcome?: Outcome): void;
+    showError(error: RequestError): void;
   }
   function statusLine(): HTMLElement;
   function showStatus(line: HTMLElement, words: string, outcome: Outcome): void;

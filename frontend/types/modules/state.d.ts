@@ -12,6 +12,7 @@ declare module '*/auction.js' {
   function hasBids(auction: Lot): boolean;
   function isSold(auction: Lot): boolean;
   function voidedAt(auction: Lot, identity: Model['identity']): number;
+  function countedBids(auction: Lot): number;
   function winnerOf(auction: Lot): string;
   function lotNumberOf(auction: Lot): string;
   function numberKey(number: string): string;
@@ -34,7 +35,8 @@ declare module '*/identity.js' {
   class Identity {
     readonly account: Required<Pick<Api.Account,
       'number' | 'name' | 'role' | 'limit' | 'commitments' | 'for_bidding' | 'merged' | 'email'
-      | 'may_consent'>> & {card: Api.SavedCard | null, held_order: Api.HeldOrder | null} | null;
+      | 'may_consent' | 'language'>>
+      & {card: Api.SavedCard | null, held_order: Api.HeldOrder | null} | null;
     consentIn(saleId: string): Api.CardConsent | undefined;
     limitIn(saleId: string | null): number | null;
     readonly name: string;
@@ -97,8 +99,8 @@ declare module '*/settlement.js' {
 declare module '*/standings.js' {
   class Standings {
     has(id: string): boolean;
-    join(id: string): void;
-    of(auction: Lot): 'leading' | 'outbid' | 'waiting' | 'won' | 'lost' | null;
+    join(id: string, bidAt?: number): void;
+    of(auction: Lot): 'leading' | 'outbid' | 'voided' | 'waiting' | 'won' | 'lost' | null;
   }
 }
 

@@ -98,8 +98,10 @@ export class AccountPage {
     const facts = [[texts.account.role, ROLE_WORDS[account.role] ?? account.role]];
     const paddle = this.#identity.paddleIn(sale);
     if (paddle) facts.unshift([texts.invoice.paddle, paddle]);
-    facts.push(...this.#identity.limitIn(sale?.id) === null
-      ? [[texts.account.limit, texts.account.noLimit]] : this.#limitFacts());
+    // A limit of 0 means that the guest waits for approval, which the page says in words.
+    if (this.#identity.limitIn(sale?.id) > 0 && sale?.state !== 'CLOSED') {
+      facts.push(...this.#limitFacts());
+    }
     this.#facts.replaceChildren(...facts.map(([term, value]) => element('div', {},
       element('dt', { textContent: term }), element('dd', { textContent: value }))));
   }
@@ -110,11 +112,12 @@ export class AccountPage {
     const money = (amount) => formatMoney(amount, where.currency);
     const limit = identity.limitIn(where.sale_id);
     const inSale = (words) => (sale === null ? words : `${words} · ${saleNameOf(sale)}`);
+    const used = identity.committedFor(where);
     return [
       [sale !== null && limit === identity.account.limit ? texts.account.limitInEachSale
         : inSale(texts.account.limit), money(limit)],
-      [inSale(texts.account.used), money(identity.committedFor(where))],
-      [inSale(texts.account.left), money(identity.leftFor(where))],
+      ...used === 0 ? [] : [[inSale(texts.account.used), money(used)],
+        [inSale(texts.account.left), money(identity.leftFor(where))]],
     ];
   }
 

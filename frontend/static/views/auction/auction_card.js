@@ -9,7 +9,7 @@ import { notesOf } from '../../parts/lot_notes.js';
 import { hashOf } from '../../parts/router.js';
 import { standingWordOf } from '../../parts/standing.js';
 import { WatchButton } from '../../parts/watch_button.js';
-import { isOpen, isSold, lotNumberOf } from '../../state/auction.js';
+import { countedBids, isOpen, isSold, lotNumberOf } from '../../state/auction.js';
 import { fallenPrice, isPaused, isScheduled, isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 
@@ -65,7 +65,7 @@ export class AuctionCard {
     this.#watch.draw(auction);
     this.#drawSelling(auction);
     this.tick();
-    if (before !== null && isOpen(auction) && auction.bid_count > before.bid_count) {
+    if (before !== null && isOpen(auction) && countedBids(auction) > countedBids(before)) {
       this.root.classList.add('is-raised');
     }
   }
@@ -131,5 +131,5 @@ export function stateOf(auction) {
   if (!isOpen(auction)) return isSold(auction) ? texts.lot.sold : texts.lot.unsold;
   if (isSealed(auction)) return texts.list.sealed;
   if (auction.rules?.dutch) return texts.list.falling;
-  return texts.list.bidCount({ count: auction.bid_count });
+  return texts.list.bidCount({ count: countedBids(auction) });
 }

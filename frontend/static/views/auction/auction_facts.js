@@ -7,7 +7,7 @@ import { shortened } from '../../format/text.js';
 import { EXTENDED_SHOWN_SECONDS, SOON_SECONDS, TEXT_SHOWN } from '../../limits.js';
 import { element, setData, setText } from '../../parts/element.js';
 import { displayName } from '../../state/account_names.js';
-import { hasBids, isOpen } from '../../state/auction.js';
+import { countedBids, hasBids, isOpen } from '../../state/auction.js';
 import {
   fallenPrice, isAtItsLastEnd, isPaused, isScheduled, isSealed,
 } from '../../state/rules.js';
@@ -53,9 +53,8 @@ export class AuctionPrice {
 }
 
 function factsOf(auction) {
-  const {
-    current_bid: price, starting_bid: start, highest_bidder: leader, bid_count: count, rules,
-  } = auction;
+  const { current_bid: price, starting_bid: start, highest_bidder: leader, rules } = auction;
+  const count = countedBids(auction);
   if (!isOpen(auction)) return resultOf(auction);
   if (rules?.dutch) {
     const floor = formatMoney(rules.dutch.floor, auction.currency);
@@ -76,7 +75,8 @@ function factsOf(auction) {
 
 // The same for a lot that is over.
 function resultOf(auction) {
-  const { current_bid: price, highest_bidder: leader, bid_count: count, rules } = auction;
+  const { current_bid: price, highest_bidder: leader, rules } = auction;
+  const count = countedBids(auction);
   if (rules?.outcome === 'SOLD') {
     return { label: texts.lot.soldFor, price: rules.price ?? price, before: texts.lot.to,
       name: rules.winner, count };

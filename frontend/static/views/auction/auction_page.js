@@ -12,7 +12,7 @@ import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { ShareLink } from '../../parts/share_link.js';
 import { StandingStrip } from '../../parts/standing_strip.js';
 import { WatchButton } from '../../parts/watch_button.js';
-import { isOpen, voidedAt } from '../../state/auction.js';
+import { isOpen } from '../../state/auction.js';
 import { feesOf } from '../../state/fees.js';
 import { highestOffer } from '../../state/receipts.js';
 import { isSealed } from '../../state/rules.js';
@@ -45,15 +45,19 @@ export class AuctionPage {
       this.#back, this.#trouble, this.#body);
   }
 
-  get title() { return shortened(this.#heading.textContent || texts.lot.number({ id: this.#id }),
-    60); }
+  get title() {
+    const auction = this.#model.store.auction(this.#id);
+    if (auction !== undefined) return shortened(auction.name, TEXT_SHOWN);
+    return this.#trouble.textContent === texts.lot.missing ? texts.lot.missing : null;
+  }
+
   get auctionId() { return this.#id; }
 
   open({ path: [, id] }) {
     if (this.#id === id) return;
     this.#leave();
     this.#id = id;
-    setText(this.#heading, texts.lot.number({ id: shortened(id, TEXT_SHOWN) }));
+    setText(this.#heading, texts.list.title); // an id is no name, and no number in the catalogue
     this.#parts = new Parts(id, this.#model, this.#requestDraw, this.#heading);
     this.#body.replaceChildren(...this.#parts.nodes);
   }
@@ -194,8 +198,7 @@ class Parts {
     this.#watch.draw(auction);
     this.#gallery.draw(auction);
     const fees = feesOf(auction, this.#model.sales);
-    this.#standing.draw(auction, this.#highestOffer(auction),
-      voidedAt(auction, this.#model.identity) > 0, fees);
+    this.#standing.draw(auction, this.#highestOffer(auction), fees);
     this.#price.draw(auction);
     this.#time.draw(auction);
     this.#bidForm.draw(auction);

@@ -399,11 +399,12 @@ export class BidForm {
     this.#isSending = true;
     this.root.setAttribute('aria-busy', 'true');
     wait(texts.shell.sending);
+    const sentAt = this.#model.clock.now();
     try {
       const { accepted, isTemporary, resultFor } = await sendBid(
         this.#auctionId, bid, this.#model.identity, () => this.#latest,
         () => wait(texts.errors.retrying));
-      if (accepted) this.#finish(bid);
+      if (accepted) this.#finish(bid, sentAt);
       if (isTemporary) this.#setLost(resultFor);
       else this.#setResult(resultFor);
       if (accepted && hadFocus) this.#focusNext();
@@ -413,13 +414,13 @@ export class BidForm {
     }
   }
 
-  #finish({ bidder }) {
+  #finish({ bidder }, sentAt) {
     this.accepted += 1;
     this.#isFormOpen = false;
     this.#amount.value = '';
     this.#guest.value = '';
     const { identity, standings, store } = this.#model;
-    if (identity.is(bidder)) standings.join(this.#auctionId);
+    if (identity.is(bidder)) standings.join(this.#auctionId, sentAt);
     // A sealed bid or a higher maximum changes what the page says, but not the lot.
     store.redraw(this.#auctionId);
   }

@@ -7,7 +7,7 @@ import { TEXT_SHOWN } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { VirtualList } from '../../parts/virtual_list.js';
 import { displayName } from '../../state/account_names.js';
-import { isOpen } from '../../state/auction.js';
+import { countedBids, isOpen } from '../../state/auction.js';
 import { isSealed } from '../../state/rules.js';
 import { texts } from '../../texts/texts.js';
 import { countOfBids } from './auction_facts.js';
@@ -44,8 +44,8 @@ export class BidsPanel {
     this.#auction = auction;
     const { bids, loaded, problem } = this.#list;
     const isHidden = isOpen(auction) && isSealed(auction);
-    setText(this.#title, isHidden || auction.bid_count === 0
-      ? texts.lot.bidsTitle : countOfBids(auction.bid_count));
+    setText(this.#title, isHidden || countedBids(auction) === 0
+      ? texts.lot.bidsTitle : countOfBids(countedBids(auction)));
     const none = isHidden ? texts.lot.bidsHidden : texts.lot.noBids;
     this.#none.hidden = bids.length > 0 || (!loaded && problem === null);
     setText(this.#none, loaded || problem === null ? none : problem.message);

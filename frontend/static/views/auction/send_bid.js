@@ -117,7 +117,8 @@ function overLimit(error, { bidder }, identity, auction) {
   if (!identity.is(bidder)) return refused(
     texts.bid.overLimit({ name: displayName(bidder, auction.sale_id) }));
   const left = error.answer?.left ?? identity.leftFor(auction);
-  return refused(texts.bid.overOwnLimit({ left: formatMoney(left, auction.currency) }));
+  return refused(left > 0 ? texts.bid.overOwnLimit({ left: formatMoney(left, auction.currency) })
+    : texts.errors.overLimit);
 }
 
 // The server's answer says that the bid was too low; the lot's state says how high it must be.

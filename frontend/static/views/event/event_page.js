@@ -47,7 +47,8 @@ export class EventPage {
   }
 
   get title() {
-    const { current } = this.#model.sales;
+    const { current, loaded } = this.#model.sales;
+    if (!loaded) return null;
     return current === null ? texts.shell.event : saleNameOf(current);
   }
 

@@ -3,7 +3,7 @@
 import { LIVE_NOTICE_LOTS, TICK_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { loadStyle } from '../../parts/load_style.js';
-import { addressIn, hashOf } from '../../parts/router.js';
+import { addressIn, hashAt, hashOf } from '../../parts/router.js';
 import { isOpen } from '../../state/auction.js';
 import { texts } from '../../texts/texts.js';
 import { Block } from './block.js';
@@ -53,7 +53,7 @@ export class LiveAlerts {
     const { sales, watchList } = this.#model;
     this.#block.follow(sales.current?.id ?? null);
     const { current: lot, coming } = this.#block;
-    const [section, , page] = addressIn(location.hash).path;
+    const [section, , page] = addressIn(hashAt()).path;
     // The banner stays between two lots, so that the page does not jump.
     const isRunning = lot !== null && (isOpen(lot) || coming.length > 0);
     this.#banner.hidden = !isRunning || !WITH_BANNER.includes(section) || page === 'live';

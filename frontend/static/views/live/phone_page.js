@@ -98,9 +98,10 @@ export class PhonePage {
     const video = sale?.video_url ?? '';
     this.#video.hidden = !/^https?:\/\//i.test(video);
     if (!this.#video.hidden) this.#video.href = video;
-    this.#coming.draw(coming.slice(0, LIVE_COMING_SHOWN), ({ id, highest_bidder: leader }) => {
-      if (identity.is(leader)) return texts.lot.leading;
-      return standings.has(id) ? texts.lot.outbid : texts.live.leaveMaximum;
+    this.#coming.draw(coming.slice(0, LIVE_COMING_SHOWN), (one) => {
+      if (identity.is(one.highest_bidder)) return texts.lot.leading;
+      if (standings.of(one) === 'voided') return texts.lot.bidVoided;
+      return standings.has(one.id) ? texts.lot.outbid : texts.live.leaveMaximum;
     });
     this.#won.draw(lots.filter((one) => isKnockedDown(one) && identity.is(one.highest_bidder)));
     this.tick();
@@ -138,9 +139,11 @@ export class PhonePage {
     }
     if (lot.live.stage !== 'ON_BLOCK') return ['lost', texts.lot.unsoldWords];
     if (isOwn) return ['leading', withReserve(texts.live.youHaveIt({ price }), lot)];
-    if (!hasBids(lot)) return ['', texts.live.nobodyHasIt];
-    const words = OTHERS[lot.live.source ?? 'room']({ price });
-    return standings.has(lot.id) ? ['outbid', `${texts.live.outbid} ${words}`] : ['', words];
+    const words = hasBids(lot)
+      ? OTHERS[lot.live.source ?? 'room']({ price }) : texts.live.nobodyHasIt;
+    if (standings.of(lot) === 'voided') return ['', `${texts.lot.ownVoided} ${words}`];
+    const isOutbid = hasBids(lot) && standings.has(lot.id);
+    return isOutbid ? ['outbid', `${texts.live.outbid} ${words}`] : ['', words];
   }
 }
 

@@ -1,6 +1,6 @@
-// "My lots": what the user owes, where she is outbid, what she leads, and what is hers.
+// "My lots": what the user owes, where she is outbid, what she leads, what is hers, and her
+// bids. The addresses #/mine/purchases and #/mine/bids unfold the bills and the bids.
 
-import { findMine } from '../../connection/own_bids.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { OWN_LOTS_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
@@ -11,20 +11,22 @@ import { inOrder } from '../../state/list_order.js';
 import { highestOffer } from '../../state/receipts.js';
 import { texts } from '../../texts/texts.js';
 import { CardList } from '../auction/card_list.js';
-import { OwnBills } from './own_bills.js';
+import { BidReceipts } from '../receipts/bids_page.js';
+import { Purchases } from '../settlement/purchases_page.js';
 
 /** In the order of the page. */
 const HEADINGS = {
-  outbid: texts.mine.outbid, leading: texts.mine.leading, waiting: texts.mine.sealed,
-  won: texts.mine.yours, watching: texts.list.watching, selling: texts.list.selling,
-  lost: texts.mine.lost,
+  outbid: texts.mine.outbid, voided: texts.mine.voided, leading: texts.mine.leading,
+  waiting: texts.mine.sealed, won: texts.mine.yours, watching: texts.list.watching,
+  selling: texts.list.selling, lost: texts.mine.lost,
 };
 /** @typedef {keyof typeof HEADINGS} Kind */
 
 export class MinePage {
   title = texts.shell.mine;
   #model;
-  #bills;
+  #purchases;
+  #bids;
   #cardLink;
   /** @type {Map<string, Group>} by kind */
   #groups = new Map();
@@ -34,12 +36,13 @@ export class MinePage {
 
   /**
    * @param {Model} model
-   * @param {() => void} _requestDraw
+   * @param {() => void} requestDraw
    * @param {() => void} drawEverything
    */
-  constructor(model, _requestDraw, drawEverything) {
+  constructor(model, requestDraw, drawEverything) {
     this.#model = model;
-    this.#bills = new OwnBills(model, drawEverything);
+    this.#purchases = new Purchases(model, drawEverything);
+    this.#bids = new BidReceipts(model, requestDraw);
     this.#cardLink = new CardLink(model.identity);
     for (const kind of /** @type {Kind[]} */ (Object.keys(HEADINGS))) {
       this.#groups.set(kind, new Group(model, kind, drawEverything));
@@ -49,22 +52,24 @@ export class MinePage {
     notify.hidden = false;
     /** @type {HTMLElement} */
     this.root = element('div', { className: 'view mine' },
-      element('h2', { textContent: this.title }), this.#bills.root, this.#cardLink.root,
+      element('h2', { textContent: this.title }), this.#purchases.root, this.#cardLink.root,
       this.#empty, ...[...this.#groups.values()].map(({ root }) => root),
-      element('p', { className: 'event-links' },
-        element('a', { href: '#/mine/bids', textContent: texts.list.ownBids }),
-        element('a', { href: '#/mine/purchases', textContent: texts.settlement.purchases })),
-      notify);
-    model.identity.listen((renamed) => { if (renamed && !this.root.hidden) this.open(); });
+      this.#purchases.otherPapers, this.#bids.root, notify);
   }
 
-  open() {
-    this.#bills.open();
-    findMine(this.#model); // bids from another browser
+  /**
+   * @param {{path: string[], query: URLSearchParams}} address
+   * @param {boolean} isReturn the user has come back through the browser's history
+   */
+  open(address, isReturn) {
+    const [, part] = address.path;
+    this.#purchases.open(part === 'purchases');
+    this.#bids.open(address, part === 'bids', isReturn); // it also finds bids from other browsers
   }
 
   close() {
-    this.#bills.close();
+    this.#purchases.close();
+    this.#bids.close();
     for (const group of this.#groups.values()) group.draw([], { all: true });
   }
 
@@ -84,15 +89,18 @@ export class MinePage {
         : marked.filter((lot) => (standings.of(lot) ?? 'watching') === kind), changes);
     }
     this.#drawOrders();
-    const isEmpty = [...this.#groups.values()].every(({ root }) => root.hidden);
+    this.#purchases.draw({ ids: changes.ids ?? new Set() });
+    const isEmpty = this.#purchases.isEmpty
+      && [...this.#groups.values()].every(({ root }) => root.hidden);
     const reason = identity.name === '' ? texts.list.noName : texts.list.noneOfMine;
     const words = store.loaded ? reason : texts.list.waiting;
     setText(this.#empty, isEmpty ? words : '');
+    this.#bids.draw();
   }
 
   // Lists gifts, tickets and other orders, except those of a closed sale whose bill is paid.
   #drawOrders() {
-    const rows = this.#bills.invoices
+    const rows = this.#purchases.invoices
       .filter(({ balance, sale_id: id }) => (
         balance > 0 || this.#model.sales.find(id)?.state !== 'CLOSED'))
       .flatMap(({ lines, currency }) => lines.filter((line) => line.order_id !== undefined)

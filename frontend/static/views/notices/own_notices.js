@@ -81,6 +81,8 @@ export class OwnNotices {
     const isSeen = this.#openId() === auction.id && !document.hidden;
     if (before === 'leading' && after === 'outbid' && hasBids(auction) && !isSeen) {
       this.#showOutbid(auction);
+    } else if (after === 'voided') {
+      this.#notices.show('corrected', auction, texts.lot.ownVoided);
     } else if (isOver && isNews && this.#openId() !== auction.id) {
       this.#showEnd(auction, after);
     } else {
@@ -143,7 +145,7 @@ export class OwnNotices {
       CORRECTED_WORDS.get(reason) ?? texts.corrections.corrected);
   }
 
-  // The user can answer on the page of purchases.
+  // The user can answer under "My lots".
   #showOffer({ id, amount }) {
     const auction = this.#model.store.auction(id);
     if (auction === undefined) return;

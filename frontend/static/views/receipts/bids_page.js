@@ -1,4 +1,5 @@
-// The user's bids, newest first, with their standing, their receipts and the auctions' proofs.
+// The last part of "My lots", which is folded at first: the user's bids, newest first, with their
+// standing, their receipts and the auctions' proofs.
 
 import { ownBidsOf } from '../../connection/own_bids.js';
 import { readSigned } from '../../connection/receipt_reader.js';
@@ -19,8 +20,7 @@ import { isSealed } from '../../state/rules.js';
 import { signedFile, stored } from '../../state/signed_receipts.js';
 import { texts } from '../../texts/texts.js';
 
-export class BidsPage {
-  title = texts.receipts.title;
+export class BidReceipts {
   #model;
   #requestDraw;
   #ownBids;
@@ -36,6 +36,7 @@ export class BidsPage {
   });
   #drawn = '';
   #trouble = '';
+  #isSought = false; // the address has asked for this part, which is not yet scrolled to
   #refresh = new Refresh(() => this.#read(), (error) => this.#finish(` ${error.message}`));
 
   constructor(model, requestDraw) {
@@ -49,15 +50,17 @@ export class BidsPage {
       requestDraw();
     });
     model.identity.listen((renamed) => { if (renamed) this.#refresh.now(); });
-    this.root = element('div', { className: 'view sheet' },
-      element('a', { className: 'back', href: '#/mine', textContent: `← ${texts.receipts.back}` }),
-      element('h2', { className: 'page-title', textContent: texts.receipts.title }),
+    this.root = element('details', { className: 'bid-receipts' },
+      element('summary', { textContent: texts.mine.bids }),
       element('p', { className: 'note' }, texts.receipts.hint,
         element('a', { href: '#/verify', textContent: texts.receipts.hintLink }), '.'),
       this.#status, this.#list, this.#more, this.#all);
+    this.root.addEventListener('toggle', requestDraw);
   }
 
-  open({ query }) {
+  open({ query }, isSought, isReturn) {
+    if (isSought || !isReturn) this.root.open = isSought;
+    this.#isSought = isSought && !isReturn;
     this.#auctionId = query.get('auction');
     this.#shown = OWN_BIDS_SHOWN;
     this.#drawn = '';
@@ -68,9 +71,15 @@ export class BidsPage {
     this.#refresh.close();
   }
 
-  tick() {}
-
   draw() {
+    if (!this.root.open) return;
+    this.#drawRows();
+    if (!this.#isSought || this.#ownBids.isReading || !this.#model.store.loaded) return;
+    this.#isSought = false;
+    this.root.scrollIntoView({ behavior: 'instant' });
+  }
+
+  #drawRows() {
     const { identity } = this.#model;
     const entries = this.#entries();
     const denied = new Set(stored().flatMap(({ denies }) => denies));

@@ -3,25 +3,29 @@
 import { Poll } from '../../connection/poll.js';
 import { RequestError } from '../../connection/requests.js';
 import { paperPath, write } from '../../connection/writes.js';
+import { formatMoneyBriefly } from '../../format/locale.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/button.js';
-import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { FormStatus, showStatus, statusLine } from '../../parts/form_status.js';
 import { isForCharity } from '../../state/sales.js';
 import { texts } from '../../texts/texts.js';
 import { askForAddress } from './address_dialog.js';
+import { BillBoxes } from './bill_box.js';
 import {
   chargesTable, documentWords, moneyOf, paymentsTable, proceedsTable,
 } from './bill_tables.js';
 import { chargeWords, checkCardPage, goToCardPage, pendingRefundWords } from './card_payment.js';
+import { handedOverWords, isIncomplete, ownDelivery } from './delivery.js';
 import { giftReceiptsOf, showGiftReceipts } from './gift_receipt.js';
 import {
   bankFacts, factList, invoicePages, printPapers, saleWords, statementPage, textBlock,
 } from './papers.js';
 import { codeFigure, readPaymentCodes } from './payment_codes.js';
 
+/** @typedef {import('./bill_box.js').Bill} Bill */
 /** @typedef {import('./payment_codes.js').Code} Code */
 /** @typedef {{invoices: Invoice[], statements: Statement[]}} Answer */
 
@@ -29,7 +33,8 @@ export class OwnPapers {
   #model;
   #onChange;
   #status = statusLine();
-  #list = element('div');
+  #boxes = new BillBoxes();
+  #current = element('div', { className: 'own-papers' });
   /** @type {Answer} */
   #answer = { invoices: [], statements: [] };
   /** @type {Map<Invoice, Code[]>} of the invoices in #answer */
@@ -44,7 +49,10 @@ export class OwnPapers {
     pauseMs: INVOICES_POLL_MS,
   });
 
-  root = element('div', {}, this.#status, this.#list);
+  /** The bills with a balance, and that of the newest sale. */
+  root = element('div', { className: 'purchases' }, this.#status, this.#current);
+  /** The settled bills of earlier sales, and the consignor's statements. */
+  others = element('div', { className: 'own-papers' });
 
   /**
    * @param {Model} model
@@ -61,11 +69,21 @@ export class OwnPapers {
       this.refresh();
     });
     model.house.listen(() => this.#draw());
+    let closed = '';
+    model.sales.listen(() => {
+      const before = closed;
+      closed = model.sales.all.filter(({ state }) => state === 'CLOSED').map(({ id }) => id).join();
+      if (closed !== before) this.#draw();
+    });
   }
+
+  get invoices() { return this.#answer.invoices; }
 
   get isEmpty() { return this.#answer.invoices.length + this.#answer.statements.length === 0; }
 
-  open() {
+  /** @param {boolean} areUnfolded */
+  open(areUnfolded) {
+    this.#boxes.unfold(areUnfolded);
     this.#isOpen = true;
     this.refresh();
   }
@@ -116,11 +134,22 @@ export class OwnPapers {
   }
 
   #draw() {
-    replaceKeepingFocus(this.#list, ...this.#answer.invoices.map((one) => this.#invoice(one)),
-      ...this.#answer.statements.map((one) => this.#statement(one)));
+    const { invoices, statements } = this.#answer;
+    const isNewest = (/** @type {Invoice} */ { sale_id: id }) => (
+      invoices.every((other) => BigInt(other.sale_id) <= BigInt(id)));
+    const current = invoices.filter((one) => (
+      one.balance !== 0 || isNewest(one) || isIncomplete(one)));
+    this.#boxes.draw(this.#current, current.map((one) => this.#invoice(one)));
+    this.#boxes.draw(this.others, [
+      ...invoices.filter((one) => !current.includes(one)).map((one) => this.#invoice(one)),
+      ...statements.map((one) => this.#statement(one)),
+    ]);
   }
 
-  /** @param {Invoice} invoice */
+  /**
+   * @param {Invoice} invoice
+   * @returns {Bill}
+   */
   #invoice(invoice) {
     const { currency, balance, documents } = invoice;
     const model = this.#model;
@@ -131,22 +160,42 @@ export class OwnPapers {
     /** @type {[string, () => Promise<unknown>]} */
     const donation = [texts.invoice.donate, () => askForDonation(invoice)];
     const { payment, opening_hours: hours } = model.house.profile;
-    return section(invoice, invoice.needs_issue ? [...titles, texts.invoice.preliminary] : titles,
-      balanceWords(balance, currency, texts.settlement.allPaid),
-      ...textBlock(pendingRefundWords(invoice)),
-      ...textBlock(balance > 0 ? chargeWords(invoice) : ''),
-      ...textBlock(balance > 0 && invoice.card_page_open ? texts.card.paymentUnknown : ''),
-      ...(balance > 0 ? this.#waysToPay(invoice) : []),
-      ...textBlock(invoice.waiting_gift === undefined ? '' : texts.items.needsName),
-      giftReceiptsOf(invoice).length === 0 ? '' : Object.assign(
-        button(texts.items.receipt, () => showGiftReceipts(invoice, model)),
-        { name: `gift-${invoice.sale_id}` }),
-      chargesTable(invoice, currency, (line) => (line.collected_at === undefined ? []
-        : [' ', element('span', { className: 'badge', textContent: texts.settlement.collected })])),
-      invoice.payments.length + documents.length === 0 ? '' : paymentsTable(invoice, model),
-      ...textBlock(balance > 0 ? payment : ''), ...textBlock(hours),
-      this.#actions(invoice, 'invoice', () => invoicePages(invoice, model),
-        ...isForCharity(model.sales.find(invoice.sale_id), model.house) ? [donation] : []));
+    if (invoice.needs_issue) titles.push(texts.invoice.preliminary);
+    const sale = model.sales.find(invoice.sale_id);
+    const isDue = balance > 0;
+    const mayPay = isDue && !isIncomplete(invoice);
+    const toPay = mayPay && sale?.state === 'CLOSED' ? texts.mine.toPay : texts.mine.toPaySoFar;
+    const paysUnfolded = mayPay && !invoice.pay_by_card;
+    return {
+      key: `invoice-${invoice.sale_id}-${invoice.bidder}`,
+      heading: isDue ? `${toPay} · ${saleWords(invoice)}` : saleWords(invoice),
+      balance: isDue ? formatMoneyBriefly(balance, currency)
+        : balanceWords(balance, currency, texts.settlement.allPaid),
+      isDue,
+      shown: [
+        ...textBlock(pendingRefundWords(invoice)),
+        ...textBlock(mayPay ? chargeWords(invoice) : ''),
+        ...textBlock(isDue && invoice.card_page_open ? texts.card.paymentUnknown : ''),
+        ...ownDelivery(invoice, () => this.refresh()),
+        ...(mayPay ? cardButtonOf(invoice) : []),
+        ...textBlock(invoice.waiting_gift === undefined ? '' : texts.items.needsName),
+      ],
+      summary: paysUnfolded ? texts.mine.seeAndPay : texts.mine.seeBill,
+      isSummaryPrimary: paysUnfolded,
+      folded: [
+        titles.length === 0 ? '' : element('p', { className: 'label' }, titles.join(' · ')),
+        ...(mayPay ? this.#waysToPay(invoice) : []),
+        giftReceiptsOf(invoice).length === 0 ? '' : Object.assign(
+          button(texts.items.receipt, () => showGiftReceipts(invoice, model)),
+          { name: `gift-${invoice.sale_id}` }),
+        chargesTable(invoice, currency, (line) => (line.collected_at === undefined ? []
+          : [' ', element('span', { className: 'badge' }, handedOverWords(invoice, line))])),
+        invoice.payments.length + documents.length === 0 ? '' : paymentsTable(invoice, model),
+        ...textBlock(mayPay ? payment : ''), ...textBlock(hours),
+        this.#actions(invoice, 'invoice', () => invoicePages(invoice, model),
+          ...isForCharity(sale, model.house) ? [donation] : []),
+      ],
+    };
   }
 
   /** @param {Invoice} invoice */
@@ -155,10 +204,6 @@ export class OwnPapers {
     const href = codes.find(({ kind, text }) => kind === 'link' && /^https:/.test(text))?.text;
     const sum = moneyOf(invoice.balance, invoice.currency);
     return [
-      invoice.pay_by_card
-        ? requestButton(texts.paying.byCard({ amount: sum }), `card-${invoice.sale_id}`,
-        (onRetry) => goToCardPage(invoice, onRetry), 'button button-primary') : '',
-      ...textBlock(invoice.card_test_mode ? texts.paying.testMode : ''),
       href === undefined ? '' : element('a', {
         className: 'button button-primary', href, target: '_blank', rel: 'noopener noreferrer',
         textContent: texts.invoice.payOnline({ amount: sum }),
@@ -171,13 +216,22 @@ export class OwnPapers {
     ];
   }
 
-  /** @param {Statement} statement */
+  /**
+   * @param {Statement} statement
+   * @returns {Bill}
+   */
   #statement(statement) {
-    return section(statement, [texts.invoice.statement],
-      balanceWords(-statement.balance, statement.currency, texts.invoice.settled),
-      proceedsTable(statement),
-      statement.payouts.length === 0 ? '' : paymentsTable(statement, this.#model),
-      this.#actions(statement, 'statement', () => [statementPage(statement, this.#model)]));
+    return {
+      key: `statement-${statement.sale_id}-${statement.bidder}`,
+      heading: `${saleWords(statement)} · ${texts.invoice.statement}`,
+      balance: balanceWords(-statement.balance, statement.currency, texts.invoice.settled),
+      summary: texts.mine.seeStatement,
+      folded: [
+        proceedsTable(statement),
+        statement.payouts.length === 0 ? '' : paymentsTable(statement, this.#model),
+        this.#actions(statement, 'statement', () => [statementPage(statement, this.#model)]),
+      ],
+    };
   }
 
   /**
@@ -199,30 +253,19 @@ export class OwnPapers {
 }
 
 /**
- * @param {Paper} paper
- * @param {string[]} titles
- * @param {string} balance
- * @param {(Node | string)[]} content
+ * The button that leads to the provider's card page, with the status of its request.
+ * @param {Invoice} invoice
  */
-function section(paper, titles, balance, ...content) {
-  return element('section', { className: 'panel own-paper' },
-    element('div', {}, element('h3', { className: 'data', textContent: saleWords(paper) }),
-      element('p', { className: 'label', textContent: titles.join(' · ') })),
-    element('p', { className: 'bill-balance', textContent: balance }), ...content);
-}
-
-/**
- * A button with the status of its request.
- * @param {string} words
- * @param {string} name
- * @param {(onRetry: OnRetry) => Promise<void>} request
- */
-function requestButton(words, name, request, className = 'button') {
+function cardButtonOf(invoice) {
+  if (!invoice.pay_by_card) return [];
   const root = element('div', { className: 'bill-actions bill-request' }, statusLine());
   const status = new FormStatus(root);
-  root.prepend(
-    Object.assign(button(words, () => status.follow(request, () => ''), className), { name }));
-  return root;
+  const pay = button(texts.paying.byCard({ amount: moneyOf(invoice.balance, invoice.currency) }),
+    () => status.follow((onRetry) => goToCardPage(invoice, onRetry), () => ''),
+    'button button-primary');
+  pay.name = `card-${invoice.sale_id}`;
+  root.prepend(pay);
+  return [root, ...textBlock(invoice.card_test_mode ? texts.paying.testMode : '')];
 }
 
 /**

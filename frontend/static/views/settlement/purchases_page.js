@@ -1,55 +1,59 @@
-// The lots that the user has won, what they cost, and lots that the house offers to the user.
+// The first part of "My lots": lots that the house offers to the user, and the user's bills.
 
 import { readPurchases } from '../../connection/reads.js';
 import { Refresh } from '../../connection/refresh.js';
 import { RequestError } from '../../connection/requests.js';
 import { changeAuction } from '../../connection/writes.js';
 import { formatFullTime } from '../../format/locale.js';
+import { button } from '../../parts/button.js';
 import { confirm } from '../../parts/confirmation.js';
 import { element, setText } from '../../parts/element.js';
 import { costWords, dueWords } from '../../parts/fee_words.js';
 import { showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { saleNameOf } from '../../parts/sale_words.js';
+import { isOpen } from '../../state/auction.js';
 import { amountDue, feesOf } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
+import { BillBoxes } from './bill_box.js';
 import { OwnPapers } from './own_papers.js';
-import { clearPapers } from './papers.js';
-import { statement } from './statement.js';
+import { clearPapers, printPapers } from './papers.js';
+import { owedWords, statement } from './statement.js';
 
-export class PurchasesPage {
-  title = texts.settlement.purchases;
+export class Purchases {
   #model;
+  #onChange;
   #papers;
   #status = statusLine();
-  #offers = element('div');
-  #statement = element('div');
-  #print = element('button', {
-    className: 'button', type: 'button', textContent: texts.operators.print, hidden: true,
-  });
+  #offers = element('div', { className: 'own-papers' });
+  #boxes = new BillBoxes();
+  #statements = element('div', { className: 'own-papers' });
   #answer = null;
+  #drawn = '';
   #refresh = new Refresh(() => this.#read(), (error) => showError(this.#status, error));
 
-  constructor(model) {
+  constructor(model, onChange) {
     this.#model = model;
-    this.#papers = new OwnPapers(model, () => this.#show());
-    this.#print.addEventListener('click', () => {
-      clearPapers();
-      window.print();
-    });
-    this.root = element('div', { className: 'view sheet paper-view' },
-      element('a', { className: 'back', href: '#/mine', textContent: `← ${texts.receipts.back}` }),
-      element('div', { className: 'paper' },
-        element('h2', { className: 'page-title', textContent: texts.settlement.purchases }),
-        this.#papers.root, this.#statement),
-      this.#offers, this.#status, this.#print);
+    this.#onChange = onChange;
+    this.#papers = new OwnPapers(model, onChange);
+    this.root = element('div', { className: 'purchases' },
+      this.#offers, this.#status, this.#papers.root, this.#statements);
+    this.otherPapers = this.#papers.others;
     model.identity.listen((renamed) => { if (renamed) this.#refresh.now(); });
     model.house.listen(() => this.#show());
     model.sales.listen(() => this.#refresh.now());
   }
 
-  open() {
+  get invoices() { return this.#papers.invoices; }
+
+  get isEmpty() {
+    return this.#papers.isEmpty && !this.#offers.hasChildNodes()
+      && !this.#statements.hasChildNodes();
+  }
+
+  open(areUnfolded) {
+    this.#boxes.unfold(areUnfolded);
     this.#refresh.open();
-    this.#papers.open();
+    this.#papers.open(areUnfolded);
   }
 
   close() {
@@ -58,49 +62,54 @@ export class PurchasesPage {
     clearPapers();
   }
 
-  tick() {}
-
-  // Each offer, and each mark outside a sale, is a change of an auction.
+  // Each win, each offer, and each mark outside a sale, is a change of an auction.
   draw({ ids }) {
+    const { store, standings } = this.#model;
     const lots = this.#answer?.winners.flatMap((winner) => winner.lots) ?? [];
     const offers = this.#answer?.offers ?? [];
+    const isOwnAndOver = (id) => (
+      standings.has(id) && store.auction(id) !== undefined && !isOpen(store.auction(id)));
     const isConcerned = [...lots, ...offers].some(({ auction_id: id }) => ids.has(id));
-    if (isConcerned) this.#refresh.now();
+    if (isConcerned || [...ids].some(isOwnAndOver)) this.#refresh.now();
   }
 
   async #read() {
-    if (this.#model.identity.name === '') {
-      showStatus(this.#status, texts.receipts.nameMissing, 'none');
-      return;
-    }
-    this.#answer = await readPurchases(this.#model.identity);
+    const { identity } = this.#model;
+    this.#answer = identity.name === '' ? { winners: [], offers: [] }
+      : await readPurchases(identity);
     showStatus(this.#status, '', 'none');
     this.#show();
   }
 
   #show() {
     if (this.#answer === null) return;
-    const won = this.#answer.winners.flatMap((winner) => winner.lots);
+    const { identity, house, sales } = this.#model;
     // An account has an invoice for the lots of each sale.
-    const lots = won.filter((lot) => !lot.sale_id || this.#model.identity.account === null);
-    this.#print.hidden = lots.length === 0;
-    this.#statement.replaceChildren(...(won.length === 0 && this.#papers.isEmpty
-      ? [element('p', { className: 'empty', textContent: texts.settlement.nothingWon })]
-      : this.#statements(lots)));
+    const lots = this.#answer.winners.flatMap((winner) => winner.lots)
+      .filter((lot) => !lot.sale_id || identity.account === null);
+    const drawn = JSON.stringify([lots, this.#answer.offers, house.profile, sales.all.length]);
+    if (drawn === this.#drawn) return;
+    this.#drawn = drawn;
+    this.#boxes.draw(this.#statements, this.#billsOf(lots));
     this.#offers.replaceChildren(...this.#answer.offers.map((lot) => this.#offer(lot)));
+    this.#onChange();
   }
 
   // One for each sale, the newest first, and one for the lots without a sale.
-  #statements(lots) {
+  #billsOf(lots) {
     const { sales } = this.#model;
-    if (lots.length === 0) return [];
     const saleOf = (lot) => sales.find(lot.sale_id ?? null) ?? null;
-    if (lots.every((lot) => saleOf(lot) === null)) return [statement(lots, this.#model)];
     return [null, ...sales.all].reverse().flatMap((sale) => {
       const own = lots.filter((lot) => saleOf(lot) === sale);
-      const textContent = sale === null ? texts.sales.without : saleNameOf(sale);
-      return own.length === 0 ? [] : element('section', { className: 'panel' },
-        element('h3', { className: 'data', textContent }), statement(own, this.#model));
+      if (own.length === 0) return [];
+      const heading = sale === null ? texts.settlement.purchases : saleNameOf(sale);
+      const print = button(texts.operators.print, () => printPapers([
+        element('h2', { className: 'data', textContent: heading }), statement(own, this.#model),
+      ]));
+      return {
+        key: sale?.id ?? '', heading, balance: owedWords(own), summary: texts.mine.seeBill,
+        folded: [statement(own, this.#model), element('div', { className: 'bill-actions' }, print)],
+      };
     });
   }
 
@@ -117,18 +126,14 @@ export class PurchasesPage {
       body: element('p', { className: 'data' },
         texts.settlement.acceptHint({ lot: lot.name, price: words })),
     });
-    const answer = (name, textContent, className) => {
-      const button = element('button', { className, type: 'button', textContent });
-      button.addEventListener('click', async () => {
-        if (name === 'decline' || await isMeant()) await this.#answerOffer(lot, name);
-      });
-      return button;
-    };
-    return element('section', { className: 'panel lot-offer' },
+    const answer = (name, textContent, className) => button(textContent, async () => {
+      if (name === 'decline' || await isMeant()) await this.#answerOffer(lot, name);
+    }, className);
+    return element('section', { className: 'lot-offer' },
       element('h3', { className: 'data', textContent: lot.name }),
       element('p',
         { textContent: texts.settlement.offered({ price: words, end: formatFullTime(end) }) }),
-      element('div', { className: 'table-end' },
+      element('div', { className: 'bill-actions' },
         answer('accept', texts.settlement.accept, 'button button-primary'),
         answer('decline', texts.settlement.decline, 'button')));
   }
