@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
@@ -144,6 +145,16 @@ TEST_CASE("saved cards: after a new address, only the session that has saved the
     CHECK(b.consent(300) == OutcomeCode::accepted);
 }
 
+TEST_CASE("saved cards: a corrected address ends the consent, and the card trusts no new session") {
+    OnlineSale b;
+    b.owe_with_card();
+    REQUIRE(b.agreed() > 0);
+    b.send(ChangePeople{b.book.accounts().people_version(),
+                        {{.account = 1, .record = sha256_of({"record"}), .ends_access = true}}});
+    CHECK(b.agreed() == 0);
+    CHECK(b.consent(300, other_session, true) == OutcomeCode::desk_session);
+}
+
 TEST_CASE("saved cards: a merge moves the card, and ends the consent") {
     OnlineSale b;
     b.owe_with_card();
@@ -198,6 +209,56 @@ TEST_CASE("charges: only the present balance is charged, and only once") {
     CHECK(b.cards().refundable_units(fact.payment) == money(100).units);
     CHECK(b.book.messages().count(Notice::Kind::charge_succeeded) == 1);
     CHECK(b.book.messages().count(Notice::Kind::invoice_paid) == 1);
+}
+
+TEST_CASE("charges: one that succeeds issues the invoice, from format 31 on") {
+    OnlineSale b;
+    b.owe_with_card();
+    b.accept(b.charge(100));
+    const CardFact fact = b.open_newest();
+    CardFact::Kind result = CardFact::Kind::paid;
+    std::size_t invoices = 0;
+    SUBCASE("paid") {
+        invoices = 1;
+    }
+    SUBCASE("issued before") {
+        b.accept(IssueInvoices{b.id, "#1"});
+        invoices = 1;
+    }
+    SUBCASE("not paid") {
+        result = CardFact::Kind::ended;
+    }
+    SUBCASE("format 30") {
+        b.rules_version = Command::rules_with_invoiced_charges - 1;
+    }
+    SUBCASE("after a restore") {
+        b.accept(BeginGeneration{std::string(limits::generation_digits, 'a')});
+    }
+    b.end(fact, result);
+    CHECK(b.guest().documents.size() == invoices);
+    CHECK(b.book.messages().count(Notice::Kind::invoice_issued) == invoices);
+}
+
+TEST_CASE("charges: a refund stands unless it undoes an entry, or is undone") {
+    const auto stands = [](std::vector<Payment> payments) {
+        return has_standing_refund({.bidder = "#1", .payments = std::move(payments)});
+    };
+    const auto cash = [](std::int64_t units, std::int64_t hours = 0) {
+        return Payment{units, PaymentMethod::cash, hours * 3'600'000'000, "#4"};
+    };
+    const auto card = [](std::int64_t units, const char* id) {
+        return Payment{units, PaymentMethod::card, 0, "#4", false, id};
+    };
+    CHECK_FALSE(stands({cash(100), cash(-100, 23)}));
+    CHECK_FALSE(stands({cash(100), cash(20), cash(-100)}));
+    CHECK_FALSE(stands({cash(100), cash(-30), cash(30)}));
+    CHECK_FALSE(stands({card(100, "pi"), card(-30, "re"), card(30, "re:reversed")}));
+    CHECK(stands({cash(100), cash(-30)}));
+    CHECK(stands({cash(100), cash(-100, 24)}));
+    CHECK(stands({cash(100), card(100, "pi"), cash(-100), cash(-100)}));
+    CHECK(stands({card(100, "pi"), card(-100, "re")}));
+    CHECK(stands({card(100, "pi"), card(-100, "")}));
+    CHECK(stands({card(100, ""), cash(-100)}));
 }
 
 TEST_CASE("charges: all charges of a sale together stay within the consent") {

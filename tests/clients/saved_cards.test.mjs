@@ -282,6 +282,19 @@ describe('saved cards', () => {
     assert.equal(await agree(await join((await done('POST', '/me/device_link', {}, again)).link), 450), 200);
   });
 
+  it('a corrected address ends the consent until the card is saved again', async () => {
+    const [sale, { number }] = [await newSale(), await newGuest()];
+    const giveAddress = (email) => done('PUT', `/accounts/${number}/email`, { email });
+    await giveAddress('typo@example.org');
+    await debtor(sale, undefined, await joinByMail('typo@example.org'));
+    await giveAddress('tia@example.org');
+    const tia = await joinByMail('tia@example.org');
+    assert.deepEqual((await me(tia)).card_consents ?? [], []);
+    assert.equal((await api('PUT', `${sale}/card_consent`, { up_to: 9 }, tia)).status, 403);
+    await saveCard(tia);
+    await done('PUT', `${sale}/card_consent`, { up_to: 9 }, tia);
+  });
+
   it('a clerk charges one guest, whose payment is mailed, audited and refunded like any other',
     async () => {
       const sale = await newSale();
@@ -294,7 +307,7 @@ describe('saved cards', () => {
       await done('POST', `${sale}/charges`, chargeOf(cai), clerk);
       await results(sale, ['succeeded', 'amount_changed']);
       assert.deepEqual(taken(cai).map(({ amount }) => amount), [10_000]);
-      await eventually(() => assert.match(mails.texts('cai@example.org').at(-1),
+      await eventually(() => assert.match(mails.texts('cai@example.org').join(),
         /has charged €100\.00 to your card that ends in 4242.*Library/s));
       await eventually(async () => assert.ok((await get('/audit')).rows.some(({ account, change }) => (
         account === clerk.number && change?.charges?.[0].account === cai.number))));
@@ -310,8 +323,13 @@ describe('saved cards', () => {
   it('a charge of all cards leaves out a debt that a refund has opened', async () => {
     const sale = await newSale();
     const guest = await debtor(sale);
+    for (const amount of [100, -100]) {
+      await done('POST', `${guest.bill}/payments`, { amount, method: 'cash' });
+    }
+    assert.equal((await get(`${sale}/charges/preview`)).total, 100, 'an undone slip is no refund');
     await done('POST', `${sale}/charges`, chargeOf(guest));
     await results(sale, ['succeeded']);
+    assert.deepEqual((await get(guest.bill)).invoice.documents.map(({ total }) => total), [100]);
     await done('POST', `${guest.bill}/refunds`, { amount: 18 });
     await eventually(async () => {
       const { total, due } = await get(`${sale}/charges/preview`);

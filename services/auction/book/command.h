@@ -233,6 +233,8 @@ struct CreateSale {
 struct SteerSale {
     SaleId sale_id = 0;
     SaleStep step = SaleStep::open;  // not move_end
+    // With close: only the lots that are not live end, and the sale keeps its state.
+    bool is_of_timed_lots = false;
     bool operator==(const SteerSale&) const = default;
 };
 
@@ -387,6 +389,9 @@ struct ChangePeople {
         Digest record{};
         bool has_new_address = false;  // the account's mailed links end
         bool lacks_name = false;       // the record contains no name; from format 28 on
+        // The former address was a stranger's, so the credentials and consents of the account end,
+        // and the mailed links of all its numbers. From format 31 on.
+        bool ends_access = false;
         bool operator==(const Change&) const = default;
     };
     // AccountTable::people_version() of the records that the sender has compared the new ones with.
@@ -488,7 +493,7 @@ using ActionVariant = std::variant<
     RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
-    FinishRestore, NoteRequest>;
+    FinishRestore, NoteRequest, ChangeDelivery>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -556,6 +561,9 @@ struct Command {
     static constexpr std::uint8_t rules_with_restore_wait = 29;
     static constexpr std::uint8_t rules_with_request_notes = 30;
     static constexpr std::uint8_t rules_with_refund_messages = 30;  // and those about disputes
+    static constexpr std::uint8_t rules_with_corrected_emails = 31;
+    static constexpr std::uint8_t rules_with_invoiced_charges = 31;
+    static constexpr std::uint8_t rules_with_kept_refund_marks = 31;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

@@ -35,6 +35,7 @@ void Treasurer::act() {
     const std::string statement = "/sales/" + id + "/statements/" + Organiser::consignor;
     read_report(id);
     if (queue.happens(0.25)) return order(id);
+    if (queue.happens(0.15)) return deliver(id, invoice);
     const std::int64_t choice = queue.random(20);
     if (choice == 19) {
         return writer_.write("POST", (queue.happens(0.7) ? invoice : statement) + "/replace",
@@ -89,6 +90,29 @@ void Treasurer::order(const std::string& sale_id) {
                       if (answer["order"]["id"] == std::to_string(++orders_[sale_id])) return;
                       world_.report(Check::writes_take_effect,
                                     "an order is lost or doubled before " + json_text(answer));
+                  });
+}
+
+// Each accepted step leads to the next, so that parcels are sent although the results change.
+void Treasurer::deliver(const std::string& sale_id, const std::string& invoice) {
+    EventQueue& queue = world_.queue();
+    const auto go_on = [=, this](const json&) { ++delivery_steps_[invoice]; };
+    const int step = delivery_steps_[invoice];
+    if (step == 0) return writer_.write("PATCH", "/sales/" + sale_id, {{"delivery", true}}, go_on);
+    if (step % 3 == 1 || queue.happens(0.2)) {
+        const char* const method = queue.happens(0.8) ? "deliver" : "collect";
+        return writer_.write("PUT", invoice + "/delivery", {{"method", method}}, go_on);
+    }
+    if (step % 3 == 2 || queue.happens(0.3)) {
+        return writer_.write("PUT", invoice + "/delivery/postage",
+                             {{"amount", queue.random(3)}, {"tax_percent", 19}}, go_on);
+    }
+    const std::string tracking = "parcel " + std::to_string(writer_.writes());
+    writer_.write("POST", invoice + "/delivery/parcels", {{"tracking", tracking}},
+                  [=, this](const json& answer) {
+                      go_on(answer);
+                      trackings_[invoice].push_back(tracking);
+                      ++world_.statistics().workload["parcels"];
                   });
 }
 
@@ -154,7 +178,7 @@ void Treasurer::check_report(const json& report) const {
     if (rest != 0 || ordered != 0) world_.report(Check::invoices_add_up, json_text(report));
 }
 
-void Treasurer::check() const {
+void Treasurer::check(const std::string& online_sale) const {
     if (!is_idle()) return world_.report(Check::progress, "the treasurer waits for an outcome");
     std::vector<std::uint64_t> house_numbers;
     std::vector<std::uint64_t> statement_numbers;
@@ -171,8 +195,9 @@ void Treasurer::check() const {
         }
         std::vector<std::uint64_t> rehearsal_numbers;
         for (const json& invoice : (*invoices)["invoices"]) {
-            check_payments(path + "/invoices/" + invoice["bidder"].get<std::string>() + "/payments",
-                           invoice["payments"]);
+            const std::string target = path + "/invoices/" + invoice["bidder"].get<std::string>();
+            check_payments(target + "/payments", invoice["payments"]);
+            check_parcels(target, invoice);
             check_documents(invoice,
                             invoice.contains("rehearsal") ? rehearsal_numbers : house_numbers);
             if (invoice["total"] < 0) world_.report(Check::invoices_add_up, json_text(invoice));
@@ -198,7 +223,25 @@ void Treasurer::check() const {
                           std::to_string(cash) + " cents are not in " + json_text(*report));
         }
     }
-    check_numbers(house_numbers, next_numbers_);
+    std::vector<std::uint64_t> charged_numbers;
+    if (!online_sale.empty()) {
+        const auto invoices = world_.read("g2:8000", "/api/sales/" + online_sale + "/invoices");
+        if (!invoices) return;
+        for (const json& invoice : (*invoices)["invoices"])
+            check_documents(invoice, charged_numbers);
+    }
+    house_numbers.insert(house_numbers.end(), charged_numbers.begin(), charged_numbers.end());
+    // A charge can take the next number before the answer to a skip says where the jump begins.
+    Jumps jumps = next_numbers_;
+    for (const std::uint64_t number : charged_numbers) {
+        if (!skipped_through_.contains(number - 1)) continue;
+        std::uint64_t before = 0;
+        for (const std::uint64_t other : house_numbers) {
+            if (other < number) before = std::max(before, other);
+        }
+        jumps[before] = number;
+    }
+    check_numbers(house_numbers, jumps);
     check_statement_numbers(statement_numbers);
 }
 
@@ -241,6 +284,16 @@ void Treasurer::check_payments(const std::string& target, const json& payments) 
     world_.report(Check::payments_are_kept, target + " has acknowledged the cents " +
                                                 json_text(json(expected)) + ", and shows " +
                                                 json_text(payments));
+}
+
+void Treasurer::check_parcels(const std::string& target, const json& invoice) const {
+    const json parcels = invoice.value("delivery", json::object()).value("parcels", json::array());
+    std::vector<std::string> shown;
+    for (const json& parcel : parcels) shown.push_back(text_member(parcel, "tracking"));
+    const auto sent = trackings_.find(target);
+    if (shown == (sent == trackings_.end() ? std::vector<std::string>() : sent->second)) return;
+    world_.report(Check::writes_take_effect,
+                  "a parcel of " + target + " is lost or doubled in " + json_text(parcels));
 }
 
 void Treasurer::check_numbers(std::vector<std::uint64_t> numbers, const Jumps& jumps) const {

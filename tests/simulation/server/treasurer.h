@@ -13,7 +13,8 @@
 namespace gavel::server_simulation {
 
 // Keeps the invoices of the organiser's sales while their results change: adds and removes lines,
-// issues and replaces documents, takes payments, refunds, and charges and pays the consignor.
+// issues and replaces documents, takes payments, refunds, sends parcels, and charges and pays the
+// consignor.
 class Treasurer {
   public:
     Treasurer(World& world, const Organiser& organiser)
@@ -22,13 +23,15 @@ class Treasurer {
     void begin() { writer_.pause(); }
     bool is_idle() const { return writer_.is_idle(); }
     // After the run: invoices_add_up, numbers_have_no_gaps and payments_are_kept.
-    void check() const;
+    // `online_sale` is that of CardGuests, or "". Its charges take invoice numbers, too.
+    void check(const std::string& online_sale) const;
 
   private:
     using Jumps = std::map<std::uint64_t, std::uint64_t>;  // from a number to the next one
 
     void order(const std::string& sale_id);
     void skip_numbers();
+    void deliver(const std::string& sale_id, const std::string& invoice);
     void act();
     void pay(const std::string& target, bool is_refund);
     void read_report(const std::string& sale_id);
@@ -36,6 +39,7 @@ class Treasurer {
     // Appends the numbers of the documents.
     void check_documents(const nlohmann::json& paper, std::vector<std::uint64_t>& numbers) const;
     void check_payments(const std::string& target, const nlohmann::json& payments) const;
+    void check_parcels(const std::string& target, const nlohmann::json& invoice) const;
     void check_statement_numbers(const std::vector<std::uint64_t>& numbers) const;
     void check_numbers(std::vector<std::uint64_t> numbers, const Jumps& jumps) const;
 
@@ -45,6 +49,8 @@ class Treasurer {
     std::map<std::string, std::vector<std::int64_t>> paid_cents_;  // by the target of the write
     std::map<std::string, int> items_;                             // their number, by sale
     std::map<std::string, int> orders_;                            // likewise
+    std::map<std::string, std::vector<std::string>> trackings_;    // by invoice
+    std::map<std::string, int> delivery_steps_;                    // likewise
     Jumps next_numbers_;
     std::set<std::uint64_t> skipped_through_;
 };

@@ -381,7 +381,7 @@ std::optional<Finding> World::run() {
     run_until(queue_.now_us() + 2 * second_us);  // the followers of the log catch up
     if (!finding_) check_log(*this);
     if (!finding_ && has_sales) organiser_.check();
-    if (!finding_ && has_sales) treasurer_.check();
+    if (!finding_ && has_sales) treasurer_.check(card_guests_.sale());
     if (!finding_ && stripe_.is_in_use()) card_payers_.check(card_guests_.sale());
     if (!finding_) card_guests_.check();
     if (!finding_) saleroom_.check();

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <array>
 #include <memory>
 #include <set>
@@ -12,6 +11,7 @@
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/stripe_errors.h"
 #include "services/auction/json/input_fields.h"
@@ -61,9 +61,7 @@ std::string obstacle_in_batch(const Party& buyer, const SavedCard& card, std::st
         }
     }
     if (card.state == CardState::unknown && obstacle.empty()) return charge_reason::card_unknown;
-    const bool is_refunded = std::any_of(buyer.payments.begin(), buyer.payments.end(),
-                                         [](const Payment& payment) { return payment.units < 0; });
-    if (is_refunded && obstacle.empty()) return "refunded";
+    if (obstacle.empty() && has_standing_refund(buyer)) return "refunded";
     return obstacle;
 }
 
@@ -180,8 +178,11 @@ class ChargeList {
             ++without_card_;
             return;
         }
-        const std::string obstacle =
+        std::string obstacle =
             obstacle_in_batch(buyer, *card, obstacle_to_balance(sale, buyer, *book_, query_.mode));
+        if (obstacle.empty() && delivery_state(sale, buyer) == DeliveryState::unchosen) {
+            obstacle = "delivery_unchosen";
+        }
         if (obstacle.empty()) sum_ += balance;
         if (!query_.page.contains(row_key(last_))) return;
         add_row(out, sale, buyer, [&](SaleObject& row, const json& person) {

@@ -32,7 +32,9 @@ namespace gavel::auction {
 //     off-site copy
 // 30: messages about refunds and disputes; notes of requests that a gateway carries out in several
 //     steps
-inline constexpr std::uint8_t format_version = 30;
+// 31: delivery; the end of a sale's timed lots; invoices that a charge issues; corrected e-mail
+//     addresses; a refund keeps its marks until the provider has it
+inline constexpr std::uint8_t format_version = 31;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

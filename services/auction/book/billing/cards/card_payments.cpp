@@ -9,10 +9,12 @@
 #include "services/auction/book/billing/cards/saving.h"
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/found/found_money.h"
+#include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/marking.h"
 #include "services/auction/book/billing/orders/held_orders.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 
 namespace gavel::auction {
@@ -112,6 +114,18 @@ void take_payment(Sale* sale, const Checkout& checkout, const CardFact& fact,
     cards.note_payment(checkout.time_us, context.unix_us);
 }
 
+// After a restore, the invoice is left to the desk: the guest may have it already, and another
+// guest may have a document with the next number.
+void invoice_charge(Sale& sale, const Checkout& charge, const BillingContext& context) {
+    if (context.rules_version < Command::rules_with_invoiced_charges || charge.is_found ||
+        context.records_found_money() || context.restore.is_waiting ||
+        context.restore.awaits_numbers) {
+        return;
+    }
+    issue_due(sale, PartyId::of(payer_of(sale, charge.start.party, context.accounts)), context,
+              Side::buyer);
+}
+
 void end_checkout(Sale* named, const CardFact& fact, const BillingContext& context) {
     CardTable& cards = context.cards();
     const Checkout checkout = std::move(cards.checkouts.extract(fact.key).mapped());
@@ -131,6 +145,9 @@ void end_checkout(Sale* named, const CardFact& fact, const BillingContext& conte
         of_payment.caller = end_charge(*sale, checkout, fact, is_paid, context);
     }
     if (fact.kind != CardFact::Kind::ended) take_payment(sale, checkout, fact, of_payment);
+    if (is_paid && checkout.purpose == Checkout::Purpose::charge) {
+        invoice_charge(*sale, checkout, context);
+    }
     if (!is_found) return;
     note_found_payment(named, checkout, fact, time_of(fact, checkout.time_us, context), context);
 }
@@ -162,7 +179,10 @@ void follow_case(Sale* sale, const CardFact& fact, const BillingContext& context
     known.is_inquiry = fact.is_inquiry;
     known.is_given_up = false;
     known.id = fact.id;
-    known.marks.reset();
+    // The courier repeats a call that the provider has refused, and must send the same marks.
+    const bool is_sent_again = known.is_pending_refund() && known.id.empty() &&
+                               context.rules_version >= Command::rules_with_kept_refund_marks;
+    if (!is_sent_again) known.marks.reset();
     known.reason = fact.text;
     known.changed_us = cards.last_change_us = context.unix_us;
     if (sale == nullptr) return;
@@ -240,6 +260,9 @@ Outcome decide(Sale& sale, const StartCheckout& start, const BillingContext& con
         return {.code = OutcomeCode::changed};
     }
     if (buyer.has_pending_charge()) return {.code = OutcomeCode::charge_pending};
+    if (delivery_state(sale, buyer) == DeliveryState::needs_postage) {
+        return {.code = OutcomeCode::postage_pending};
+    }
     if (cards.checkout_for(start) != nullptr) return {.code = OutcomeCode::accepted};
     std::size_t own = 0;
     std::size_t all = 0;

@@ -8,6 +8,7 @@
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/marking.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 
 namespace gavel::auction {
@@ -33,6 +34,17 @@ bool has_chargeback(const Sale& sale, const CardTable& cards, const Party& buyer
                one.status != CardCase::Status::failed &&
                buyer.payment_of_provider(one.payment) != nullptr;
     });
+}
+
+// The ledger does not say why money went back. An entry of the desk counts as undone if the desk
+// has recorded the opposite amount with the same method within a day.
+bool undoes(const Payment& later, const Payment& earlier) {
+    constexpr std::int64_t day_us = 86'400'000'000;
+    if (later.units != -earlier.units || later.method != earlier.method) return false;
+    if (earlier.provider_id.empty()) {
+        return later.provider_id.empty() && later.time_us - earlier.time_us < day_us;
+    }
+    return later.provider_id == earlier.provider_id + std::string(reversal_suffix);
 }
 
 // Removes earlier skipped charges, so that repeated requests do not fill the ledger.
@@ -101,6 +113,9 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
     if (has_undecided_charge(sale, accounts, wanted.account) && !mutated("charges_overlap")) {
         return charge_reason::charge_pending;
     }
+    if (delivery_state(sale, buyer) == DeliveryState::needs_postage) {
+        return charge_reason::postage_pending;
+    }
     if (balance_of(sale, buyer) != wanted.units) return charge_reason::amount_changed;
     if (card == nullptr || card->is_live != is_live) return charge_reason::no_card;
     // Cards have these final states only from format 28 on.
@@ -127,6 +142,20 @@ bool has_lines_of_desk(const Party& buyer) {
         if (line.kind == LineKind::donation) donated += line.units;
     }
     return donated > buyer.own_donations;
+}
+
+bool has_standing_refund(const Party& buyer) {
+    std::vector<const Payment*> standing;  // the newest first
+    for (const Payment& payment : buyer.payments) {
+        const auto undone = std::ranges::find_if(
+            standing, [&payment](const Payment* earlier) { return undoes(payment, *earlier); });
+        if (undone == standing.end()) {
+            standing.insert(standing.begin(), &payment);
+        } else {
+            standing.erase(undone);
+        }
+    }
+    return std::ranges::any_of(standing, [](const Payment* one) { return one->units < 0; });
 }
 
 const CardCharge* last_charge(const Party& buyer) {

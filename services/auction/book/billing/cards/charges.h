@@ -25,6 +25,7 @@ inline constexpr const char* no_consent = "no_consent";
 inline constexpr const char* amount_changed = "amount_changed";
 inline constexpr const char* above_consent = "above_consent";
 inline constexpr const char* charge_pending = "charge_pending";
+inline constexpr const char* postage_pending = "postage_pending";
 inline constexpr const char* card_mismatch = "card_mismatch";
 inline constexpr const char* card_amount = "card_amount";
 inline constexpr const char* card_refused = "card_refused";    // the provider refuses the house
@@ -47,6 +48,10 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
 
 // The desk has added a line whose amount it was free to choose.
 bool has_lines_of_desk(const Party& buyer);
+
+// Money has gone back to the buyer, which may be why her bill is open. An entry that was undone
+// does not count, and neither does the entry that has undone it.
+bool has_standing_refund(const Party& buyer);
 
 // The buyer's last charge that was not skipped; null if there is none.
 const CardCharge* last_charge(const Party& buyer);
