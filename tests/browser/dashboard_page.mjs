@@ -186,8 +186,9 @@ export class DashboardPage {
 
   // Presses a button in the menu of a sale's overview.
   async chooseMore(name) {
-    await this.page.locator('.menu > summary').click();
-    await this.page.locator('.menu').getByRole('button', { name, exact: true }).click();
+    const menu = this.page.locator('.menu:not(.line-menu):visible');
+    await menu.locator('summary').click();
+    await menu.getByRole('button', { name, exact: true }).click();
   }
 
   get joinForm() { return this.page.locator('.join-form:visible'); }
@@ -384,6 +385,12 @@ export class DashboardPage {
   async download(button) {
     const [file] = await Promise.all([this.page.waitForEvent('download'), button.click()]);
     return { name: file.suggestedFilename(), text: await readFile(await file.path(), 'utf8') };
+  }
+
+  // One of the files in the report's menu.
+  async downloadFromMenu(name) {
+    await this.page.locator('.page-actions .menu > summary:visible').click();
+    return this.download(this.page.getByRole('button', { name, exact: true }));
   }
 
   async photograph(name) {

@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { chooseOnLine } from './checkout_page.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
-import { eventually, expectCount, SLOWNESS } from './expect.mjs';
+import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { startFakeStripe } from './fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
 import { chosenLanguages, testOnce } from './language_choice.mjs';
@@ -164,7 +165,7 @@ async function raisePaddles(room, { cleo, otto }) {
 async function pay(room, { ann, cleo, stripe }) {
   const { paying: words, settlement, checkout } = room.texts;
   await cleo.go(`#/operators/checkout?sale=${room.sale.id}&party=%23${ann.number}`);
-  await cleo.shows('.bill-balance', checkout.owes({ amount: room.money(378.3) }));
+  await cleo.shows('.bill-balance', `${checkout.toPay} ${room.money(378.3)}`);
   await ann.go('#/mine/purchases');
   await ann.shows('.own-paper', words.byCard({ amount: room.money(378.3) }), words.testMode);
   await ann.inspect('bill');
@@ -175,7 +176,7 @@ async function pay(room, { ann, cleo, stripe }) {
   await ann.shows('.bill-balance', settlement.allPaid);
   ann.problems = ann.problems.filter((one) => !one.includes(`another host: ${stripe.url}/`));
   await cleo.shows('.party-panel', checkout.finish, words.arrived({ amount: room.money(378.3) }));
-  await expectCount(cleo.part('[name="undo"]'), 0);
+  await expectCount(cleo.page.locator('[name="undo"]'), 0);
   await cleo.inspect('checkout');
 }
 
@@ -185,20 +186,20 @@ async function refund(room, { cleo, stripe }) {
     await cleo.page.getByRole('link', { name }).first().click();
     await cleo.shows('.party-panel', name);
   };
-  await cleo.press(`${checkout.removeLine}: ${invoice.order}: 3 × Tombola`);
-  await cleo.shows('.bill-balance', checkout.gets({ amount: room.money(3.3) }));
+  await chooseOnLine(cleo.page, `${invoice.order}: 3 × Tombola`, checkout.removeLine);
+  await cleo.shows('.bill-balance', `${checkout.toPayOut} ${room.money(3.3)}`);
   stripe.refundStatus = 'pending';
-  await cleo.press(words.refund);
+  await cleo.chooseMore(words.refund);
   await cleo.fill({ amount: '400' });
   await cleo.part('[name="reduces"]').selectOption('no');
   await cleo.press(words.refund, cleo.dialog);
   await cleo.shows('dialog', words.aboveRefundable);
   await cleo.confirm(room.texts.shell.cancel);
-  await cleo.press(words.refund);
+  await cleo.chooseMore(words.refund);
   await cleo.inspect('refund');
   await cleo.confirm(words.refund);
   await cleo.shows('.party-notes', words.refundPending({ amount: room.money(3.3) }));
-  await cleo.press(words.refund);
+  await cleo.chooseMore(words.refund);
   assert.equal(await cleo.dialog.locator('[name="amount"]').inputValue(), '');
   await cleo.confirm(room.texts.shell.cancel);
   stripe.setRefund(stripe.refunds[0].id, 'failed');
@@ -206,8 +207,8 @@ async function refund(room, { cleo, stripe }) {
 
   await cleo.fill({ party: '72' });
   await cleo.type('\n');
-  await cleo.shows('.bill-balance', checkout.owes({ amount: room.money(600) }));
-  await cleo.press(words.deposit);
+  await cleo.shows('.bill-balance', `${checkout.toPay} ${room.money(600)}`);
+  await cleo.chooseMore(words.deposit);
   await cleo.fill({ amount: '650' });
   await cleo.confirm(checkout.record);
   await cleo.follow(words.credits);
@@ -215,7 +216,7 @@ async function refund(room, { cleo, stripe }) {
     words.refundFailed({ amount: room.money(3.3) }));
   await cleo.inspect('credits');
   await open('Ann');
-  await cleo.press(words.refund);
+  await cleo.chooseMore(words.refund);
   await cleo.confirm(words.refund);
   await cleo.shows('.party-notes', words.refunded({ amount: room.money(3.3) }));
   assert.deepEqual(stripe.refunds.map(({ amount, status }) => `${amount} ${status}`).sort(),
@@ -237,20 +238,20 @@ async function repairCards(room, { ann, otto, stripe }) {
   stripe.refundStatus = 'pending';
   await room.api('POST', `invoices/${ann.number}/refunds`, { amount: 10 });
   await otto.go(`#/operators/checkout?sale=${room.sale.id}&party=%23${ann.number}`);
-  await otto.press(words.giveUp({ amount: sum }));
+  await otto.chooseMore(words.giveUp({ amount: sum }));
   await otto.inspect('give-up');
   await otto.confirm(words.giveUp({ amount: sum }));
   await otto.shows('.party-notes', words.hasTestPayments, words.givenUp({ amount: sum }));
-  await otto.press(words.enter);
+  await otto.chooseMore(words.enter);
   await otto.fill({ amount: '10', provider_id: 'pi_copied' });
   await otto.inspect('enter-from-stripe');
   await otto.confirm(checkout.record);
-  await otto.shows('.bill-balance', checkout.gets({ amount: sum }));
+  await otto.shows('.bill-balance', `${checkout.toPayOut} ${sum}`);
 
   await otto.go('#/operators/report');
-  await otto.shows('.report', words.byStripe, room.money(388.3));
+  await otto.shows('.payment-sums', words.byStripe, room.money(388.3));
   await otto.inspect('report-cards');
-  const csv = await otto.download(otto.page.getByRole('button', { name: words.list }));
+  const csv = await otto.downloadFromMenu(room.texts.report.payments);
   assert.match(csv.text, /10[,;]"?EUR"?[,;]"?pi_copied/);
 }
 
@@ -270,9 +271,10 @@ async function readPapers(room, { ann, otto }) {
 
   await otto.go('#/operators/report');
   await otto.shows('.report', texts.orders.itemSum, room.money(500), texts.orders.giftSum,
-    room.money(2125), '5 × Dinner', room.money(500), texts.orders.wholeIncome, room.money(2975));
+    room.money(2125), '5 × Dinner', room.money(500));
+  await expectText(otto.page.locator('.report-figure'), /2.975/);
   await otto.inspect('report');
-  const csv = await otto.download(otto.page.getByRole('button', { name: texts.settlement.csv }));
+  const csv = await otto.downloadFromMenu(texts.report.file);
   assert.match(csv.text, /5 × A new roof"?[,;]2125\b/);
   await otto.go('#/operators/audit');
   await otto.shows('main', texts.operators.didVoidOrder({ id: room.sale.id }));

@@ -261,6 +261,7 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   await signIn(dashboard, 'clerk', '#/operators/checkout');
   await find(dashboard, '=bob');
   await press(page, 'Add a line');
+  assert.equal(await field(dialog, 'Kind').inputValue(), 'charge');
   await field(dialog, 'Kind').selectOption('Discount');
   await field(dialog, 'Amount').fill('500');
   await press(dialog, 'Save');

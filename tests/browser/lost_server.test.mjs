@@ -227,7 +227,7 @@ test('a new server finishes the sale of a lost one', async (t) => {
     const clerk = await room.visit('Cleo', 'clerk', `${checkout}?party=${guests.Ann.number}`);
     assert.equal(clerk.number, guests.Dee.number, 'she has the number of a lost account');
     await clerk.shows('.restore-notice', 'restored from a backup', 'Ask an operator');
-    await clerk.press(room.texts.checkout.replace);
+    await clerk.chooseMore(room.texts.checkout.replace);
     await clerk.shows('dialog', 'may lack the latest bids', 'Ask an operator');
     await clerk.inspect('restore-clerk');
     await clerk.page.close();

@@ -1,10 +1,12 @@
 // An online sale from its announcement to the receipts. The staff do nothing between opening it
-// and confirming the charges. And a gala's checkout with saved cards.
+// and confirming the charges. A weekly sale of the same house from its import to parcels and
+// payouts. And a gala's checkout with saved cards.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { inspect } from './event_room.mjs';
+import { chooseMethod, openBill, PAY } from './checkout_page.mjs';
+import { countPages, inspect } from './event_room.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
 import { CARDS, startFakeStripe } from './fake_stripe.mjs';
 import { GalaRoom } from './gala_room.mjs';
@@ -45,7 +47,8 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await guest.shows('.session-hint', 'Save your name');
     await guest.fill({ name });
     await guest.press('Save');
-    await eventually(() => assert.equal(new URL(guest.page.url()).hash, hash));
+    const place = hash.replace('#/auctions/', 'lots/');
+    await eventually(() => assert.equal(guest.page.url(), new URL(`/${place}`, guest.page.url()).href));
     guests[name] = guest;
     return guest;
   };
@@ -164,9 +167,148 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
         mails.subjects(`${name}@example.org`).includes('Your gift receipt from Hill School'), name));
     }
     assert.ok(mails.texts('ann@example.org').some((text) => /charged €110\.00.*5556/.test(text)));
+    await eventually(() => assert.ok(mails.subjects('ann@example.org').some((one) => /^Invoice/.test(one))));
     assert.ok(mails.texts('dee@example.org').some((text) => /paid €30\.00.*2 × Closing party/s.test(text)));
     assert.equal((await room.api('GET', 'report')).report.paid, 385);
     await expectCount(olga.part('.work-list li').filter({ hasText: 'card' }), 0);
+  });
+
+  const bill = async (name) => (await room.api('GET', `invoices/${guests[name].number}`)).invoice;
+  const parcelOf = (name) => olga.part('.parcels tr').filter({ hasText: name });
+  const asGuest = async ({ page }, method, path, data) => {
+    const answer = await page.request.fetch(new URL(`/api/${path}`, page.url()).href,
+      { method, data });
+    assert.ok(answer.ok(), await answer.text());
+    return answer.json();
+  };
+
+  await t.test('a weekly sale offers delivery, and its import and form add consignors', async () => {
+    ({ sale: room.sale } = await operator.request('POST', '/api/sales', {
+      name: 'Week 12', currency: 'EUR', card_limit: 500, defaults: { increments: 5 },
+      fees: { premium: [{ percent: 20 }], commission: [{ percent: 10 }] },
+    }));
+    await olga.go(staffPage('edit'));
+    await olga.shows('#sale-form', 'sent by post');
+    await eventually(async () => assert.equal(await olga.part('[name="name"]').inputValue(), 'Week 12'));
+    await olga.part('[name="delivery"]').check();
+    await olga.press('Save');
+    await olga.shows('h2', 'Week 12');
+    await olga.go(staffPage('sell/import'));
+    await olga.fill({ cells: 'Lot,Title,Starting bid,Consignor\n1,Clock,100,Carl Weber\n'
+      + '2,Lamp,50,Carl Weber\n3,Rug,80,Dee' });
+    await olga.shows('.new-consignors', 'Carl Weber');
+    await olga.inspect('import-with-new-consignor');
+    await olga.press('Add 1 new consignor');
+    await olga.confirm('Add 1 new consignor');
+    await olga.press('Sell 3 lots');
+    await olga.shows('.import-form', '3 of 3 lots are for sale.');
+    await olga.go(staffPage('sell'));
+    await olga.fill({ name: 'Vase', starting_bid: '30' });
+    await olga.part('#create-form .more-options > summary').filter({ hasText: 'More rules' }).click();
+    await olga.fill({ seller: 'Eva Lind' });
+    await olga.part('#create-form .form-end .button-primary').click();
+    await olga.confirm('Add 1 new consignor');
+    await olga.shows('#create-form', 'is lot 4');
+    assert.deepEqual((await room.api('GET', 'guests')).guests, []);
+    assert.deepEqual((await room.api('GET', 'guests?waiting=1')).guests
+      .filter(({ name }) => /Carl|Eva/.test(name)), []);
+  });
+
+  await t.test('the winners choose, and no bill is charged before its postage', async () => {
+    await room.api('POST', 'open', {});
+    const { auctions } = await operator.request('GET', `/api/auctions?sale_id=${room.sale.id}`);
+    for (const [name, ...numbers] of [['Ann', '1', '4'], ['Bea', '2'], ['Cai', '3']]) {
+      const guest = guests[name];
+      await guest.go('#/account');
+      guest.number = (await asGuest(guest, 'GET', 'me')).account.number;
+      await asGuest(guest, 'PUT', `sales/${room.sale.id}/card_consent`, { up_to: 600 });
+      for (const lot of auctions.filter((one) => numbers.includes(one.lot_number))) {
+        await asGuest(guest, 'POST', `auctions/${lot.id}/bid`, { amount: lot.starting_bid });
+      }
+    }
+    await room.api('POST', 'close', {});
+    for (const name of ['Ann', 'Bea']) {
+      const guest = guests[name];
+      await guest.go('#/mine');
+      await guest.shows('.own-delivery', 'Will you collect your lots');
+      if (name === 'Ann') await inspect(guest, 'choice-of-delivery');
+      await guest.press('Send by post');
+      await guest.fill({ address: `2 <b>${name} Road\nLeeds` });
+      await guest.confirm('Save');
+      await guest.shows('.purchases', `2 <b>${name} Road`, 'as soon as we have added the postage');
+      await expectCount(guest.part('.own-paper .button-primary'), 0);
+    }
+    await inspect(guests.Ann, 'waiting-for-postage');
+    await olga.go(staffPage('charges'));
+    await olga.shows('.charges', 'No card is ready', '2 bills are waiting for the postage',
+      'Ann', 'The postage must be set first', 'Cai', 'has not chosen');
+  });
+
+  await t.test('the desk sets the postage, and neither it nor a line is a gift', async () => {
+    await olga.follow('Set the postage');
+    await olga.shows('.parcels', 'Ann', '1. Clock', '4. Vase', '2 <b>Ann Road', 'Cai', 'not chosen');
+    await olga.inspect('parcels-without-postage');
+    for (const [name, amount] of [['Ann', '6.50'], ['Bea', '0']]) {
+      await olga.press('Set the postage', parcelOf(name));
+      await olga.fill({ amount });
+      await olga.confirm('Save');
+    }
+    await olga.press('Collect', parcelOf('Cai'));
+    await olga.confirm('Save');
+    await guests.Ann.page.getByRole('button', { name: 'Pay €162.50 by card' }).waitFor();
+
+    await olga.go(staffPage('checkout'));
+    await openBill(olga.page, 'Bea');
+    await olga.press('Add a line');
+    await olga.fill({ amount: '4', text: 'Postage' });
+    await olga.confirm('Save');
+    await olga.shows('.party-panel', 'Shipping: Postage');
+    await chooseMethod(olga.page, 'transfer');
+    await olga.part(PAY).click();
+    await eventually(async () => assert.equal((await bill('Bea')).paid, 64));
+    await room.api('POST', `invoices/${guests.Cai.number}/payments`, { amount: 96, method: 'cash' });
+    await olga.go(staffPage('charges'));
+    await olga.press('Charge €162.50 to 1 card');
+    await olga.confirm('Charge €162.50 to 1 card');
+    await olga.shows('.charges', 'Charged: 1 card');
+    for (const name of ['Ann', 'Bea']) {
+      const { delivery, gift_receipts: receipts } = await bill(name);
+      assert.deepEqual([delivery.state, receipts], ['to_send', undefined], name);
+    }
+  });
+
+  await t.test('the parcels are printed, sent and mailed, and the consignors paid', async () => {
+    await olga.go(staffPage('overview'));
+    await olga.shows('.work-list', '2 paid parcels are not sent');
+    await olga.follow('Send');
+    await olga.press('Print 2 addresses');
+    await expectText(olga.page.locator('.parcel-labels'),
+      /From: Hill School, 1 Mill Lane, Hilltown.*Ann.*2 <b>Ann Road.*1\. Clock.*Bea/s);
+    assert.equal(await countPages(olga, 'parcel-labels'), 1);
+    for (const name of ['Ann', 'Bea']) {
+      await olga.press('Mark as sent', parcelOf(name));
+      await olga.fill({ tracking: `DHL ${name} 1` });
+      if (name === 'Bea') await olga.inspect('parcel-dialog');
+      await olga.confirm('Mark as sent');
+      await expectText(parcelOf(name), /Sent on/);
+      if (name === 'Ann') await olga.inspect('parcels');
+    }
+    await guests.Ann.shows('.purchases', 'Sent on', 'DHL Ann 1', '1. Clock');
+    await inspect(guests.Ann, 'sent-parcel');
+    await eventually(() => assert.equal(
+      mails.texts('ann@example.org').filter((text) => /Clock.*Tracking: DHL Ann 1/s.test(text)).length, 1));
+
+    await olga.go(staffPage('consignors'));
+    for (const [name, amount] of [['Carl Weber', '135.00'], ['Dee', '72.00'], ['Eva Lind', '27.00']]) {
+      await openBill(olga.page, name);
+      await olga.shows('.party-panel', name);
+      await chooseMethod(olga.page, 'transfer');
+      await olga.press(`Pay out €${amount} by transfer`);
+      await eventually(async () => assert.equal(
+        (await room.api('GET', 'statements')).statements.find((one) => one.name === name).balance, 0));
+    }
+    assert.deepEqual((await room.api('GET', 'open_work')).open_work.map(({ kind }) => kind),
+      ['uncollected']);
     assert.deepEqual(room.problems.filter((one) => !one.includes(`${fake.url}/pay/`)), []);
   });
 });

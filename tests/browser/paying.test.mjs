@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { openCardRoom } from './card_room.mjs';
+import { chooseMethod, STATUS } from './checkout_page.mjs';
 import { expectCount } from './expect.mjs';
 import { scenarios } from './scenarios.mjs';
 
 const { browser } = scenarios({ launch: () => ({ dispose() {} }) });
-const STATUS = '.party-panel > .form-status';
 
 test('the desk', async (t) => {
   const room = await openCardRoom(t, browser());
@@ -27,13 +27,13 @@ test('the desk', async (t) => {
   await t.test('Enter books no cash for a saved card, and the space bar charges it', async () => {
     const methods = await openBill('Ann', 500);
     await desk.type('\n');
-    await desk.shows(STATUS, 'Enter does not charge a card');
+    await desk.shows('.payment-form', 'Enter does not charge a card');
     assert.deepEqual(await methods(), []);
-    await expectCount(desk.part('.party-payment button'), 1);
-    await desk.part('.payment-form select').selectOption('card');
-    await expectCount(desk.part(STATUS).filter({ hasText: 'Enter does not charge' }), 0);
-    await desk.part('.payment-form select').selectOption('saved_card');
-    await desk.type(' ');
+    await expectCount(desk.part('.party-panel .button-primary'), 1);
+    await chooseMethod(desk.page, 'card');
+    await expectCount(desk.part('.payment-form').filter({ hasText: 'Enter does not' }), 0);
+    await chooseMethod(desk.page, 'saved_card');
+    await desk.type('\n '); // Enter leads to the button
     await desk.shows(STATUS, '€395.00 was charged to Visa');
     assert.deepEqual(await methods(), ['card']);
     assert.deepEqual(room.fake.payments.map((one) => one.amount_received), [39_500]);
@@ -46,6 +46,14 @@ test('the desk', async (t) => {
     assert.deepEqual(await methods(), []);
   });
 
+  await t.test('another amount is neither charged nor taken for cash', async () => {
+    const methods = await openBill('Eve', 500);
+    await desk.press('Another amount');
+    await desk.type('50.00\n');
+    await desk.shows('.payment-form', 'Choose how the guest pays');
+    assert.deepEqual(await methods(), []);
+  });
+
   await t.test('a name that is typed too early goes to the search', async () => {
     await openBill('Fay', 500);
     await desk.type('Ann Lee');
@@ -54,7 +62,7 @@ test('the desk', async (t) => {
 
   await t.test('a payment at the terminal is said to be only recorded', async () => {
     await openBill('Cai', 500);
-    await desk.part('[name="method"]').selectOption('card');
+    await chooseMethod(desk.page, 'card');
     await desk.shows('.payment-form', 'Gavel only records');
     await desk.inspect('checkout-terminal');
     await desk.press('Record €395.00 as paid at the terminal');

@@ -29,7 +29,7 @@ test('the checkout offers the page before it issues a document', async (t) => {
 
   await otto.shows('.restore-notice', texts.restore.unconfirmed);
   for (const action of [texts.checkout.issue, texts.checkout.issueAll]) {
-    await otto.press(action);
+    await otto.chooseMore(action);
     await otto.shows('dialog', texts.restore.numbersWarning);
     await otto.confirm(texts.shell.cancel);
   }

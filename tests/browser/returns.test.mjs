@@ -31,7 +31,7 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
       `#/operators/checkout?sale=${room.sale.id}&party=${encodeURIComponent(bidder)}`);
     await cleo.shows('.party-details', `5 × Dinner ${texts.invoice.each({ price: room.money(100) })}`);
 
-    await cleo.part('[name="reverse"]').click();
+    await cleo.chooseMore(texts.checkout.refund);
     await cleo.part('[name="reduced"]')
       .selectOption({ label: `${texts.invoice.order}: 5 × Dinner` });
     await cleo.fill({ quantity: '6' });
@@ -52,9 +52,9 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
     assert.deepEqual(invoice.taxes,
       [{ percent: 0, net: 450, tax: 0 }, { percent: 7, net: 270, tax: 18.9 }]);
 
-    await cleo.part('[name="reissue"]').click();
+    await cleo.chooseMore(texts.checkout.reissue);
     await cleo.confirm(texts.checkout.reissue);
-    await cleo.part('[name="receipt"]').click();
+    await cleo.chooseMore(texts.items.receipt);
     const receipt = [`${texts.items.receipt} G4`, texts.invoice.replaces, 'G3', '3 × Dinner',
       room.money(540), texts.items.withGoods];
     await cleo.shows('dialog', ...receipt);
@@ -65,8 +65,8 @@ for (const locale of chosenLanguages(['en-GB', 'de-DE'])) {
     await cleo.page.emulateMedia({ media: 'screen' });
 
     await cleo.go('#/operators/report');
-    await cleo.shows('.report', texts.orders.wholeIncome, room.money(720));
-    const csv = await cleo.download(cleo.page.getByRole('button', { name: texts.checkout.givers }));
+    await cleo.shows('.report-result', texts.orders.wholeIncome, '720');
+    const csv = await cleo.downloadFromMenu(texts.report.givers);
     assert.match(csv.text, /Ann Lee.*71.*540.*420.*540/);
     assert.deepEqual(room.problems, []);
   });
@@ -83,10 +83,10 @@ testOnce('the desk enters the name for which a gift receipt waits', { timeout },
   await cleo.follow(texts.work.enterName);
   await cleo.shows('.party-notes', texts.work.receiptWaits({ amount: room.money(70) }));
   await cleo.inspect('waiting-receipt');
-  await cleo.part('[name="giver"]').click();
+  await cleo.chooseMore(room.texts.work.enterName);
   await cleo.fill({ name: 'Ann Lee' });
   await cleo.confirm(texts.account.save);
-  await cleo.part('[name="receipt"]').click();
+  await cleo.chooseMore(texts.items.receipt);
   await cleo.shows('dialog', `${texts.items.receipt} G1`, room.money(70));
   assert.deepEqual(room.problems, []);
 });

@@ -89,7 +89,7 @@ try {
   await expectText(desk.page.locator('.party-list'), /Ann #/);
   await desk.page.keyboard.type(String(bidders[0].number));
   await desk.page.keyboard.press('Enter');
-  await expectText(desk.page.getByRole('main'), /Total/);
+  await expectText(desk.page.getByRole('main'), /To pay/);
   await save(desk, 'payment');
 
   // The clerk types a room bid and a warning, but an online bid reaches the server first.

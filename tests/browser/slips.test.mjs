@@ -7,6 +7,7 @@ import { join } from 'node:path';
 
 import { Account } from './account.mjs';
 import { faultsOn } from './axe.mjs';
+import { chooseOnLine } from './checkout_page.mjs';
 import { eventually, expectCount, expectText } from './expect.mjs';
 import { GavelProcess, send } from './gavel_process.mjs';
 import { chosenLanguages } from './language_choice.mjs';
@@ -74,7 +75,7 @@ async function deskOf(dashboard, { mails }, language) {
     },
     showSidebar: () => dashboard.showSidebar(),
     chooseMore: (name) => dashboard.chooseMore(name),
-    download: (name) => dashboard.download(page.getByRole('button', { name })),
+    download: (name) => dashboard.downloadFromMenu(name),
     async agree(entries = {}) {
       await fill(dialog, entries);
       await submit();
@@ -187,11 +188,11 @@ async function checkOutEarly(desk, { api, language }) {
   const { checkout, invoice } = texts;
   await desk.follow(checkout.title);
   await desk.find(checkout.buyer, 'ann');
-  await expectWords(panel, checkout.owes({ amount: money(61.6) }), checkout.lacksHouseAddress,
+  await expectWords(panel, `${checkout.toPay} ${money(61.6)}`, checkout.lacksHouseAddress,
     checkout.stillLeads({ lots: `2. Clock (${money(20)})` }),
     checkout.asConsignor({ state: checkout.gets({ amount: money(88) }) }));
   await desk.expectUsable('checkout');
-  await desk.press(checkout.issueAll);
+  await desk.chooseMore(checkout.issueAll);
   await expectWords(desk.dialog, checkout.lacksHouseAddress, checkout.lacksTaxNumber);
   await desk.press(texts.shell.cancel);
   await api('PUT', 'house', {
@@ -200,14 +201,14 @@ async function checkOutEarly(desk, { api, language }) {
   await desk.press(checkout.take({ amount: money(61.6) }));
   await expectWords(balance, checkout.nothingDue);
 
-  await desk.press(invoice.address);
+  await desk.chooseMore(invoice.address);
   await desk.agree({ address: '2 High Street\nValeton', tax_number: 'DE 456' });
   await expectWords(panel, checkout.addresseeChanged);
-  await desk.press(checkout.replace);
+  await desk.chooseMore(checkout.replace);
   await desk.agree();
   await expectWords(panel, checkout.issued(
     { documents: `${invoice.creditNote({ number: 2 })}, ${invoice.invoice({ number: 3 })}` }));
-  await desk.press(texts.operators.print);
+  await desk.chooseMore(texts.operators.print);
   await desk.expectPrinted('replaced', invoice.cancels, invoice.replaces, '2 High Street');
   await desk.expectMail('ann', invoice.invoice({ number: 3 }), '2 High Street', 'DE 123', 'DE 456');
 }
@@ -215,20 +216,22 @@ async function checkOutEarly(desk, { api, language }) {
 async function payConsignor(desk) {
   const { texts: { checkout, invoice }, panel, balance, money } = desk;
   const step = async (action, entries, words) => {
-    await desk.press(action);
+    if (action === checkout.undo) await chooseOnLine(desk.page, null, action);
+    else await desk.chooseMore(action);
     await desk.agree(entries);
     await expectWords(balance, words);
   };
   await panel.getByRole('link').click();
+  await expectWords(balance, `${checkout.toPayOut} ${money(88)}`);
   await step(checkout.addCharge, { amount: 10, tax_percent: 20, text: 'Transport' },
-    checkout.gets({ amount: money(76) }));
-  await step(checkout.advance, { amount: 100 }, checkout.owes({ amount: money(24) }));
+    `${checkout.toPayOut} ${money(76)}`);
+  await step(checkout.advance, { amount: 100 }, `${checkout.toPay} ${money(24)}`);
   await desk.press(checkout.take({ amount: money(24) }));
   await expectWords(balance, checkout.nothingDue);
-  await step(checkout.undo, {}, checkout.owes({ amount: money(24) }));
-  await step(checkout.takeBack, { amount: 50 }, checkout.gets({ amount: money(26) }));
+  await step(checkout.undo, {}, `${checkout.toPay} ${money(24)}`);
+  await step(checkout.takeBack, { amount: 50 }, `${checkout.toPayOut} ${money(26)}`);
   await desk.expectUsable('consignor');
-  await desk.press(checkout.payOut({ amount: money(26) }));
+  await desk.press(checkout.payOut({ amount: money(26), method: 'cash' }));
   await expectWords(desk.dialog, checkout.openLots({ lots: '4. Rug' }),
     checkout.unpaidLots({ lots: '3. Lamp' }));
   await desk.agree();
@@ -239,8 +242,8 @@ async function refund(desk) {
   const { texts: { checkout, invoice }, panel, dialog, balance, money } = desk;
   await desk.follow(checkout.title);
   await desk.find(checkout.buyer, 'bob');
-  await expectWords(balance, checkout.owes({ amount: money(112) }));
-  await panel.getByLabel(checkout.exempt).click();
+  await expectWords(balance, `${checkout.toPay} ${money(112)}`);
+  await desk.chooseMore(checkout.exempt);
   await desk.agree({ exemption: 'Export, Art. 146' });
   await desk.press(checkout.addLine);
   await desk.agree({ kind: 'charge', amount: 5, text: 'Box <b>' });
@@ -248,7 +251,7 @@ async function refund(desk) {
   await desk.expectPrinted('exempt', invoice.invoice({ number: 4 }), 'Export, Art. 146', 'Box <b>');
   await desk.expectMail('bob', invoice.invoice({ number: 4 }), 'Export, Art. 146', 'Box <b>');
 
-  await desk.press(checkout.refund);
+  await desk.chooseMore(checkout.refund);
   await desk.fill(dialog, { amount: 15 });
   await desk.submit();
   await expectWords(dialog, checkout.reducesWanted);
@@ -288,8 +291,8 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await desk.follow(texts.overview.title);
   await desk.follow(checkout.title);
   await desk.find(checkout.buyer, 'moor');
-  await expectWords(desk.balance, checkout.owes({ amount: money(30) }));
-  await desk.press(settlement.remind);
+  await expectWords(desk.balance, `${checkout.toPay} ${money(30)}`);
+  await desk.chooseMore(settlement.remind);
   await desk.agree();
   await expectWords(main, settlement.reminded({ count: 1 }));
   await desk.expectMail('cy', { en: '€30.00', de: '30,00\u00a0€' }[language]);
@@ -300,7 +303,7 @@ async function closeTheBooks(desk, { api, sale, lots, ann, bob, twin, language }
   await expectWords(main, checkout.noneOpen, `${checkout.income} ${money(90.5)}`,
     `${checkout.netIncome} ${money(75.5)}`, `${checkout.cashBox} ${money(115.6)}`);
   await desk.expectUsable('report');
-  assert.match((await desk.download(settlement.csv)).text.replaceAll(';', ','),
+  assert.match((await desk.download(texts.report.file)).text.replaceAll(';', ','),
     new RegExp(`\n3,Lamp,Bob.* \\(#${bob.number}\\),Ann.* \\(#${ann.number}\\),100,10,10,`));
 
   // The bill for a lot outside the sale has nothing of the sale.

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { Account } from './account.mjs';
+import { PAY } from './checkout_page.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
 import { eventually, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
@@ -164,19 +165,18 @@ async function takePayments(room, cashier, names) {
     await cashier.shows('.party-panel h3', names[paddle]);
   };
   const take = async (paddle, amount) => {
-    await cashier.part('[name="amount"]:focus').waitFor();
+    await cashier.part(`${PAY}:focus`).waitFor();
     await cashier.type('\n');
     await cashier.shows('.party-panel', `${room.money(amount)} taken from ${names[paddle]}`);
   };
   await cashier.go(pageOf(room, 'checkout'));
   await find('103');
-  await cashier.part('[name="amount"]:focus').waitFor();
+  await cashier.part(`${PAY}:focus`).waitFor();
   await cashier.type('104\n');
-  await cashier.confirm(room.texts.checkout.openInstead({ name: `${names[104]} (Paddle 104)` }));
   await cashier.shows('.party-panel', names[104], 'knocked down');
   await cashier.press('Finish the lot');
   await cashier.shows('.bill-balance', '€100.00');
-  await cashier.part('[name="amount"]').focus();
+  await cashier.part(PAY).focus();
   await take('104', 100);
   for (const [paddle, amount] of [['103', 350], ['101', 350], ['777', 250]]) {
     await find(paddle);

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import './texts.mjs';
 import { STAFF_PAGES } from '../../frontend/static/views/frame/staff_pages.js';
 import { faultsOn } from './axe.mjs';
+import { PAY } from './checkout_page.mjs';
 import { eventually, expectCount, expectText, SLOWNESS } from './expect.mjs';
 import { launchHouse, LiveRoom } from './live_room.mjs';
 import { scenarios } from './scenarios.mjs';
@@ -147,6 +148,108 @@ test('all desks see the open work, and each entry leads to its remedy', OPTIONS,
   room.expectNoProblems();
 });
 
+test('the timed lots end alone, and an offer is open work until it is answered', OPTIONS, async (
+  t) => {
+  const room = await openGala(t);
+  const { id } = await room.operator.createAuction(
+    { sale_id: room.sale.id, name: 'Lamp', ...TIMED, reserve: 100 });
+  await room.bob.placeBid(id, 60);
+  await room.api('PATCH', `sales/${room.sale.id}`, { closes_at: Date.now() / 1_000 + 2_400 });
+  const otto = await room.visit('Otto', 'operator', pathOf(room));
+  const { page, dialog } = otto;
+  await expectText(page.locator('.sale-facts'), /^Open\s+Timed lots end from .*, in \d+ minutes$/);
+  await otto.chooseMore('End the timed lots');
+  await expectText(dialog, /3 timed lots end now.*Quilt.*Chess set/s);
+  await press(dialog, 'End the timed lots');
+  await expectText(page.locator('.sale-facts'), 'Open');
+  const { sale } = await room.api('GET', `sales/${room.sale.id}`);
+  assert.deepEqual([sale.open_lots, sale.live_lots, sale.total], [2, 2, 245]);
+  await room.bob.request('POST', `/api/sales/${sale.id}/items/1/orders`, { amount: 100 });
+
+  const offers = work(page).filter({ hasText: 'Lot 6: Lamp · £60' });
+  await expectText(offers, /^1 lot ended below its reserve/);
+  await link(page, 'Make an offer').click();
+  await page.getByRole('button', { name: /Bob Stone.*£60/ }).click();
+  await press(dialog, 'Offer it');
+  await press(dialog, 'Use this price');
+  await expectCount(dialog, 0);
+  await otto.go(pathOf(room));
+  await expectText(offers, /^1 offer waits for an answer/);
+  await room.bob.request('POST', `/api/auctions/${id}/offer/accept`, {});
+  await expectCount(offers, 0, 10_000 * SLOWNESS);
+  room.expectNoProblems();
+});
+
+test('the report begins with its result, and lists each clerk’s payments', OPTIONS, async (t) => {
+  const room = await openGala(t);
+  const cleo = await room.operator.invite('=Cleo', null, 'clerk');
+  const pay = (clerk, guest, amount, method) => clerk.request('POST',
+    `/api/sales/${room.sale.id}/invoices/${guest.number}/payments`, { amount, method });
+  await pay(cleo, room.ann, 180, 'cash');
+  await pay(cleo, room.ann, -180, 'cash');
+  await pay(room.operator, room.ann, 180, 'cheque');
+  await pay(cleo, room.bob, 60.1, 'cash');
+  await pay(room.operator, room.bob, 0.2, 'cash');
+  const ada = await room.visit('Ada', 'auditor', pathOf(room, 'report'));
+  const { page } = ada;
+  const expectRows = (selector, wanted) => eventually(async () => assert.deepEqual(
+    (await page.locator(selector).allInnerTexts()).map((row) => row.replace(/\s+/g, ' ')), wanted));
+  await expectText(page.locator('.report-figure'), '£280');
+  await expectRows('.report-chart tr', ['The house’s own lots £180.00', 'Gifts to appeals £100.00']);
+  const [olga, ofCleo] = [`Olga (#${room.operator.number})`, `=Cleo (#${cleo.number})`];
+  await expectRows('.payment-sums tbody tr', [
+    'Cash £240.30 £180.00 £0.00 £60.30', `${olga} £0.20 £0.00 £0.00 £0.20`,
+    `${ofCleo} £240.10 £180.00 £0.00 £60.10`,
+    'Cheque £180.00 £0.00 £0.00 £180.00', `${olga} £180.00 £0.00 £0.00 £180.00`,
+  ]);
+  await expectCount(page.locator('.payment-list tbody tr'), 5);
+  await press(page, `Cash · ${ofCleo}`);
+  await expectRows('.payment-list td:last-child', ['£180.00', '-£180.00', '£60.10']);
+  assert.deepEqual(await faultsOn(page), []);
+
+  const { text } = await ada.downloadFromMenu('All payments (CSV)');
+  const lines = text.trim().split('\r\n');
+  assert.match(lines[2], /^Cash,'=Cleo .*,Ann Nair \(Paddle 107\),Refund or undo,-180,GBP,,$/);
+  assert.deepEqual(lines.slice(-4).map((line) => line.replace(/,+$/, '')), [
+    `Cash,'${ofCleo},3,240.1,180,0,60.1`, `Cash,${olga},1,0.2,0,0,0.2`,
+    `Cheque,${olga},1,180,0,0,180`, 'Total,,5,420.3,180,0,240.3',
+  ]);
+  room.expectNoProblems();
+});
+
+test('no first step of a copied sale is done by accident', OPTIONS, async (t) => {
+  const room = await LiveRoom.open(t, browser(), server(), [{ name: 'Vase' }]);
+  await room.operator.invite('Last year’s guest', null);
+  const { sale } = await room.operator.request('POST', '/api/sales',
+    { name: 'Next year', currency: 'GBP', description: 'Join us.', place: 'The hall' });
+  const lot = await room.operator.createAuction({ sale_id: sale.id, name: 'Jug', ...TIMED });
+  await room.operator.request('POST', `/api/auctions/${lot.id}/cancel`, {});
+  const otto = await room.visit('Otto', 'operator', pathOf({ sale }));
+  const steps = shown(otto.page.locator('.next-steps'));
+  await expectText(steps, /^Enter the lots/);
+  await otto.chooseMore('Rehearse');
+  await press(otto.dialog, 'Make the copy');
+  await expectText(heading(otto), /Rehearsal/);
+  await otto.chooseMore('Discard');
+  await press(otto.dialog, 'Discard');
+  await expectText(heading(otto), 'Sales');
+  await otto.go(pathOf({ sale }));
+  await expectText(steps, /Rehearse with a copy/);
+  await expectCount(steps.locator('.badge'), 0);
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { starts_at: 2_000_000_000 });
+  await otto.page.reload();
+  await expectText(steps, /^Enter the lots\s+Write the public page\s+Done\s+Add the guests\s+Reh/);
+
+  const setup = await room.operator.request('GET', '/api/setup');
+  await otto.page.route('**/api/setup', (route) => route.fulfill({ json: {
+    ...setup, cards: { test_mode: true },
+    backup: { last_good_at: 1, is_beside_data: true, is_running: false, failure: null },
+  } }));
+  await otto.go('#/operators');
+  await expectText(steps, /Set up card payments\s+Turn on backups\s+Print a recovery code/);
+  room.expectNoProblems();
+});
+
 test('typed-ahead keys do not settle a bill that lacks a lot or a pledge', OPTIONS, async (t) => {
   const room = await openGala(t);
   const cleo = await room.visit('Cleo', 'clerk', pathOf(room, 'checkout'));
@@ -154,7 +257,7 @@ test('typed-ahead keys do not settle a bill that lacks a lot or a pledge', OPTIO
   const openBill = async (name) => {
     await page.locator('[name="party"]').fill(name);
     await page.keyboard.press('Enter');
-    await page.locator('[name="amount"]:focus').waitFor();
+    await page.locator(`${PAY}:focus`).waitFor();
   };
   await page.locator('[name="prints"]').evaluate((box) => { box.checked = false; });
   await openBill('Ann Nair');
@@ -167,7 +270,7 @@ test('typed-ahead keys do not settle a bill that lacks a lot or a pledge', OPTIO
   await press(page, 'Finish the lot');
   await expectText(page.locator('.bill-balance'), /£285\.00/);
   await expectCount(work(page), 0);
-  await page.locator('[name="amount"]:focus').waitFor();
+  await page.locator(`${PAY}:focus`).waitFor();
   await page.keyboard.press('Enter');
   await expectText(page.locator('.bill-balance'), /settled/);
   const { invoice } = await room.api('GET', `sales/${room.sale.id}/invoices/${room.ann.number}`);
@@ -223,9 +326,10 @@ const IN_SIGHT = {
   auctioneer: ['.live-head'],
   checkout: ['.work-list > li', '.button-primary'],
   charges: ['.bill-balance'],
+  parcels: ['.empty'],
   settlement: ['tbody tr'],
   consignors: ['[name="party"]'],
-  report: ['.button-primary', '.work-list > li'],
+  report: ['.button-primary', '.report-result'],
   sales: ['.page-head .button', 'tbody tr'],
   new: ['[name="name"]', '.button-primary'],
   people: ['[name="search"]', 'tbody tr'],

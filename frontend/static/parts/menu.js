@@ -3,6 +3,17 @@
 
 import { element } from './element.js';
 
+for (const type of ['pointerdown', 'focusin']) {
+  document.addEventListener(type, ({ target }) => {
+    if (!(target instanceof Node)) return;
+    for (const menu of document.querySelectorAll('.menu[open]')) {
+      // When a button is clicked, Safari focuses one of its ancestors instead of the button.
+      const isAround = type === 'focusin' && target.contains(menu);
+      if (!menu.contains(target) && !isAround) menu.removeAttribute('open');
+    }
+  });
+}
+
 export class Menu {
   #summary;
   #entries;
@@ -10,12 +21,14 @@ export class Menu {
   /**
    * @param {string} words
    * @param {HTMLElement[]} entries buttons and links
+   * @param {string} [label] names the small menu of a line, whose words are only a sign
    */
-  constructor(words, entries) {
+  constructor(words, entries, label) {
     this.#entries = entries;
-    this.#summary = element('summary', { className: 'button', textContent: words });
+    this.#summary = element('summary', { className: 'button', ariaLabel: label }, words);
     const list = element('div', {}, ...entries);
-    const root = element('details', { className: 'menu' }, this.#summary, list);
+    const root = element('details', { className: label ? 'menu line-menu' : 'menu' },
+      this.#summary, list);
     this.root = root;
     // Close before the entry's own listener runs, so that a dialog that it opens returns the focus
     // to the menu's button and not to the hidden entry.
@@ -23,13 +36,6 @@ export class Menu {
     root.addEventListener('keydown', (/** @type {KeyboardEvent} */ { key }) => {
       if (key === 'Escape') this.#close();
     });
-    for (const type of ['pointerdown', 'focusin']) {
-      document.addEventListener(type, ({ target }) => {
-        // When a button is clicked, Safari focuses one of its ancestors instead of the button.
-        const isAround = type === 'focusin' && target instanceof Node && target.contains(root);
-        if (target instanceof Node && !root.contains(target) && !isAround) root.open = false;
-      });
-    }
   }
 
   /** Call it after hiding or showing entries. */

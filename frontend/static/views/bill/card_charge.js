@@ -9,6 +9,12 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf } from '../settlement/bill_tables.js';
 
+/**
+ * @typedef {object} Charge of the whole balance to a saved card
+ * @property {string} action the words of the button
+ * @property {(onRetry: OnRetry) => Promise<string>} send resolves with words once it has succeeded
+ */
+
 /** @type {Record<string, string>} Gavel's own reasons, and the usual ones of Stripe */
 const REASONS = {
   no_card: texts.charging.noCard, no_consent: texts.charging.noConsent,
@@ -20,6 +26,7 @@ const REASONS = {
   link_sent: texts.charging.linkSent, refunded: texts.charging.refunded,
   failed_before: texts.charging.failedBefore, card_declined: texts.charging.declined,
   authentication_required: texts.charging.needsGuest, expired_card: texts.charging.expired,
+  postage_pending: texts.parcels.needsPostage, delivery_unchosen: texts.parcels.needsChoice,
   card_unknown: texts.charging.unknownCard, card_unusable: texts.charging.unusableCard,
 };
 
@@ -100,7 +107,7 @@ export function savedCardNotes(panel, invoice, isOperator) {
  * Returns null unless this user can charge the balance to a saved card now.
  * @param {Invoice} invoice
  * @param {boolean} isOperator
- * @returns {import('./party_panel.js').Charge | null}
+ * @returns {Charge | null}
  */
 export function savedCardCharge(invoice, isOperator) {
   const { sale_id: saleId, saved_card: card, charge_by: chargeBy, account, balance } = invoice;

@@ -4,14 +4,15 @@ import { read } from '../../connection/requests.js';
 import { changePaper } from '../../connection/staff_requests.js';
 import { salePath, write } from '../../connection/writes.js';
 import { formatWhole } from '../../format/locale.js';
-import { textInput } from '../../parts/controls.js';
+import { button, textInput } from '../../parts/controls.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
-import { documentWords, partyWords } from '../settlement/bill_tables.js';
+import { askForAddress } from '../settlement/address_dialog.js';
+import { documentWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { giftReceiptsOf, receiptWords } from '../settlement/gift_receipt.js';
-import { textBlock } from '../settlement/papers.js';
+import { printPapers, textBlock } from '../settlement/papers.js';
 
 /** @typedef {import('./party_panel.js').State<Paper>} State */
 
@@ -27,15 +28,46 @@ const LACKS = {
  * document, unless one was issued before.
  * @param {Paper} paper
  */
-export function isDue({ needs_issue: isChanged, payouts, tax, documents }) {
+function isDue({ needs_issue: isChanged, payouts, tax, documents }) {
   return isChanged && (payouts === undefined || tax !== 0 || documents.length > 0);
 }
 
-/** @param {Paper} paper */
+/**
+ * The issued documents, and what the next one would have or lack.
+ * @param {Paper} paper
+ */
 export function documentNotes(paper) {
+  const issued = paper.documents.map(
+    (one) => `${documentWords(one)}: ${moneyOf(one.total, paper.currency)}`).join(' · ');
+  const first = paper.balance === 0 ? texts.checkout.notIssued : '';
   return [
-    ...(isDue(paper) ? lacking(paper) : []),
-    ...(paper.addressee_changed ? [texts.checkout.addresseeChanged] : []),
+    issued,
+    ...(isDue(paper) ? [issued ? texts.checkout.issueFurther : first, ...lacking(paper)] : []),
+    paper.addressee_changed ? texts.checkout.addresseeChanged : '',
+    paper.address?.replaceAll('\n', ', '),
+  ].filter(Boolean);
+}
+
+/**
+ * @template {Paper} Whole
+ * @param {import('./party_panel.js').PartyPanel<Whole>} panel
+ * @param {Whole} paper
+ * @param {boolean} isBlank
+ */
+export function documentButtons(panel, paper, isBlank) {
+  /** @type {(route: 'issue' | 'replace', words: string, hint: string) => HTMLElement} */
+  const issuing = (route, words, hint) => (
+    panel.dialogButton(words, route, (state) => askToIssue(state, route, words, hint)));
+  const isIssued = paper.documents.length > 0;
+  const hasPages = paper.payouts ? !isBlank
+    : isIssued || paper.needs_issue || Boolean(paper.payments?.length);
+  const print = button(texts.operators.print, () => printPapers(panel.kind.pages(paper)));
+  return [
+    hasPages ? Object.assign(print, { name: 'print' }) : '',
+    paper.needs_issue ? issuing('issue', texts.checkout.issue, texts.checkout.issueHint) : '',
+    paper.account === null ? ''
+      : panel.dialogButton(texts.invoice.address, 'postal', () => askForAddress(paper, false)),
+    isIssued ? issuing('replace', texts.checkout.replace, texts.checkout.replaceHint) : '',
   ];
 }
 
@@ -49,16 +81,6 @@ export function documentNotes(paper) {
  */
 export async function issueDue(paper, path, onRetry) {
   return isDue(paper) ? post(`${path}/issue`, onRetry, null) : paper;
-}
-
-/** @param {State} state */
-export function askToIssue(state) {
-  return askForDocuments(state, 'issue', texts.checkout.issue, texts.checkout.issueHint);
-}
-
-/** @param {State} state */
-export function askToReplace(state) {
-  return askForDocuments(state, 'replace', texts.checkout.replace, texts.checkout.replaceHint);
 }
 
 /** @param {State} state */
@@ -120,7 +142,7 @@ export async function askToIssueAll(saleId, list, title) {
  * @param {string} action
  * @param {string} hint
  */
-function askForDocuments({ paper, path, tag }, route, action, hint) {
+function askToIssue({ paper, path, tag }, route, action, hint) {
   return askAndSend({
     title: `${action}?`, action,
     content: [...textBlock(`${partyWords(paper)}\n${paper.address ?? ''}`), ...lacking(paper),

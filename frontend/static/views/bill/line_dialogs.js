@@ -13,18 +13,24 @@ import { FREE_LINES, lineWords, partyWords } from '../settlement/bill_tables.js'
 import { ReducedLineFields } from './reduced_line.js';
 
 /**
- * A consignor's line is always a charge.
+ * A consignor's line is always a charge. A donation gets a gift receipt, so it is never proposed.
  * @param {Paper} paper
  * @param {string} path
  * @param {boolean} hasTax
+ * @param {Api.InvoiceLine} [discounted] the dialog begins with a discount on this line
  */
-export function askForLine(paper, path, hasTax) {
+export function askForLine(paper, path, hasTax, discounted) {
   const isBuyer = paper.payouts === undefined;
   const kind = new Field(texts.checkout.lineKind, select('kind', FREE_LINES));
   const amount = new AmountField(texts.invoice.amount, { name: 'amount' });
   const rate = new PercentField(texts.checkout.lineRate, 'tax_percent');
   const words = new Field(texts.checkout.lineText, textInput('text'), texts.checkout.textHint);
   const reduced = new ReducedLineFields(paper, amount, false);
+  kind.control.value = paper.delivery?.method === 'deliver' ? 'shipping' : 'charge';
+  if (discounted) {
+    kind.control.value = 'discount';
+    reduced.choose(discounted);
+  }
   const show = () => {
     const isDiscount = isBuyer && kind.value === 'discount';
     reduced.root.hidden = !isDiscount;
@@ -56,9 +62,9 @@ export function askForLine(paper, path, hasTax) {
  * @param {Api.InvoiceLine} line
  * @param {string} path
  */
-export function removeButton(panel, line, path) {
+export function removeButton(panel, line, path, className = 'button') {
   const remove = button(texts.checkout.removeLine, () => panel.change((onRetry) => (
-    changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry))), 'link-button');
+    changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry))), className);
   remove.setAttribute('aria-label', `${texts.checkout.removeLine}: ${lineWords(line)}`);
   return remove;
 }
@@ -82,7 +88,7 @@ export function askForExemption(invoice, path) {
  * Returns null after showing a problem.
  * @param {Field<HTMLInputElement>} field
  */
-function readText(field) {
+export function readText(field) {
   const text = field.value.replace(/\s+/g, ' ').trim();
   const isTooLong = bytesOf(text).length > INVOICE_TEXT_BYTES;
   return field.showProblem(isTooLong ? texts.selling.tooLong : null) ? text : null;

@@ -21,6 +21,7 @@ export function buyerNotes(invoice) {
     open ? texts.checkout.consignedOpen({ count: formatWhole(open) }) : '',
   ].filter(Boolean).join(' · ');
   return [
+    deliveryNote(invoice),
     invoice.card_page_open && invoice.balance > 0 ? texts.paying.pageOpen : '',
     invoice.payments.some(({ test }) => test) ? texts.paying.hasTestPayments : '',
     ...(isClear ? [] : cases.map((one) => caseWords(one, currency))),
@@ -30,6 +31,17 @@ export function buyerNotes(invoice) {
     asConsignor
       && linkTo('consignors', invoice, texts.checkout.asConsignor({ state: asConsignor })),
   ].filter(Boolean);
+}
+
+/** @param {Invoice} invoice */
+function deliveryNote({ sale_id: sale, delivery }) {
+  /** @type {Partial<Record<Api.DeliveryState, string>>} */
+  const words = {
+    unchosen: texts.parcels.needsChoice, needs_postage: texts.parcels.needsPostage,
+    to_send: texts.parcels.bySending,
+  };
+  const textContent = delivery && words[delivery.state];
+  return textContent ? element('a', { href: saleHash(sale, 'parcels'), textContent }) : '';
 }
 
 /** @param {Statement} statement */

@@ -1,34 +1,29 @@
-// One buyer or consignor at the desk: the balance, a form that settles it, and the details.
+// One buyer or consignor at the desk: the bill, and beside it the form that settles it.
 //
 // A payment is sent with the ETag of the state from which its form was filled. A change by somebody
-// else updates the details but not the form, so if two clerks take the same payment, the server
+// else updates the bill but not the form, so if two clerks take the same payment, the server
 // refuses the second.
 
+import { findGuests } from '../../connection/guests.js';
 import { readTagged, RequestError } from '../../connection/requests.js';
-import { changePaper, isOutdated, sendLiveAct } from '../../connection/staff_requests.js';
+import { sendLiveAct } from '../../connection/staff_requests.js';
 import { paperPath } from '../../connection/writes.js';
-import { formatForField } from '../../format/amounts.js';
-import { AmountField } from '../../parts/amount_field.js';
-import { confirm } from '../../parts/confirmation.js';
 import { button } from '../../parts/controls.js';
 import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/staff_texts.js';
 import { offerRestorePage } from '../frame/restore_notice.js';
-import { askForAddress } from '../settlement/address_dialog.js';
-import { moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
-import { printPapers, textBlock } from '../settlement/papers.js';
+import { moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { paymentLines } from './bill_lines.js';
 import { GuestWork, readGuestWork } from './guest_work.js';
-import { askToIssue, askToReplace, documentNotes, isDue } from './issuing.js';
-import { payWithDonation } from './joint_payment.js';
-import { MethodField } from './method_field.js';
-import { balanceWords } from './party_notes.js';
-import { askToUndo, paymentWords } from './payment_dialogs.js';
-import { ReceivedField } from './received_field.js';
-import { askForSecondBill } from './second_bill.js';
-import { amountLess, askAboutAmount } from './unusual_amount.js';
+import { documentButtons, documentNotes } from './issuing.js';
+import { askToUndo } from './payment_dialogs.js';
+import { PaymentForm } from './payment_form.js';
+import { pay, settle } from './settling.js';
 
 /** @typedef {Pick<PartyPanel<Paper>, 'change'>} Controls */
+/** @typedef {import('./payment_form.js').Way} Way */
 /**
  * @template Whole
  * @typedef {object} State
@@ -36,11 +31,6 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * @property {Whole} paper
  * @property {string | null} tag
  * @property {boolean} [isExtended] a payment can have a day, a donation and other invoices
- */
-/**
- * @typedef {object} Charge of the whole balance to a saved card
- * @property {string} action the words of the button
- * @property {(onRetry: OnRetry) => Promise<string>} send resolves with words once it has succeeded
  */
 /**
  * @typedef {object} Listener
@@ -52,54 +42,45 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
 /**
  * @template Whole
  * @typedef {object} Kind the differences between buyers and consignors
- * @property {string} page
  * @property {'invoices' | 'statements'} list
- * @property {string} title
- * @property {string} party the word for one of them
- * @property {string} none the words for an empty list
- * @property {string} issueAll the words of that button
+ * @property {Api.PaymentMethod[]} methods the usual ones first
  * @property {(paper: Whole) => (Node | string)[]} notes business that the balance does not show
  * @property {(paper: Whole) => string[]} doubts reasons to ask before the balance is paid out
  * @property {() => boolean} mayPay
- * @property {{root: HTMLElement}[]} options of finish()
  * @property {(paper: Whole) => ('donation' | 'second')[]} usesOfExcess of money above the balance
- * @property {(paid: {paper: Whole, path: string}[], onRetry: OnRetry) => Promise<void>} finish
- *   runs after paying
+ * @property {(paid: {paper: Whole, path: string}[], way: Way, onRetry: OnRetry) => Promise<void>}
+ *   finish runs after paying
+ * @property {(paper: Whole, way: Way) => string} [outlook] says what finish() will do
  * @property {(paper: Whole) => (Node | string)[]} [cardNotes] about the saved card
- * @property {(paper: Whole) => Charge | null} [charge]
+ * @property {(paper: Whole) => import('./card_charge.js').Charge | null} [charge]
  * @property {(paper: Whole) => HTMLElement[]} pages for printing
- * @property {(paper: Whole, path: string) => (Node | string)[]} details
- * @property {(paper: Whole, path: string) => (Node | string)[]} actions
+ * @property {(paper: Whole, path: string) => HTMLElement[]} lines rows from keyed()
+ * @property {(paper: Whole, path: string) => (Node | string)[]} foot below the rows
+ * @property {(paper: Whole, path: string) => (Node | string)[]} actions under More
  */
 
 /** @template {Paper} Whole an invoice or a statement */
 export class PartyPanel {
   #model;
-  #kind;
-  #listener;
-  #isBuyer;
   /** @type {string | null} of the party that is open, or being opened */
   #path = null;
   /** @type {State<Whole> | null} */
-  #shown = null;
-  /** @type {State<Whole> | null} */
-  #inForm = null;
+  shown = null;
   #isAsking = false;
   #reads = 0;
   #actions = 0; // that are under way
   #name = element('h3', { className: 'data' });
+  #table = element('small', { className: 'data' });
   #balance = element('p', { className: 'bill-balance' });
-  #amount = new AmountField(texts.invoice.amount, { name: 'amount' });
-  #method = new MethodField();
-  #received = new ReceivedField();
-  #fields = element('div', { className: 'payment-fields' }, this.#amount.root, this.#method.root);
-  #submit = element('button', { className: 'button button-primary' });
-  #form;
   #cardNotes = element('div', { className: 'saved-card-offer' });
   #notes = element('ul', { className: 'party-notes data' });
-  #details = element('div', { className: 'party-details' });
-  #work;
+  #list = element('ul', { className: 'bill-lines', ariaLabel: texts.checkout.thisBill });
+  #lines = new KeyedList(this.#list);
+  #foot = element('div', { className: 'party-foot' });
+  #documents = element('p', { className: 'note data' });
   #status;
+  /** The rare actions, for the page's menu. */
+  more = element('div', { className: 'menu-group' });
 
   /**
    * @param {Model} model
@@ -108,47 +89,18 @@ export class PartyPanel {
    */
   constructor(model, kind, listener) {
     this.#model = model;
-    this.#kind = kind;
-    this.#listener = listener;
-    this.#isBuyer = kind.list === 'invoices';
-    this.#form = element('form', { className: 'payment-form', noValidate: true },
-      this.#fields, this.#received.root, ...kind.options.map(({ root }) => root), this.#submit);
-    this.#work = new GuestWork(model, (lot) => this.#finishLot(lot));
-    const line = statusLine();
-    this.root = element('section', { className: 'panel party-panel', hidden: true },
-      this.#name, this.#work.root, this.#notes,
-      element('div', { className: 'party-payment' }, this.#balance, this.#cardNotes, this.#form),
-      line, this.#details);
+    this.kind = kind;
+    this.listener = listener;
+    this.form = new PaymentForm(kind,
+      { settle: (isJoint) => this.#settle(isJoint), leave: listener.finished });
+    this.work = new GuestWork(model, (lot) => this.#finishLot(lot));
+    this.root = element('section', { className: 'party-panel', hidden: true },
+      element('div', { className: 'party-head' },
+        element('header', {}, this.#name, this.#table), this.work.root, this.#notes),
+      element('div', { className: 'party-payment' },
+        this.#balance, this.form.root, statusLine(), this.#cardNotes),
+      element('div', { className: 'party-details' }, this.#list, this.#foot, this.#documents));
     this.#status = new FormStatus(this.root);
-    this.#form.addEventListener('input', () => {
-      if (line.textContent === texts.charging.notByEnter) this.#status.show('');
-      this.#drawButton();
-    });
-    this.#form.addEventListener('keydown', (event) => this.#onKey(event));
-    this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
-      event.preventDefault();
-      this.#settle();
-    });
-  }
-
-  /** @param {KeyboardEvent} event */
-  #onKey(event) {
-    const { key, target, repeat } = event;
-    // The next guest's name goes to the search, since a space in it would press the button.
-    if (target === this.#submit && /^\S$/u.test(key) && !event.ctrlKey && !event.metaKey) {
-      this.#listener.finished();
-    }
-    if (key !== 'Enter' || event.isComposing) return;
-    event.preventDefault();
-    // Ignore repeats, since the Enter that opened the panel may still be held down.
-    if (repeat || this.#status.busy) return;
-    if (this.#method.isSavedCard) {
-      // Clerks settle bills with Enter, and pressing it once too often must not charge a card.
-      this.#status.show(texts.charging.notByEnter, 'refused');
-      this.#submit.focus();
-    } else {
-      (target instanceof HTMLButtonElement ? target : this.#submit).click();
-    }
   }
 
   /**
@@ -157,37 +109,44 @@ export class PartyPanel {
    * @param {string | number} party
    */
   async open(saleId, party) {
-    this.#path = paperPath(saleId, this.#kind.list, party);
-    this.#method.forgetChoice();
-    this.#received.reset();
+    this.#path = paperPath(saleId, this.kind.list, party);
+    this.form.reset();
+    setText(this.#table, '');
     if (!await this.#read(true)) return;
     this.#status.show('');
     this.#goToForm();
+    this.#showTable();
   }
 
   #goToForm() {
-    const first = this.#fields.hidden || this.#method.isSavedCard ? this.#submit
-      : this.#amount.control;
-    if (this.#form.hidden) this.#listener.finished();
-    else first.focus();
-    if (first instanceof HTMLInputElement) first.select();
+    if (this.form.root.hidden) this.listener.finished();
+    else this.form.submit.focus();
+  }
+
+  async #showTable() {
+    const state = this.shown;
+    if (!state?.paper.paddle || state.paper.account === null) return;
+    const found = await findGuests(state.paper.sale_id, `#${state.paper.account}`).catch(ignore);
+    const table = found?.guests[0]?.table;
+    if (table && state.path === this.#path) setText(this.#table, `${texts.guests.table} ${table}`);
   }
 
   close() {
     this.#reads += 1;
     this.#path = null;
-    this.#shown = null;
-    this.#inForm = null;
+    this.shown = null;
+    this.form.state = null;
     this.root.hidden = true;
+    this.more.replaceChildren();
   }
 
   /** @param {Party[]} parties the newest sums */
   async compareWith(parties) {
-    const before = this.#shown;
+    const before = this.shown;
     const listed = parties.find(({ bidder }) => bidder === before?.paper.bidder);
     if (before === null || listed === undefined || this.#actions > 0) return;
     if (listed.total === before.paper.total && listed.paid === before.paper.paid) return;
-    if (!await this.#readQuietly(false) || this.#shown?.tag === before.tag) return;
+    if (!await this.readAgain(false) || this.shown?.tag === before.tag) return;
     if (!this.#showArrival(before.paper)) {
       this.#status.show(texts.checkout.changedElsewhere, 'refused');
     }
@@ -195,14 +154,10 @@ export class PartyPanel {
 
   /** Call it when the open work of the sale has changed. */
   async compareWork() {
-    const state = this.#shown;
-    if (state === null || !this.#isBuyer) return;
-    try {
-      const work = await readGuestWork(state.paper);
-      if (state === this.#shown) this.#work.show(state.paper, work);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-    }
+    const state = this.shown;
+    if (state === null || state.paper.payouts) return;
+    const work = await readGuestWork(state.paper).catch(ignore);
+    if (work && state === this.shown) this.work.show(state.paper, work);
   }
 
   /** @param {import('../frame/open_work.js').KnockedDown} lot */
@@ -222,30 +177,22 @@ export class PartyPanel {
    * @param {Whole} before
    */
   #showArrival({ payments = [], currency }) {
-    const state = this.#shown;
+    const state = this.shown;
     const known = new Set(payments.map((one) => one.provider_id));
     const arrived = state?.paper.payments
       ?.find((one) => one.refundable && !known.has(one.provider_id));
     if (!state || !arrived || state.paper.balance !== 0) return false;
-    if (this.#form.contains(document.activeElement)) this.#listener.finished();
-    this.#fillForm(state);
+    if (this.form.root.contains(document.activeElement)) this.listener.finished();
+    this.form.fill(state);
     this.#status.show(texts.paying.arrived({ amount: moneyOf(arrived.amount, currency) }), 'done');
     return true;
   }
 
-  /** Shows the present state after a change by the user. */
-  async reload() {
-    this.#listener.changed();
-    await this.#readQuietly(true);
-  }
-
   /**
-   * Sends a change, and shows its error.
+   * Sends a change, and shows its error. Does nothing while another one is under way.
    * @param {(onRetry: OnRetry) => Promise<unknown>} request may resolve with words for the user
    */
   change(request) {
-    // While busy, the change is not sent. Redraw, so that a checkbox does not show it as made.
-    if (this.#status.busy) return this.#drawDetails();
     return this.#status.follow((/** @type {OnRetry} */ onRetry) => this.act(() => request(onRetry)),
       (/** @type {unknown} */ words) => (typeof words === 'string' ? words : ''));
   }
@@ -267,9 +214,8 @@ export class PartyPanel {
         && (error.isTemporary || error.code === 'payment_day');
       throw error;
     } finally {
-      if (path !== this.#path) this.#listener.changed(); // the next party is open already
-      else if (keepsForm) this.#drawDetails();
-      else await this.reload();
+      if (path !== this.#path || !keepsForm) this.listener.changed();
+      if (path === this.#path && !keepsForm) await this.readAgain(true);
       this.#actions -= 1;
     }
   }
@@ -282,7 +228,7 @@ export class PartyPanel {
    */
   dialogButton(words, name, ask) {
     return Object.assign(button(words, async () => {
-      const state = this.#shown;
+      const state = this.shown;
       if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
       const result = state && await this.act(() => ask(state));
       if (result !== null) this.#status.show(typeof result === 'string' ? result : '', 'done');
@@ -295,9 +241,22 @@ export class PartyPanel {
    * @param {import('./payment_dialogs.js').AskForPayment} ask
    */
   paymentButton(words, name, ask) {
-    if (!this.#kind.mayPay()) return '';
-    return this.dialogButton(words, name, (state) => ask(state.paper, async (payment, onRetry) => (
-      (await this.#pay(state, payment, onRetry)).words)));
+    return !this.kind.mayPay() ? '' : this.dialogButton(words, name,
+      (state) => ask(state.paper, (payment, onRetry) => pay(state, payment, onRetry)));
+  }
+
+  /** @param {boolean} isJoint */
+  async #settle(isJoint) {
+    const { state } = this.form;
+    const entry = state && !this.#status.busy && !this.#isAsking && this.form.read(state.paper);
+    if (!entry) return;
+    this.#isAsking = true;
+    try {
+      if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
+      await settle(this, state, entry, isJoint);
+    } finally {
+      this.#isAsking = false;
+    }
   }
 
   /**
@@ -316,13 +275,16 @@ export class PartyPanel {
     const { answer, tag } = await readTagged(path);
     const paper = answer.invoice ?? answer.statement;
     // The form must not appear before the rows that say what the bill lacks.
-    const work = this.#isBuyer ? await readGuestWork(paper) : [];
+    const work = paper.payouts ? [] : await readGuestWork(paper);
     if (read !== this.#reads) return false;
-    this.#shown = { path, paper, tag, isExtended: answer.extended_payments };
-    this.#work.show(paper, work);
+    this.shown = { path, paper, tag, isExtended: answer.extended_payments };
+    this.work.show(paper, work);
     this.root.hidden = false;
-    if (fillsForm) this.#fillForm(this.#shown);
-    this.#drawDetails();
+    if (fillsForm) {
+      this.form.root.hidden = !this.kind.mayPay() || isBlank(paper);
+      this.form.fill(this.shown);
+    }
+    this.#draw(this.shown);
     return true;
   }
 
@@ -331,295 +293,42 @@ export class PartyPanel {
    * payment that is based on it.
    * @param {boolean} fillsForm
    */
-  async #readQuietly(fillsForm) {
-    if (this.#shown === null) return false;
-    try {
-      return await this.#read(fillsForm);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      return false;
-    }
+  async readAgain(fillsForm) {
+    return this.shown !== null && await this.#read(fillsForm).catch(ignore) === true;
   }
 
   /** @param {State<Whole>} state */
-  #fillForm(state) {
-    const { balance } = state.paper;
-    this.#inForm = state;
-    this.#form.hidden = !this.#kind.mayPay() || isBlank(state.paper);
-    this.#fields.hidden = balance === 0;
-    const hasCard = 'saved_card' in state.paper && balance > 0;
-    const card = this.#kind.charge?.(state.paper) ? 'chargeable' : 'blocked';
-    this.#method.offer(hasCard ? card : 'none');
-    this.#fillAmount(state.paper);
-    this.#drawButton();
-  }
-
-  /** @param {Whole} paper */
-  #fillAmount({ balance, currency }) {
-    this.#amount.control.value = formatForField(Math.abs(balance), currency);
-    this.#amount.clear();
-  }
-
-  /** The charge that the form would send; null if another method is chosen. */
-  get #charge() {
-    if (this.#inForm === null || !this.#method.isSavedCard) return null;
-    return this.#kind.charge?.(this.#inForm.paper) ?? null;
-  }
-
-  #drawButton() {
-    if (this.#inForm === null) return;
-    const { paper, isExtended } = this.#inForm;
-    this.#received.offerFor(isExtended && paper.balance > 0 ? this.#method.value : '');
-    const charge = this.#charge;
-    this.#amount.root.hidden = charge !== null;
-    if (charge !== null) this.#fillAmount(paper);
-    setText(this.#submit, charge?.action ?? this.#recordWords(paper));
-  }
-
-  /** @param {Whole} paper */
-  #recordWords({ balance, currency }) {
-    const typed = this.#amount.peek({ currency });
-    if (typed === 0) return balance === 0 ? texts.checkout.finish : texts.checkout.record;
-    const amount = moneyOf(typed, currency);
-    if ((balance > 0) !== this.#isBuyer) return texts.checkout.payOut({ amount });
-    const method = this.#method.value;
-    return method === 'cash' ? texts.checkout.take({ amount })
-      : texts.checkout.recordAs({ amount, method });
-  }
-
-  #drawDetails() {
-    if (this.#shown === null) return;
-    const { paper, path } = this.#shown;
-    const { balance, currency } = paper;
-    const notes = this.#kind.notes(this.#work.withoutShownLots(paper));
+  #draw({ paper, path }) {
+    const { kind } = this;
+    const { balance, currency, paddle, name } = paper;
+    const notes = kind.notes(this.work.withoutShownLots(paper));
     const done = isBlank(paper) ? texts.checkout.nothing : texts.invoice.settled;
-    setText(this.#name, partyWords(paper));
-    setText(this.#balance, balanceWords(this.#isBuyer ? balance : -balance, currency)
-      || (notes.length > 0 ? texts.checkout.nothingDue : done));
-    this.#notes.replaceChildren(
-      ...[...notes, ...documentNotes(paper)].map((note) => element('li', {}, note)));
-    replaceKeepingFocus(this.#cardNotes, ...this.#kind.cardNotes?.(paper) ?? []);
-    const due = paper.documents.length > 0 ? texts.checkout.issueFurther : texts.checkout.notIssued;
-    replaceKeepingFocus(this.#details,
-      ...(isBlank(paper) ? []
-        : [...this.#kind.details(paper, path), paymentsTable(paper, this.#model)]),
-      isDue(paper) ? element('p', { className: 'note', textContent: due }) : '',
-      ...textBlock(paper.address),
-      element('div', { className: 'bill-actions' }, ...this.#documentActions(paper)),
-      element('div', { className: 'bill-actions' }, ...this.#kind.actions(paper, path),
-        canUndo(paper) ? this.paymentButton(texts.checkout.undo, 'undo', askToUndo) : ''));
-  }
-
-  /** @param {Whole} paper */
-  #documentActions(paper) {
-    const isIssued = paper.documents.length > 0;
-    const hasPages = this.#isBuyer
-      ? isIssued || paper.needs_issue || Boolean(paper.payments?.length) : !isBlank(paper);
-    const print = button(texts.operators.print, () => printPapers(this.#kind.pages(paper)));
-    return [
-      paper.needs_issue ? this.dialogButton(texts.checkout.issue, 'issue', askToIssue) : '',
-      hasPages ? Object.assign(print, { name: 'print' }) : '',
-      paper.account === null ? ''
-        : this.dialogButton(texts.invoice.address, 'postal', () => askForAddress(paper, false)),
-      isIssued ? this.dialogButton(texts.checkout.replace, 'replace', askToReplace) : '',
-    ];
-  }
-
-  /**
-   * Charges the saved card, and finishes only if that has paid the bill.
-   * @param {State<Whole>} state
-   * @param {Charge} charge
-   */
-  async #settleByCard({ paper, path }, { action, send }) {
-    if (this.#work.isUnbilled && !await this.#work.confirm(paper, action)) return;
-    this.change(async (onRetry) => this.#readAndFinish([path], await send(onRetry), onRetry));
-  }
-
-  async #settle() {
-    const state = this.#inForm;
-    if (state === null || this.#status.busy || this.#isAsking) return;
-    const { balance, currency } = state.paper;
-    const amount = balance === 0 ? 0 : this.#amount.read({ currency });
-    const day = this.#received.read();
-    if (amount === undefined || day === null) {
-      (amount === undefined ? this.#amount : this.#received).control.focus();
-      return;
-    }
-    this.#isAsking = true;
-    try {
-      if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
-      const [charge, method] = [this.#charge, this.#method.recorded];
-      if (charge !== null) await this.#settleByCard(state, charge);
-      else if (method !== null) await this.#settleWith(state, { amount, method, ...day });
-      else this.#method.showProblem(texts.checkout.methodWanted);
-    } finally {
-      this.#isAsking = false;
-    }
-  }
-
-  /**
-   * Asks the questions that the amount needs, and starts to record it.
-   * @param {State<Whole>} state
-   * @param {Api.NewPayment} given its amount has no sign
-   */
-  async #settleWith(state, given) {
-    const [{ paper, path }, { amount }] = [state, given];
-    const choice = amount === Math.abs(paper.balance) ? 'part' : await this.#choose(state, amount);
-    if (choice === '' || choice === 'open') return;
-    const action = this.#submit.textContent ?? '';
-    if (this.#work.isUnbilled && !await this.#work.confirm(paper, action)) return;
-    if (choice === 'part') {
-      const paysOut = this.#isBuyer ? paper.balance < 0 : paper.balance > 0;
-      if (paysOut && !await this.#isMeant(paper)) return;
-      const payment = { ...given, amount: Math.sign(paper.balance) * amount };
-      this.change((onRetry) => this.#record(state, payment, onRetry));
-    } else if (choice === 'donation') {
-      this.change(async (onRetry) => {
-        const paying = payWithDonation(state, given, amountLess(amount, paper.balance), onRetry);
-        return this.#readAndFinish([path], await this.#unlessOutdated(state, paying), onRetry);
-      });
-    } else if (choice === 'second') {
-      const takesGifts = this.#kind.usesOfExcess(paper).includes('donation');
-      const other = await this.act(
-        () => askForSecondBill(state, given, this.#listener.find, takesGifts));
-      if (other === null) return;
-      this.change((onRetry) => this.#readAndFinish([path, other.path], other.words, onRetry));
-    }
-  }
-
-  /**
-   * Decides what an amount other than the balance means. Resolves with '' if nothing is to be
-   * recorded.
-   * @param {State<Whole>} state
-   * @param {number} amount
-   */
-  async #choose({ paper, path }, amount) {
-    const typed = this.#amount.value.trim();
-    const action = this.#submit.textContent ?? '';
-    const mayBePaddle = /^\d+$/.test(typed);
-    const isAbove = amount > Math.abs(paper.balance);
-    if (!mayBePaddle && !isAbove) return 'part';
-    const holder = !mayBePaddle ? null : await this.#listener.find(typed).catch((error) => {
-      if (!(error instanceof RequestError)) throw error;
-      return null;
-    });
-    if (path !== this.#path) return '';
-    const uses = this.#kind.usesOfExcess(paper);
-    const balance = balanceWords(this.#isBuyer ? paper.balance : -paper.balance, paper.currency);
-    const choice = isAbove && uses.length === 0 && holder === null ? ''
-      : await askAboutAmount({ paper, balance, typed, amount, action, holder, uses });
-    if (choice === 'open') this.#listener.open(typed);
-    if (choice === '') {
-      if (isAbove) this.#amount.showProblem(texts.checkout.aboveBalance);
-      this.#amount.control.focus();
-      this.#amount.control.select();
-    }
-    return choice;
-  }
-
-  /**
-   * Records the form's payment, unless its amount is 0, and finishes. Resolves with words.
-   * @param {State<Whole>} state
-   * @param {import('./payment_dialogs.js').Payment} payment
-   * @param {OnRetry} onRetry
-   */
-  async #record(state, payment, onRetry) {
-    const { paper, words } = payment.amount === 0 ? { ...state, words: texts.checkout.finished }
-      : await this.#unlessOutdated(state, this.#pay(state, payment, onRetry));
-    return this.#finish([{ paper, path: state.path }], words, payment.amount !== 0, onRetry);
-  }
-
-  /**
-   * @param {string[]} paths of the invoices that were just paid
-   * @param {string} words
-   * @param {OnRetry} onRetry
-   */
-  async #readAndFinish(paths, words, onRetry) {
-    const paid = await Promise.all(paths.map(async (path) => {
-      /** @type {{answer: {invoice: Whole}}} */
-      const { answer } = await readTagged(path);
-      return { paper: answer.invoice, path };
-    })).catch((error) => { throw afterPaying(words, error); });
-    return this.#finish(paid, words, true, onRetry);
-  }
-
-  /**
-   * @param {{paper: Whole, path: string}[]} paid
-   * @param {string} words
-   * @param {boolean} hasMoney an error must say that it was recorded
-   * @param {OnRetry} onRetry
-   */
-  async #finish(paid, words, hasMoney, onRetry) {
-    if (paid[0].path === this.#path) this.#received.reset();
-    this.#listener.finished();
-    try {
-      await this.#kind.finish(paid, onRetry);
-      return words;
-    } catch (error) {
-      throw hasMoney ? afterPaying(words, error) : error;
-    }
-  }
-
-  /** @param {Whole} paper */
-  async #isMeant(paper) {
-    const doubts = this.#kind.doubts(paper);
-    const action = this.#submit.textContent ?? '';
-    return doubts.length === 0 || confirm({
-      title: `${action}?`, action,
-      body: element('div', { className: 'question data' },
-        ...[partyWords(paper), ...doubts].map((words) => element('p', {}, words))),
-    });
-  }
-
-  /**
-   * @param {State<Whole>} state that the user has seen
-   * @param {import('./payment_dialogs.js').Payment} payment
-   * @param {OnRetry} onRetry
-   */
-  async #pay({ path, paper, tag }, payment, onRetry) {
-    /** @type {Record<'invoice' | 'statement', Whole>} */
-    const { invoice, statement } = await changePaper('POST',
-      `${path}/${this.#isBuyer ? 'payments' : 'payouts'}`, payment, onRetry, tag);
-    return { paper: invoice ?? statement, words: paymentWords(paper, payment) };
-  }
-
-  /**
-   * Waits for a payment. If it was based on an older state, shows the present one, and throws.
-   * @template T
-   * @param {State<Whole>} state
-   * @param {Promise<T>} paying
-   */
-  async #unlessOutdated({ path, paper }, paying) {
-    try {
-      return await paying;
-    } catch (error) {
-      if (!isOutdated(error)) throw error;
-    }
-    await this.#readQuietly(true);
-    this.#listener.finished(); // a second Enter must not pay the new balance
-    const { balance } = this.#shown?.path === path ? this.#shown.paper : paper;
-    throw new RequestError(texts.checkout.outdated({ balance: moneyOf(balance, paper.currency) }),
-      412);
+    const owes = paper.payouts ? balance < 0 : balance > 0;
+    this.#name.setAttribute('aria-label', partyWords(paper));
+    this.#name.replaceChildren(...paddle && name && paper.merged_into === undefined
+      ? [element('b', {}, paddle), ' ', name] : [partyWords(paper)]);
+    this.#balance.replaceChildren(...balance === 0
+      ? [notes.length > 0 ? texts.checkout.nothingDue : done]
+      : [element('small', {}, owes ? texts.checkout.toPay : texts.checkout.toPayOut), ' ',
+        element('b', {}, moneyOf(Math.abs(balance), currency))]);
+    this.#notes.replaceChildren(...notes.map((note) => element('li', {}, note)));
+    replaceKeepingFocus(this.#cardNotes, ...kind.cardNotes?.(paper) ?? []);
+    this.#lines.show(isBlank(paper) ? [] : [...kind.lines(paper, path), ...paymentLines(paper,
+      this.#model, this.paymentButton(texts.checkout.undo, 'undo', askToUndo))]);
+    replaceKeepingFocus(this.#foot, ...kind.foot(paper, path));
+    setText(this.#documents, documentNotes(paper).join('\n'));
+    replaceKeepingFocus(this.more, element('small', {}, texts.checkout.thisBill),
+      ...documentButtons(this, paper, isBlank(paper)), ...kind.actions(paper, path));
   }
 }
 
 /**
- * The error of a step that follows a payment. It says first that the bill was paid.
- * @param {string} words about the payment
+ * For a read that the page can do without.
  * @param {unknown} error
  */
-function afterPaying(words, error) {
-  if (!(error instanceof RequestError)) return error;
-  return new RequestError(`${words} ${texts.checkout.unfinished({ reason: error.message })}`, 409);
-}
-
-/**
- * Undo is for the desk's mistakes, so it is not offered for a payment made through a provider.
- * @param {Paper} paper
- */
-function canUndo(paper) {
-  const last = (paper.payouts ?? paper.payments).at(-1);
-  return last !== undefined && last.provider_id === undefined;
+function ignore(error) {
+  if (!(error instanceof RequestError)) throw error;
+  return null;
 }
 
 /** @param {Paper} paper */

@@ -14,7 +14,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
-import { DESK_METHODS, MethodField } from './method_field.js';
+import { DESK_METHODS } from './method_choice.js';
 import { ReducedLineFields } from './reduced_line.js';
 
 /**
@@ -177,6 +177,20 @@ async function removeRoundUp(paper, line, onRetry) {
 }
 
 /**
+ * The words of the button that settles the balance, or a part of it.
+ * @param {Paper} paper
+ * @param {number} sum without a sign; 0 if it cannot be read
+ * @param {string} method
+ */
+export function actionWords({ balance, currency, payouts }, sum, method) {
+  const amount = moneyOf(sum, currency);
+  if (sum === 0) return texts.checkout.record;
+  if ((balance > 0) !== (payouts === undefined)) return texts.checkout.payOut({ amount, method });
+  return method === 'cash' ? texts.checkout.take({ amount })
+    : texts.checkout.recordAs({ amount, method });
+}
+
+/**
  * @param {Paper} paper
  * @param {Payment} payment
  */
@@ -197,7 +211,7 @@ export function paymentWords(paper, { amount, method }) {
  */
 function askForAmount(paper, pay, title, more, paymentOf,
   amount = new AmountField(texts.invoice.amount, { name: 'amount' })) {
-  const method = new MethodField();
+  const method = new Field(texts.checkout.method, select('method', DESK_METHODS));
   return askAndSend({
     title, action: texts.checkout.record,
     content: [partyWords(paper), amount.root, method.root, ...more],
@@ -205,6 +219,6 @@ function askForAmount(paper, pay, title, more, paymentOf,
       const given = amount.read({ currency: paper.currency });
       return given === undefined ? null : paymentOf(given);
     },
-    send: (payment, onRetry) => pay({ ...payment, method: method.recorded ?? 'cash' }, onRetry),
+    send: (payment, onRetry) => pay({ ...payment, method: method.control.value }, onRetry),
   });
 }

@@ -43,6 +43,12 @@ export class ReducedLineFields {
     });
   }
 
+  /** @param {Api.InvoiceLine} line */
+  choose(line) {
+    this.#choice.control.value = String(this.#lines.indexOf(line));
+    this.#quantity.root.hidden = line.kind !== 'item';
+  }
+
   get namesLine() { return this.#line !== undefined; }
 
   /** @returns {Api.InvoiceLine | undefined} */

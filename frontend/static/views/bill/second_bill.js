@@ -10,7 +10,8 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { billTable, dayWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { payWithSecondBill } from './joint_payment.js';
-import { DESK_METHODS } from './method_field.js';
+import { DESK_METHODS } from './method_choice.js';
+import { actionWords } from './payment_dialogs.js';
 import { amountLess } from './unusual_amount.js';
 
 /** @typedef {import('./party_panel.js').State<Invoice>} State */
@@ -19,17 +20,21 @@ import { amountLess } from './unusual_amount.js';
 /**
  * Pays both bills. Resolves with words and the other bill's path, or with null if the user cancels.
  * @param {import('./joint_payment.js').State} state of the open bill
- * @param {Api.NewPayment} given all the money
+ * @param {Api.NewPayment} given all the money. Unless it exceeds the open bill, both bills are paid
+ *   in full
  * @param {Find} find
  * @param {boolean} takesGifts what exceeds both bills can be donated
  */
 export async function askForSecondBill(state, given, find, takesGifts) {
-  const [first, { amount, method }] = [state.paper, given];
+  const [first, { method }] = [state.paper, given];
   const money = (/** @type {number} */ sum) => moneyOf(sum, first.currency);
-  const excess = amountLess(amount, first.balance);
-  const second = await askForGuest(first, money(excess), find);
+  const above = amountLess(given.amount, first.balance);
+  const second = await askForGuest(first, above > 0
+    ? texts.checkout.secondGuest({ amount: money(above) }) : texts.checkout.whoseBill, find);
   if (second === null) return null;
   const { path, paper } = second;
+  const excess = above > 0 ? above : paper.balance;
+  const amount = amountLess(first.balance, -excess);
   const share = Math.min(excess, paper.balance);
   const [change, debt] = [amountLess(excess, share), amountLess(paper.balance, excess)];
   const donates = check('donates', texts.checkout.donateLeftOver(
@@ -41,7 +46,7 @@ export async function askForSecondBill(state, given, find, takesGifts) {
     const rest = donation > 0 ? texts.checkout.donationAdded : leftOver;
     return {
       donation, total, own: amountLess(total, share),
-      action: texts.checkout.take({ amount: money(total) }),
+      action: actionWords(first, total, method),
       restWords: change > 0 ? rest({ amount: money(change) }) : '',
     };
   };
@@ -64,7 +69,6 @@ export async function askForSecondBill(state, given, find, takesGifts) {
       summary, change > 0 && takesGifts && state.isExtended ? donates.root : '',
       given.received_on ? `${texts.checkout.receivedOn} ${dayWords(given.received_on)}` : '',
       debt > 0 ? `${partyWords(paper)}: ${texts.checkout.staysOpen({ amount: money(debt) })}` : '',
-      texts.checkout.bothBills,
     ].filter(Boolean),
     send: async (_, onRetry) => {
       const { donation, own, restWords } = split();
@@ -80,15 +84,15 @@ export async function askForSecondBill(state, given, find, takesGifts) {
 
 /**
  * @param {Paper} first
- * @param {string} excess in words
+ * @param {string} title
  * @param {Find} find
  * @returns {Promise<State | null>}
  */
-function askForGuest(first, excess, find) {
+function askForGuest(first, title, find) {
   const field = new Field(texts.checkout.buyer, textInput('second', { maxLength: BIDDER_BYTES }),
     texts.checkout.findHint);
   return askAndSend({
-    title: texts.checkout.secondGuest({ amount: excess }), action: texts.checkout.showSplit,
+    title, action: texts.checkout.showSplit,
     content: [field.root],
     send: async () => {
       field.clear();

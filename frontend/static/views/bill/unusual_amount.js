@@ -7,13 +7,13 @@ import { element } from '../../parts/element.js';
 import { labelOf } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { balanceWords } from './party_notes.js';
 
 /** @typedef {import('../../state/people.js').Person} Person */
 /** @typedef {'part' | 'donation' | 'second' | 'open'} Choice */
 /**
  * @typedef {object} UnusualAmount
  * @property {Paper} paper
- * @property {string} balance the paper's balance in words
  * @property {string} typed
  * @property {number} amount
  * @property {string} action the words of the button that records this amount
@@ -35,7 +35,8 @@ export function amountLess(amount, part) {
  * records nothing.
  * @param {UnusualAmount} entry
  */
-export function askAboutAmount({ paper, balance, typed, amount, action, holder, uses }) {
+export function askAboutAmount({ paper, typed, amount, action, holder, uses }) {
+  const balance = balanceWords(paper.payouts ? -paper.balance : paper.balance, paper.currency);
   const excess = amountLess(amount, Math.abs(paper.balance));
   const difference = moneyOf(Math.abs(excess), paper.currency);
   const name = holder && (holder.number === null ? holder.name : labelOf(holder));

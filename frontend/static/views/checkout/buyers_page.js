@@ -7,10 +7,11 @@ import { opened } from '../../parts/confirmation.js';
 import { button, check } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { chargesTable, partyWords, paymentsTable } from '../settlement/bill_tables.js';
+import { moneyOf, partyWords, paymentsTable } from '../settlement/bill_tables.js';
 import { giftReceiptsOf, showGiftReceipts } from '../settlement/gift_receipt.js';
 import { invoicePage, invoicePages, letter, printPapers } from '../settlement/papers.js';
 import { codeFigure, readPaymentCodes } from '../settlement/payment_codes.js';
+import { chargeLines } from '../bill/bill_lines.js';
 import { savedCardCharge, savedCardNotes } from '../bill/card_charge.js';
 import { cardButtons } from '../bill/card_dialogs.js';
 import { askForGiversName, askToReplaceReceipts, issueDue } from '../bill/issuing.js';
@@ -30,9 +31,12 @@ export class BuyersPage extends PartyPage {
   constructor(model) {
     const collects = check('collects', texts.checkout.handOver, true);
     const prints = check('prints', texts.checkout.printInvoice, true);
+    /** @type {(invoice: Invoice, way: import('../bill/party_panel.js').Way) => boolean} */
+    const handsOver = (invoice, way) => collects.control.checked && isAtDesk(invoice, way);
     super(model, {
       page: 'checkout', list: 'invoices', title: texts.checkout.buyers, party: texts.checkout.buyer,
       none: texts.checkout.noBuyers, issueAll: texts.checkout.issueAll, mayPay: () => true,
+      progress: texts.checkout.progress, methods: ['cash', 'card', 'transfer', 'cheque', 'other'],
       options: [collects, prints], notes: buyerNotes,
       doubts: (invoice) => (invoice.balance < 0 && refundablePayments(invoice).length > 0
         ? [texts.paying.recordsOnly] : []),
@@ -40,10 +44,20 @@ export class BuyersPage extends PartyPage {
         if (invoice.balance <= 0) return [];
         return takesGifts(invoice, model) ? ['donation', 'second'] : ['second'];
       },
-      finish: async (paid, onRetry) => {
+      outlook: (invoice, way) => {
+        if (waitingLots(invoice).length === 0 || (way.method === '' && invoice.balance !== 0)) {
+          return '';
+        }
+        if (!handsOver(invoice, way)) return texts.checkout.wontCollect;
+        return invoice.balance > 0 ? texts.checkout.willCollect : texts.checkout.finishCollects;
+      },
+      finish: async (paid, way, onRetry) => {
         const pages = [];
         for (const { paper: invoice, path } of paid) {
-          if (collects.control.checked && invoice.balance <= 0) await collect(invoice, onRetry);
+          if (handsOver(invoice, way) && invoice.balance <= 0) {
+            await markLots(waitingLots(invoice), { bidder: invoice.bidder, collected: true },
+              onRetry);
+          }
           if (!prints.control.checked) continue;
           const issued = await issueDue(invoice, path, onRetry);
           pages.push(invoicePage(issued, issued.documents.at(-1) ?? null, model));
@@ -53,7 +67,9 @@ export class BuyersPage extends PartyPage {
       charge: (invoice) => savedCardCharge(invoice, model.identity.isOperator),
       cardNotes: (invoice) => savedCardNotes(this.panel, invoice, model.identity.isOperator),
       pages: (invoice) => pagesOf(invoice, model),
-      details: (invoice, path) => this.#details(invoice, path),
+      lines: (invoice, path) => (
+        chargeLines(invoice, model, (line) => this.#actionsOnLine(line, invoice, path))),
+      foot: (invoice, path) => this.#foot(invoice, path),
       actions: (invoice, path) => this.#actions(invoice, path),
     });
     this.#model = model;
@@ -64,46 +80,36 @@ export class BuyersPage extends PartyPage {
    * @param {Invoice} invoice
    * @param {string} path
    */
-  #details(invoice, path) {
-    const words = [texts.checkout.exempt, invoice.tax_exempt && invoice.exemption];
-    const exempt = this.#check('exempt', words.filter(Boolean).join(': '), invoice.tax_exempt,
-      (isOn, onRetry) => (isOn ? askForExemption(invoice, path)
-        : changePaper('PATCH', path, { tax_exempt: false }, onRetry)));
-    return [
-      chargesTable(invoice, invoice.currency, (line) => this.#controlsOf(line, invoice, path)),
-      this.#hasTax(invoice) ? exempt.root : '',
-    ];
+  #foot(invoice, path) {
+    const { total, paid, currency, tax_exempt: isExempt, exemption } = invoice;
+    const add = this.panel.dialogButton(texts.checkout.addLine, 'line',
+      () => askForLine(invoice, path, this.#hasTax(invoice)));
+    return [Object.assign(add, { className: 'link-button' }),
+      element('small', { className: 'data' }, [
+        isExempt && [texts.checkout.exempt, exemption].filter(Boolean).join(': '),
+        paid !== 0 && texts.checkout.sums(
+          { total: moneyOf(total, currency), paid: moneyOf(paid, currency) }),
+      ].filter(Boolean).join(' · '))];
   }
 
   /**
    * @param {Api.InvoiceLine} line
    * @param {Invoice} invoice
    * @param {string} path
+   * @returns {import('../bill/bill_lines.js').Actions}
    */
-  #controlsOf(line, { bidder }, path) {
-    if (line.kind === 'premium') return [];
-    const { auction_id: id } = line;
-    if (line.kind === 'hammer' && id !== undefined) {
-      const { root, control } = this.#check(`collected-${id}`,
-        texts.settlement.collected, line.collected_at !== undefined,
-        (collected, onRetry) => markLots([id], { bidder, collected }, onRetry));
-      control.setAttribute('aria-label', `${texts.settlement.collected}: ${line.name}`);
-      return [root];
-    }
-    return [' ', removeButton(this.panel, line, path)];
-  }
-
-  /**
-   * @param {string} name
-   * @param {string} words
-   * @param {boolean} isOn
-   * @param {(isOn: boolean, onRetry: () => void) => Promise<unknown>} send
-   */
-  #check(name, words, isOn, send) {
-    const box = check(name, words, isOn);
-    box.control.addEventListener('change', () => (
-      this.panel.change((onRetry) => send(box.control.checked, onRetry))));
-    return box;
+  #actionsOnLine(line, invoice, path) {
+    const { panel } = this;
+    const { kind, auction_id: lot = '' } = line;
+    const marks = { bidder: invoice.bidder, collected: line.collected_at === undefined };
+    return [
+      kind !== 'hammer' ? ''
+        : button(marks.collected ? texts.checkout.markCollected : texts.checkout.markWaiting,
+          () => panel.change((onRetry) => markLots([lot], marks, onRetry))),
+      kind === 'discount' ? '' : panel.dialogButton(texts.checkout.giveDiscount, 'discount',
+        () => askForLine(invoice, path, this.#hasTax(invoice), line)),
+      kind === 'hammer' || kind === 'premium' ? '' : removeButton(panel, line, path),
+    ];
   }
 
   /**
@@ -118,9 +124,12 @@ export class BuyersPage extends PartyPage {
     const codes = button(texts.checkout.showCodes, () => panel.change(() => showCodes(invoice)));
     const receipt = button(texts.items.receipt, () => showGiftReceipts(invoice, this.#model));
     const receipts = giftReceiptsOf(invoice);
+    const exempt = invoice.tax_exempt
+      ? button(texts.checkout.endExemption, () => panel.change(
+        (onRetry) => changePaper('PATCH', path, { tax_exempt: false }, onRetry)))
+      : panel.dialogButton(texts.checkout.exempt, 'exempt', () => askForExemption(invoice, path));
     return [
-      panel.dialogButton(texts.checkout.addLine, 'line',
-        () => askForLine(invoice, path, this.#hasTax(invoice))),
+      this.#hasTax(invoice) ? exempt : '',
       invoice.waiting_gift === undefined ? ''
         : panel.dialogButton(texts.work.enterName, 'giver', askForGiversName),
       receipts.length > 0 ? Object.assign(receipt, { name: 'receipt' }) : '',
@@ -167,14 +176,22 @@ function pagesOf(invoice, model) {
   }, paymentsTable(invoice, model))];
 }
 
+/** @param {Invoice} invoice */
+function waitingLots({ lines }) {
+  return lines.filter((line) => line.kind === 'hammer' && line.collected_at === undefined)
+    .flatMap((line) => line.auction_id ?? []);
+}
+
 /**
+ * Whether a payment shows that the buyer is at the desk, and takes her lots with her. Without a
+ * method, the desk has pressed Finish in order to hand them over.
  * @param {Invoice} invoice
- * @param {() => void} onRetry
+ * @param {import('../bill/party_panel.js').Way} way
  */
-function collect({ lines, bidder }, onRetry) {
-  const waiting = lines.filter((line) => line.kind === 'hammer' && line.collected_at === undefined);
-  const ids = waiting.flatMap((line) => line.auction_id ?? []);
-  return markLots(ids, { bidder, collected: true }, onRetry);
+function isAtDesk({ delivery }, { method, received_on: day }) {
+  if (delivery?.method === 'deliver') return false;
+  if (method === 'saved_card' || method === 'cheque') return !day && delivery?.method !== null;
+  return method !== 'transfer' && method !== 'other';
 }
 
 /**

@@ -2,7 +2,9 @@
 
 import { changePaper } from '../../connection/staff_requests.js';
 import { check } from '../../parts/controls.js';
+import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
+import { keyed } from '../../parts/keyed_list.js';
 import { TiersField } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { partyWords, proceedsTable } from '../settlement/bill_tables.js';
@@ -23,14 +25,18 @@ export class ConsignorsPage extends PartyPage {
       page: 'consignors', list: 'statements', title: texts.checkout.consignors,
       party: texts.checkout.consignor, none: texts.checkout.noConsignors,
       issueAll: texts.checkout.issueStatements, mayPay: () => model.identity.isOperator,
+      progress: texts.checkout.progressOfPayouts,
+      methods: ['cash', 'transfer', 'cheque', 'card', 'other'],
       options: [prints], pages, notes: consignorNotes, doubts: payoutDoubts,
       usesOfExcess: () => [],
-      finish: async ([{ paper: statement, path }], onRetry) => {
+      finish: async ([{ paper: statement, path }], _, onRetry) => {
         if (!prints.control.checked) return;
         await printPapers(pages(await issueDue(statement, path, onRetry)));
       },
-      details: (statement, path) => [proceedsTable(statement, (line) => (
-        model.identity.isOperator ? [' ', removeButton(this.panel, line, path)] : []))],
+      lines: (statement, path) => [keyed('proceeds', element('li', {}, proceedsTable(statement,
+        (line) => (model.identity.isOperator
+          ? [' ', removeButton(this.panel, line, path, 'link-button')] : []))))],
+      foot: () => [],
       actions: (statement, path) => (
         model.identity.isOperator ? this.#actions(statement, path) : []),
     });

@@ -5,12 +5,13 @@ import { findGuests } from '../../connection/guests.js';
 import { readList } from '../../connection/lists.js';
 import { RequestError } from '../../connection/requests.js';
 import { salePath } from '../../connection/writes.js';
-import { formatWhole } from '../../format/locale.js';
+import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
 import { BIDDER_BYTES, BUYERS_SHOWN, REQUEST_TIMEOUT_MS } from '../../limits.js';
 import { button, textInput } from '../../parts/controls.js';
-import { element, replaceKeepingFocus } from '../../parts/element.js';
+import { element, replaceKeepingFocus, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { Menu } from '../../parts/menu.js';
 import { replaceHash } from '../../parts/router.js';
 import { findPeople, resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -21,7 +22,19 @@ import { printPapers } from '../settlement/papers.js';
 import { CheckoutFrame } from './checkout_frame.js';
 import { askToIssueAll } from '../bill/issuing.js';
 import { PartyPanel } from '../bill/party_panel.js';
+import { amountLess } from '../bill/unusual_amount.js';
 import { withOffList } from '../guest_fields/guest_field.js';
+
+/**
+ * @typedef {object} Page the differences between the pages of buyers and consignors
+ * @property {string} page
+ * @property {string} title
+ * @property {string} party the word for one of them
+ * @property {string} none the words for an empty list
+ * @property {string} issueAll the words of that button
+ * @property {(values: {paid: string, all: number, amount: string}) => string} progress
+ * @property {{root: HTMLElement}[]} options of what follows a payment
+ */
 
 /** @param {Party} party */
 function personOf({ account, name, bidder, paddle }) {
@@ -35,27 +48,31 @@ export class PartyPage {
   /** @type {CheckoutFrame<Party[]>} */
   #frame;
   #search;
-  #list = element('div');
-  #actions = element('div', { className: 'bill-actions' },
-    button(texts.settlement.printAll, () => this.#printAll()), statusLine());
+  #list = element('div', { className: 'party-list' });
+  #progress = button('', () => this.#showAll(), 'text-button');
+  #forAll;
+  #ofSale = element('div', { className: 'menu-group' },
+    element('small', {}, texts.checkout.wholeSale));
+  #said = element('div', { className: 'party-status' }, statusLine());
   /** @type {Party[] | null} without their lines; null until they are read */
   #parties = null;
   #opened = 0;
   /** @type {Api.Work[] | undefined} of the whole sale */
   #work;
 
-  status = new FormStatus(this.#actions);
+  status = new FormStatus(this.#said);
 
   /**
    * @param {Model} model
-   * @param {import('../bill/party_panel.js').Kind<Whole>} kind
+   * @param {import('../bill/party_panel.js').Kind<Whole> & Page} kind
    */
   constructor(model, kind) {
     this.#model = model;
     this.#kind = kind;
     this.#search = new Field(kind.party, textInput('party', {
       maxLength: BIDDER_BYTES, enterKeyHint: 'search',
-    }), texts.checkout.findHint);
+      placeholder: texts.checkout.next({ list: kind.list }),
+    }));
     this.panel = new PartyPanel(model, kind, {
       changed: () => this.#frame.refresh(), finished: () => this.#goToSearch(),
       find: (text) => this.#find(text),
@@ -69,17 +86,24 @@ export class PartyPage {
       show: (parties) => this.#take(parties),
     });
     const form = element('form', { className: 'party-search', noValidate: true },
-      this.#search.root);
+      this.#search.root, this.#said);
     form.addEventListener('input', () => this.#drawList());
     form.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
-      this.#open(() => this.#wanted());
+      if (this.#search.value.trim() !== '') this.#open(() => this.#wanted());
     });
     this.#frame.body.className = 'parties';
-    this.#frame.body.append(form, this.panel.root,
-      element('div', { className: 'party-list' }, this.#list, this.#actions));
+    this.#frame.body.append(form, this.panel.root, this.#list);
     this.root = this.#frame.root;
-    this.#actions.prepend(button(kind.issueAll, () => this.#issueAll()));
+    this.root.classList.replace('sheet', 'party-page');
+    this.#forAll = [button(kind.issueAll, () => this.#issueAll()),
+      button(texts.settlement.printAll, () => this.#printAll())];
+    this.#ofSale.append(...this.#forAll);
+    const options = element('div', { className: 'menu-group' },
+      element('small', {}, texts.checkout.afterPayment), ...kind.options.map(({ root }) => root));
+    options.addEventListener('change', () => this.panel.form.draw());
+    this.actions = element('div', { className: 'page-actions' }, this.#progress,
+      new Menu(texts.overview.more, [this.panel.more, options, this.#ofSale]).root);
   }
 
   /** The path of the list. */
@@ -110,7 +134,7 @@ export class PartyPage {
 
   /** @param {HTMLElement} action a button for all parties */
   addAction(action) {
-    this.#actions.lastChild?.before(action);
+    this.#ofSale.append(action);
   }
 
   /** @param {Party[] | null} parties null when the sale changes */
@@ -135,7 +159,8 @@ export class PartyPage {
   }
 
   #drawList() {
-    const { title, party, none } = this.#kind;
+    const { title, party, none, progress } = this.#kind;
+    const all = this.#parties ?? [];
     const found = this.#found.sort((a, b) => Number(a.balance === 0) - Number(b.balance === 0));
     const rows = found.slice(0, BUYERS_SHOWN).map((one) => {
       const link = button(partyWords(one), () => this.#open(async () => one.account ?? one.bidder),
@@ -149,7 +174,14 @@ export class PartyPage {
         shown: formatWhole(rows.length), all: formatWhole(found.length),
       });
     }
-    this.#actions.hidden = !this.#parties?.length;
+    const open = all.filter(({ balance }) => balance > 0);
+    for (const control of [this.#progress, ...this.#forAll]) control.hidden = all.length === 0;
+    setText(this.#progress, all.length === 0 ? '' : progress({
+      paid: formatWhole(all.length - open.length), all: all.length,
+      amount: formatMoneyBriefly(open.reduce((sum, one) => amountLess(sum, -one.balance), 0),
+        all[0].currency),
+    }));
+    this.#list.hidden = this.panel.shown !== null && this.#search.value === '';
     replaceKeepingFocus(this.#list,
       rows.length === 0 ? '' : billTable(title, [party, texts.invoice.balance], rows),
       element('p', { className: 'empty', textContent: note }));
@@ -195,15 +227,26 @@ export class PartyPage {
     const opened = this.#opened;
     this.panel.close();
     this.#search.clear();
+    const typed = this.#search.value;
     try {
       const party = await find();
       if (opened === this.#opened) await this.panel.open(this.#frame.sale?.id ?? '', party);
+      if (opened === this.#opened && this.#search.value === typed) this.#search.control.value = '';
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       if (opened !== this.#opened) return;
       this.#search.showProblem(error.status === 404 ? texts.desk.noGuest : error.message);
       this.#goToSearch();
     }
+    this.#drawList();
+  }
+
+  #showAll() {
+    this.#opened += 1;
+    this.panel.close();
+    this.#search.control.value = '';
+    this.#drawList();
+    this.#goToSearch();
   }
 
   #goToSearch() {

@@ -60,7 +60,7 @@ export function lineWords({ kind = 'hammer', lot_number: number = '', name, text
  * @param {Api.InvoiceLine} line
  * @param {string} currency
  */
-function priceWords({ quantity = 1, unit_price: price = 0 }, currency) {
+export function priceWords({ quantity = 1, unit_price: price = 0 }, currency) {
   return quantity > 1 ? ` ${texts.invoice.each({ price: moneyOf(price, currency) })}` : '';
 }
 
@@ -182,19 +182,36 @@ function consignorTable(sums, currency, lots, commissionWords, more) {
 }
 
 /**
- * From the total of an invoice or a statement to its balance.
+ * The words and the amount of each payment.
  * @param {Paper} paper
  * @param {Model} model
  */
-export function paymentsTable(paper, model) {
-  const { currency, documents = [], payments, payouts } = paper;
-  const money = (/** @type {number} */ amount) => moneyOf(amount, currency);
+export function paymentRows(paper, model) {
+  const { currency, payments, payouts } = paper;
   const [forward, back] = payouts === undefined ? [texts.invoice.payment, texts.invoice.refund]
     : [texts.invoice.payout, texts.invoice.payment];
   const wordsFor = (/** @type {Api.Payment} */ { amount, advance }) => {
     if (advance) return texts.invoice.advance;
     return amount > 0 ? forward : back;
   };
+  return (payouts ?? payments).map((payment) => [
+    wordsFor(payment)({
+      day: payment.received_on ? dayWords(payment.received_on) : dayOf(payment.time, paper, model),
+      method: payment.test ? texts.paying.test({ method: METHODS[payment.method] })
+        : METHODS[payment.method],
+    }),
+    moneyOf(-payment.amount, currency),
+  ]);
+}
+
+/**
+ * From the total of an invoice or a statement to its balance.
+ * @param {Paper} paper
+ * @param {Model} model
+ */
+export function paymentsTable(paper, model) {
+  const { currency, documents = [] } = paper;
+  const money = (/** @type {number} */ amount) => moneyOf(amount, currency);
   /** @type {(Api.InvoiceDocument | Api.StatementDocument)[]} */
   const parts = documents.length > 1 || paper.needs_issue ? documents : [];
   const rest = parts.reduce((left, { total }) => left - total, paper.total);
@@ -203,15 +220,7 @@ export function paymentsTable(paper, model) {
     ...parts.map((document) => [documentWords(document), money(document.total)]),
     ...(paper.needs_issue && hasRest ? [[texts.invoice.notIssued, money(rest)]] : []),
     [texts.invoice.saleTotal, money(paper.total)],
-    ...(payouts ?? payments).map((payment) => [
-      wordsFor(payment)({
-        day: payment.received_on ? dayWords(payment.received_on)
-          : dayOf(payment.time, paper, model),
-        method: payment.test ? texts.paying.test({ method: METHODS[payment.method] })
-          : METHODS[payment.method],
-      }),
-      money(-payment.amount),
-    ]),
+    ...paymentRows(paper, model),
   ], [[texts.invoice.balance, money(paper.balance)]]);
 }
 

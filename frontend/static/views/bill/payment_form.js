@@ -1,0 +1,147 @@
+// The form beside a bill: the method, and one button that names it with the amount.
+
+import { formatForField } from '../../format/amounts.js';
+import { AmountField } from '../../parts/amount_field.js';
+import { button, textInput } from '../../parts/controls.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { texts } from '../../texts/staff_texts.js';
+import { MethodChoice } from './method_choice.js';
+import { actionWords } from './payment_dialogs.js';
+
+/** @typedef {{method: import('./method_choice.js').Method, received_on?: string}} Way */
+/** @typedef {Way & {amount: number, action: string}} Entry action: the words of the button */
+
+/** @template {Paper} Whole */
+export class PaymentForm {
+  #kind;
+  #method;
+  /** @type {import('./party_panel.js').State<Whole> | null} from which the form was filled */
+  state = null;
+  amount = new AmountField(texts.invoice.amount, { name: 'amount' });
+  received = new Field(texts.checkout.receivedOn, textInput('received_on', { type: 'date' }),
+    texts.checkout.receivedHint);
+  submit = element('button', { className: 'button button-primary' });
+  #note = element('p', { className: 'note' });
+  #another = button(texts.checkout.anotherAmount, () => this.#openAmount(), 'link-button');
+  #joint;
+
+  /**
+   * @param {import('./party_panel.js').Kind<Whole>} kind
+   * @param {{settle: (isJoint: boolean) => void, leave: () => void}} listener
+   */
+  constructor(kind, { settle, leave }) {
+    this.#kind = kind;
+    this.#method = new MethodChoice(kind.methods);
+    this.#joint = button(texts.checkout.withAnother, () => this.#leaveCard() || settle(true),
+      'link-button');
+    this.root = element('form', { className: 'payment-form', noValidate: true },
+      this.#method.root, this.#method.problem, this.amount.root, this.received.root, this.submit,
+      this.#note, element('div', { className: 'payment-links' }, this.#another, this.#joint));
+    this.root.addEventListener('input', () => this.draw());
+    this.root.addEventListener('keydown', (event) => this.#onKey(event, leave));
+    this.root.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      settle(false);
+    });
+  }
+
+  /**
+   * @param {KeyboardEvent} event
+   * @param {() => void} leave
+   */
+  #onKey(event, leave) {
+    const { key, target, repeat, ctrlKey, metaKey } = event;
+    // The next guest's paddle or name goes to the search.
+    const isOnChoice = target instanceof Element && target.matches('button, [type="radio"]');
+    if (isOnChoice && /^\S$/u.test(key) && !ctrlKey && !metaKey) leave();
+    if (key !== 'Enter' || event.isComposing) return;
+    event.preventDefault();
+    if (repeat) return; // the Enter that opened the bill may still be held down
+    const pressed = target instanceof HTMLButtonElement ? target : this.submit;
+    if (pressed !== this.submit || this.#method.value !== 'saved_card') return pressed.click();
+    // Clerks settle bills with Enter, and pressing it once too often must not charge a card.
+    setText(this.#method.problem, texts.charging.notByEnter);
+    this.submit.focus();
+  }
+
+  /** The next bill inherits nothing. */
+  reset() {
+    this.#method.value = '';
+    this.received.control.value = '';
+    this.received.clear();
+  }
+
+  /** @param {import('./party_panel.js').State<Whole>} state */
+  fill(state) {
+    const { paper } = state;
+    if (this.amount.root.contains(document.activeElement)) this.submit.focus();
+    this.state = state;
+    this.amount.root.hidden = true;
+    this.#method.root.hidden = paper.balance === 0;
+    const card = this.#kind.charge?.(paper) ? 'chargeable' : 'blocked';
+    this.#method.offer('saved_card' in paper && paper.balance > 0 ? card : 'none');
+    this.draw();
+  }
+
+  /** @returns {Way} */
+  get #way() {
+    const day = this.received.root.hidden ? '' : this.received.value;
+    return { method: this.#method.root.hidden ? '' : this.#method.value,
+      received_on: day || undefined };
+  }
+
+  draw() {
+    if (this.state === null) return;
+    const { paper, paper: { balance, currency }, isExtended } = this.state;
+    const { method } = this.#way;
+    const charge = method === 'saved_card' ? this.#kind.charge?.(paper) : null;
+    if (charge) this.amount.root.hidden = true;
+    if (this.amount.root.hidden) {
+      this.amount.control.value = formatForField(Math.abs(balance), currency);
+      this.amount.clear();
+    }
+    this.received.root.hidden = !isExtended || balance <= 0
+      || !['cheque', 'transfer', 'other'].includes(method);
+    this.#another.hidden = balance === 0 || !this.amount.root.hidden;
+    this.#joint.hidden = !this.#kind.usesOfExcess(paper).includes('second');
+    setText(this.submit, charge?.action ?? (balance === 0 ? texts.checkout.finish
+      : actionWords(paper, this.amount.peek({ currency }), method)));
+    setText(this.#note, [method === 'card' ? texts.checkout.terminalHint : '',
+      this.#kind.outlook?.(paper, this.#way) ?? ''].join(' ').trim());
+  }
+
+  /** Returns true if the saved card was chosen, which can pay only the whole of its own bill. */
+  #leaveCard() {
+    if (this.#method.value !== 'saved_card') return false;
+    this.#method.value = '';
+    setText(this.#method.problem, texts.checkout.wholeBillOnly);
+    this.draw();
+    return true;
+  }
+
+  #openAmount() {
+    this.#leaveCard();
+    this.amount.root.hidden = false;
+    this.amount.control.focus();
+    this.amount.control.select();
+    this.draw();
+  }
+
+  /**
+   * Returns null after showing a problem. The amount has no sign.
+   * @param {Whole} paper
+   * @returns {Entry | null}
+   */
+  read({ balance, currency }) {
+    const amount = this.amount.root.hidden ? Math.abs(balance) : this.amount.read({ currency });
+    const { received } = this;
+    const lacksDay = !received.root.hidden && received.control.validity.badInput;
+    const lacksMethod = balance !== 0 && this.#method.value === '';
+    received.showProblem(lacksDay ? texts.checkout.receivedWanted : null);
+    setText(this.#method.problem, lacksMethod ? texts.checkout.methodWanted : '');
+    if (amount === undefined || lacksDay) (lacksDay ? received : this.amount).control.focus();
+    return amount === undefined || lacksDay || lacksMethod ? null
+      : { ...this.#way, amount, action: this.submit.textContent ?? '' };
+  }
+}
