@@ -2,6 +2,7 @@
 // of the language.
 
 import { Backlog } from './connection/backlog.js';
+import { followChosenLanguage } from './connection/mail_language.js';
 import { NameReader } from './connection/name_reader.js';
 import { PaddleReader } from './connection/paddle_reader.js';
 import { followWrites } from './connection/own_writes.js';
@@ -60,6 +61,7 @@ export class DeferredFeatures {
     new BillReminder(model);
     showRestoreBanner(sales);
     offerLanguages();
+    followChosenLanguage(identity);
     this.#focus = new ScreenFocus(model, screen, (text) => this.handleNotice(text));
   }
 

@@ -222,6 +222,7 @@ function readMe(raw) {
       for_bidding: account.for_bidding === true, guest_of: account.guest_of ?? [],
       card: account.card ?? null, may_consent: account.may_consent === true,
       card_consents: account.card_consents ?? [], held_order: account.held_order ?? null,
+      language: account.language,
     },
   };
 }

@@ -54,7 +54,8 @@ export function chooseLanguage(chosen) {
   location.reload();
 }
 
-function chosenLanguage() {
+/** @returns {string} '' if the user has not chosen one */
+export function chosenLanguage() {
   try {
     return localStorage.getItem(KEY) ?? '';
   } catch {
