@@ -227,6 +227,8 @@ void AccountsService::read_names(const JSONRequest& request, const Responder& re
         for (const auto& [number, person] : people.items()) {
             if (person.contains("name")) answer["names"][number] = person["name"];
             if (with_emails && person.contains("email")) answer["emails"][number] = person["email"];
+            if (with_emails && person.contains("email_from_desk"))
+                answer["from_desk"][number] = true;
         }
         respond(JSONResponse(200, answer));
     };
@@ -315,8 +317,9 @@ void AccountsService::send_audit_rows(const JSONRequest& request, const Responde
 void AccountsService::send_copy(const JSONRequest&, const Responder& respond) {
     answer_from(disk_, respond, [&loop = host_.loop(), &thread = *thread_](AccountsStore& store) {
         const std::string& path = store.path();
-        return copy_response(loop, thread, path,
-                             [&path](const std::string& copy) { copy_database(path, copy); });
+        return copy_response(loop, thread, path, [&path](const std::string& copy) {
+            copy_database_unsynced(path, copy);
+        });
     });
 }
 

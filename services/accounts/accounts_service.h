@@ -40,7 +40,7 @@ namespace gavel::accounts {
 //   POST /sign_in                     {sealed, link, cookie}, {passkey} or {code, state, secret}
 //                                     give {account, proof}; a new person gets an account
 //   PATCH /sign_in/<account>          {email: null}, {language}, {messages} or {passkeys}; 204
-//   PUT /sign_in/<account>/email      the first address of a guest
+//   PUT /sign_in/<account>/email      a guest's first address; with ?by_operator=1 a correction
 //   POST /mails, /pushes {id, account, kind, notices}
 //                                     {result, reason}: sent, skipped, refused, deferred or failed
 //   POST /mails/reminders {accounts}  {reminded}: those with an address

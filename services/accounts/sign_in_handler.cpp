@@ -100,20 +100,51 @@ void SignInHandler::add_identity(const JSONRequest& request, const Responder& re
                             [respond](const Holder&) { respond(no_content()); });
 }
 
-// From the desk, for a guest without an address. Only its holder can replace one.
+// From the desk. The gateway adds `by_operator=1` if the caller may correct an address. That is not
+// in the body, because a gateway of an earlier release passes on the client's body.
 void SignInHandler::give_address(const JSONRequest& request, const Responder& respond) {
-    const auto give = [this, respond, email = read_email(request.object())](const Holder& holder) {
-        const std::string known = holder.text("email");
+    const json& object = request.object();
+    const AccountNumber number = account_of(request);
+    const std::string email = read_email(object);
+    const json replaces = object.value("replaces", json());
+    if (!replaces.is_null() && !replaces.is_string()) {
+        throw invalid_field("replaces", "replaces must be the present address, or null for none");
+    }
+    const std::string expected =
+        object.contains("replaces") ? email_identity(text_member(object, "replaces")) : "";
+    const bool may_correct = request.query("by_operator") == "1";
+    const auto give = [=, this](const Holder& holder) {
+        const std::string known = email_of(holder.person, std::to_string(number));
         if (email_identity(known) == email_identity(email)) return respond(no_content());
+        if (!expected.empty() && expected != email_identity(known)) {
+            throw HTTPError({409, "has_address"}, other_email_message);
+        }
+        if (!known.empty() && may_correct) return correct_address(number, known, email, respond);
         if (!known.empty()) {
             throw HTTPError({409, "has_address"},
-                            "this account has an address, which only its holder can change");
+                            "this account has an address: its holder can change it, and an "
+                            "operator can correct one that the desk has entered");
         }
-        parts_.directory.change(
-            holder.account, {{"patch", with_address(email, "", "")}, {"if_record", holder.record}},
-            respond, [respond](const Holder&) { respond(no_content()); });
+        json patch = with_address(email, "", "");
+        patch["desk_emails"][email_identity(email)] = true;
+        parts_.directory.change(number, {{"patch", patch}, {"if_record", holder.record}}, respond,
+                                [respond](const Holder&) { respond(no_content()); });
     };
-    parts_.directory.read(account_of(request), respond, give);
+    parts_.directory.read_recipient(number, respond, give);
+}
+
+// The former address is not informed, since it is a stranger's.
+void SignInHandler::correct_address(AccountNumber account, const std::string& wrong,
+                                    const std::string& right, const Responder& respond) {
+    // The account exists, so 404 comes from a leader of an earlier release, which lacks the route.
+    const Responder answer([respond](Response response) {
+        if (response.status != 404) return respond(std::move(response));
+        respond(JSONResponse::unavailable("not all nodes are upgraded yet, try again"));
+    });
+    const json correction{
+        {"wrong", wrong}, {"right", right}, {"key", with_address(right, "", "").at("key")}};
+    parts_.directory.ask("PUT", "/people/" + std::to_string(account) + "/email", correction, answer,
+                         [answer](const json&) { answer(no_content()); });
 }
 
 void SignInHandler::unsubscribe(const JSONRequest& request, const Responder& respond) {

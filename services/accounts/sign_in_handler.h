@@ -56,6 +56,8 @@ class SignInHandler : public JSONRequestHandler {
     void add_identity(const JSONRequest& request, const Responder& respond);
     void change_account(const JSONRequest& request, const Responder& respond);
     void give_address(const JSONRequest& request, const Responder& respond);
+    void correct_address(AccountNumber account, const std::string& wrong, const std::string& right,
+                         const Responder& respond);
     void unsubscribe(const JSONRequest& request, const Responder& respond);
     void use_passkey(const nlohmann::json& object, const Responder& respond);
     // The members of a person with this address.

@@ -38,6 +38,21 @@ void each_identity(const nlohmann::json& person, const auto& visit) {
     visit_members("passkeys", &passkey_identity);
 }
 
+bool has_identity(const nlohmann::json& person, const std::string& identity) {
+    const std::vector<std::string> all = identities_of(person);
+    return std::find(all.begin(), all.end(), identity) != all.end();
+}
+
+// Otherwise a removed address would stay in the record, and would count as the desk's if the person
+// entered it herself later.
+void forget_removed_desk_emails(nlohmann::json& person) {
+    const auto marks = person.value("desk_emails", nlohmann::json::object());
+    person.erase("desk_emails");
+    for (const auto& mark : marks.items()) {
+        if (has_identity(person, mark.key())) person["desk_emails"][mark.key()] = true;
+    }
+}
+
 }  // namespace
 
 std::string email_identity(std::string_view email) {
@@ -76,6 +91,7 @@ void remove_identity(nlohmann::json& person, const std::string& identity) {
 nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch) {
     if (patch.contains("email")) person.erase("other_emails");
     person.merge_patch(patch);
+    forget_removed_desk_emails(person);
     const auto passkeys = person.find("passkeys");
     if (passkeys != person.end() && passkeys->size() > limits::max_passkeys) {
         throw HTTPError(
@@ -87,6 +103,50 @@ nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch
         throw HTTPError(409, "this account has too much data: delete a passkey first");
     }
     return person;
+}
+
+std::string email_of(const nlohmann::json& person, const std::string& account) {
+    const auto others = person.value("other_emails", nlohmann::json::object());
+    return others.contains(account) ? text_member(others, account.c_str())
+                                    : text_member(person, "email");
+}
+
+bool is_from_desk(const nlohmann::json& person, std::string_view email) {
+    const auto marks = person.find("desk_emails");
+    return marks != person.end() && marks->contains(email_identity(email));
+}
+
+nlohmann::json corrected_person(nlohmann::json person, const EmailCorrection& correction) {
+    const std::string present = email_of(person, correction.account);
+    const std::string right = email_identity(correction.right);
+    if (email_identity(present) == right) return person;
+    if (email_identity(present) != email_identity(correction.wrong)) {
+        throw HTTPError({409, "has_address"}, other_email_message);
+    }
+    if (!is_from_desk(person, present)) {
+        throw HTTPError({409, "has_address"},
+                        "this address is not known to come from the desk, so only the account's "
+                        "holder can change it");
+    }
+    const bool is_known = has_identity(person, right);
+    nlohmann::json patch{
+        {"key", correction.key}, {"passkeys", nullptr}, {"subjects", nullptr}, {"push", nullptr}};
+    if (!is_known) patch["desk_emails"][right] = true;
+    const auto others = person.value("other_emails", nlohmann::json::object());
+    if (others.contains(correction.account)) {
+        patch["other_emails"][correction.account] =
+            is_known ? nlohmann::json() : nlohmann::json(correction.right);
+        return patched_person(std::move(person), patch);
+    }
+    // The stranger may have unsubscribed. Of the merged accounts' addresses, which a new `email`
+    // removes, those that the person gave herself stay.
+    patch.update({{"email", correction.right}, {"quiet", nullptr}});
+    for (const auto& other : others.items()) {
+        const std::string email = text_member(others, other.key().c_str());
+        if (is_from_desk(person, email) || email_identity(email) == right) continue;
+        patch["other_emails"][other.key()] = email;
+    }
+    return patched_person(std::move(person), patch);
 }
 
 nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged,
@@ -106,7 +166,8 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         add({{"other_emails", {{account, merged["email"]}}}});
     }
     for (const char* member : {"name", "language", "region", "address", "tax_number"}) fill(member);
-    for (const char* list : {"other_emails", "subjects", "passkeys", "cards", "push"}) {
+    for (const char* list :
+         {"other_emails", "desk_emails", "subjects", "passkeys", "cards", "push"}) {
         const nlohmann::json entries = merged.value(list, nlohmann::json::object());
         for (const auto& entry : entries.items()) add({{list, {{entry.key(), entry.value()}}}});
     }

@@ -16,6 +16,7 @@
 //                issued up to the version `through` of the people
 //     key        the secret in the unsubscribe link for `email`
 //     other_emails   {ACCOUNT: address}, of merged accounts; they sign in until `email` changes
+//     desk_emails    {IDENTITY: true}: those of these addresses that the desk has entered
 //     quiet      true: the person wants no mails about lots
 //     subjects   {"ISSUER SUBJECT": true}, the identities at OpenID Connect providers
 //     passkeys   {ID: {"key": hex, "created_us": …, "challenge_us": …}}
@@ -39,6 +40,24 @@ void remove_identity(nlohmann::json& person, const std::string& identity);
 // Throws HTTPError 409 if the person would have too many passkeys or bytes.
 nlohmann::json patched_person(nlohmann::json person, const nlohmann::json& patch);
 
+// The address that belongs to `account`, which is one of the person's numbers: the one that a
+// merged account has brought along, or else the person's own. "" if there is none.
+std::string email_of(const nlohmann::json& person, const std::string& account);
+// False also if a release before 0.6 has stored the address, since those did not record its origin.
+bool is_from_desk(const nlohmann::json& person, std::string_view email);
+
+// An operator replaces the address that email_of() gives for `account`.
+struct EmailCorrection {
+    std::string account;
+    std::string wrong;
+    std::string right;
+    std::string key;  // for the new unsubscribe link
+};
+// Returns the person with the right address, and without anything by which the reader of the wrong
+// one could sign in or get messages. Returns `person` unchanged if the correction has been made.
+// Throws HTTPError 409 unless the address is `wrong`, and the desk has entered it.
+nlohmann::json corrected_person(nlohmann::json person, const EmailCorrection& correction);
+
 // Returns `person`, with what it lacks filled in from `merged`, as far as the limits of a record
 // allow. `merged` is the person of the merged account, and `account` is that account's number.
 nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged,
@@ -55,6 +74,8 @@ void keep_addressee(nlohmann::json& after, const nlohmann::json& before,
 // The members that lists of accounts need.
 nlohmann::json summary_of_person(const nlohmann::json& person);
 
+inline constexpr const char* other_email_message =
+    "this account has another address than the one to replace";
 inline constexpr const char* identity_taken_message =
     "this address or passkey belongs to another account";
 

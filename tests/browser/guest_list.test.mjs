@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { Account } from './account.mjs';
 import { launchBrowser } from './dashboard_page.mjs';
 import { eventually, expectCount, SLOWNESS } from './expect.mjs';
 import { GalaRoom } from './gala_room.mjs';
@@ -79,6 +80,61 @@ scenario('many guests get paddles, slips and invitations at once', async (room, 
   await desk.press('Check in: Zoe (Paddle 3)');
   await room.expectGuests('checked_in', [true, false, false]);
 }, { withMail: true });
+
+scenario('an operator corrects an address, and mails follow the guest’s language', async (
+  room, words, mails,
+) => {
+  const ann = await room.list('Ann', { paddle: '101' });
+  const desk = await room.visit('Oskar', 'operator', room.at('guests'));
+  const invite = async (address) => {
+    await room.api('PATCH', 'guests', { guests: [{ account: ann.number, invite: true }] });
+    return mails.link(address, 'in', 'Your invitation');
+  };
+  await desk.press('Ann');
+  await desk.fill({ email: 'anne@example.org' });
+  await desk.confirm('Save');
+  const wrongLink = await invite('anne@example.org');
+
+  await desk.press('Ann');
+  await desk.shows('dialog', room.texts.emails.fromDesk);
+  await desk.inspect('guest-email');
+  await desk.fill({ email: 'ann@example.org' });
+  await desk.press('Save');
+  await desk.shows('dialog:last-of-type', 'ann@example.org replaces anne@example.org');
+  await desk.confirm(room.texts.emails.correct);
+  await room.expectGuests('email', ['ann@example.org']);
+  await assert.rejects(Account.join(room.server, wrongLink), /410/);
+
+  const guest = await room.visit('', null, await invite('ann@example.org'));
+  await guest.part('form .button-primary').click();
+  await eventually(async () => assert.ok(
+    (await guest.page.evaluate(async () => (await fetch('api/me')).json())).account));
+  const stored = guest.page.waitForResponse((answer) => answer.request().method() === 'PATCH');
+  await guest.press('Français');
+  await stored;
+  await room.api('POST', `invoices/${ann.number}/lines`, { kind: 'donation', amount: 50 });
+  await room.api('POST', `invoices/${ann.number}/payments`, { amount: 50, method: 'cash' });
+  await eventually(() => assert.match(String(mails.texts('ann@example.org')), /Reçu/i),
+    40_000 * SLOWNESS);
+  assert.equal(mails.subjects('anne@example.org').length, 1);
+}, { withMail: true });
+
+scenario('under People, each address of a merged guest has a field', async (room) => {
+  const [ann, twin] = [await room.list('Ann'), await room.list('Anne')];
+  const ask = (method, { number }, path, body) => (
+    room.operator.request(method, `/api/accounts/${number}${path}`, body));
+  await ask('PUT', ann, '/email', { email: 'ann@example.org' });
+  await ask('PUT', twin, '/email', { email: 'anne@example.org' });
+  await ask('POST', twin, '/merge', { into: ann.number });
+  const desk = await room.visit('Oskar', 'operator', '#/operators/people');
+  await desk.part(`[name="account-${ann.number}"]`).click();
+  await desk.fill({ [`email_${twin.number}`]: 'ann@example.org' });
+  await desk.inspect('merged-emails');
+  await desk.press('Save');
+  await desk.press(room.texts.emails.correct);
+  await desk.shows('dialog .form-status', 'Saved');
+  assert.equal((await ask('GET', twin, '')).account.email, 'ann@example.org');
+});
 
 scenario('a paddle takes one request, and one off the list a question', async (room, words) => {
   await room.list('Ann', { paddle: '101' });

@@ -95,7 +95,8 @@ scenario('operators see why a mail has failed, and send it again', async (dashbo
   await expectText(headline(dashboard), 'Some mails could not be sent.');
   await page.getByRole('link', { name: 'See the mails' }).click();
   const rows = rowsOf(dashboard, 'Not sent yet');
-  await expectText(rows, new RegExp(`^${name} #${wanda.number}\\s+Failed\\s+Won: Lamp\\s.*552 `));
+  await expectText(rows, new RegExp(`^${name} #${wanda.number}\\s+Failed\\s+Won: Lamp\\s.*552 `,
+    's'));
   await page.getByRole('textbox', { name: 'E-mail address' }).fill('oskar@example.org');
   await button(page, 'Send a test mail').click();
   await expectText(status(dashboard, 'Not sent'), /^Not sent: .*552 /);
@@ -126,7 +127,8 @@ scenario('a refused mail leads to the correction of its address', async (dashboa
   await sellTo([vera], 'Vase');
   await joinAs(dashboard, 'operator', 'Oskar');
   await dashboard.go('#/operators/mails');
-  await button(page, 'Correct the address').click();
+  await button(rowsOf(dashboard, 'Not sent yet').filter({ hasText: 'Vera' }),
+    'Correct the address').click();
   await dialog.getByLabel('E-mail address').fill('vera@example.org');
   await expectUsable(dashboard, 'the correction of an address');
   await button(dialog, 'Correct the address').click();

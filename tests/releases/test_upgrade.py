@@ -11,9 +11,9 @@ import subprocess
 import recording  # noqa: F401 (it puts the harness on the path)
 from previous_release import previous_executable
 
-from harness.accounts import sign_in
+from harness.accounts import people, sign_in
 from harness.five_services import FiveServicesTest
-from harness.gavel_process import CLUSTER, EXECUTABLE, OPERATOR, clean_environment
+from harness.gavel_process import CLUSTER, EXECUTABLE, OPERATOR, Platform, clean_environment
 from harness.images import image_file
 from harness.invoices import InvoicesTest, invoice_path
 from harness.ledger import Ledger
@@ -46,6 +46,18 @@ def post_as_house(node, path, body, headers=()):
     token = node.process.environment["CLUSTER_TOKEN"]
     return node.call("POST", path, body,
                      {"Gavel-Cluster-Token": token, "Gavel-Caller": "house", **dict(headers)})
+
+
+def lead(machines: list[Platform], wanted: Platform) -> None:
+    def leads() -> bool:
+        leader = leader_of(machines)
+        if leader is not wanted:
+            target = ask_node(wanted, "GET", "/raft/status").json["node_id"]
+            leader.call("POST", "/raft/transfer_leadership", {"target": target}, CLUSTER,
+                        service="auction_service")
+        return leader is wanted
+
+    wait_for(leads, 30, "the chosen machine leads")
 
 
 class Upgrade:
@@ -283,6 +295,7 @@ class From05(Upgrade, RaftTest):
         assignment = ("/cards/found/pi_1/assign", {"sale_id": sale, "bidder": "ann"})
         self.assert_answer(post_as_house(leader, *assignment), 503)
         self.assert_answer(post_as_house(leader, "/restore/confirm", {}), 503)
+        self.assert_answer(post_as_house(leader, f"/sales/{sale}/end_timed_lots", {}), 503)
         self.assertEqual(refund_messages(), [])
         cluster.wait_equal_books()
 
@@ -290,6 +303,7 @@ class From05(Upgrade, RaftTest):
         wait_for(lambda: post_as_house(leader, bill + "/payments", round_up).status < 300, 30,
                  "all nodes know the new field")
         self.assertIs(post("/restore/confirm")["waiting"], False)
+        self.assertEqual(post(f"/sales/{sale}/end_timed_lots")["sale"]["state"], "OPEN")
         self.assert_answer(post_as_house(leader, *assignment), 404)
         post(bill + "/payments", amount=-5, method="cash")
         self.assertEqual(len(refund_messages()), 1)
@@ -377,6 +391,32 @@ class FiveServicesOf04(FiveServicesTest):
         self.upgrade_in(reversed)
 
 
+class EmailsOf05(InvoicesTest, MachinesTest):
+    def test_a_correction_waits_for_the_upgrade_and_spares_an_older_address(self) -> None:
+        self.gavel = older = self.unstarted_machine()
+        older.one.executable = previous_executable("0.5")
+        older.start()
+        ann, bob = people(older, 2)
+        self.ask("PUT", f"/accounts/{ann.number}/email", {"email": "ann@example.org"}, 204)
+        self.gavel = self.join(older)
+        machines = [older, self.gavel, self.join(older)]
+        wait_voters(machines)
+        path, right = f"/accounts/{bob.number}/email", {"email": "bob@example.org"}
+        self.ask("PUT", path, {"email": "bop@example.org"}, 204)
+        for leader in (older, self.gavel):
+            lead(machines, leader)
+            self.ask("PUT", path, right, 503)
+            wait_for(lambda: self.gavel.call("GET", "/api/me", headers=bob.headers).json.get(
+                "account", {}).get("email") == "bop@example.org", 30, "nothing has changed")
+
+        upgrade(older.one)
+        older.wait_ready()
+        wait_for(lambda: older.call("PUT", "/api" + path, right, OPERATOR).status == 204, 30,
+                 "the address is corrected")
+        self.assertIsNone(self.me(self.gavel, bob))
+        self.ask("PUT", f"/accounts/{ann.number}/email", {"email": "anne@example.org"}, 409)
+
+
 class PeopleOfMachines(MachinesTest):
     def unstarted_machine(self, settings=None):
         machine = super().unstarted_machine(settings)
@@ -399,7 +439,7 @@ class PeopleOfMachines(MachinesTest):
         for machine, (address, winner) in zip(machines, guests.items()):
             self.upgrade_machine(machine)
             leader = machines[-1]  # has 0.2 until the last step
-            self.lead(machines, leader)
+            lead(machines, leader)
             lot = self.lot(leader, "Vase", winner)
             bid_index = leader.log_index()
             self.act(leader, lot, "close")
@@ -411,17 +451,6 @@ class PeopleOfMachines(MachinesTest):
                     for setting in ask_node(machine, "GET", "/settings").json["settings"]
                     if setting["name"] == "outbox-mail"]
         return outbox.get("done_index", 0)
-
-    def lead(self, machines, wanted):
-        def leads():
-            leader = leader_of(machines)
-            if leader is not wanted:
-                target = ask_node(wanted, "GET", "/raft/status").json["node_id"]
-                leader.call("POST", "/raft/transfer_leadership", {"target": target}, CLUSTER,
-                            service="auction_service")
-            return leader is wanted
-
-        wait_for(leads, 30, "the chosen machine leads")
 
     def upgrade_machine(self, machine):
         machine.stop()

@@ -185,7 +185,7 @@ class Merging(InvoicesTest, MachinesTest):
         by_mail = sign_in(self.gavel, self.mailed_link(self.gavel, "reed@example.org"))
         for person in (self.twin, token, sign_in(self.gavel, card), by_mail):
             self.assert_has(self.me(self.gavel, person), number=3, name="Ann Reed", merged=[1])
-        self.give_address(self.twin, "other@example.org", 409)
+        self.give_address(self.bob, "reed@example.org", 409)
         self.ask("PATCH", "/accounts/1", {"limit": 5}, 409)
         self.ask("DELETE", "/accounts/1", status=409)
         self.ask("DELETE", "/accounts/3", status=204)

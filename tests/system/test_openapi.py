@@ -135,6 +135,7 @@ class Walk(SystemTest):
             self.walk_sales()
             self.walk_gala()
             self.walk_invoices()
+            self.walk_delivery()
             self.walk_images()
             stream.wait(lambda events: any(event.type == "notice" for event in events), 10,
                         "a notice")
@@ -333,6 +334,7 @@ class Walk(SystemTest):
                            {"kind": "award", "bidder": self.operator.name, "price": 60}):
             self.walk("POST", lot + "/corrections", 200, {**correction, "reason": "other"}, **vase)
         self.walk("GET", lot + "/reserve", 200, **vase)
+        self.walk("POST", one + "/end_timed_lots", 200, {}, **sale)
         self.walk("POST", one + "/close", 200, {}, **sale)
         for path in ("/api/sales", one, "/api/me"):
             self.walk("GET", path, 200, **sale)
@@ -428,6 +430,7 @@ class Walk(SystemTest):
                   {"amount": 111, "method": "cash", "donation": 1,
                    "received_on": time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))},
                   **own)
+        self.walk("GET", one + "/payments", 200, query="?method=cash", **sale)
         self.walk("POST", paper + "/payments", 200, {"amount": -1, "method": "cash", "line": 1},
                   **own)
         self.walk("GET", one + "/open_work", 200, **sale)
@@ -470,6 +473,28 @@ class Walk(SystemTest):
             self.walk("POST", "/api/sales/{sale_id}/invoices/{account}/lines", 200,
                       {"kind": "discount", "auction_id": lot, "premium": True, "amount": 1},
                       sale_id=sale, account=self.operator.number)
+
+    def walk_delivery(self) -> None:
+        made = self.walk("POST", "/api/sales", 201,
+                         {"name": "Week", "currency": "GBP", "delivery": True})
+        sale = {"sale_id": made.json["sale"]["id"]}
+        [buyer] = people(self.gavel, 1)
+        self.walk("POST", "/api/sales/{sale_id}/open", 200, {}, **sale)
+        lot = self.walk("POST", "/api/auctions", 201, {**sale, "name": "Clock", "starting_bid": 10})
+        self.walk("POST", "/api/auctions/{auction_id}/corrections", 200,
+                  {"kind": "award", "reason": "other", "bidder": buyer.name, "price": 10},
+                  auction_id=lot.json["auction"]["id"])
+        account = "/api/accounts/{account}"
+        delivery = "/api/sales/{sale_id}/invoices/{account}/delivery"
+        for method, path, status, body in (
+                ("PUT", account + "/address", 204, {"address": "2 Old Road"}),
+                ("PATCH", account, 200, {"name": "Dee"}),
+                ("PUT", delivery, 200, {"method": "deliver"}),
+                ("PUT", delivery + "/postage", 200, {"amount": 5, "tax_percent": 20}),
+                ("GET", account + "/unsettled", 200, None),
+                ("POST", delivery + "/parcels", 200, {"tracking": "AB 1"})):
+            self.walk(method, path, status, body, account=buyer.number, **sale)
+        self.walk("GET", "/api/settlement", 200, query="?sale_id=" + sale["sale_id"])
 
     def walk_papers(self, sale_id: str, consignor: Person) -> None:
         sale = "/api/sales/{sale_id}"
@@ -525,6 +550,8 @@ class Walk(SystemTest):
         post("refunds", {"amount": 2, "reduce_price": True})
         post("refunds/give_up", {"refund": "re_0"}, 409)
         self.walk("GET", "/api/sales/{sale_id}/card_payments", 200, sale_id=sale["id"])
+        for name in "payments", "report":
+            self.walk("GET", "/api/sales/{sale_id}/" + name, 200, sale_id=sale["id"])
         self.walk("GET", "/api/credits", 200)
         self.walk("GET", "/api/cards", 200)
         self.walk("GET", "/api/cards/found", 200)
@@ -575,6 +602,7 @@ class Walk(SystemTest):
                      10, "the result of the charge")
         self.walk("GET", invoice, 200, account=guest.number, **sale)
         self.walk("GET", "/api/sales/{sale_id}/card_payments", 200, **sale)
+        self.walk("GET", "/api/sales/{sale_id}/payments", 200, **sale)
         finish(own("POST", "/api/me/card", 200, {}).json["url"], b"card=4000000000009979")
         wait_for(lambda: own("POST", "/api/me/card/check", 200).json["card"]["last4"] == "9979",
                  10, "the stolen card")
@@ -687,7 +715,10 @@ class Walk(SystemTest):
         some = self.walk("GET", accounts, 200, query=f"?numbers={ann},{bob}")
         self.assertEqual(len(some.json["accounts"]), 2)
         self.walk("PUT", account + "/email", 204, {"email": "first@example.org"}, account=ann)
-        self.walk("PUT", account + "/email", 409, {"email": "second@example.org"}, account=ann)
+        for status, present in (409, None), (204, "first@example.org"):
+            self.walk("PUT", account + "/email", status,
+                      {"email": "second@example.org", "replaces": present}, account=ann)
+        self.walk("GET", account, 200, account=ann)
         self.walk("DELETE", account, 204, account=ann)
         poster = self.walk("POST", "/api/links", 201, {"uses": 10, "limit": 50}).json["id"]
         self.walk("POST", "/api/links", 201, {"account": self.operator.number})

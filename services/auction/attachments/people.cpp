@@ -221,6 +221,7 @@ bool People::add_to(Batch& batch, Waiting& waiting) {
     const bool has_new_address =
         !is_new && !change.is_older && text_member(after, "email") != text_member(before, "email");
     add_record(batch, change.account, after, has_new_address);
+    batch.command.changes.back().ends_access = change.correction.has_value();
     batch.callers.push_back(std::move(waiting));
     return true;
 }
@@ -281,7 +282,14 @@ json People::changed_person(const Change& change) {
         change.if_revocations.value_or(account->revocations) != account->revocations) {
         throw HTTPError(412, "the account has changed since");
     }
-    json person = patched_person(of(change.account), change.patch);
+    if (change.correction && is_staff(account->rights.role)) {
+        throw HTTPError(403, "an address of the staff cannot be corrected");
+    }
+    if (change.correction && house_.rules_version() < Command::rules_with_corrected_emails) {
+        throw people_error(SubmitError::old_node);
+    }
+    json person = change.correction ? corrected_person(of(change.account), *change.correction)
+                                    : patched_person(of(change.account), change.patch);
     for (const std::string& identity : identities_of(person)) {
         if (owner_of(identity).value_or(change.account) == change.account) continue;
         // The identity belongs to another account. Accounts are never merged automatically because

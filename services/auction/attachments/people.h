@@ -14,6 +14,7 @@
 #include "services/auction/attachments/attachments.h"
 #include "services/auction/attachments/identity_index.h"
 #include "services/contract/account.h"
+#include "services/contract/person.h"
 
 namespace gavel::auction {
 
@@ -44,6 +45,8 @@ class People {
         bool is_erasure = false;
         // The account takes over the people of those that were merged into it.
         bool is_merge = false;
+        // Takes the place of `patch`. See ChangePeople::Change::ends_access.
+        std::optional<EmailCorrection> correction = {};
     };
     using Done =
         std::function<void(const std::optional<HTTPError>& refusal, AccountNumber account)>;

@@ -277,6 +277,7 @@ class AuctionBook {
     Outcome decide(const RecallAuction& recall, const Command&);
     Outcome decide(const RecallLedger& recall, const Command&);
     Outcome decide(const SetAccount& change, const Command& command);
+    Outcome decide(const ChangePeople& people, const Command& command);
     Outcome decide(const MergeAccounts& both, const Command& command);
     Outcome decide(const RequireAccounts&, const Command&);
     Outcome decide(const QueueMessages& queued, const Command&);
@@ -338,6 +339,7 @@ class AuctionBook {
     Outcome add_to_sale(CreateAuction create, const Command& command);
     Outcome expire(Sale& sale);
     void steer(Sale& sale, SaleStep step, const Command& command);
+    OutcomeCode end_timed_lots(const Sale& sale, const Command& command);
     void steer(Auction& auction, const SteerLot& act);
     // Gives the lots from the position `first` to the one before `end` their ends in the sale.
     void schedule(const Sale& sale, std::size_t first, std::size_t end, const Command& command);

@@ -137,6 +137,8 @@ void AccountsAPI::add_names(const JSONRequest& request, json accounts, Sight sig
                         account["name"] = people.at("names").value(number, json());
                         if (sight != Sight::contacts) continue;
                         account["email"] = people.at("emails").value(number, json());
+                        if (people.contains("from_desk") && people.at("from_desk").contains(number))
+                            account["email_from_desk"] = true;
                     }
                     then(accounts);
                 });
@@ -672,18 +674,20 @@ AfterCheck AccountsAPI::set_address(const JSONRequest& request) {
 
 // An address signs in, so this gives no more than the link that the desk can make for a guest.
 AfterCheck AccountsAPI::give_email(const JSONRequest& request) {
-    auto work = [this, request, number = account_of(request)](const auto&,
+    auto work = [this, request, number = account_of(request)](const auto& caller,
                                                               const Responder& answer) {
-        read_account(request, number, false, answer,
-                     [this, request, number](const json& account, const Responder& next) {
-                         if (text_member(account, "role") != to_string(Role::bidder)) {
-                             throw HTTPError(403, "only a bidder can be given an address");
-                         }
-                         pass_on(accounts_service(), accounts_service_name,
-                                 patient(following(request, "PUT", sign_in_path(number) + "/email",
-                                                   json_text(request.object()))),
-                                 next);
-                     });
+        const std::string target =
+            sign_in_path(number) + "/email" + (caller->is_operator() ? "?by_operator=1" : "");
+        read_account(
+            request, number, false, answer,
+            [this, request, target](const json& account, const Responder& next) {
+                if (text_member(account, "role") != to_string(Role::bidder)) {
+                    throw HTTPError(403, "only a bidder can be given an address");
+                }
+                pass_on(accounts_service(), accounts_service_name,
+                        patient(following(request, "PUT", target, json_text(request.object()))),
+                        next);
+            });
     };
     return with_deadline(parts_.host.loop(), std::move(work));
 }

@@ -16,7 +16,7 @@ import { nameProblem } from '../../state/identity.js';
 import { paddleKey, paddleProblem } from '../../state/people.js';
 import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
-import { emailField, emailProblem } from '../account/sign_in_ways.js';
+import { EmailFields } from '../guest_fields/email_fields.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { guestWords } from '../guest_fields/guest_field.js';
 import { nameKey } from '../sheets/people.js';
@@ -58,8 +58,8 @@ export function askForGuest(model, sale, guest, checksIn) {
   const listedPaddle = sale.has_paddles ? guest?.paddle ?? '' : '';
   const name = new Field(texts.operators.name,
     textInput('name', { maxLength: BIDDER_BYTES, value: guest?.name ?? '' }));
-  const email = emailField(texts.guests.emailHint);
-  email.root.hidden = Boolean(guest?.email);
+  const email = new EmailFields(model.identity, guest);
+  email.root.hidden = checksIn && Boolean(guest?.email);
   const paddle = new Field(texts.invoice.paddle, textInput('paddle', { value: listedPaddle }),
     sale.has_paddles ? '' : texts.guests.firstPaddleHint).sentAs('guests[0].paddle');
   const limit = new SaleLimitField(model).sentAs('limit', 'guests[0].limit');
@@ -74,7 +74,7 @@ export function askForGuest(model, sale, guest, checksIn) {
   const question = !checksIn || guest?.limit !== 0 ? []
     : [lacksLimit(guest) ? texts.guests.whichLimit : texts.desk.limitWanted];
   const action = guest?.listed ? texts.account.save : texts.guests.add;
-  const saver = new Saver(sale, guest);
+  const saver = new Saver(sale, guest, email);
   return askAndSend({
     title: guest?.listed ? guestWords(guest) : texts.guests.add,
     action: checksIn ? texts.guests.checkIn : action,
@@ -84,16 +84,17 @@ export function askForGuest(model, sale, guest, checksIn) {
       const needsName = guest === null || Boolean(guest.name) || name.value.trim() !== '';
       const areRight = [
         name.showProblem(needsName ? nameProblem(name.value) : null),
-        email.showProblem(email.value === '' ? null : emailProblem(email.control)),
+        email.check(),
         paddle.showProblem(paddleProblem(paddle.value.trim())), checkTable(table),
       ].every(Boolean);
       return !areRight || amount === undefined ? null : {
-        name: name.value.trim(), email: email.value.trim(), paddle: paddle.value.trim(),
+        name: name.value.trim(), email: email.firstAddress, paddle: paddle.value.trim(),
         limit: amount, isLimitTyped: limit.isTyped, table: table.value.trim(),
         isHere: here.control.checked,
       };
     },
     send: async (entries, onRetry) => {
+      if (!await email.confirm()) return null;
       const saved = await saver.save(entries, listedPaddle, onRetry);
       if (saved !== null && proposesLimit() && entries.limit !== 0) {
         await limit.keep(entries.limit, onRetry);
@@ -130,6 +131,7 @@ function ask(title, textContent, action) {
 // account instead of creating another.
 class Saver {
   #sale;
+  #email;
   /** @type {Pick<Guest, 'number' | 'name' | 'email' | 'has_bid'> | null} */
   #guest;
   /** @type {Api.Cards['accounts'][number] | undefined} */
@@ -143,9 +145,11 @@ class Saver {
   /**
    * @param {Sale} sale
    * @param {Guest | null} guest
+   * @param {EmailFields} email
    */
-  constructor(sale, guest) {
+  constructor(sale, guest, email) {
     this.#sale = sale;
+    this.#email = email;
     this.#guest = guest && { ...guest };
     this.#before = guest;
     this.#saved = { table: guest?.table ?? '', isHere: guest?.checked_in ?? false };
@@ -158,7 +162,7 @@ class Saver {
    * @param {OnRetry} onRetry
    */
   async save(entries, paddleBefore, onRetry) {
-    const { name, email, paddle, limit, table, isHere } = entries;
+    const { name, paddle, limit, table, isHere } = entries;
     if (this.#guest === null && !this.#isNew) await this.#findAccount(entries);
     const isOtherPaddle = paddleKey(paddle) !== paddleKey(paddleBefore);
     const others = isOtherPaddle ? await this.#makeRoom(paddle, paddleBefore) : [];
@@ -179,7 +183,7 @@ class Saver {
     this.#saved = { table, isHere };
     if (setsLimit) this.#before &&= { ...this.#before, limit };
     if (paddle !== '') setPaddle(this.#sale.id, guest.number, paddle);
-    if (email !== '' && !guest.email) await write('PUT', `${path}/email`, { email }, onRetry);
+    await this.#email.save(guest.number, onRetry);
     const shown = paddle || (this.#sale.has_paddles ? null : this.#card?.paddle ?? null);
     return { name, card: this.#card && { ...this.#card, name, limit, paddle: shown } };
   }

@@ -89,7 +89,8 @@ class AccountDialog {
     });
     const line = statusLine();
     const form = element('form', { noValidate: true }, title, this.#name.root, this.#email.root,
-      this.#paddle.root, this.#limit.root, this.#role.root, line, this.#link,
+      element('div', { className: 'field-pair' }, this.#paddle.root, this.#role.root),
+      this.#limit.root, line, this.#link,
       element('div', { className: 'dialog-actions' }, close,
         element('button', { className: 'button button-primary', textContent: texts.account.save })),
       element('div', {

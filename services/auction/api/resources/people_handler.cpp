@@ -40,6 +40,8 @@ class PeopleHandler : public JSONRequestHandler {
               &PeopleHandler::change);
         route("DELETE", "/people/<account>", internal(AnsweredBy::confirmed_leader),
               &PeopleHandler::await_erasure);
+        route("PUT", "/people/<account>/email", internal(AnsweredBy::confirmed_leader),
+              &PeopleHandler::correct_email);
         route("POST", "/people/<account>/links", internal(AnsweredBy::confirmed_leader),
               &PeopleHandler::use_link);
         router().decorate_all(std::bind_front(&PeopleHandler::admit, this));
@@ -142,8 +144,9 @@ class PeopleHandler : public JSONRequestHandler {
                 const std::string key = std::to_string(number);
                 const json person = people_.joined(holder);
                 found[key] = summary_of_person(person);
-                const json others = person.value("other_emails", json::object());
-                if (others.contains(key)) found[key]["email"] = others[key];
+                const std::string email = email_of(person, key);
+                if (!email.empty()) found[key]["email"] = email;
+                if (is_from_desk(person, email)) found[key]["email_from_desk"] = true;
             }
             return JSONResponse(200, {{"people", std::move(found)}});
         };
@@ -223,6 +226,23 @@ class PeopleHandler : public JSONRequestHandler {
             wanted.if_revocations = count.get<std::uint32_t>();
         }
         submit(std::move(wanted), respond);
+    }
+
+    // An interrupted merge is completed first, because it has left the wrong address, or a passkey
+    // of its reader, in the record of the merged account.
+    void correct_email(const JSONRequest& request, const Responder& respond) {
+        const json& object = request.object();
+        const AccountNumber number = account_in(request);
+        const EmailCorrection correction{std::to_string(number), text_member(object, "wrong"),
+                                         text_member(object, "right"), text_member(object, "key")};
+        const auto correct = [this, correction, respond](const auto& refusal,
+                                                         AccountNumber holder) {
+            if (refusal) return respond(JSONResponse::error(*refusal));
+            submit({.account = holder, .patch = {}, .correction = correction}, respond);
+        };
+        people_.change(
+            {.account = book().accounts().holder_of(number), .patch = {}, .is_merge = true},
+            correct);
     }
 
     void add_older(const JSONRequest& request, const Responder& respond) {

@@ -69,6 +69,15 @@ Outcome AuctionBook::decide(const SetAccount& change, const Command& command) {
     return outcome;
 }
 
+Outcome AuctionBook::decide(const ChangePeople& people, const Command& command) {
+    Outcome outcome = decide<ChangePeople>(people, command);
+    if (outcome.code != OutcomeCode::accounts_changed) return outcome;
+    for (const auto& change : people.changes) {
+        if (change.ends_access) end_consents(change.account);
+    }
+    return outcome;
+}
+
 // A deleted account cannot be billed, so its bids must not win, either now or after a higher bid is
 // removed. The hammer is checked separately, because a winner in the room who was identified only
 // at the hammer may have made no offer.

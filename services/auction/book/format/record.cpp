@@ -107,7 +107,8 @@ const std::vector<Kind>& kinds() {
         kind(23, CopyLot{}), kind(25, SaveCard{}), kind(25, RemoveCard{}),
         kind(25, ConsentToCharges{}), kind(25, ChargeCards{}), kind(25, GiveUpCharges{}),
         kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}), kind(27, ChangeSetup{}),
-        kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}));
+        kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
+        kind(31, ChangeDelivery{}));
     return all;
 }
 
@@ -276,7 +277,10 @@ void fields(Is<EditSale> auto& edit, auto& codec) {
 
 void fields(Is<SteerSale> auto& steer, auto& codec) {
     codec(steer.sale_id, steer.step);
-    codec.require(steer.step <= SaleStep::discard, "a sale has an unknown step");
+    codec.numbered(field<1, 31>(steer.is_of_timed_lots));
+    codec.require(steer.step <= SaleStep::discard &&
+                      (!steer.is_of_timed_lots || steer.step == SaleStep::close),
+                  "a sale has an unknown step");
 }
 
 template <class Codec>
@@ -389,6 +393,18 @@ void fields(Is<RecordPayment> auto& payment, auto& codec) {
 void fields(Is<SkipInvoiceNumbers> auto& skip, auto& codec) {
     codec(skip.last);
     codec.require(skip.last <= limits::max_skipped_invoice_number, "an invoice number is too high");
+}
+
+void fields(Is<ChangeDelivery> auto& change, auto& codec) {
+    codec(change.sale_id, change.party, change.step);
+    codec.numbered(field<1, 31>(change.postage_units),  //
+                   field<2, 31>(change.tax),            //
+                   field<3, 31>(change.tracking));
+    codec.require(change.step <= ChangeDelivery::Step::send, "a delivery has an unknown step");
+    codec.require(change.tracking.size() <= limits::max_invoice_text_bytes, "a text is too long");
+    require_length(change.party, limits::max_bidder_bytes, codec);
+    require_units(change.postage_units, 0, codec);
+    require_percent(change.tax, codec);
 }
 
 void fields(Is<SetPartyTerms> auto& terms, auto& codec) {
@@ -579,7 +595,7 @@ void fields(Is<ChangePeople> auto& people, auto& codec) {
     codec(people.version, people.ends_upgrade);
     codec.list(people.changes, [&](auto& change) {
         codec(change.account, change.record, change.has_new_address);
-        codec.numbered(field<1, 28>(change.lacks_name));
+        codec.numbered(field<1, 28>(change.lacks_name), field<2, 31>(change.ends_access));
     });
     codec.require(people.changes.size() <= limits::max_changed_people,
                   "too many people are changed at once");

@@ -248,7 +248,10 @@ Outcome AccountTable::apply(const ChangePeople& people, const Context&) {
         accounts_[number].record = change.record;
         accounts_[number].record_lacks_name = change.lacks_name;
         accounts_[number].revocations += change.has_new_address ? 1 : 0;
-        if (change.has_new_address) cards_.note_new_sign_in(number);
+        if (change.has_new_address || change.ends_access) cards_.note_new_sign_in(number);
+        if (!change.ends_access) continue;
+        remove_all(number);  // a merge has moved all credentials to the holder
+        for (const AccountNumber one : numbers_of(number)) ++accounts_[one].revocations;
     }
     if (people.ends_upgrade) awaits_people_ = false;
     ++people_version_;

@@ -1,0 +1,166 @@
+#!/usr/bin/env python3
+"""An operator corrects an e-mail address that the desk has mistyped, and its reader is shut out."""
+
+from __future__ import annotations
+
+import re
+
+from harness import passkey
+from harness.accounts import ACCOUNTS, Person, cards, change, people, sign_in, with_token
+from harness.gavel_process import CLUSTER
+from harness.invoices import InvoicesTest
+from harness.machines import MachinesTest, files_with
+from harness.mail_server import link_in, text_of
+from harness.program import main
+from harness.waiting import wait_for
+from harness.webhook_receiver import Receiver
+
+WRONG, RIGHT, OWN = "anne@example.org", "ann@example.org", "reed@example.org"
+
+
+class Correction(InvoicesTest, MachinesTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.gavel = self.machine()
+
+    def put(self, person: Person, email: str, status: int = 204, **fields: object) -> None:
+        self.ask("PUT", f"/accounts/{person.number}/email", {"email": email, **fields}, status)
+
+    def entered(self, email: str) -> Person:
+        [guest] = people(self.gavel, 1)
+        self.put(guest, email)
+        return guest
+
+    def by_mail(self, email: str) -> Person:
+        return sign_in(self.gavel, self.mailed_link(self.gavel, email))
+
+    def account(self, person: Person) -> dict:
+        return self.ask("GET", f"/accounts/{person.number}")["account"]
+
+    def stored(self, person: Person) -> dict:
+        return self.gavel.call("GET", f"/people/{person.number}", headers=CLUSTER,
+                               service="auction_service").json["person"]
+
+    def merge(self, merged: Person, into: Person) -> None:
+        self.ask("POST", f"/accounts/{merged.number}/merge", {"into": into.number})
+
+    def test_every_way_in_of_the_wrong_address_ends_and_a_repetition_ends_nothing(self) -> None:
+        receiver = Receiver()
+        self.addCleanup(receiver.close)
+        ann, sale = self.entered(WRONG), self.sale()
+        self.ask("PATCH", f"/sales/{sale}/guests",
+                 {"guests": [{"account": ann.number, "invite": True}]})
+        invitation = self.server.mail_to(WRONG)
+        [unsubscribe] = re.findall(r"#/unsubscribe/(\S+)", text_of(invitation))
+        stranger, key = self.by_mail(WRONG), passkey.new_key()
+        own, token = f"/accounts/{ann.number}", with_token(self.gavel, stranger)
+        self.ask("PATCH", own, passkey.registration(self.gavel, key), 204, stranger.headers)
+        self.ask("PATCH", own, {"email": "second@example.org"}, 202, stranger.headers)
+        self.ask("PUT", "/me/push", {"endpoint": receiver.url, "keys": {
+            "p256dh": self.ask("GET", "/push")["public_key"], "auth": "A" * 22}}, 204,
+            stranger.headers)
+        self.ask("POST", f"/unsubscribe/{unsubscribe}", {}, 204, {})
+        self.assert_answer(self.gavel.call(
+            "PATCH", f"/people/{ann.number}", {"patch": {"subjects": {"issuer anne": True}}},
+            CLUSTER, "auction_service"), 200)
+        links = [link_in(invitation), self.mailed_link(self.gavel, WRONG),
+                 link_in(self.server.mail_to("second@example.org")),
+                 self.ask("POST", "/me/device_link", {}, 201, stranger.headers)["link"]]
+
+        self.put(ann, RIGHT)
+        for person in (ann, stranger, token):
+            self.ask("GET", "/me/invoices", None, 401, person.headers)
+        for link in links:
+            self.ask("POST", "/sign_in", {"link": link}, 410, {})
+        self.ask("POST", "/sign_in", passkey.assertion(self.gavel, key), 401, {})
+        self.ask("POST", f"/unsubscribe/{unsubscribe}", {}, 404, {})
+        self.assertFalse({"passkeys", "subjects", "push"} & set(self.stored(ann)))
+        wait_for(lambda: not files_with(WRONG, self.gavel.data_dir), 30, "the address is erased")
+
+        back = self.by_mail(RIGHT)
+        self.put(ann, RIGHT, replaces=WRONG)
+        self.assert_has(self.me(self.gavel, back), number=ann.number, email=RIGHT, messages=True)
+        self.assertEqual(len(self.server.mails_to(WRONG)), 3, "no mail tells of the correction")
+        self.assertNotEqual(self.by_mail(WRONG).number, ann.number)
+
+    def test_only_an_operator_corrects_and_only_what_the_desk_has_entered(self) -> None:
+        [clerk], [operator] = people(self.gavel, 1, "clerk"), people(self.gavel, 1, "operator")
+        ann, bob, helper = self.entered(WRONG), self.by_mail(OWN), self.entered("h@example.org")
+        path = f"/accounts/{ann.number}/email"
+        self.ask("PUT", path + "?by_operator=1", {"email": RIGHT}, 409, clerk.headers)
+        for replaces, status in ((None, 409), ("other@example.org", 409), (7, 400)):
+            self.put(ann, RIGHT, status, replaces=replaces)
+        self.put(ann, OWN, 409)
+        self.put(bob, RIGHT, 409)
+        twin = self.entered("twin@example.org")
+        self.merge(twin, helper)
+        change(self.gavel, helper, role="clerk")
+        for number in (helper, twin):
+            self.put(number, RIGHT, 403)
+        self.assert_has(self.me(self.gavel, ann), email=WRONG)
+        self.assertEqual([self.account(one).get("email_from_desk") for one in (ann, bob)],
+                         [True, None])
+
+        self.ask("PUT", path, {"email": RIGHT, "replaces": WRONG}, 204, operator.headers)
+        [row] = wait_for(lambda: [
+            row for row in self.ask("GET", f"/audit?account={operator.number}")["rows"]
+            if "/email" in str(row)], 30, "the audit log has the correction")
+        self.assert_has(row, status=204, change={"email": "set", "replaces": "set"})
+
+        # The guest's own choice is hers, even if the desk once entered the same address.
+        ann = self.by_mail(RIGHT)
+        for email in ("mine@example.org", WRONG):
+            self.ask("PATCH", f"/accounts/{ann.number}", {"email": email}, 202, ann.headers)
+            ann = sign_in(self.gavel, link_in(self.server.mail_to(email)))
+            self.put(ann, "third@example.org", 409)
+
+    def test_each_address_of_merged_accounts_keeps_its_origin(self) -> None:
+        twin, ann = self.entered(WRONG), self.by_mail(OWN)
+        self.merge(twin, ann)
+        stranger, link = self.by_mail(WRONG), self.mailed_link(self.gavel, WRONG)
+        self.put(ann, RIGHT, 409)
+        for _ in range(2):
+            self.put(twin, OWN)
+        for person in (twin, ann, stranger):
+            self.assertIsNone(self.me(self.gavel, person))
+        self.ask("POST", "/sign_in", {"link": link}, 410, {})
+        self.assertNotIn(WRONG, str(self.stored(ann)))
+
+        # In the other direction, the address that the guest gave herself goes on signing in.
+        kept, other = self.entered(WRONG), self.entered("other@example.org")
+        self.merge(ann, kept)
+        self.merge(other, kept)
+        self.put(ann, RIGHT, 409)
+        self.put(kept, RIGHT)
+        self.assertEqual(self.by_mail(OWN).number, kept.number)
+        self.assertNotEqual(self.by_mail("other@example.org").number, kept.number)
+
+    def test_an_address_stays_correctable_in_a_new_account_and_after_a_restart(self) -> None:
+        twin, [card] = self.entered(WRONG), cards(self.gavel, 1)
+        ann = Person(card["number"], {})
+        self.merge(twin, ann)
+        self.gavel.restart()
+        self.put(twin, RIGHT)
+        self.gavel.restart()
+        self.assert_has(self.account(ann), email=RIGHT, email_from_desk=True)
+        self.assertIsNone(self.me(self.gavel, twin))
+        self.ask("POST", "/sign_in", {"link": card["link"]}, 410, {})
+
+    def test_a_waiting_mail_goes_to_the_right_address_with_separate_services(self) -> None:
+        self.gavel = self.platform(separate=True, environment={
+            **ACCOUNTS, "MAIL_URL": self.server.url})
+        self.allow_fault("takes no mails: 421", "the test holds the mails")
+        ann = self.entered(WRONG)
+        self.server.set_rules(quota=0)
+        self.act(self.gavel, self.lot(self.gavel, "Vase", ann), "close")
+        wait_for(lambda: self.ask("GET", "/outbox")["trouble"], 40, "the mail waits")
+        self.put(ann, RIGHT)
+        self.server.set_rules()
+        self.ask("POST", "/outbox/retry", {})
+        mail = self.server.mail_to(RIGHT)
+        self.assertEqual(sign_in(self.gavel, link_in(mail)).number, ann.number)
+        self.assertEqual(self.server.mails_to(WRONG), [])
+
+
+if __name__ == "__main__":
+    main()
