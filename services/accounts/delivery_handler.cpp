@@ -90,6 +90,7 @@ bool can_be_turned_off(Notice::Kind kind) {
         case Kind::dispute_opened:
         case Kind::dispute_won:
         case Kind::dispute_lost:
+        case Kind::parcel_sent:
         case Kind::charge_succeeded:
         case Kind::charge_failed: return false;
     }
@@ -292,6 +293,8 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
             if (draft->kind == Notice::Kind::invoice_issued) return read_invoices(draft);
             if (draft->kind == Notice::Kind::gift_receipt) return read_gift_receipts(draft);
             if (draft->kind == Notice::Kind::invitation) return read_invitation(draft);
+            if (draft->kind == Notice::Kind::parcel_sent)
+                return read_parcel(draft, draft->addressed);
             read_lots(draft);
         });
 }
@@ -334,6 +337,8 @@ void DeliveryHandler::read_costs(const std::shared_ptr<Draft>& draft) {
             Money cost = money_of_sum(answer["cost"]);
             for (const std::uint64_t id : ids) draft->lots[id].owed = std::exchange(cost, {});
         }
+        for (const std::uint64_t id : ids)
+            draft->lots[id].delivery = text_member(answer, "delivery");
         read_costs(draft);
     };
     parts_.directory.ask("GET", target, nullptr, draft->respond, note);
@@ -401,6 +406,25 @@ void DeliveryHandler::read_card_payment(const std::shared_ptr<Draft>& draft) {
     });
 }
 
+// A merge may have moved the parcel to the invoice of the buyer's holder.
+void DeliveryHandler::read_parcel(const std::shared_ptr<Draft>& draft, AccountNumber buyer) {
+    if (draft->sales.empty()) return send(draft);
+    const std::string target = "/sales/" + std::to_string(*draft->sales.begin()) + "/invoices/" +
+                               std::to_string(buyer) + "?level=linearizable";
+    const auto note = [this, draft, buyer](const json& answer) {
+        const json& invoice = answer.at("invoice");
+        for (json parcel :
+             invoice.value("delivery", json::object()).value("parcels", json::array())) {
+            if (text_member(parcel, "id") != std::to_string(*draft->numbers.begin())) continue;
+            parcel["sale_name"] = invoice.at("sale_name");
+            draft->papers.push_back(std::move(parcel));
+        }
+        const bool may_be_moved = draft->papers.empty() && buyer != draft->holder.account;
+        may_be_moved ? read_parcel(draft, draft->holder.account) : send(draft);
+    };
+    parts_.directory.ask("GET", target, nullptr, draft->respond, note);
+}
+
 void DeliveryHandler::read_invitation(const std::shared_ptr<Draft>& draft) {
     if (draft->sales.empty()) return send(draft);
     const std::string sale = "/sales/" + std::to_string(*draft->sales.begin());
@@ -427,11 +451,13 @@ void DeliveryHandler::read_debts(const std::shared_ptr<Draft>& draft, const std:
         for (const json& row : page.at("winners")) {
             for (const json& lot : row.at("lots")) {
                 if (lot.value("settlement", json::object()).contains("paid_at")) continue;
-                if (lot.contains("rehearsal")) continue;
+                const std::string delivery = text_member(lot, "delivery");
+                if (lot.contains("rehearsal") || delivery == "needs_postage") continue;
                 const std::uint64_t id = parse_id(text_member(lot, "auction_id")).value_or(0);
                 draft->lots[id] = {id, lot.at("name"), read_money(lot.at("price"), "price"),
                                    text_member(lot, "currency")};
                 draft->lots[id].units = lot.value("units", std::int64_t{1});
+                draft->lots[id].delivery = delivery;
                 if (lot.contains("owed")) draft->lots[id].owed = money_of_sum(lot["owed"]);
             }
         }
@@ -472,9 +498,10 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
                               holder.text("region"), house.logo);
         const std::string secret = link.secret(parts_.links);
         const std::string key = can_be_turned_off(draft->kind) ? holder.text("key") : "";
-        const auto papers_mail = draft->kind == Notice::Kind::gift_receipt ? &gift_receipts_mail
-                                 : draft->kind == Notice::Kind::invitation ? &invitation_mail
-                                                                           : &invoices_mail;
+        const auto papers_mail = draft->kind == Notice::Kind::gift_receipt  ? &gift_receipts_mail
+                                 : draft->kind == Notice::Kind::invitation  ? &invitation_mail
+                                 : draft->kind == Notice::Kind::parcel_sent ? &parcel_mail
+                                                                            : &invoices_mail;
         Mail mail = Notice::is_about_card(draft->kind)
                         ? card_mail(head, draft->kind, draft->papers.front(), secret)
                     : lots.empty() ? papers_mail(head, draft->papers, secret, key)

@@ -50,6 +50,7 @@ class DeliveryHandler : public JSONRequestHandler {
     void read_invoices(const std::shared_ptr<Draft>& draft);
     void read_gift_receipts(const std::shared_ptr<Draft>& draft);
     void read_card_payment(const std::shared_ptr<Draft>& draft);
+    void read_parcel(const std::shared_ptr<Draft>& draft, AccountNumber buyer);
     void read_invitation(const std::shared_ptr<Draft>& draft);
     void read_debts(const std::shared_ptr<Draft>& draft, const std::string& after);
     void send(const std::shared_ptr<Draft>& draft);

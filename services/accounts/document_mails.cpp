@@ -1,4 +1,4 @@
-// The mails with invoices and gift receipts (mails.h).
+// The mails about invoices, gift receipts and parcels (mails.h).
 
 #include <algorithm>
 #include <cmath>
@@ -252,6 +252,23 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
     if (has_failed) button = {head.say("link.pay"), head.say("button.pay"), button.place};
     button.about = text + '\n' + button.about;
     return head.button_mail(std::move(subject), button);
+}
+
+Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parcels,
+                 const std::string& link_secret, const std::string& unsubscribe_key) {
+    const nlohmann::json& parcel = parcels.front();
+    std::string text = head.say("parcel.sent", {{"house", head.house},
+                                                {"sale", text_member(parcel, "sale_name")}}) +
+                       "\n\n";
+    for (nlohmann::json lot : parcel.at("lots")) {
+        lot["kind"] = "hammer";
+        text += own_line(line_text(head, lot));
+    }
+    const std::string tracking =
+        fact_line(head, "parcel.tracking", text_member(parcel, "tracking"));
+    if (!tracking.empty()) text += '\n' + tracking;
+    return head.payment_mail(head.say("parcel.subject", {{"house", head.house}}), text, "",
+                             invoices_button(head, link_secret), unsubscribe_key);
 }
 
 Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json>& receipts,

@@ -107,6 +107,7 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::dispute_opened:
         case Kind::dispute_won:
         case Kind::dispute_lost:
+        case Kind::parcel_sent:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -141,6 +142,7 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::dispute_opened:
         case Kind::dispute_won:
         case Kind::dispute_lost:
+        case Kind::parcel_sent:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -215,8 +217,17 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
     } else if (kind == Kind::won && lots.size() > 1) {
         add_total("lot.total");
     }
-    const bool is_purchase =
-        kind == Kind::unpaid || kind == Kind::offered || (kind == Kind::won && lots.size() > 1);
+    const auto has_delivery = [&lots](const char* state) {
+        return std::ranges::any_of(lots,
+                                   [state](const MailedLot& lot) { return lot.delivery == state; });
+    };
+    const bool must_choose = has_delivery("unchosen");
+    const bool is_incomplete = must_choose || has_delivery("needs_postage");
+    if (is_incomplete) {
+        text += '\n' + head.say(must_choose ? "parcel.choose" : "parcel.postageFollows") + '\n';
+    }
+    const bool is_purchase = is_incomplete || kind == Kind::unpaid || kind == Kind::offered ||
+                             (kind == Kind::won && lots.size() > 1);
     const std::string place = is_purchase ? "purchases" : std::to_string(lots.front().auction_id);
     const char* const about_link = is_purchase        ? "link.purchases"
                                    : lots.size() == 1 ? "link.lot"
@@ -228,8 +239,8 @@ Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& 
         const std::string instructions =
             head.payment.empty() ? head.say("lot.askHowToPay", {{"house", head.house}}) + '\n'
                                  : head.say("lot.howToPay") + '\n' + head.payment;
-        return head.payment_mail(subject_about(head, kind, lots), text, instructions, button,
-                                 unsubscribe_key);
+        return head.payment_mail(subject_about(head, kind, lots), text,
+                                 is_incomplete ? "" : instructions, button, unsubscribe_key);
     }
     return head.linked_mail(subject_about(head, kind, lots), text, button, unsubscribe_key);
 }

@@ -40,6 +40,8 @@ struct MailedLot {
     enum class Loss : std::uint8_t { withdrawn, below_reserve, no_hammer };
     Loss loss = Loss::withdrawn;
     std::string time_zone = {};  // of the lot's sale; "": the house's
+    // The state of its buyer's delivery, as the API names it; "": the sale offers none.
+    std::string delivery = {};
 };
 
 // One mail for notices of one kind about one or more lots. It has a link that signs the reader in
@@ -61,6 +63,10 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
 // once. `paper` has the buyer's `invoice`, the `amount_units`, and the id of the `order`.
 Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
                const std::string& link_secret);
+
+// The same for one parcel of an invoice's `delivery`, with the invoice's `sale_name`.
+Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parcels,
+                 const std::string& link_secret, const std::string& unsubscribe_key);
 
 // The same for one entry of a guest list, with its `sale`.
 Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,

@@ -35,7 +35,8 @@ const char* to_string(Notice::Kind kind) {
                                   "refund_reversed",
                                   "dispute_opened",
                                   "dispute_won",
-                                  "dispute_lost"};
+                                  "dispute_lost",
+                                  "parcel_sent"};
     static_assert(names.size() == static_cast<std::size_t>(Notice::last_kind) + 1);
     return names.at(static_cast<std::size_t>(kind));
 }

@@ -43,8 +43,9 @@ struct Notice {
         dispute_opened,
         dispute_won,
         dispute_lost,
+        parcel_sent,  // only for a mail to the buyer; `number` is the id of the parcel
     };
-    static constexpr Kind last_kind = Kind::dispute_lost;
+    static constexpr Kind last_kind = Kind::parcel_sent;
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};

@@ -240,7 +240,8 @@ struct SettlementAPI::Debts {
     void add(const json& row) {
         for (const json& lot : row.at("lots")) {
             if (lot.value("settlement", json::object()).contains("paid_at")) continue;
-            if (lot.contains("rehearsal")) continue;
+            if (lot.contains("rehearsal") || text_member(lot, "delivery") == "needs_postage")
+                continue;
             add_debtor(text_member(row, "bidder"));
         }
     }

@@ -44,10 +44,10 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
     using Kind = Notice::Kind;
     constexpr NoticeKinds pushed =
         bit_of(Kind::won) | bit_of(Kind::outbid) | bit_of(Kind::offered) | bit_of(Kind::corrected);
-    constexpr NoticeKinds mailed = pushed | bit_of(Kind::unpaid) | bit_of(Kind::prolonged) |
-                                   bit_of(Kind::invoice_issued) | bit_of(Kind::gift_receipt) |
-                                   bit_of(Kind::invitation) | bit_of(Kind::charge_succeeded) |
-                                   bit_of(Kind::charge_failed) | bit_of(Kind::order_paid);
+    constexpr NoticeKinds mailed =
+        pushed | bit_of(Kind::unpaid) | bit_of(Kind::prolonged) | bit_of(Kind::invoice_issued) |
+        bit_of(Kind::gift_receipt) | bit_of(Kind::invitation) | bit_of(Kind::charge_succeeded) |
+        bit_of(Kind::charge_failed) | bit_of(Kind::order_paid) | bit_of(Kind::parcel_sent);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
         " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind = 0, ?3, ?4)"
@@ -99,7 +99,8 @@ PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind,
     mail.kind = kind;
     const bool is_document = kind == Notice::Kind::invoice_issued ||
                              kind == Notice::Kind::gift_receipt ||
-                             kind == Notice::Kind::invitation || Notice::is_about_card(kind);
+                             kind == Notice::Kind::invitation ||
+                             kind == Notice::Kind::parcel_sent || Notice::is_about_card(kind);
     Statement rows = file_.statement(
         std::string("SELECT attempts, answer, ") + notice_columns +
             " FROM deliveries INDEXED BY deliveries_by_recipient JOIN notices ON notices.id = "

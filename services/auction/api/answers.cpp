@@ -254,6 +254,13 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{409, "restore_waiting"},
                      "the house was restored from a backup: try again when an operator has "
                      "confirmed the restore"}};
+        case OutcomeCode::no_delivery:
+            return {{{409, "no_delivery"}, "this sale offers no delivery"}};
+        case OutcomeCode::no_parcel:
+            return {{{409, "no_parcel"}, "this buyer has no lots that are waiting to be sent"}};
+        case OutcomeCode::postage_pending:
+            return {
+                {{409, "postage_pending"}, "the house must add the postage to this bill first"}};
         case OutcomeCode::order_held:
             return {{{409, "order_held"},
                      "you have another order that is not paid yet: pay or cancel it first"}};

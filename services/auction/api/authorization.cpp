@@ -178,6 +178,10 @@ class Authorization {
         const AccountNumber buyer = accounts_.holder_of(account_named(start.party));
         if (relation_to(buyer) != Relation::self) check(Right::desk, Relation::nobody);
     }
+    void operator()(const ChangeDelivery& change) const {
+        const bool is_own = relation_to(account_named(change.party)) == Relation::self;
+        if (!is_own || !change.is_choice()) check(Right::desk, Relation::nobody);
+    }
     void operator()(const RefundCard&) const { check(Right::desk, Relation::nobody); }
     void operator()(AssignPayment& assignment) const {
         check(Right::desk, Relation::nobody);

@@ -12,6 +12,7 @@
 #include "services/auction/book/journal/journal.h"
 #include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/public_auction.h"
@@ -85,6 +86,7 @@ class Page {
     struct Invoiced {
         LotShare share;
         std::int64_t collected_us = 0;
+        DeliveryState delivery = DeliveryState::none;
         bool is_taken() const { return share.paid_us != 0 || collected_us != 0; }
     };
     std::optional<Invoiced> invoiced_in_sale(const Auction& auction) {
@@ -92,9 +94,14 @@ class Page {
         if (sale == nullptr || is_public_) return std::nullopt;
         const auto lot = sale->ledger.lots.find(auction.id);
         if (lot == sale->ledger.lots.end() || lot->second.buyer.is_nobody()) return std::nullopt;
-        if (!shares_.contains(auction.id))
-            shares_.merge(shares_of(*sale, sale->ledger.party(lot->second.buyer)));
-        return Invoiced{shares_[auction.id], lot->second.collected_us};
+        if (!invoiced_.contains(auction.id)) {
+            const Party& buyer = sale->ledger.party(lot->second.buyer);
+            const DeliveryState delivery = delivery_state(*sale, buyer);
+            for (const auto& [id, share] : shares_of(*sale, buyer)) {
+                invoiced_[id] = {share, sale->ledger.lots.at(id).collected_us, delivery};
+            }
+        }
+        return invoiced_[auction.id];
     }
 
     // `price` is null if there is no winner.
@@ -125,6 +132,9 @@ class Page {
         std::string settlement = public_settlement(auction, live_.book().public_clock());
         if (invoiced) {
             append_units(members.begin("owed"), invoiced->share.owed, any_currency());
+            if (invoiced->delivery != DeliveryState::none) {
+                members.text("delivery", to_string(invoiced->delivery));
+            }
             JSONMembers marks(settlement, settlement.empty());
             if (invoiced->share.paid_us != 0) marks.time("paid_at", invoiced->share.paid_us);
             if (invoiced->collected_us != 0) marks.time("collected_at", invoiced->collected_us);
@@ -190,7 +200,7 @@ class Page {
     std::int64_t now_us_;
     bool has_next_offers_;
     bool is_public_;
-    std::map<AuctionId, LotShare> shares_;
+    std::map<AuctionId, Invoiced> invoiced_;
     std::optional<Row> row_;
     std::string rows_;
 };

@@ -111,6 +111,7 @@ GAVEL_ACTION(ChargeCards,        always,             nullptr,      client,      
 GAVEL_ACTION(GiveUpCharges,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(ConfirmRestore,     always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(SetPartyTerms,      always,             nullptr,      client,      none,      of_sale)
+GAVEL_ACTION(ChangeDelivery,     always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(SkipInvoiceNumbers, always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(RecallAuction,      always,             nullptr,      client,      none,      of_lot)
 GAVEL_ACTION(RecallLedger,       always,             nullptr,      client,      none,      none)

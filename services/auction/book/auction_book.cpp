@@ -11,6 +11,7 @@
 #include "services/auction/book/billing/changes.h"
 #include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/billing/invoices/lines.h"
+#include "services/auction/book/billing/invoices/parcels.h"
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/orders/orders.h"

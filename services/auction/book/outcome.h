@@ -194,8 +194,13 @@ enum class OutcomeCode : std::uint8_t {
     payment_currency,  // differs from the sale's
 
     noted,  // of NoteRequest; see `note`
+
+    // Of deliveries.
+    no_delivery,      // the sale offers none
+    no_parcel,        // the buyer has no lots that the step could apply to
+    postage_pending,  // the desk has not set the postage yet
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::noted;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::postage_pending;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -287,6 +292,8 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::no_found_payment:
         case OutcomeCode::payment_currency:
         case OutcomeCode::noted:
+        case OutcomeCode::no_delivery:
+        case OutcomeCode::no_parcel:
         case OutcomeCode::above_refundable:
         case OutcomeCode::above_total:
         case OutcomeCode::no_such_item:
@@ -335,6 +342,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::restore_unconfirmed:
         case OutcomeCode::restore_waiting:
         case OutcomeCode::order_held:
+        case OutcomeCode::postage_pending:
         case OutcomeCode::too_many_attempts:
         case OutcomeCode::too_many_lapses:
         case OutcomeCode::key_on_disk: return Permanence::temporary;

@@ -137,6 +137,9 @@ class SaleWriter : public JSONObject {
     void money_if_set(const char* name, std::int64_t units) {
         if (units != 0) money(name, {units});
     }
+    void flag_if_set(const char* name, bool value) {
+        if (value) flag(name, true);
+    }
     void image_or_null(const char* name, const std::optional<Digest>& image) {
         append_image(*this, name, image);
     }
@@ -272,6 +275,8 @@ constexpr std::array all_sale_fields{
                                                                               take_guest_limit),
     resettable<&SaleDetails::card_limit_units, &EditSale::card_limit_units, read_units_or_zero,
                &SaleWriter::money_if_set>("card_limit"),
+    resettable<&SaleDetails::offers_delivery, &EditSale::offers_delivery, &Field::flag,
+               &SaleWriter::flag_if_set>("delivery"),
     SaleField{"", write_admission},
     SaleField{"", write_item_sums},
     resettable<&Announcement::cover, &EditSale::cover, read_image_hash, &SaleWriter::image_or_null>(

@@ -147,7 +147,7 @@ constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
-    "guest_limit card_limit starts_at goal";
+    "guest_limit card_limit delivery starts_at goal";
 constexpr std::string_view of_house =
     "currency time_zone bidder_names staff_sign_in iban bic account_holder payment_link tax_number";
 
@@ -196,6 +196,7 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/pause", operators, audited(), &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/resume", operators, audited(), &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/close", operators, audited(), &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/end_timed_lots", operators, audited(), &RelayAPI::write},
         {"GET", "/api/sales/<sale_id>/items", anybody, unaudited, &RelayAPI::read_secret},
         {"POST", "/api/sales/<sale_id>/items", operators, audited(of_item), &RelayAPI::write},
         {"GET", "/api/sales/<sale_id>/items/<item_id>", anybody, unaudited, &RelayAPI::read_secret},
@@ -240,6 +241,12 @@ std::vector<Route> rest_routes() {
          audited("amount method reduce_price credit provider_id currency line quantity auction_id "
                  "premium received_on donation other_invoices"),
          &InvoicesAPI::write},
+        {"PUT", "/api/sales/<sale_id>/invoices/<account>/delivery", by_log(any_account),
+         audited("method"), &InvoicesAPI::write},
+        {"PUT", "/api/sales/<sale_id>/invoices/<account>/delivery/postage", by_log(desk),
+         audited("amount tax_percent"), &InvoicesAPI::write},
+        {"POST", "/api/sales/<sale_id>/invoices/<account>/delivery/parcels", by_log(desk),
+         audited(), &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/checkout", any_account, audited(),
          &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/checkout/check", any_account, audited(),
@@ -298,6 +305,7 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/statements/<account>/payouts", by_log(operators),
          audited("amount method advance"), &InvoicesAPI::write},
         {"GET", "/api/sales/<sale_id>/report", by_log(staff), unaudited, &RelayAPI::read_secret},
+        {"GET", "/api/sales/<sale_id>/payments", by_log(staff), unaudited, &RelayAPI::read_secret},
         {"GET", "/api/restore", by_log(staff), unaudited, &RelayAPI::read_restore},
         {"POST", "/api/restore/confirm", operators,
          audited("next_number extend_seconds send_mails desk_payments_entered"), &RelayAPI::write},

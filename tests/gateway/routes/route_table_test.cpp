@@ -125,6 +125,7 @@ TEST_CASE("route table: only operators reach the lots, bids and credentials of o
         "GET /api/sales/<sale_id>/invoices/<account>",
         "POST /api/sales/<sale_id>/invoices/<account>/lines",
         "GET /api/sales/<sale_id>/invoices/<account>/payment_codes",
+        "PUT /api/sales/<sale_id>/invoices/<account>/delivery",
         "POST /api/sales/<sale_id>/invoices/<account>/checkout",
         "POST /api/sales/<sale_id>/invoices/<account>/checkout/check",
         "GET /api/sales/<sale_id>/statements/<account>",

@@ -12,6 +12,7 @@
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/api/settlements.h"
 #include "services/auction/book/guests/tickets.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -25,6 +26,7 @@ struct UnsettledSale {
     Units statement_balance = 0;
     std::int64_t tickets = 0;
     std::int64_t waiting_receipts = 0;
+    std::int64_t unsent_parcels = 0;
 };
 
 // A ledger is archived only when its sale is closed and settled, so the book has all that matter.
@@ -38,6 +40,7 @@ std::vector<UnsettledSale> unsettled_sales(const AuctionBook& book, AccountNumbe
             const Party& party = sale.ledger.party({number});
             one.invoice_balance += balance_of(sale, party);
             one.statement_balance += proceeds_of(sale, party).total() - sum_of(party.payouts);
+            if (is_parcel_due(delivery_state(sale, party))) ++one.unsent_parcels;
             one.waiting_receipts += std::ssize(party.waiting_receipts);
             if (party.has_held_receipts && party.waiting_receipts.empty()) ++one.waiting_receipts;
         }
@@ -45,7 +48,7 @@ std::vector<UnsettledSale> unsettled_sales(const AuctionBook& book, AccountNumbe
             one.tickets = tickets_of(sale, book.accounts(), holder);
         }
         if (one.invoice_balance != 0 || one.statement_balance != 0 || one.tickets != 0 ||
-            one.waiting_receipts != 0) {
+            one.waiting_receipts != 0 || one.unsent_parcels != 0) {
             found.push_back(one);
         }
     }
@@ -105,6 +108,7 @@ std::string deletion_warning(const std::vector<UnsettledSale>& sales,
             append_units(fact, debt > 0 ? debt : -debt, currency);
             facts.push_back(fact + ' ' + currency.code + place);
         }
+        if (one.unsent_parcels != 0) facts.push_back("waits for a parcel" + place);
         if (one.tickets != 0)
             facts.push_back("holds " + counted_text(one.tickets, "ticket") + place);
     }
@@ -132,6 +136,7 @@ void answer_with_unsettled(AuctionHouse& house, AccountNumber number, const Resp
             row.units("statement_balance", one.statement_balance);
             row.number("tickets", one.tickets);
             row.number("waiting_receipts", one.waiting_receipts);
+            if (one.unsent_parcels != 0) row.number("unsent_parcels", one.unsent_parcels);
         }
         respond(JSONResponse::rendered(200,
                                        body + R"(],"unpaid_lots":)" + std::to_string(*lots) + '}'));

@@ -1,13 +1,18 @@
 #include "services/auction/api/guests/open_work.h"
 
 #include <cstddef>
+#include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "services/auction/api/cards/card_json.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/persons/next_bidder.h"
+#include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/contract/names.h"
@@ -25,6 +30,35 @@ void add_count(SaleObject& entry, const char* kind, std::int64_t count) {
 template <class T>
 std::span<const T> examples_of(const std::vector<T>& all) {
     return std::span(all).first(std::min(all.size(), limits::open_work_examples));
+}
+
+using OfferOfLot = std::pair<const Auction*, LotOffer>;
+
+// The first offer that the house can make for a lot that has ended below its reserve. Nothing
+// records a decision against it, so it is open work only for as long as an offer usually lasts.
+std::optional<LotOffer> offer_below_reserve(const Auction& lot, const AccountTable& accounts,
+                                            std::int64_t now_us) {
+    const bool is_undecided = lot.rules_or_plain().reserve && lot.corrected_result() == nullptr &&
+                              (!lot.settlement || lot.settlement->offers.empty()) &&
+                              current_result(lot).kind == AuctionResult::Kind::unsold &&
+                              now_us < won_us(lot) + limits::lot_offer_seconds * 1'000'000;
+    return is_undecided ? next_lot_offer(lot, bidders_to_pass_over(lot, accounts)) : std::nullopt;
+}
+
+void add_offer_entry(std::string& out, const AuctionBook& book, const Sale& sale, const char* kind,
+                     const std::vector<OfferOfLot>& offers) {
+    if (offers.empty()) return;
+    Units units = 0;
+    for (const auto& [lot, offer] : offers) units += lot->amount_due(offer.price).units;
+    SaleObject entry(out, sale);
+    add_count(entry, kind, std::ssize(offers));
+    entry.units("amount", units);
+    entry.list("offers", examples_of(offers), [&book](SaleObject& row, const OfferOfLot& one) {
+        const auto& [lot, offer] = one;
+        row.lot(lot->id, {lot->place->lot_number, lot->name});
+        row.units("amount", lot->amount_due(offer.price).units);
+        row.text("bidder", book.accounts().holder_named(offer.bidder));
+    });
 }
 
 }  // namespace
@@ -52,8 +86,12 @@ void OpenWork::read_party(const Sale& sale, const Party& party) {
         failed_charges_.add(balance);
     }
     if (balance < 0) credit_.add(-balance);
-    for (const AuctionId id : party.bought) {
-        if (sale.ledger.lots.at(id).collected_us == 0) uncollected_.add(0);
+    const DeliveryState delivery = delivery_state(sale, party);
+    if (delivery == DeliveryState::unchosen) unchosen_deliveries_.add(0);
+    if (delivery == DeliveryState::needs_postage) missing_postage_.add(0);
+    if (delivery == DeliveryState::to_send && balance <= 0) unsent_parcels_.add(0);
+    if (delivery == DeliveryState::none || delivery == DeliveryState::collect) {
+        uncollected_.count += std::ssize(lots_to_hand_over(sale, party));
     }
     if (!party.waiting_receipts.empty()) {
         unnamed_givers_.push_back(account_named(party.bidder));
@@ -137,6 +175,29 @@ void OpenWork::add_waiting_guests(std::string& out, const AuctionBook& book,
     add_count(entry, "waiting_guest", count);
 }
 
+// An open offer also concerns the lot's present winner, who can end it by paying.
+void OpenWork::add_offers(std::string& out, const AuctionBook& book, const Sale& sale,
+                          std::int64_t now_us) const {
+    const AccountTable& accounts = book.accounts();
+    std::vector<OfferOfLot> open;
+    std::vector<OfferOfLot> possible;
+    for (const Sale::Lot& place : sale.lots) {
+        const Auction* const lot = book.find(place.id);
+        if (lot == nullptr || !is_over(lot->status)) continue;
+        const LotOffer* const offer =
+            lot->settlement ? lot->settlement->open_offer(now_us) : nullptr;
+        if (offer == nullptr) {
+            const auto next = offer_below_reserve(*lot, accounts, now_us);
+            if (next && concerns(accounts, next->bidder)) possible.emplace_back(lot, *next);
+        } else if (!is_taken(sale, lot->id) && (concerns(accounts, offer->bidder) ||
+                                                concerns(accounts, current_result(*lot).winner))) {
+            open.emplace_back(lot, *offer);
+        }
+    }
+    add_offer_entry(out, book, sale, "open_offer", open);
+    add_offer_entry(out, book, sale, "below_reserve", possible);
+}
+
 void OpenWork::add_card_cases(std::string& out, const AuctionBook& book, const Sale& sale) const {
     const CardTable& cards = book.billing().cards();
     std::int64_t count = 0;
@@ -179,7 +240,7 @@ void OpenWork::add_unnamed_givers(std::string& out, const AuctionBook& book,
     });
 }
 
-std::string OpenWork::finish(const AuctionBook& book, const Sale& sale) const {
+std::string OpenWork::finish(const AuctionBook& book, const Sale& sale, std::int64_t now_us) const {
     std::string out = R"({"open_work":[)";
     const auto add_sum = [&](const char* kind, const Sum& sum) {
         if (sum.count == 0) return;
@@ -190,9 +251,13 @@ std::string OpenWork::finish(const AuctionBook& book, const Sale& sale) const {
     add_knocked_down(out, book, sale);
     add_unknown_paddles(out, book, sale);
     add_waiting_guests(out, book, sale);
+    add_offers(out, book, sale, now_us);
+    add_sum("delivery_unchosen", unchosen_deliveries_);
+    add_sum("postage", missing_postage_);
     add_sum("pending_charge", pending_charges_);
     add_sum("failed_charge", failed_charges_);
     add_sum("unpaid", unpaid_);
+    add_sum("unsent_parcel", unsent_parcels_);
     add_sum("uncollected", uncollected_);
     add_sum("unpaid_consignor", unpaid_consignors_);
     add_sum("credit", credit_);

@@ -17,8 +17,8 @@ class OpenWork {
 
     // Returns false when it has read all parties. The sale must have its ledger.
     bool read_more_parties(const Sale& sale);
-    // The JSON body, with the parties that were read.
-    std::string finish(const AuctionBook& book, const Sale& sale) const;
+    // The JSON body, with the parties that were read. `now_us` is log time.
+    std::string finish(const AuctionBook& book, const Sale& sale, std::int64_t now_us) const;
 
   private:
     struct Sum {
@@ -35,6 +35,8 @@ class OpenWork {
     void add_knocked_down(std::string& out, const AuctionBook& book, const Sale& sale) const;
     void add_unknown_paddles(std::string& out, const AuctionBook& book, const Sale& sale) const;
     void add_waiting_guests(std::string& out, const AuctionBook& book, const Sale& sale) const;
+    void add_offers(std::string& out, const AuctionBook& book, const Sale& sale,
+                    std::int64_t now_us) const;
     void add_card_cases(std::string& out, const AuctionBook& book, const Sale& sale) const;
     Sum found_payments(const AuctionBook& book, const Sale& sale) const;
     void add_unnamed_givers(std::string& out, const AuctionBook& book, const Sale& sale) const;
@@ -46,6 +48,9 @@ class OpenWork {
     Sum pending_charges_;
     Sum failed_charges_;
     Sum uncollected_;
+    Sum unchosen_deliveries_;
+    Sum missing_postage_;
+    Sum unsent_parcels_;
     Sum unpaid_consignors_;
     Units waiting_gifts_ = 0;
     std::vector<AccountNumber> unnamed_givers_;

@@ -1,6 +1,7 @@
 #include "services/auction/api/invoices/invoice_json.h"
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -9,8 +10,10 @@
 #include "services/auction/api/invoices/document_json.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/item_json.h"
+#include "services/auction/api/invoices/payment_list.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/contract/person.h"
 
@@ -133,10 +136,50 @@ void add_lot_proceeds(SaleObject& out, const Sale& sale, AuctionId id) {
 }
 
 // A merged account, which can remain a party of a past sale, is shown with its holder's name.
-std::string present_name(const Party& party, const InvoiceContext& context) {
+nlohmann::json present_person(const Party& party, const InvoiceContext& context) {
     const AccountNumber holder = context.merged_into(party);
-    return text_member(
-        context.person_behind({holder == 0 ? party.bidder : name_of_account(holder)}), "name");
+    return context.person_behind({holder == 0 ? party.bidder : name_of_account(holder)});
+}
+
+std::string present_name(const Party& party, const InvoiceContext& context) {
+    return text_member(present_person(party, context), "name");
+}
+
+void add_parcel_lots(SaleObject& out, const Sale& sale, const std::set<AuctionId>& lots) {
+    out.list("lots", in_catalogue_order(sale, lots), [&sale](SaleObject& row, AuctionId id) {
+        row.lot(id, sale.ledger.lots.at(id).label);
+    });
+}
+
+// A parcel goes to the present address of the account's holder, whatever the invoice shows.
+void add_delivery(SaleObject& invoice, const Sale& sale, const Party& buyer,
+                  const InvoiceContext& context) {
+    const DeliveryState state = delivery_state(sale, buyer);
+    if (state == DeliveryState::none) return;
+    constexpr std::array methods = {"", "collect", "deliver"};
+    const Delivery& delivery = buyer.delivery;
+    const nlohmann::json person = present_person(buyer, context);
+    SaleObject out(invoice.begin("delivery"), sale);
+    out.text("state", to_string(state));
+    out.text_or_null("method", methods.at(static_cast<std::size_t>(delivery.method)));
+    out.text_or_null("name", text_member(person, "name"));
+    out.text_or_null("address", text_member(person, "address"));
+    if (state == DeliveryState::to_send || !delivery.postage_lines.empty()) {
+        out.units("postage", postage_of(buyer));
+    } else {
+        out.text_or_null("postage", "");
+    }
+    const auto line = std::ranges::find_if(buyer.free_lines, [&delivery](const InvoiceLine& one) {
+        return delivery.postage_lines.contains(one.id);
+    });
+    if (line != buyer.free_lines.end()) out.percent("tax_percent", line->tax);
+    add_parcel_lots(out, sale, lots_to_hand_over(sale, buyer));
+    out.list("parcels", delivery.parcels, [&sale](SaleObject& row, const Parcel& parcel) {
+        row.text("id", std::to_string(parcel.id));
+        row.time("sent_at", parcel.time_us);
+        row.text_or_null("tracking", parcel.tracking);
+        add_parcel_lots(row, sale, parcel.lots);
+    });
 }
 
 // Pages are ordered by id, because the number of a lot can change.
@@ -182,6 +225,7 @@ void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
     invoice.flag("needs_issue", !not_issued(position, buyer).lines.empty());
     invoice.sums(position);
     invoice.balance(position.total(), sum_of(buyer.payments));
+    add_delivery(invoice, sale, buyer, context);
     if (detail == Detail::sums) return;
     invoice.lines(position, [&sale](SaleObject& line, const InvoiceLine& of) {
         const LedgerLot& lot = sale.ledger.lots.at(of.id);
@@ -265,7 +309,7 @@ void append_report(std::string& out, const Sale& sale, const InvoiceContext& con
         row.units("paid_out", of.paid_out);
         row.units("net", of.net());
     });
-    add_card_channels(report, sale);
+    add_payment_sums(report, sale, context);
     report.units("cash", sums.methods[static_cast<std::size_t>(PaymentMethod::cash)].net());
     const auto balances = page.select(sums.open_balances, [](const SaleReport::Balance& open) {
         const PartyId id = PartyId::of(open.party->bidder);

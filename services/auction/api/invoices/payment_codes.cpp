@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/http/url.h"
 #include "services/auction/api/invoices/invoice_json.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/bank_account.h"
 #include "services/auction/json/fees_json.h"
@@ -62,6 +63,7 @@ nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const nlohman
     auto codes = nlohmann::json::array();
     const Units balance = balance_of(sale, buyer);
     if (balance <= 0 || sale.details.is_rehearsal) return codes;
+    if (delivery_state(sale, buyer) == DeliveryState::needs_postage) return codes;
     const Currency& currency = sale.details.currency;
     std::string amount;
     append_units(amount, balance, currency);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <optional>
 #include <sstream>
@@ -15,11 +16,13 @@
 #include "services/auction/api/invoices/invoice_json.h"
 #include "services/auction/api/invoices/payment_codes.h"
 #include "services/auction/api/invoices/payment_input.h"
+#include "services/auction/api/invoices/payment_list.h"
 #include "services/auction/api/invoices/reduced_line.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/persons/moved_lines.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/json/fees_json.h"
 #include "services/auction/json/house_profile.h"
 #include "services/contract/input.h"
@@ -84,6 +87,12 @@ class InvoicesHandler : public JSONRequestHandler {
         route("PATCH", invoice, internal(AnsweredBy::leader), &InvoicesHandler::set_exemption);
         route("POST", invoice + "/payments", internal(AnsweredBy::leader),
               &InvoicesHandler::pay<false>);
+        route("PUT", invoice + "/delivery", internal(AnsweredBy::leader),
+              &InvoicesHandler::choose_delivery);
+        route("PUT", invoice + "/delivery/postage", internal(AnsweredBy::leader),
+              &InvoicesHandler::set_postage);
+        route("POST", invoice + "/delivery/parcels", internal(AnsweredBy::leader),
+              &InvoicesHandler::send_parcel);
         route("GET", invoice + "/payment_codes", internal(AnsweredBy::any_node),
               &InvoicesHandler::read_codes);
         route("GET", invoice + "/gift_receipt", internal(AnsweredBy::any_node),
@@ -110,6 +119,8 @@ class InvoicesHandler : public JSONRequestHandler {
               &InvoicesHandler::pay<true>);
         route("GET", "/sales/<sale_id>/report", internal(AnsweredBy::any_node),
               &InvoicesHandler::read_report);
+        route("GET", "/sales/<sale_id>/payments", internal(AnsweredBy::any_node),
+              &InvoicesHandler::list_payments);
         route("GET", "/me/invoices", internal(AnsweredBy::any_node), &InvoicesHandler::list_own);
         route("GET", "/invoice_numbers", internal(AnsweredBy::any_node),
               &InvoicesHandler::read_numbers);
@@ -274,9 +285,13 @@ class InvoicesHandler : public JSONRequestHandler {
         const std::string bidder = party_in(request);
         const Sale& sale = sale_in(request);
         if (const auto lots = request.query("cost_of")) {  // for the mail about won lots
+            const Party& buyer = sale.ledger.party(PartyId::of(bidder));
             std::string body = R"({"cost":)";
-            append_units(body, cost_of_lots(sale, sale.ledger.party(PartyId::of(bidder)), *lots),
-                         sale.details.currency);
+            append_units(body, cost_of_lots(sale, buyer, *lots), sale.details.currency);
+            if (const DeliveryState state = delivery_state(sale, buyer);
+                state != DeliveryState::none) {
+                body += std::string(R"(,"delivery":")") + to_string(state) + '"';
+            }
             return JSONResponse::rendered(200, body + '}');
         }
         Response response = answer(Which, sale.id, bidder, 200);
@@ -407,6 +422,11 @@ class InvoicesHandler : public JSONRequestHandler {
         append_report(body, sale_in(request), invoice_context(), page,
                       request.query_number("lots", 1) == 1U ? Detail::all : Detail::sums);
         return page.answer(body + '}');
+    }
+
+    Response list_payments(const JSONRequest& request) {
+        require_staff_or_own(request);
+        return list_of_payments(request, sale_in(request), invoice_context());
     }
 
     Response numbers() const {
@@ -619,6 +639,40 @@ class InvoicesHandler : public JSONRequestHandler {
         submit(request, statement_paper, terms, respond);
     }
 
+    // ---- Delivery -------------------------------------------------------------------------------
+
+    // A buyer without an account cannot store an address, so the desk has to keep hers elsewhere.
+    void choose_delivery(const JSONRequest& request, const Responder& respond) {
+        const std::string party = party_in(request);
+        constexpr std::array methods = {"collect", "deliver"};
+        const auto step =
+            read_code<ChangeDelivery::Step>(Fields(request.object()).at("method"), methods);
+        const AccountNumber account = account_named(party);
+        if (step == ChangeDelivery::Step::deliver && account != 0 &&
+            attachments_.has_all_records() &&
+            text_member(people_.of(book().accounts().holder_of(account)), "address").empty()) {
+            throw HTTPError({409, "address_needed"},
+                            "the account has no postal address: set one first");
+        }
+        submit(request, invoice_paper, ChangeDelivery{sale_in(request).id, party, step}, respond);
+    }
+
+    void set_postage(const JSONRequest& request, const Responder& respond) {
+        const std::string party = party_in(request);
+        const Fields fields(request.object());
+        ChangeDelivery change{sale_in(request).id, party, ChangeDelivery::Step::set_postage,
+                              read_units_or_zero(fields.at("amount"))};
+        if (const auto tax = fields.find("tax_percent")) change.tax = read_percent(*tax);
+        submit(request, invoice_paper, change, respond);
+    }
+
+    void send_parcel(const JSONRequest& request, const Responder& respond) {
+        const std::string party = party_in(request);
+        ChangeDelivery change{sale_in(request).id, party, ChangeDelivery::Step::send};
+        change.tracking = read_invoice_text(Fields(request.object()), "tracking");
+        submit(request, invoice_paper, change, respond);
+    }
+
     // ---- Cards ----------------------------------------------------------------------------------
 
     CardRequests::Invoice later_invoice(SaleId id, const std::string& party) const {
@@ -654,8 +708,7 @@ class InvoicesHandler : public JSONRequestHandler {
 
     Response list_card_payments(const JSONRequest& request) {
         require_staff_or_own(request);
-        ListPage page(request);
-        return page.answer(card_payments_json(sale_in(request), invoice_context(), page));
+        return list_of_card_payments(request, sale_in(request), invoice_context());
     }
 
     Response take_message(const JSONRequest& request) { return cards_.take_message(request); }

@@ -82,6 +82,22 @@ struct SetPartyTerms {
     bool operator==(const SetPartyTerms&) const = default;
 };
 
+// One step in the delivery of a buyer's lots.
+struct ChangeDelivery {
+    enum class Step : std::uint8_t { collect, deliver, set_postage, send };
+
+    SaleId sale_id = 0;
+    std::string party;
+    Step step = Step::collect;
+    std::int64_t postage_units = 0;  // of the whole parcel, so it replaces an earlier postage
+    Percent tax = 0;                 // on the postage
+    std::string tracking = {};
+
+    // The buyer may take this step herself.
+    bool is_choice() const { return step == Step::collect || step == Step::deliver; }
+    bool operator==(const ChangeDelivery&) const = default;
+};
+
 // Later documents of all sales get numbers above `last`. After a restore, buyers may have documents
 // that the log has lost. This action overrides an earlier SkipInvoiceNumbers, so a mistyped number
 // can be corrected until the next document is issued.

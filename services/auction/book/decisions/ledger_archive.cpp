@@ -3,6 +3,7 @@
 
 #include "services/auction/book/action_traits.h"
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 
 // The part of AuctionBook that moves the ledgers of settled sales to the archive, and recalls them.
@@ -52,6 +53,7 @@ void AuctionBook::archive_old_ledger(std::vector<LeftAuction>& left) {
     if (billing_.cards().has_order_or_charge_in(sale->id)) return;
     for (const auto& [id, party] : sale->ledger.parties) {
         if (!party.waiting_receipts.empty() || party.has_held_receipts) return;
+        if (is_parcel_due(delivery_state(*sale, party))) return;
     }
     std::string state = write_ledger(sale->ledger);
     if (state.size() > limits::max_archived_ledger_bytes) return;

@@ -69,6 +69,8 @@ bool changes_own_papers(const AuctionBook& book, const Command& command) {
             return is_caller(action.party) ||
                    std::ranges::any_of(action.others, is_caller,
                                        &RecordPayment::OtherInvoice::party);
+        } else if constexpr (std::is_same_v<T, ChangeDelivery>) {
+            return !action.is_choice() && is_caller(action.party);
         } else if constexpr (OnLedger<T> && !std::is_same_v<T, StartCheckout>) {
             return is_caller(action.party);
         } else if constexpr (std::is_same_v<T, MarkSettlement>) {

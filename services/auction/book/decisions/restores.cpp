@@ -21,7 +21,8 @@ constexpr bool is_listed_action = (std::is_same_v<T, Listed> || ...);
 template <class T>
 constexpr bool is_only_for_staff_in_wait =
     is_listed_action<T, PlaceBid, PlaceBids, BuyNow, RetractBids, AnswerLotOffer, EditAuction,
-                     CloseAuction, PlaceOrder, VoidOrder, AddInvoiceLine, StartCheckout, SaveCard>;
+                     CloseAuction, PlaceOrder, VoidOrder, AddInvoiceLine, StartCheckout, SaveCard,
+                     ChangeDelivery>;
 
 // Assumes that the lost server issued at most two documents of a series for each account and each
 // lot, and a thousand for those that the backup lacks. A round number is easy to recognise.

@@ -163,6 +163,19 @@ void fields(Is<MovedLine> auto& line, auto& codec) {
     codec(line.account, line.id);
 }
 
+void fields(Is<Parcel> auto& parcel, auto& codec) {
+    codec(parcel.id, parcel.time_us, parcel.lots);
+    codec.numbered(field<1, 31>(parcel.tracking));
+}
+
+void fields(Is<Delivery> auto& delivery, auto& codec) {
+    codec.numbered(field<1, 31>(delivery.method),         //
+                   field<2, 31>(delivery.postage_lines),  //
+                   field<3, 31>(delivery.priced_lots),    //
+                   field<4, 31>(delivery.parcels));
+    codec.require(delivery.method <= Delivery::Method::deliver, "a delivery has an unknown method");
+}
+
 void fields(Is<Party> auto& party, auto& codec) {
     codec(party.bidder, party.changed_index);
     codec.numbered(field<1, 19>(party.bought),                  //
@@ -184,7 +197,8 @@ void fields(Is<Party> auto& party, auto& codec) {
                    field<17, 28>(party.has_separate_receipts),  //
                    field<18, 28>(party.waiting_receipts),       //
                    field<19, 28>(party.moved_lines),            //
-                   field<20, 29>(party.has_held_receipts));
+                   field<20, 29>(party.has_held_receipts),      //
+                   field<21, 31>(party.delivery));
 }
 
 template <class Codec>
@@ -201,6 +215,11 @@ void fields(Is<Ledger> auto& ledger, Codec& codec) {
             for (const auto* const lots : {&party.bought, &party.consigned}) {
                 for (const AuctionId lot : *lots) {
                     codec.require(ledger.lots.contains(lot), "a party has a lot that is unknown");
+                }
+            }
+            for (const Parcel& parcel : party.delivery.parcels) {
+                for (const AuctionId lot : parcel.lots) {
+                    codec.require(ledger.lots.contains(lot), "a parcel has a lot that is unknown");
                 }
             }
             ledger.note_spelling(id);

@@ -84,7 +84,8 @@ using StoredSaleFields = StoredSaleFieldList<
     StoredSaleField<&Announcement::goal_units, &EditSale::goal_units, 0, 17, 24>,
     StoredSaleField<&Announcement::sponsors, &EditSale::sponsors, 0, 18, 24>,
     StoredSaleField<&SaleDetails::screen, &EditSale::screen, 7, 19, 24>,
-    StoredSaleField<&SaleDetails::card_limit_units, &EditSale::card_limit_units, 8, 20, 25>>;
+    StoredSaleField<&SaleDetails::card_limit_units, &EditSale::card_limit_units, 8, 20, 25>,
+    StoredSaleField<&SaleDetails::offers_delivery, &EditSale::offers_delivery, 9, 21, 31>>;
 
 inline SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     StoredSaleFields::apply(edit, details);

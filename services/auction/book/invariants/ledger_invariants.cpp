@@ -8,6 +8,7 @@
 #include "services/auction/book/billing/invoices/moved_debts.h"
 #include "services/auction/book/invariants/invariants.h"
 #include "services/auction/book/rules_engine.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
@@ -172,6 +173,24 @@ void check_paid_orders(const Sale& sale, const Party& buyer, const AccountTable&
     }
 }
 
+// The postage is on the bill as lines for shipping, and only a delivery has a priced parcel.
+void check_delivery(const Sale& sale, const Party& buyer) {
+    const Delivery& delivery = buyer.delivery;
+    const auto is_postage = [&delivery](const InvoiceLine& line) {
+        return line.kind == LineKind::shipping && delivery.postage_lines.contains(line.id);
+    };
+    assert(std::ranges::count_if(buyer.free_lines, is_postage) ==
+           std::ssize(delivery.postage_lines));
+    assert(delivery.method == Delivery::Method::deliver || delivery.priced_lots.empty());
+    assert(delivery_state(sale, buyer) != DeliveryState::to_send ||
+           std::ranges::includes(buyer.bought, delivery.priced_lots));
+    std::uint64_t last_id = 0;
+    for (const Parcel& parcel : delivery.parcels) {
+        assert(parcel.id > last_id && !parcel.lots.empty());
+        last_id = parcel.id;
+    }
+}
+
 // A merged account keeps lots or lines only if they are on the paid documents of a past sale, or if
 // its holder's invoice has no room for them.
 void check_merged(const Sale& sale, const Party& party, const AccountTable& accounts) {
@@ -195,6 +214,7 @@ void check_ledger(const AuctionBook& book, const Sale& sale) {
     for (const auto& [id, party] : sale.ledger.parties) {
         check_free_lines(sale, party);
         check_document_numbers(party);
+        check_delivery(sale, party);
         check_paid_orders(sale, party, book.accounts());
         check_merged(sale, party, book.accounts());
         if (sale.ledger.issues_receipts) check_gift_receipts(sale, party, book);

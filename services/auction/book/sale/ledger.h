@@ -152,6 +152,28 @@ struct MovedLine {
     bool operator==(const MovedLine&) const = default;
 };
 
+// Lots that the desk has sent to their buyer. It never changes.
+struct Parcel {
+    std::uint64_t id = 0;  // the index of its entry in the log
+    std::int64_t time_us = 0;
+    std::set<AuctionId> lots;
+    std::string tracking;
+    bool operator==(const Parcel&) const = default;
+};
+
+// How a buyer gets her lots (sums/delivery.h). The address is the one in her erasable record.
+struct Delivery {
+    // If two accounts are merged, the later value wins.
+    enum class Method : std::uint8_t { unchosen, collect, deliver };
+
+    Method method = Method::unchosen;
+    // These two describe the next parcel.
+    std::set<std::uint64_t> postage_lines = {};  // ids of free lines; none for a postage of 0
+    std::set<AuctionId> priced_lots = {};        // its lots when the desk set the postage
+    std::vector<Parcel> parcels = {};
+    bool operator==(const Delivery&) const = default;
+};
+
 struct Party {
     std::string bidder;  // as the lots name it
     std::set<AuctionId> bought = {};
@@ -181,6 +203,7 @@ struct Party {
     std::map<std::uint64_t, MovedLine> moved_lines = {};  // by former id, from format 28 on
     // Receipts or their corrections are due, but wait for an operator after a restore.
     bool has_held_receipts = false;
+    Delivery delivery = {};
 
     bool has_pending_charge() const {
         for (const CardCharge& charge : charges) {

@@ -40,6 +40,7 @@ struct SaleDetails {
     ScreenChoice screen = {};
     // The limit of a guest with a saved card and a consent; 0: the desk approves each guest.
     std::int64_t card_limit_units = 0;
+    bool offers_delivery = false;
     bool operator==(const SaleDetails&) const = default;
 };
 
@@ -67,6 +68,7 @@ struct EditSale {
     std::optional<std::vector<Sponsor>> sponsors = {};
     std::optional<ScreenChoice> screen = {};
     std::optional<std::int64_t> card_limit_units = {};
+    std::optional<bool> offers_delivery = {};
     bool operator==(const EditSale&) const = default;
 };
 

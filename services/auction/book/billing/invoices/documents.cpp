@@ -9,6 +9,7 @@
 #include "services/auction/book/billing/gift_receipts/gift_receipts.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
 
@@ -136,6 +137,10 @@ Outcome decide(Sale& sale, const IssueInvoices& issue, const BillingContext& con
     for (auto entry = first; entry != end; ++entry) {
         Party& party = entry->second;
         if (skips_own && party.bidder == context.caller) continue;
+        if (is_for_all && issue.side == Side::buyer &&
+            is_bill_incomplete(delivery_state(sale, party))) {
+            continue;
+        }
         const std::vector<Document>& documents = party.issued(issue.side);
         const std::size_t before = documents.size();
         const OutcomeCode code = issue_to(sale, party, issue, context);

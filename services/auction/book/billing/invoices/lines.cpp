@@ -7,6 +7,7 @@
 #include "services/auction/book/billing/orders/orders.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
@@ -27,6 +28,14 @@ bool is_over_own_limit(const Sale& sale, const AddInvoiceLine& add, const Billin
         }
     }
     return sum > limit_in(&sale, context.accounts, account_named(add.party));
+}
+
+// The newest line is one for shipping. It counts as postage if a parcel may still be sent.
+void note_as_postage(const Sale& sale, Party& buyer) {
+    const DeliveryState state = delivery_state(sale, buyer);
+    if (state != DeliveryState::unchosen && !is_parcel_due(state)) return;
+    buyer.delivery.postage_lines.insert(buyer.last_free_line);
+    if (is_parcel_due(state)) buyer.delivery.priced_lots = lots_to_hand_over(sale, buyer);
 }
 
 }  // namespace
@@ -53,6 +62,7 @@ Outcome decide(Sale& sale, const AddInvoiceLine& add, const BillingContext& cont
             party.own_donations += add.amount.units;
         }
         add_lines(sale, party, std::move(lines), context);
+        if (add.kind == LineKind::shipping) note_as_postage(sale, party);
     } else {
         party.fee_lines.emplace_back(std::move(lines.front())).id = ++party.last_free_line;
     }
@@ -92,6 +102,7 @@ Outcome decide(Sale& sale, const RemoveInvoiceLine& removal, const BillingContex
     if (found->kind == LineKind::donation) {
         party.own_donations -= std::min(party.own_donations, found->units);
     }
+    if (party.delivery.postage_lines.erase(removal.line) != 0) party.delivery.priced_lots.clear();
     std::erase_if(removal.side == Side::buyer ? party.free_lines : party.fee_lines, is_line);
     if (context.has_complete_documents()) shrink_discounts(sale, party);
     return {.code = OutcomeCode::accepted};

@@ -90,12 +90,22 @@ void move_payments(std::vector<Payment>& from, std::vector<Payment>& to) {
                      [](const Payment& a, const Payment& b) { return a.time_us < b.time_us; });
 }
 
+// If both have lots to send, their parcel is a new one, and needs its postage again.
+void move_delivery(Delivery merged, Delivery& holder, const NewIds& ids) {
+    holder.method = std::max(holder.method, merged.method);
+    if (holder.priced_lots.empty()) holder.priced_lots = std::move(merged.priced_lots);
+    for (const std::uint64_t line : merged.postage_lines) holder.postage_lines.insert(ids.at(line));
+    for (Parcel& parcel : merged.parcels) holder.parcels.push_back(std::move(parcel));
+    std::ranges::sort(holder.parcels, {}, &Parcel::id);
+}
+
 void move_purchases(Sale& sale, Party& merged, Party& holder, const BillingContext& context) {
     for (const AuctionId id : merged.bought)
         sale.ledger.lots.at(id).buyer = PartyId::of(holder.bidder);
     holder.bought.merge(merged.bought);
     const NewIds ids = move_lines(&Party::free_lines, merged, holder, context);
     move_receipts(merged, holder, ids);
+    move_delivery(std::exchange(merged.delivery, {}), holder.delivery, ids);
     renumber_refunds(context.cards(), sale.id, merged, ids);
     holder.own_donations += std::exchange(merged.own_donations, 0);
     if (merged.was_open) holder.was_open = true;
