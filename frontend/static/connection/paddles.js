@@ -68,19 +68,6 @@ export async function readSamePerson(bidders) {
 }
 
 /**
- * Returns the fields of a lot, with a paddle in `seller` replaced by its account.
- * @template {{seller?: string | null}} Fields
- * @param {Model['identity']} identity
- * @param {Fields} fields
- * @param {string | null} saleId
- * @returns {Promise<Fields>}
- */
-export async function withFoundSeller(identity, fields, saleId) {
-  const { seller } = fields;
-  return seller ? { ...fields, seller: await findBidder(identity, seller, saleId) } : fields;
-}
-
-/**
  * Words for a hint, so that the desk notices a wrong number.
  * @param {Model['identity']} identity
  * @param {string} typed the result of readBidder()

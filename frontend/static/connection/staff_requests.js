@@ -40,6 +40,8 @@ const REFUSALS = {
   above_quantity: texts.checkout.aboveQuantity,
   has_orders: texts.orders.hasOrders,
   other_winner: texts.checkout.otherWinner,
+  no_parcel: texts.parcels.noParcel,
+  postage_pending: texts.parcels.needsPostage,
 };
 
 /**
@@ -117,7 +119,7 @@ export function chooseScreen(saleId, screen, onRetry) {
 
 /**
  * @param {string} id
- * @param {string} action open, pause, resume or close
+ * @param {string} action open, pause, resume, end_timed_lots or close
  * @param {() => void} onRetry
  */
 export function switchSale(id, action, onRetry) {

@@ -196,6 +196,11 @@ export const STAFF_PAGES = {
     help: 'saved-cards.html#after-the-sale', applies: (sale) => Boolean(sale?.takes_cards),
     withoutSale: 'settlement',
   },
+  parcels: {
+    name: texts.parcels.title, view: 'ParcelsPage', styles: [...BILLS, 'parcels'], may: desk,
+    group: 'settle', help: 'delivery.html', applies: (sale) => Boolean(sale?.delivery),
+    withoutSale: 'settlement',
+  },
   settlement: {
     name: texts.settlement.title, view: 'SettlementPage', styles: BILLS, may: desk, group: 'settle',
     help: 'checkout.html#handing-lots-over',
@@ -205,7 +210,7 @@ export const STAFF_PAGES = {
     group: 'settle', help: 'checkout.html#paying-consignors', applies: hasConsignors,
   },
   report: {
-    name: texts.checkout.report, view: 'ReportPage', styles: BILLS, group: 'settle',
+    name: texts.checkout.report, view: 'ReportPage', styles: [...BILLS, 'report'], group: 'settle',
     may: (identity) => identity.isAtDesk || identity.mayAudit, applies: isSale,
     help: `${GUIDE}#6-after-the-sale`,
   },

@@ -15,17 +15,20 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { hashOf } from '../../parts/router.js';
 import { readAuction } from '../../state/auction.js';
+import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
+import { askToAddConsignors } from '../guest_fields/consignors.js';
 import { problemOf } from '../selling/image_field.js';
 import { isEditable } from '../auction/lot_actions.js';
 import { RuleOptions } from '../selling/rule_options.js';
 import { shrinkImage } from '../selling/shrink_image.js';
+import { isNothing } from '../sheets/cell_reader.js';
 import { saveTemplate } from './catalogue_export.js';
 import { fileButton, ImportForm } from '../sheets/import_form.js';
 import { LOT_COLUMNS, refineLotColumns } from '../sheets/lot_columns.js';
 import { planLots } from './lot_plan.js';
 import { readLots } from './lot_rows.js';
-import { People } from '../sheets/people.js';
+import { nameKey, People } from '../sheets/people.js';
 import { addTo, PictureFiles } from '../sheets/picture_files.js';
 import { addReserves, patiently, readLotsOf, stopsImport } from '../sheets/server_lots.js';
 import { listed, pricesOf } from '../sheets/summary.js';
@@ -69,6 +72,13 @@ export class LotImport {
     element('input', { type: 'datetime-local', name: 'closes_at' }),
   );
   #replace = check('replace_pictures', texts.importing.replacePictures);
+  /** @type {string[]} the consignors whom the file or the form names, and who have no account */
+  #newNames = [];
+  #addConsignors = button('', async () => {
+    await askToAddConsignors(this.#newNames);
+    await this.#form.reload();
+  });
+  #consignors = element('p', { className: 'new-consignors data', hidden: true });
   #options;
   /** @type {ImportForm<LotRow>} */
   #form;
@@ -83,7 +93,9 @@ export class LotImport {
       button(texts.importing.template, () => saveTemplate(eveningAfter(model.clock.now(), DAYS))),
     ];
     this.hint = element('p', { className: 'field-hint' }, this.#chosen, ' ', this.#forget);
-    this.options = [this.#start.root, this.#end.root, this.#options.root, this.#replace.root];
+    this.options = [
+      this.#start.root, this.#end.root, this.#options.root, this.#replace.root, this.#consignors,
+    ];
     this.#showEnd();
     this.#form = new ImportForm(this);
     this.root = this.#form.root;
@@ -139,7 +151,7 @@ export class LotImport {
    * @param {File} file
    */
   takeFile(file) {
-    if (!file.type.startsWith('image/') && !/\.(?:hei[cf]|jpe?g|png|webp)$/i.test(file.name)) {
+    if (!file.type.startsWith('image/') && !/\.(?:hei[cf]|jpe?g|png|svg|webp)$/i.test(file.name)) {
       return null;
     }
     if (this.#pictures.size >= IMPORT_IMAGES) {
@@ -170,7 +182,9 @@ export class LotImport {
     const usual = end ?? sale?.closes_at;
     const [day = '', timeOfDay = '20:00'] = usual ? localTimeOf(usual).split('T') : [];
     this.#options.hasEnd = end !== null || sale !== null;
-    const rules = this.#options.read();
+    const entered = this.#options.read();
+    this.#showNewConsignors(grid, entered?.seller);
+    const rules = entered && this.#withFoundSeller(entered);
     const { currency } = this.#options;
     const typed = this.#start.value.trim() === '' ? null : this.#start.read({ currency });
     const [now, people, start] = [clock.now(), this.#people, typed ?? null];
@@ -196,6 +210,36 @@ export class LotImport {
       note: hasNumbers && sale === null ? texts.importing.numbersNeedSale : '',
     };
   };
+
+  /**
+   * Returns null if the form's consignor is not exactly one account. In `open` mode any name does.
+   * @param {Partial<Api.NewAuction>} rules
+   */
+  #withFoundSeller(rules) {
+    const { identity } = this.#model;
+    const seller = String(rules.seller ?? '');
+    if (!seller || (identity.isOpenMode && !identity.isPaddle(seller))) return rules;
+    const found = this.#people.find(seller);
+    if (found.length === 1) return { ...rules, seller: `#${found[0].number}` };
+    this.#options.refuseSeller(found.length === 0 ? texts.desk.noGuest : texts.desk.severalGuests);
+    return null;
+  }
+
+  /**
+   * A cell with a digit or an @ is a paddle, a code or an address, and names nobody new.
+   * @param {import('../sheets/cell_reader.js').Grid} grid
+   * @param {Api.NewAuction['seller']} ofForm
+   */
+  #showNewConsignors({ columns }, ofForm) {
+    const cells = columns.find(({ field }) => field === 'seller')?.values ?? [];
+    const names = [...cells, this.#model.identity.isOpenMode ? '' : ofForm ?? ''].map(String)
+      .filter((name) => !isNothing(name) && !/[\d@]/.test(name) && nameProblem(name) === null
+        && this.#people.find(name).length === 0);
+    this.#newNames = [...new Map(names.map((name) => [nameKey(name), name])).values()];
+    setText(this.#addConsignors, texts.selling.addConsignors({ count: this.#newNames.length }));
+    this.#consignors.replaceChildren(`${listed(this.#newNames)} `, this.#addConsignors);
+    this.#consignors.hidden = names.length === 0;
+  }
 
   /**
    * @param {number} created

@@ -38,5 +38,6 @@ function factsOf(row) {
   });
   if (row.tickets > 0) facts.push(texts.operators.holdsTickets({ sale, count: row.tickets }));
   if (row.waiting_receipts > 0) facts.push(texts.operators.losesReceipt({ sale }));
+  if (row.unsent_parcels) facts.push(texts.parcels.awaited({ sale }));
   return facts;
 }

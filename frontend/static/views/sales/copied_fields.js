@@ -31,6 +31,7 @@ export const SALE_DECISIONS = {
   goal: COPIED,
   sponsors: COPIED,
   card_limit: COPIED,
+  delivery: COPIED,
 };
 
 /** @satisfies {Record<keyof Api.ItemFields, Decision>} */

@@ -1,6 +1,5 @@
 // Changes many lots at once, with one request for each.
 
-import { withFoundSeller } from '../../connection/paddles.js';
 import { RequestError } from '../../connection/requests.js';
 import { correct, editLot } from '../../connection/staff_requests.js';
 import { changeAuction } from '../../connection/writes.js';
@@ -15,6 +14,7 @@ import { fieldsWhere } from '../../state/lot_fields.js';
 import { texts } from '../../texts/staff_texts.js';
 import { lotLines } from '../corrections/lot_words.js';
 import { reasonField } from '../corrections/reason_field.js';
+import { readSeller, withFoundSeller } from '../guest_fields/consignors.js';
 import { isEditable } from '../auction/lot_actions.js';
 
 /** @typedef {{words: string, refused: string[]}} Result with the ids of the unchanged lots */
@@ -33,7 +33,7 @@ export function askToChange({ clock, identity }, lots) {
   const start = new AmountField(texts.selling.start, { name: 'starting_bid' });
   const reserve = new AmountField(texts.selling.reserve, { name: 'reserve' });
   const end = new TimeField(texts.selling.end, 'closes_at');
-  const seller = new Field(texts.selling.seller, textInput('seller'));
+  const seller = new Field(texts.selling.seller, textInput('seller'), texts.selling.consignorHint);
   /**
    * Each field with the function that reads it, which returns undefined for an invalid entry.
    * @type {Record<string, [Field<HTMLInputElement>, () => string | number | null | undefined]>}
@@ -47,7 +47,7 @@ export function askToChange({ clock, identity }, lots) {
     reserve: [reserve, () => (reserve.value.trim() === '' ? null : reserve.read({ currency }))],
     closes_at: [end, () => end.read(clock.now(), { required: true })],
     seller: [seller, () => {
-      const account = identity.readBidder(seller.value);
+      const account = readSeller(identity, seller.value);
       const isRight = account !== null || seller.value.trim() === '';
       return seller.showProblem(isRight ? null : texts.selling.sellerWanted) ? account : undefined;
     }],

@@ -46,6 +46,7 @@ export class SaleForm {
     texts.staff.videoHint);
   #cardLimit = new AmountField(texts.charging.limit, { name: 'card_limit' },
     texts.charging.limitHint);
+  #delivery = check('delivery', texts.parcels.offer);
   #listed = check('listed', texts.staff.listed, true);
   #rehearsal = check('rehearsal', texts.staff.rehearsal);
   #rules;
@@ -70,7 +71,7 @@ export class SaleForm {
       row(this.#opens, this.#closes), this.#interval.root, this.#cardLimit.root, this.#terms.root,
       this.#video.root,
       element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
-      this.#fees.root, this.#listed.root, this.#rehearsal.root,
+      this.#fees.root, this.#delivery.root, this.#listed.root, this.#rehearsal.root,
       element('div', { className: 'form-end' }, this.#button, statusLine()));
     this.#status = new FormStatus(this.#form);
     this.#form.addEventListener('submit', (/** @type {Event} */ event) => {
@@ -140,6 +141,7 @@ export class SaleForm {
       this.#terms.control.value = sale.terms ?? '';
       this.#video.control.value = sale.video_url ?? '';
       this.#listed.control.checked = sale.listed;
+      this.#delivery.control.checked = sale.delivery === true;
       this.#cardLimit.control.value = sale.card_limit
         ? formatForField(sale.card_limit, sale.currency) : '';
     }
@@ -161,7 +163,7 @@ export class SaleForm {
       time_zone: this.#zone.value, opens_at: this.#opens.value, closes_at: this.#closes.value,
       interval_seconds: this.#interval.value, terms: this.#terms.value.trim(),
       listed: this.#listed.control.checked, video_url: this.#video.value.trim(),
-      card_limit: this.#cardLimit.value.trim(),
+      card_limit: this.#cardLimit.value.trim(), delivery: this.#delivery.control.checked,
     };
   }
 
@@ -176,6 +178,7 @@ export class SaleForm {
     if ('opens_at' in fields) fields.opens_at = this.#opens.read(now);
     if ('closes_at' in fields) fields.closes_at = this.#closes.read(now);
     if (fields.video_url === '') fields.video_url = null;
+    if (fields.delivery === false) fields.delivery = null; // a new sale then leaves it out
     const seconds = Number(entries.interval_seconds);
     if ('interval_seconds' in fields) fields.interval_seconds = seconds;
     const isInterval = Number.isSafeInteger(seconds) && seconds >= 0

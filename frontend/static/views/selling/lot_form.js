@@ -1,7 +1,6 @@
 // The form for one lot: a new one, one that is changed before its first bid, or one that is sold
 // again. The browser stores the entries of the seller until they are sent.
 
-import { withFoundSeller } from '../../connection/paddles.js';
 import { readLeanAuction } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { createLot, editLot, readReserve } from '../../connection/staff_requests.js';
@@ -21,6 +20,7 @@ import { countCategories } from '../../state/list_order.js';
 import { fieldsWhere } from '../../state/lot_fields.js';
 import { loadJson, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/staff_texts.js';
+import { withFoundSeller } from '../guest_fields/consignors.js';
 import { CatalogueFields, catalogueValues } from './catalogue_fields.js';
 import { LotPreview } from './lot_preview.js';
 import { ImageField } from './image_field.js';

@@ -11,6 +11,7 @@ import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { unitsProblem } from '../../parts/lot_entries.js';
 import { texts } from '../../texts/staff_texts.js';
+import { readSeller } from '../guest_fields/consignors.js';
 
 const FORMATS = {
   english: texts.selling.english, sealed_first_price: texts.selling.sealedFirstPrice,
@@ -158,6 +159,11 @@ export class RuleOptions {
     this.#saleCurrency = code;
   }
 
+  refuseSeller(problem) {
+    this.#shared.seller.showProblem(problem);
+    this.#details.open = true;
+  }
+
   get isLive() { return this.#isOfSale && this.#live.control.checked; }
 
   // A key of OF_FORMAT.
@@ -274,7 +280,7 @@ export class RuleOptions {
   #readShared(fields) {
     const { seller, opens, currency } = this.#shared;
     const sellsForOther = this.#identity.isOperator && seller.value.trim() !== '';
-    if (sellsForOther) fields.seller = this.#identity.readBidder(seller.value);
+    if (sellsForOther) fields.seller = readSeller(this.#identity, seller.value);
     const isCode = /^([a-z]{3})?$/i.test(currency.value.trim());
     if (this.currency !== null && !this.#isOfSale) fields.currency = this.currency;
     return [
