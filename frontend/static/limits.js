@@ -186,7 +186,8 @@ export const INVOICE_TEXT_BYTES = 200;
 export const INVOICES_POLL_MS = 5_000;
 export const OPEN_WORK_POLL_MS = 5_000;
 export const GUEST_COUNTS_POLL_MS = 10_000;
-export const OVERVIEW_BIDS_SHOWN = 6;
+export const OVERVIEW_BIDS_SHOWN = 4;
+export const PAYMENTS_SHOWN = 100; // at first, and with each press on "Show more payments"
 export const BUYERS_SHOWN = 50;
 export const FEE_TIERS = 20;
 

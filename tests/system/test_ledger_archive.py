@@ -55,7 +55,7 @@ class Archived(ArchiveTest, RestoreTest):
             return [self.ask("GET", "/me/invoices", headers=self.ann.headers),
                     self.ask("GET", "/settlement"),
                     *(self.invoice(invoice_path(sale, self.bob)) for sale in sales),
-                    *map(self.papers, sales)]
+                    self.ask("GET", f"/sales/{sales[0]}/payments"), *map(self.papers, sales)]
 
         before = everything()
         self.assertEqual(len(before[0]["invoices"]), 6)

@@ -165,6 +165,7 @@ class EveryList(PagingTest):
             SALE + "/guests": Filled(gavel, "guests"),
             SALE + "/invoices": Filled(gavel, "invoices"),
             SALE + "/items/{item_id}/orders": Filled(gavel, "orders"),
+            SALE + "/payments": Filled(gavel, "payments"),
             SALE + "/report": Filled(gavel, "report.lots report.open_balances", "lots=1"),
             SALE + "/statements": Filled(gavel, "statements"),
         }, {"sale_id": self.gala, "item_id": seat.rsplit("/", 1)[1], "webhook_id": hook}

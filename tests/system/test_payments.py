@@ -12,10 +12,11 @@ from datetime import date
 
 from harness.accounts import ACCOUNTS, people, sign_in, with_token
 from harness.fake_stripe import fake_stripe
+from harness.gala import GalaTest
 from harness.gavel_process import OPERATOR, ROOT, clean_environment, die_with_the_test, free_port
 from harness.health import wait_verdict
 from harness.http_client import call
-from harness.invoices import InvoicesTest, invoice_path
+from harness.invoices import InvoicesTest, invoice_path, statement_path
 from harness.machines import MachinesTest
 from harness.mail_server import link_in, text_of
 from harness.openapi import Description
@@ -122,6 +123,45 @@ class Mails(InvoicesTest, MachinesTest):
         self.assertEqual(self.ask("POST", "/settlement/reminders", {}, 202), {"reminded": 2})
         self.assertIn('Your bill for "Gala"', self.mail("bob@example.org", "Please pay £25.00"))
         self.assertIn("In all: £82.67", self.mail("ann@example.org", "Won: 2 lots"))
+
+
+class CashBoxes(GalaTest):
+    def payments(self, query: str = "") -> list[tuple]:
+        rows = self.ask("GET", f"/sales/{self.gala}/payments?{query}")["payments"]
+        return [(row["kind"], row["amount"], row["bidder"]) for row in rows]
+
+    def clerks(self) -> list[dict]:
+        return self.ask("GET", f"/sales/{self.gala}/report")["report"]["clerks"]
+
+    def test_each_clerks_payments_add_up_to_her_sum_in_the_report(self) -> None:
+        self.sold(self.gala, self.ann, 100, seller=self.cy.name)
+        self.sold(self.gala, self.bob, 30)
+        for buyer, amount, method in ((self.ann, 100, "cash"), (self.ann, -100, "cash"),
+                                      (self.ann, 100, "card"), (self.bob, 20, "cash")):
+            self.ask("POST", invoice_path(self.gala, buyer) + "/payments",
+                     {"amount": amount, "method": method}, 200, self.clerk.headers)
+        self.pay(invoice_path(self.gala, self.bob), 10)
+        self.ask("POST", statement_path(self.gala, self.cy) + "/payouts",
+                 {"amount": 25, "method": "cash"})
+        of_house, of_clerk, by_card = self.clerks()
+        self.assert_has(of_house, method="cash", by="#0", received=10, paid_out=25, net=-15)
+        self.assert_has(of_clerk, by=self.clerk.name, count=3, received=120, refunded=100, net=20)
+        self.assert_has(by_card, method="card", channel="terminal", net=100)
+        self.assertEqual(self.payments("by=0"), [("payment", 10, "#2"), ("payout", -25, "#3")])
+        self.assertEqual(self.payments("channel=terminal"), [("payment", 100, "#1")])
+        self.assertEqual(self.payments("by=none"), [])
+
+        self.ask("POST", "/accounts/2/merge", {"into": 1})
+        self.ask("DELETE", f"/accounts/{self.clerk.number}", status=204)
+        self.assertEqual(self.payments(f"method=cash&by={self.clerk.number}"),
+                         [("payment", 100, "#1"), ("refund", -100, "#1"), ("payment", 20, "#1")])
+        self.assertEqual(self.clerks()[1], {**of_clerk, "by_name": None})
+
+    def test_the_list_is_for_the_staff_and_names_a_wrong_filter(self) -> None:
+        path = f"/sales/{self.gala}/payments"
+        self.ask("GET", path, None, 403, self.ann.headers)
+        for name in "method", "channel", "by":
+            self.assertIn(name, self.ask("GET", f"{path}?{name}=x", None, 400)["error"])
 
 
 class Providers(InvoicesTest):

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
-#include <map>
 #include <utility>
 #include <vector>
 
@@ -53,43 +51,6 @@ bool awaits_desk(const CardCase& one, const CardTable& cards) {
     return one.currency && one.status == CardCase::Status::done && !cards.payments.contains(one.id);
 }
 
-// True if Stripe processed the payment. The prefix of its id decides, so this also recognizes a
-// payment that the desk has copied from Stripe by hand.
-bool is_at_stripe(const Payment& payment) {
-    constexpr std::array prefixes = {"pi_", "ch_", "cs_", "re_", "pyr_", "dp_", "du_"};
-    return std::any_of(prefixes.begin(), prefixes.end(), [&payment](const char* prefix) {
-        return payment.provider_id.starts_with(prefix);
-    });
-}
-
-const char* channel_of(const Payment& payment) {
-    return is_at_stripe(payment) ? "stripe" : "terminal";
-}
-
-// Searches the charges of all of the buyer's accounts, because a merge moves the payment to the
-// holder but leaves its charge with the merged account.
-bool is_from_saved_card(const Sale& sale, const Party& buyer, const std::string& payment,
-                        const AccountTable& accounts) {
-    for (const AccountNumber number : accounts.numbers_of(account_named(buyer.bidder))) {
-        for (const CardCharge& charge : sale.ledger.party({number}).charges) {
-            if (!payment.empty() && charge.payment == payment) return true;
-        }
-    }
-    return false;
-}
-
-using PaymentOf = std::pair<const Party*, const Payment*>;
-
-std::vector<PaymentOf> card_payments_in(const Sale& sale) {
-    std::vector<PaymentOf> all;
-    for (const auto& [id, buyer] : sale.ledger.parties) {
-        for (const Payment& payment : buyer.payments) {
-            if (payment.method == PaymentMethod::card) all.emplace_back(&buyer, &payment);
-        }
-    }
-    return all;
-}
-
 }  // namespace
 
 bool needs_attention(const CardCase& one, const CardTable& cards) {
@@ -129,66 +90,6 @@ bool is_disputed(const Sale& sale, AuctionId lot, const InvoiceContext& context)
         const std::string payer = payer_of(sale, one.party, context.book().accounts());
         return PartyId::of(payer) == sale.ledger.lots.at(lot).buyer;
     });
-}
-
-void add_card_channels(SaleObject& report, const Sale& sale) {
-    std::map<std::string, SaleReport::Method> sums{{"stripe", {}}, {"terminal", {}}};
-    for (const auto& [buyer, payment] : card_payments_in(sale)) {
-        SaleReport::Method& sum = sums[channel_of(*payment)];
-        (payment->units > 0 ? sum.received : sum.refunded) += std::abs(payment->units);
-    }
-    for (const auto& [id, consignor] : sale.ledger.parties) {
-        for (const Payment& payout : consignor.payouts) {
-            if (payout.method == PaymentMethod::card) sums["terminal"].paid_out += payout.units;
-        }
-    }
-    report.list("card_channels", sums, [](SaleObject& row, const auto& channel) {
-        row.text("channel", channel.first);
-        row.units("received", channel.second.received);
-        row.units("refunded", channel.second.refunded);
-        row.units("paid_out", channel.second.paid_out);
-        row.units("net", channel.second.net());
-    });
-}
-
-std::string card_payments_json(const Sale& sale, const InvoiceContext& context, ListPage& page) {
-    const CardTable& cards = context.book().billing().cards();
-    std::vector<PaymentOf> all = card_payments_in(sale);
-    std::stable_sort(all.begin(), all.end(), [](const PaymentOf& a, const PaymentOf& b) {
-        return a.second->time_us < b.second->time_us;
-    });
-    // The buyer is not part of the key, because a merge moves payments to the holder.
-    all = page.select(std::move(all), [](const PaymentOf& entry) {
-        return list_key(entry.second->time_us, entry.second->provider_id);
-    });
-    std::map<std::string, std::string> sources;  // maps a refund or dispute to its payment
-    for (const CardCase& one : cards.cases_of(sale.id)) {
-        if (!one.id.empty()) sources[one.id] = one.payment;
-    }
-    std::string out;
-    {
-        SaleObject list(out, sale);
-        list.text("currency", sale.details.currency.code);
-        list.list("card_payments", all, [&](SaleObject& row, const PaymentOf& entry) {
-            const Party& buyer = *entry.first;
-            const Payment& payment = *entry.second;
-            const std::string& id = payment.provider_id;
-            row.time("time", payment.time_us);
-            row.units("amount", payment.units);
-            row.text("channel", channel_of(payment));
-            row.text_or_null("provider_id", id);
-            const auto source = sources.find(id.substr(0, id.find(':')));
-            if (source != sources.end()) row.text("payment", source->second);
-            if (is_from_saved_card(sale, buyer, id, context.book().accounts())) {
-                row.flag("saved_card", true);
-            }
-            if (cards.is_test(id)) row.flag("test", true);
-            row.party(buyer);
-            row.text_or_null("paddle", context.paddle_of(sale, buyer));
-            row.text_or_null("name", text_member(context.person_behind(buyer), "name"));
-        });
-    }
-    return out;
 }
 
 std::string credits_json(const InvoiceContext& context, std::int64_t since_us, ListPage& page) {

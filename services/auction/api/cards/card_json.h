@@ -17,13 +17,6 @@ void add_card_notes(SaleObject& invoice, const Sale& sale, const Party& buyer,
 // unless context.is_known().
 bool is_disputed(const Sale& sale, AuctionId lot, const InvoiceContext& context);
 
-// The report's member that divides the method `card` between Stripe and the desk's terminal.
-void add_card_channels(SaleObject& report, const Sale& sale);
-
-// The sale's payments and refunds with the method `card`, in the order of their times.
-// REQUIRES: context.is_known()
-std::string card_payments_json(const Sale& sale, const InvoiceContext& context, ListPage& page);
-
 // The negative balances of all sales, and the cases that are open or have changed since this Unix
 // time. A ledger with such a balance is never in the archive.
 std::string credits_json(const InvoiceContext& context, std::int64_t since_us, ListPage& page);
