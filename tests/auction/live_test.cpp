@@ -156,6 +156,44 @@ TEST_CASE("live: a close waits for the hammer and a name, and sells no other lot
     b.check_proofs();
 }
 
+Command end_timed_lots(SaleId id) {
+    return decode(encode(Command{.action = SteerSale{id, SaleStep::close, true}}));
+}
+
+TEST_CASE(
+    "live: the timed lots end together, also in a pause, while the lot on the block goes on") {
+    for (const bool is_paused : {false, true}) {
+        LiveSale b;
+        const AuctionId sold = b.done(lot_of(b.sale_id));
+        const AuctionId unsold = b.done(lot_of(b.sale_id));
+        b.done(bid(sold, "bob", 20));
+        b.perform({LiveAct::open});
+        b.done(b.online("ann", 20));
+        if (is_paused) b.done(steer(b.sale_id, SaleStep::pause));
+        b.done(end_timed_lots(b.sale_id));
+        CHECK(b.sale_at(b.sale_id).state == (is_paused ? SaleState::paused : SaleState::open));
+        CHECK(b.code(end_timed_lots(b.sale_id)) == OutcomeCode::accepted);
+        b.done(steer(b.sale_id, SaleStep::resume));
+        CHECK(b.code(bid(unsold, "bob", 20)) == OutcomeCode::not_open);
+        b.perform({LiveAct::sell});
+        b.perform({LiveAct::finish});
+        CHECK(b.catalogue() == "1: ann 20; 2: bob 20; 3: unsold; ");
+        b.check_invariants();
+        b.check_proofs();
+    }
+}
+
+TEST_CASE("live: timed lots do not end before their sale opens, or while one of them is locked") {
+    LiveSale b;
+    CHECK(b.code(end_timed_lots(b.sale())) == OutcomeCode::sale_state);
+    const AuctionId first = b.done(lot_of(b.sale_id));
+    const AuctionId locked = b.done(lot_of(b.sale_id));
+    b.apply({.action = PrepareTransaction{"t", CloseAuction{locked}, vote_time_us}});
+    CHECK(b.book.lock_on(end_timed_lots(b.sale_id)) != nullptr);
+    CHECK(b.code(end_timed_lots(b.sale_id)) == OutcomeCode::in_transaction);
+    CHECK(b.at(first).status == AuctionStatus::open);
+}
+
 TEST_CASE("live: acts wait for a transaction that closes a lot") {
     LiveSale b;
     b.perform({LiveAct::open});

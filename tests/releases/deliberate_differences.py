@@ -56,6 +56,9 @@ DELIBERATE: list[tuple[str, str, str]] = [
     *((release, "Merged accounts",
        r"gateway POST /api/auctions/ID/bid status: was 409, is \{'status': 200, "
        r".*'idempotent-replayed': 'true'") for release in ("0.4", "0.5")),
+    # The recorded sale has an offer that is not answered yet.
+    ("0.5", "Open work",
+     r"gateway GET /api/sales/ID/open_work json\.open_work: had 4 elements, has 5$"),
     *(("0.5", "Setup with several processes", change) for change in (
         r"gateway GET /api/setup json\.read_only: was 'several_processes', is None$",
         r"gateway PATCH /api/setup status: was 409, is \{'status': 200")),

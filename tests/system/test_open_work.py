@@ -8,6 +8,7 @@ from harness.command import verified
 from harness.gala import GalaTest
 from harness.invoices import invoice_path, statement_path
 from harness.program import main
+from harness.waiting import wait_for
 
 
 class OpenWork(GalaTest):
@@ -44,6 +45,36 @@ class OpenWork(GalaTest):
                           if "retracted_by" in bid], [self.bob.name])
         self.assertEqual(self.work(self.ann), {"unpaid": (1, 105), "uncollected": (1, None)})
         verified(self.proof(lot))
+
+    def offers(self, account=None):
+        return {kind: sums for kind, sums in self.work(account).items()
+                if kind in ("open_offer", "below_reserve")}
+
+    def test_a_lot_below_its_reserve_is_open_until_its_offer_is_answered(self):
+        lot = self.open_lot(self.gala, reserve=100)
+        self.open_lot(self.gala, reserve=100)
+        self.bid(lot, self.ann, 60)
+        self.assertEqual(self.offers(), {})
+        self.ask("POST", f"/sales/{self.gala}/end_timed_lots")
+        self.assertEqual((self.offers(), self.offers(self.bob)), ({"below_reserve": (1, 60)}, {}))
+        self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.ann.name, "price": 80})
+        self.assertEqual(self.offers(self.ann), {"open_offer": (1, 80)})
+        self.assert_has(self.entries()[0]["offers"][0], auction_id=lot, bidder="#1", amount=80)
+        self.ask("POST", f"/auctions/{lot}/offer/decline", {}, 200, self.ann.headers)
+        self.assertEqual(self.offers(), {})
+
+    def test_a_second_chance_is_open_until_it_lapses_or_the_winner_pays(self):
+        lot = self.open_lot(self.gala)
+        for bidder, amount in (self.cy, 30), (self.bob, 40), (self.ann, 50):
+            self.bid(lot, bidder, amount)
+        self.ask("POST", f"/auctions/{lot}/close")
+        self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.bob.name, "seconds": 1})
+        wait_for(lambda: not self.offers(), 10, "the offer has lapsed")
+        self.ask("POST", f"/auctions/{lot}/offer", {"bidder": self.cy.name})
+        self.assertEqual([self.offers(one) for one in (self.ann, self.bob, self.cy)],
+                         [{"open_offer": (1, 30)}, {}, {"open_offer": (1, 30)}])
+        self.pay(invoice_path(self.gala, self.ann), 50)
+        self.assertEqual(self.offers(), {})
 
     def test_a_name_needs_the_hammer_and_is_undone_with_it(self):
         lot = self.knock_down()

@@ -138,7 +138,8 @@ class Rehearsal {
                 done("POST", "/api/sales", {{"name", "Gala"}, {"currency", "EUR"}})["sale"];
             std::string id = sale["id"];
             sale_path = "/api/sales/" + id;
-            if (key.ends_with("/pause") || key.ends_with("/resume"))
+            if (key.ends_with("/pause") || key.ends_with("/resume") ||
+                key.ends_with("/end_timed_lots"))
                 done("POST", "/api/sales/" + id + "/open", json::object());
             return id;
         });

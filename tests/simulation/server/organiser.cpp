@@ -51,6 +51,8 @@ void Organiser::change_sale() {
             lots_.push_back(answer["auction"]["id"]);
             ++lot_counts_[sales_.back()];
         });
+    } else if (choice == 14 && lots_.size() > 2) {
+        writer_.write("POST", path + "/end_timed_lots", json::object());
     } else if (choice < 15) {
         writer_.write("POST",
                       path + (choice < 9    ? "/open"

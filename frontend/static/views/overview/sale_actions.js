@@ -21,6 +21,7 @@ import { saleHash } from '../frame/page_sale.js';
 import { lotsOf, RUNNING } from '../frame/sale_field.js';
 import { mayHaveGifts } from '../frame/staff_pages.js';
 import { askToCopy } from '../sales/copy_sale.js';
+import { hasTimedLots } from '../sales/state_words.js';
 
 /** @typedef {Api.Sale} Sale */
 /** @typedef {(sale: Sale, lots: Lot[]) => boolean} Condition */
@@ -57,6 +58,9 @@ export class SaleActions {
     // The sidebar of a commercial sale has no entry for items until the sale has one.
     [this.#link(texts.overview.fixedPrice, 'items', 'button'),
       (sale) => !mayHaveGifts(sale, this.#model)],
+    // Without live lots and items, closing the sale does the same.
+    [button(texts.staff.endTimed, () => this.#endTimedLots()), (sale) => isIn(...RUNNING)(sale)
+      && hasTimedLots(sale) && Boolean(sale.live_lots || sale.item_count)],
     [button(texts.staff.close, () => this.#ask('close')), isIn(...RUNNING)],
     [button(texts.staff.discard, () => this.#discard()), (sale, lots) => sale.rehearsal
       || !(lots.some((lot) => hasBids(lot) || lot.bid_count > 0) || sale.items_total)],
@@ -167,6 +171,19 @@ export class SaleActions {
         if (listed.control.checked) await editSale(id, { listed: true }, onRetry);
         return switchSale(id, action, onRetry);
       },
+    });
+    this.#model.sales.refresh();
+    this.#model.openWork?.refresh();
+  }
+
+  async #endTimedLots() {
+    const id = this.#id;
+    const lots = lotsOf(this.#model, id).filter((lot) => isOpen(lot) && !lot.live);
+    await askAndSend({
+      title: `${texts.staff.endTimed}?`, action: texts.staff.endTimed, danger: true,
+      content: [this.#title, texts.staff.endTimedWarning({ count: lots.length }),
+        ...lotLines(lots)],
+      send: (_, onRetry) => switchSale(id, 'end_timed_lots', onRetry),
     });
     this.#model.sales.refresh();
     this.#model.openWork?.refresh();

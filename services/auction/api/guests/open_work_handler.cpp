@@ -41,7 +41,8 @@ class OpenWorkHandler : public JSONRequestHandler {
             const Sale* const sale = sales->find(id);
             if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
             if (!work->read_more_parties(*sale)) {
-                return respond(JSONResponse::rendered(200, work->finish(book(), *sale)));
+                const std::int64_t now_us = house_.clock().now_us();
+                return respond(JSONResponse::rendered(200, work->finish(book(), *sale, now_us)));
             }
             house_.scheduler().post(lifetime_.guard([=, this] { collect(id, work, respond); }));
         });

@@ -43,6 +43,8 @@ class SalesHandler : public JSONRequestHandler {
               &SalesHandler::steer_sale<SaleStep::resume>);
         route("POST", "/sales/<sale_id>/close", internal(AnsweredBy::leader),
               &SalesHandler::steer_sale<SaleStep::close>);
+        route("POST", "/sales/<sale_id>/end_timed_lots", internal(AnsweredBy::leader),
+              &SalesHandler::end_timed_lots);
         route("POST", "/sales/<sale_id>/terms/accept", internal(AnsweredBy::leader),
               &SalesHandler::accept_terms);
     }
@@ -112,6 +114,12 @@ class SalesHandler : public JSONRequestHandler {
         const SteerSale steer{sale_id_of(request), Step};
         submitter_.submit(request, steer,
                           render_sale(request, Step == SaleStep::discard ? 204 : 200), respond);
+    }
+
+    void end_timed_lots(const JSONRequest& request, const Responder& respond) {
+        const SteerSale steer{
+            .sale_id = sale_id_of(request), .step = SaleStep::close, .is_of_timed_lots = true};
+        submitter_.submit(request, steer, render_sale(request, 200), respond);
     }
 
     // If the request omits `terms`, the bidder accepts the sale's current terms.

@@ -130,12 +130,27 @@ Outcome AuctionBook::decide(const EditSale& edit, const Command& command) {
 Outcome AuctionBook::decide(const SteerSale& change, const Command& command) {
     Sale* const sale = sales_.find_mutable(change.sale_id);
     if (sale == nullptr) return sale_outcome(change.sale_id, OutcomeCode::no_such_sale);
+    if (change.is_of_timed_lots) return sale_outcome(sale->id, end_timed_lots(*sale, command));
     if (change.step == SaleStep::discard || state_after(change.step) != sale->state) {
         if (const auto refusal = refusal_of(*this, *sale, change.step))
             return sale_outcome(sale->id, *refusal);
         steer(*sale, change.step, command);
     }
     return sale_outcome(change.sale_id, OutcomeCode::accepted);
+}
+
+// Each lot ends as it does when the sale closes. The sale keeps `closes_at` for later lots.
+OutcomeCode AuctionBook::end_timed_lots(const Sale& sale, const Command& command) {
+    if (sale.state == SaleState::preview) return OutcomeCode::sale_state;
+    if (lock_on_sale(*this, sale) != nullptr) return OutcomeCode::in_transaction;
+    for (const Sale::Lot& lot : sale.lots) {
+        prefetch_lots_after(lot, sale.lots, &Sale::Lot::id, *this);
+        Auction* const auction = auctions_.find_mutable(lot.id);
+        if (auction == nullptr || is_over(auction->status) || auction->live() != nullptr) continue;
+        decide(*auction, CloseAuction{lot.id}, command);
+        add_act(*auction, CloseAuction{lot.id}, command.caller.value_or(""));
+    }
+    return OutcomeCode::accepted;
 }
 
 Outcome AuctionBook::expire(Sale& sale) {
