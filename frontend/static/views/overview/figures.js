@@ -12,7 +12,8 @@ import { isAppeal } from '../items/item_progress.js';
 
 class Figure {
   #label = element('h3');
-  #value = element('p', { className: 'figure-value' });
+  #value = element('span', { className: 'figure-value' });
+  #goal = element('span', { className: 'figure-goal' });
   #detail = element('span');
   #link = element('a');
   #foot = element('p', { className: 'figure-detail' }, this.#detail, ' ', this.#link);
@@ -20,7 +21,12 @@ class Figure {
   /** @param {HTMLElement | string} bar */
   constructor(bar = '') {
     this.root = element('section', { className: 'figure' },
-      this.#label, this.#value, bar, this.#foot);
+      this.#label, element('p', {}, this.#value, ' ', this.#goal), bar, this.#foot);
+  }
+
+  /** @param {string} words */
+  drawGoal(words) {
+    setText(this.#goal, words);
   }
 
   /**
@@ -98,10 +104,7 @@ export class Figures {
     const words = [texts.overview.ofLots, texts.overview.ofGifts, ofPrices]
       .map((sentence, i) => sentence({ amount: formatMoneyBriefly(parts[i], currency) }))
       .filter((_, i) => parts[i] > 0);
-    this.#bar.hidden = words.length < 2;
-    for (const [i, share] of this.#shares.entries()) {
-      share.style.width = `${total === 0 ? 0 : (100 * parts[i]) / total}%`;
-    }
+    this.#drawBar(parts, sale);
     const [atEnd, soFar] = isForCharity(sale, this.#model.house)
       ? [texts.overview.raised, texts.overview.raisedSoFar]
       : [texts.overview.sold, texts.overview.soldSoFar];
@@ -113,12 +116,28 @@ export class Figures {
    * @param {Api.Sale} sale
    * @param {Lot[]} lots
    */
-  #drawSold({ state, total, currency }, lots) {
+  #drawSold(sale, lots) {
+    const { state, total, currency } = sale;
     const bid = amountOf(lots.filter(isOpen));
-    this.#bar.hidden = true;
+    this.#drawBar([total], sale);
     this.#total.draw(state === 'CLOSED' ? texts.overview.sold : texts.overview.soldSoFar,
       formatMoneyBriefly(total, currency),
       bid === 0 ? '' : texts.overview.stillOpen({ amount: formatMoneyBriefly(bid, currency) }));
+  }
+
+  /**
+   * The whole bar stands for the sale's goal, or for the total if that is higher.
+   * @param {number[]} parts
+   * @param {Api.Sale} sale
+   */
+  #drawBar(parts, { goal, currency }) {
+    const whole = Math.max(goal ?? 0, parts.reduce((sum, part) => sum + part));
+    this.#bar.hidden = !goal && parts.filter((part) => part > 0).length < 2;
+    for (const [i, share] of this.#shares.entries()) {
+      share.style.width = `${whole === 0 ? 0 : (100 * (parts[i] ?? 0)) / whole}%`;
+    }
+    this.#total.drawGoal(
+      goal ? texts.overview.ofAll({ count: formatMoneyBriefly(goal, currency) }) : '');
   }
 
   /**

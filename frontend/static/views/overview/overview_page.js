@@ -13,12 +13,13 @@ import { texts } from '../../texts/staff_texts.js';
 import { OpenWorkList } from '../frame/open_work.js';
 import { PageSale } from '../frame/page_sale.js';
 import { lotsOf } from '../frame/sale_field.js';
-import { NextSteps } from '../sales/next_steps.js';
+import { NextSteps, noteIfRehearsed } from '../sales/next_steps.js';
 import { stateWord, timeWords } from '../sales/state_words.js';
 import { SetupNotices } from '../setup/setup_notices.js';
 import { Figures } from './figures.js';
 import { NewestBids } from './newest_bids.js';
 import { SaleActions } from './sale_actions.js';
+import { Services } from './services.js';
 
 export class OverviewPage {
   #model;
@@ -33,6 +34,7 @@ export class OverviewPage {
   #setup = new SetupWatch(() => this.draw(), SETUP_NOTICES_POLL_MS);
   #notices = new SetupNotices(this.#setup);
   #steps = new NextSteps(() => this.draw());
+  #services = new Services(() => this.draw());
   #name = element('h2', { className: 'page-title sale-name data' });
   #state = element('span', { className: 'sale-state' });
   #time = element('span');
@@ -44,6 +46,7 @@ export class OverviewPage {
   #guests;
   /** @type {URLSearchParams | null} a link can ask for an action, which waits for the first draw */
   #asked = null;
+  #drawnSecond = 0;
 
   /**
    * @param {Model} model
@@ -59,7 +62,7 @@ export class OverviewPage {
     this.#work = new OpenWorkList(model, { finish: (lot) => this.#finish(lot) });
     this.#bids = new NewestBids(model);
     this.#workPanel = element('section', {},
-      element('h3', { textContent: texts.work.title }), this.#work.root);
+      element('h3', { textContent: texts.work.title }), this.#work.root, this.#services.root);
     this.#columns = element('div', { className: 'overview-columns' },
       this.#steps.root, this.#workPanel, this.#bids.root);
     this.root = element('div', { className: 'view overview' },
@@ -92,9 +95,12 @@ export class OverviewPage {
     this.#guestPoll?.stop();
     this.#setup.stop();
     this.#figures.close();
+    this.#services.close();
   }
 
-  tick() {}
+  tick() {
+    if (Math.floor(this.#model.clock.now()) !== this.#drawnSecond) this.#drawTimes();
+  }
 
   draw() {
     const { sale } = this.#sale;
@@ -105,7 +111,8 @@ export class OverviewPage {
     setText(this.#name, saleNameOf(sale));
     setText(this.#state, stateWord(sale));
     setData(this.#state, 'state', sale.state);
-    setText(this.#time, timeWords(sale).join(' · '));
+    this.#drawTimes();
+    noteIfRehearsed(sale);
     this.#unlisted.hidden = sale.listed;
     this.#notices.root.hidden = !identity.isOperator;
     this.#notices.draw(this.#model);
@@ -121,6 +128,17 @@ export class OverviewPage {
     const asked = this.#asked;
     this.#asked = null;
     if (asked !== null) this.#actions.answer(asked, sale);
+  }
+
+  /** Draws the words that change as time passes. */
+  #drawTimes() {
+    const { sale } = this.#sale;
+    const now = this.#model.clock.now();
+    this.#drawnSecond = Math.floor(now);
+    if (sale === null) return;
+    setText(this.#time, timeWords(sale, now).join(' · '));
+    this.#services.draw(this.#model.identity.isOperator ? this.#setup.setup : null, now);
+    this.#bids.drawTimes();
   }
 
   /** @param {import('../frame/open_work.js').KnockedDown} lot */

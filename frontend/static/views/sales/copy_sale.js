@@ -116,7 +116,7 @@ export function askToCopy({ clock }, source, isRehearsal) {
         }
       }
       saveText(UNFINISHED, 'null');
-      if (entries.rehearsal) noteRehearsal(source.id);
+      if (entries.rehearsal) noteRehearsal(source.id, sale.id);
       return { sale, refused };
     },
   });
