@@ -214,7 +214,7 @@ class Rehearsal {
         const json cash{{"amount", 5}, {"method", "cash"}};
         if (key.ends_with("/lines")) return with(line);
         if (key.ends_with("/replace")) return with(nothing, 409);  // nothing was issued
-        if (key.ends_with("/payments") || key.ends_with("<line_id>")) {
+        if (key.ends_with("<account>/payments") || key.ends_with("<line_id>")) {
             const std::size_t end =
                 path.find('/', (sale_path + (is_statement ? "/statements/" : "/invoices/")).size());
             done("POST", path.substr(0, end) + "/lines", line);
