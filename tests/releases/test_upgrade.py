@@ -259,7 +259,8 @@ class From04(Upgrade, RaftTest):
 
 class From05(Upgrade, RaftTest):
     release = "0.5"
-    new_fields = {}
+    resource = "sale"
+    new_fields = {"delivery": True}
 
     def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
         # Formats 27 to 30 have no field of a lot or a sale. SetupOfMachines and the next test

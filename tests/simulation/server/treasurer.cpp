@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <iterator>
+#include <utility>
 
 #include "common/base/json.h"
 #include "tests/simulation/server/world.h"
@@ -34,8 +35,9 @@ void Treasurer::act() {
     const std::string invoice = invoices + "p" + std::to_string(queue.random(2));
     const std::string statement = "/sales/" + id + "/statements/" + Organiser::consignor;
     read_report(id);
+    if (!next_parcel_.invoice.empty() && queue.happens(0.8)) return continue_parcel();
     if (queue.happens(0.25)) return order(id);
-    if (queue.happens(0.15)) return deliver(id, invoice);
+    if (queue.happens(0.2)) return choose_delivery(id, invoice);
     const std::int64_t choice = queue.random(20);
     if (choice == 19) {
         return writer_.write("POST", (queue.happens(0.7) ? invoice : statement) + "/replace",
@@ -93,24 +95,29 @@ void Treasurer::order(const std::string& sale_id) {
                   });
 }
 
-// Each accepted step leads to the next, so that parcels are sent although the results change.
-void Treasurer::deliver(const std::string& sale_id, const std::string& invoice) {
-    EventQueue& queue = world_.queue();
-    const auto go_on = [=, this](const json&) { ++delivery_steps_[invoice]; };
-    const int step = delivery_steps_[invoice];
-    if (step == 0) return writer_.write("PATCH", "/sales/" + sale_id, {{"delivery", true}}, go_on);
-    if (step % 3 == 1 || queue.happens(0.2)) {
-        const char* const method = queue.happens(0.8) ? "deliver" : "collect";
-        return writer_.write("PUT", invoice + "/delivery", {{"method", method}}, go_on);
+void Treasurer::choose_delivery(const std::string& sale_id, const std::string& invoice) {
+    if (delivering_sales_.insert(sale_id).second) {
+        return writer_.write("PATCH", "/sales/" + sale_id, {{"delivery", true}});
     }
-    if (step % 3 == 2 || queue.happens(0.3)) {
+    const char* const method = world_.queue().happens(0.8) ? "deliver" : "collect";
+    writer_.write("PUT", invoice + "/delivery", {{"method", method}}, [=, this](const json&) {
+        next_parcel_ = {invoice, false};
+    });
+}
+
+// The next act after a choice, so that parcels are sent although the results change.
+void Treasurer::continue_parcel() {
+    const std::string invoice = std::exchange(next_parcel_.invoice, {});
+    if (!next_parcel_.has_postage) {
         return writer_.write("PUT", invoice + "/delivery/postage",
-                             {{"amount", queue.random(3)}, {"tax_percent", 19}}, go_on);
+                             {{"amount", world_.queue().random(3)}, {"tax_percent", 19}},
+                             [=, this](const json&) {
+                                 next_parcel_ = {invoice, true};
+                             });
     }
     const std::string tracking = "parcel " + std::to_string(writer_.writes());
     writer_.write("POST", invoice + "/delivery/parcels", {{"tracking", tracking}},
-                  [=, this](const json& answer) {
-                      go_on(answer);
+                  [=, this](const json&) {
                       trackings_[invoice].push_back(tracking);
                       ++world_.statistics().workload["parcels"];
                   });

@@ -29,9 +29,15 @@ class Treasurer {
   private:
     using Jumps = std::map<std::uint64_t, std::uint64_t>;  // from a number to the next one
 
+    struct NextParcel {
+        std::string invoice;  // "": there is none
+        bool has_postage = false;
+    };
+
     void order(const std::string& sale_id);
     void skip_numbers();
-    void deliver(const std::string& sale_id, const std::string& invoice);
+    void choose_delivery(const std::string& sale_id, const std::string& invoice);
+    void continue_parcel();
     void act();
     void pay(const std::string& target, bool is_refund);
     void read_report(const std::string& sale_id);
@@ -50,7 +56,8 @@ class Treasurer {
     std::map<std::string, int> items_;                             // their number, by sale
     std::map<std::string, int> orders_;                            // likewise
     std::map<std::string, std::vector<std::string>> trackings_;    // by invoice
-    std::map<std::string, int> delivery_steps_;                    // likewise
+    std::set<std::string> delivering_sales_;
+    NextParcel next_parcel_;
     Jumps next_numbers_;
     std::set<std::uint64_t> skipped_through_;
 };
