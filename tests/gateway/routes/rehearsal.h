@@ -213,6 +213,10 @@ class Rehearsal {
         const json line{{"kind", is_statement ? "charge" : "donation"}, {"amount", 5}};
         const json cash{{"amount", 5}, {"method", "cash"}};
         if (key.ends_with("/lines")) return with(line);
+        // The sale offers no delivery.
+        if (key.ends_with("/delivery")) return with({{"method", "collect"}}, 409);
+        if (key.ends_with("/delivery/postage")) return with({{"amount", 5}}, 409);
+        if (key.ends_with("/delivery/parcels")) return with(nothing, 409);
         if (key.ends_with("/replace")) return with(nothing, 409);  // nothing was issued
         if (key.ends_with("<account>/payments") || key.ends_with("<line_id>")) {
             const std::size_t end =
