@@ -56,6 +56,9 @@ DELIBERATE: list[tuple[str, str, str]] = [
     *((release, "Merged accounts",
        r"gateway POST /api/auctions/ID/bid status: was 409, is \{'status': 200, "
        r".*'idempotent-replayed': 'true'") for release in ("0.4", "0.5")),
+    *((release, "Content security policy",
+       r"frontend .* headers\.content-security-policy: .* img-src 'self' data:;")
+      for release in ("0.3", "0.4", "0.5")),
     # The recorded sale has an offer that is not answered yet.
     ("0.5", "Open work",
      r"gateway GET /api/sales/ID/open_work json\.open_work: had 4 elements, has 5$"),

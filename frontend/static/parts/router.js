@@ -25,20 +25,23 @@ export function hashAt(url = location) {
   return page?.hashOf(page.path.exec(inFolder)[1]) ?? url.hash;
 }
 
+// Relative URLs must not follow the address. Returns false if a proxy's policy forbids a <base>.
+function addBase() {
+  const base = Object.assign(document.createElement('base'), { href: folder().href });
+  document.head.prepend(base);
+  if (document.baseURI !== base.href) base.remove();
+  return base.isConnected;
+}
+
 // Puts the open page's public address into the address bar, or else its "#/…".
 export function showAddress() {
   const hash = hashAt();
-  const hasBase = document.querySelector('base') !== null;
-  // The policy of a house's own index.html, which the server does not fill, forbids a <base>.
-  const mayHaveBase = hasBase || document.querySelector('meta[property="og:url"]') !== null;
-  const page = mayHaveBase ? PUBLIC_PAGES.find((one) => one.hash.test(hash)) : undefined;
-  if (page !== undefined && !hasBase) {
-    // Relative URLs must not follow the address.
-    document.head.prepend(Object.assign(document.createElement('base'), { href: folder().href }));
-  }
+  const wanted = PUBLIC_PAGES.find((one) => one.hash.test(hash));
+  const hasBase = document.querySelector('base') !== null || (wanted !== undefined && addBase());
+  const page = hasBase ? wanted : undefined;
   const url = new URL(page?.pathOf(page.hash.exec(hash)[1]) ?? hash, folder());
   const isShown = url.pathname === location.pathname && url.hash === location.hash;
-  if (!isShown && (page !== undefined || hasBase)) {
+  if (hasBase && !isShown) {
     history.replaceState(history.state, '', url);
     // Browsers share this URL instead of the address.
     document.querySelector('link[rel=canonical]')?.remove();
