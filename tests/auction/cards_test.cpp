@@ -213,6 +213,21 @@ TEST_CASE("cards: a refund that was given up frees its amount, and is recorded i
     CHECK(b.send(wish) == OutcomeCode::changed);
 }
 
+TEST_CASE("cards: a refund keeps its marks until the provider has it") {
+    CardBook b;
+    b.pay_by_card();
+    b.accept(b.refund(40));
+    const auto marks = b.last_case().marks;
+    REQUIRE(marks.has_value());
+    CardFact refusal = b.refunded(CaseStatus::open);
+    refusal.id = "";
+    refusal.text = "api_key_expired";
+    b.accept(refusal);
+    CHECK(b.last_case().marks == marks);
+    b.accept(b.refunded(CaseStatus::open));
+    CHECK_FALSE(b.last_case().marks.has_value());
+}
+
 TEST_CASE("cards: an inquiry leaves the payment refundable until it becomes a chargeback") {
     CardBook b;
     b.pay_by_card();
