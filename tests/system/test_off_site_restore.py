@@ -124,6 +124,15 @@ class Choice(RepositoryTest):
         self.assertEqual([lot["name"] for lot in replayed(data / "auction.db")["auctions"]], ["A"])
         self.assertFalse((data / "fetched-backup").exists())
 
+    def test_a_restore_from_a_folder_deletes_what_an_interrupted_one_has_fetched(self) -> None:
+        self.add_snapshot(self.platform(), "A")
+        data = self.folder / "restored"
+        (data / "fetched-backup").mkdir(parents=True)
+        (data / "fetched-backup/people-9.txt").write_text("Ann")
+        self.assert_done(run_gavel("restore", str(self.saved), seconds=120,
+                                   environment={"DATA_DIR": str(data)}))
+        self.assertFalse((data / "fetched-backup").exists())
+
     def test_a_damaged_or_incomplete_snapshot_gives_way_to_the_previous_one(self) -> None:
         def damage(files: set[Path]) -> None:
             for file in files:

@@ -1,8 +1,10 @@
 #include "services/runner/restore/restore_source.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 #include <stdexcept>
+#include <system_error>
 
 #include "services/runner/off_site/limits.h"
 #include "services/runner/restore/recovery_sheet.h"
@@ -128,6 +130,15 @@ bool operator_wants_wait() {
     return terminal::agrees("Wait for your confirmation?");
 }
 
+// An interrupted restore from the off-site copy leaves personal records that no erasure would
+// reach.
+void remove_unless_restored(const std::string& fetched, const std::string& backup) {
+    using std::filesystem::weakly_canonical;
+    if (weakly_canonical(backup).string().starts_with(weakly_canonical(fetched).string())) return;
+    std::error_code ignored;
+    std::filesystem::remove_all(fetched, ignored);
+}
+
 }  // namespace
 
 RestoreSource::RestoreSource(const RestoreOptions& options, const OffSiteSettings& settings,
@@ -141,6 +152,7 @@ RestoreSource::RestoreSource(const RestoreOptions& options, const OffSiteSetting
     } else {
         waits_ = options.waits || (restores_log && operator_wants_wait());
         opened_.emplace(options.backup, parent);
+        remove_unless_restored(parent + '/' + fetched_name, options.backup);
     }
     choice_ = choose_backup(BackupFolder(folder()));
 }
