@@ -260,6 +260,9 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await olga.go(staffPage('checkout'));
     await openBill(olga.page, 'Bea');
     await olga.press('Add a line');
+    const kind = olga.page.getByRole('dialog').getByLabel('Kind');
+    assert.equal(await kind.inputValue(), 'charge', 'neither a gift nor the postage');
+    await kind.selectOption('shipping');
     await olga.fill({ amount: '4', text: 'Postage' });
     await olga.confirm('Save');
     await olga.shows('.party-panel', 'Shipping: Postage');

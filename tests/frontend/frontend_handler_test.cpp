@@ -21,6 +21,7 @@ struct Frontend {
         directory.write("index.html", "<!doctype html>");
         directory.write("app.js", "start();");
         directory.write("api.js", "export {};");
+        directory.write("texts/en.json", R"({"lot": {"highestBid": "Highest bid"}})");
         return directory.path();
     }
 };

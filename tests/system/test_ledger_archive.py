@@ -48,6 +48,21 @@ class ArchiveTest(InvoicesTest):
 
 
 class Archived(ArchiveTest, RestoreTest):
+    def test_a_parcel_lists_a_lot_that_came_back(self) -> None:
+        sale = self.sale(fees={}, delivery=True)
+        lot, bill = self.sold(sale, self.ann, 50), invoice_path(sale, self.ann)
+        self.ask("PUT", f"/accounts/{self.ann.number}/address", {"address": "2 Quarry Lane"}, 204)
+        self.ask("PUT", bill + "/delivery", {"method": "deliver"})
+        self.ask("PUT", bill + "/delivery/postage", {"amount": 5})
+        self.ask("POST", bill + "/delivery/parcels", {})
+        self.correct(lot, "void_result")
+        self.issue(bill)
+        self.pay(bill, 5)
+        self.ask("POST", f"/sales/{sale}/close")
+        before = self.ask("GET", "/me/invoices", headers=self.ann.headers)
+        self.wait_days(31, 1)
+        self.assertEqual(self.ask("GET", "/me/invoices", headers=self.ann.headers), before)
+
     def test_all_reads_stay_the_same_also_after_a_restore(self) -> None:
         sales = [self.settled() for _ in range(6)]  # more than stay in memory after a read
 

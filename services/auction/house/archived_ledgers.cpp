@@ -1,6 +1,7 @@
 #include "services/auction/house/archived_ledgers.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "services/auction/house/auction_house.h"
@@ -12,8 +13,15 @@ namespace {
 void keep_wanted(Ledger& ledger, const ArchivedLedgers::IsWanted& is_wanted) {
     std::erase_if(ledger.parties,
                   [&](const auto& party) { return !is_wanted(party.first, party.second); });
+    // A parcel keeps listing a lot whose sale was voided later.
+    std::set<AuctionId> sent;
+    for (const auto& [id, party] : ledger.parties) {
+        for (const Parcel& parcel : party.delivery.parcels) {
+            sent.insert(parcel.lots.begin(), parcel.lots.end());
+        }
+    }
     std::erase_if(ledger.lots, [&](const auto& lot) {
-        return !ledger.parties.contains(lot.second.buyer) &&
+        return !sent.contains(lot.first) && !ledger.parties.contains(lot.second.buyer) &&
                !ledger.parties.contains(lot.second.consignor);
     });
 }

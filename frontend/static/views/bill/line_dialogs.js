@@ -26,7 +26,7 @@ export function askForLine(paper, path, hasTax, discounted) {
   const rate = new PercentField(texts.checkout.lineRate, 'tax_percent');
   const words = new Field(texts.checkout.lineText, textInput('text'), texts.checkout.textHint);
   const reduced = new ReducedLineFields(paper, amount, false);
-  kind.control.value = paper.delivery?.method === 'deliver' ? 'shipping' : 'charge';
+  kind.control.value = 'charge';
   if (discounted) {
     kind.control.value = 'discount';
     reduced.choose(discounted);

@@ -4,6 +4,8 @@ import { findBidder } from '../../connection/paddles.js';
 import { readAccounts } from '../../connection/reads.js';
 import { RequestError } from '../../connection/requests.js';
 import { write } from '../../connection/writes.js';
+import { confirm } from '../../parts/confirmation.js';
+import { element } from '../../parts/element.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { setAccountName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
@@ -37,7 +39,8 @@ export async function withFoundSeller(identity, fields, saleId) {
 }
 
 /**
- * Only the whole name counts, since the account will be paid.
+ * Only the whole name counts, since the account will be paid. A guest of that name may be another
+ * person, so the desk is asked.
  * @param {string} name
  */
 async function accountNamed(name) {
@@ -45,11 +48,17 @@ async function accountNamed(name) {
   const keyOf = (/** @type {string} */ text) => wordsOf(text).join(' ') || text;
   const found = [...new Set(accounts
     .filter((one) => one.state !== 'deleted' && keyOf(one.name ?? '') === keyOf(name))
-    .map((one) => `#${holderOf(accounts, one).number}`))];
+    .map((one) => holderOf(accounts, one)))];
+  const numbers = found.map(({ number }) => `#${number}`);
   if (found.length > 1) {
-    throw new RequestError(texts.selling.severalConsignors({ accounts: found.join(', ') }));
+    throw new RequestError(texts.selling.severalConsignors({ accounts: numbers.join(', ') }));
   }
-  const [account] = found.length === 1 ? found : await askToAddConsignors([name]) ?? [];
+  const isKnown = found.length === 1 && (found[0].role === 'seller' || await confirm({
+    title: texts.guests.knownTitle, action: texts.guests.samePerson, danger: true,
+    body: element('p', { className: 'data' }, texts.selling.namesake(
+      { account: [name, numbers[0], found[0].email].filter(Boolean).join(', ') })),
+  }));
+  const [account] = isKnown ? numbers : await askToAddConsignors([name]) ?? [];
   if (account === undefined) throw new RequestError(texts.selling.noConsignor({ name }));
   return account;
 }

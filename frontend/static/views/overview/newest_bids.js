@@ -3,7 +3,9 @@
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { OVERVIEW_BIDS_SHOWN, SALE_NAME_SHOWN } from '../../limits.js';
-import { element, replaceKeepingFocus, setText, svgElement, timeElement } from '../../parts/element.js';
+import {
+  element, replaceKeepingFocus, setText, svgElement, timeElement,
+} from '../../parts/element.js';
 import { LotImage } from '../../parts/lot_image.js';
 import { hashOf } from '../../parts/router.js';
 import { displayName } from '../../state/account_names.js';

@@ -180,7 +180,9 @@ class ChargeList {
         }
         std::string obstacle =
             obstacle_in_batch(buyer, *card, obstacle_to_balance(sale, buyer, *book_, query_.mode));
-        if (obstacle.empty() && delivery_state(sale, buyer) == DeliveryState::unchosen) {
+        // A bill above the consent would be sent too, as a request to pay.
+        const bool would_be_sent = obstacle.empty() || obstacle == charge_reason::above_consent;
+        if (would_be_sent && delivery_state(sale, buyer) == DeliveryState::unchosen) {
             obstacle = "delivery_unchosen";
         }
         if (obstacle.empty()) sum_ += balance;
