@@ -14,6 +14,7 @@ import { RequestError } from './connection/requests.js';
 import { ScreenFocus } from './connection/screen_focus.js';
 import { onReconnect } from './connection/stream.js';
 import { element } from './parts/element.js';
+import { redrawNameParagraphs } from './parts/name_paragraph.js';
 import { hashOf } from './parts/router.js';
 import { Rates } from './state/rates.js';
 import { chooseLanguage, language, LANGUAGES, texts } from './texts/texts.js';
@@ -37,8 +38,12 @@ export class DeferredFeatures {
     this.#identity = identity;
     followIdentity(model);
     followWrites(model);
-    new NameReader(identity, () => store.redrawPeople());
-    new PaddleReader(sales, () => store.redrawPeople());
+    const redrawPeople = () => {
+      store.redrawPeople();
+      redrawNameParagraphs();
+    };
+    new NameReader(identity, redrawPeople);
+    new PaddleReader(sales, redrawPeople);
     model.rates = new Rates(model.clock, store);
     model.LotActions = LotActions;
     const push = new PushMessages(identity);

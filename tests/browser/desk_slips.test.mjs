@@ -251,7 +251,8 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
   await desk.press('Undo', desk.dialog);
   await desk.shows('dialog', 'may still be on the bill');
   await desk.confirm('Undo');
-  await desk.shows(STATUS, checkout.roundUpRemoved({ amount: '€8.00' }));
+  await desk.shows(STATUS, 'The entry of €100.00 (Cheque) for', 'is undone.',
+    checkout.roundUpRemoved({ amount: '€8.00' }));
   const { lines, payments } = await billOf(room, ann);
   assert.deepEqual([lines, payments], [['charge 92'], [100, -100]]);
 });
@@ -395,6 +396,15 @@ scenario('a level without its star is a question that later entries wait for', a
   await desk.page.reload();
   await desk.press('Level €75');
   await expectGifts([500, 500, 250, 250, 250, 250, 75, 20]);
+
+  // Setting the level answers the question, unless entries came in between.
+  await desk.type('*500\n100\n*100\n72\n250\n73\n*250\n');
+  await expectGifts([500, 500, 250, 250, 250, 250, 75, 20, 100]);
+  await desk.page.evaluate(() => { location.hash = '#/operators/guests'; });
+  await desk.shows('dialog', '2 entries are still waiting');
+  await desk.confirm('Cancel');
+  await desk.press('Paddle 250');
+  await expectGifts([500, 500, 250, 250, 250, 250, 75, 20, 100, 100, 100]);
 });
 
 scenario('unconfirmed pledges survive a reload and count once', async (room, { orders }) => {

@@ -86,26 +86,26 @@ scenario('an operator corrects an address, and mails follow the guest’s langua
 ) => {
   const ann = await room.list('Ann', { paddle: '101' });
   const desk = await room.visit('Oskar', 'operator', room.at('guests'));
-  const invite = async (address) => {
-    await room.api('PATCH', 'guests', { guests: [{ account: ann.number, invite: true }] });
-    return mails.link(address, 'in', 'Your invitation');
-  };
+  const invitationTo = (address) => mails.link(address, 'in', 'Your invitation');
   await desk.press('Ann');
   await desk.fill({ email: 'anne@example.org' });
   await desk.confirm('Save');
-  const wrongLink = await invite('anne@example.org');
+  await room.api('PATCH', 'guests', { guests: [{ account: ann.number, invite: true }] });
+  const wrongLink = await invitationTo('anne@example.org');
+  await desk.page.reload();
 
   await desk.press('Ann');
   await desk.shows('dialog', room.texts.emails.fromDesk);
   await desk.inspect('guest-email');
   await desk.fill({ email: 'ann@example.org' });
   await desk.press('Save');
-  await desk.shows('dialog:last-of-type', 'ann@example.org replaces anne@example.org');
+  await desk.shows('dialog:last-of-type', 'ann@example.org replaces anne@example.org',
+    room.texts.emails.sendsInvitation);
   await desk.confirm(room.texts.emails.correct);
   await room.expectGuests('email', ['ann@example.org']);
   await assert.rejects(Account.join(room.server, wrongLink), /410/);
 
-  const guest = await room.visit('', null, await invite('ann@example.org'));
+  const guest = await room.visit('', null, await invitationTo('ann@example.org'));
   await guest.part('form .button-primary').click();
   await eventually(async () => assert.ok(
     (await guest.page.evaluate(async () => (await fetch('api/me')).json())).account));

@@ -198,6 +198,8 @@ scenario('a lot shows each correction, and its bidder gets a notice', async (das
   await expectText(dashboard.standing, 'The house has voided your bid.');
   await expectText(dashboard.notices, /^Corrected: Tea pott\s+The house has voided your bid\./);
   await expectText(dashboard.bids.first(), /^Voided by the house: bid of Ann #\d+/);
+  await expectText(dashboard.bids.locator('.bid-amount'),
+    /^New price\s+\$10\.00\s+Bid voided\s+\$500\.00$/);
   await correct('amend', 'item_problem', { name: 'Teapot' });
   await correct('award', 'paper_bid', { bidder: guest, price: 50 });
   await expectText(dashboard.standing, 'You won: pay $50 at the desk.');

@@ -81,7 +81,7 @@ scenario('the template can be imported, and other files give a message', async (
     form.getByRole('button', { name: 'Download a template' }));
   for (const [file, message] of [
     [sheet('PK\x03\x04', 'lots.xlsx'), /^This file cannot be read\. Save it as \.xlsx/],
-    [sheet('Lamp,5'), /^No column is known to have Title\./],
+    [sheet('Lamp,5'), /^The column for Title was not found\./],
     [sheet([0xd0, 0xcf, 0x11, 0xe0], 'lots.xls'), /^This file cannot be read/],
     [sheet('Title,Price\n'), 'There is nothing below the names of the columns.'],
     [sheet(hugeWorkbook(1_000), 'lots.xlsx'), /^This workbook is too large/],
@@ -115,7 +115,7 @@ scenario('the seller assigns columns, and answers a question before any lot is s
     const sell = form.getByRole('button', { name: 'Sell 1 lot' });
     await dashboard.go('#/sell/import');
     await choose(dashboard, sheet('Thing,Start price,Opening bid\nSextant,30,45'));
-    await expectText(form.getByRole('alert'), /^No column is known to have Title\./);
+    await expectText(form.getByRole('alert'), /^The column for Title was not found\./);
     await form.getByLabel('Thing').selectOption('Title');
     await expectText(lines(dashboard), /Sextant\s+\$30\.00/);
     await expectCount(sell, 0);

@@ -171,7 +171,7 @@ scenario('a rehearsal leaves no debt, and the sale gets the same catalogue', asy
   await eventually(async () => (
     assert.equal(await createForm.getByLabel('Lot number').inputValue(), '3')));
   await createForm.getByLabel('Reserve').fill('30');
-  await createForm.getByLabel('Seller’s name or number').fill(String(operator.number));
+  await createForm.getByLabel('Consignor’s name or number').fill(String(operator.number));
   await press(createForm, 'Save');
   await expectText(page.locator('h2:visible'), 'Vase');
   await dashboard.go('#/operators');

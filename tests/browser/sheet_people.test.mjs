@@ -193,18 +193,35 @@ test('a cancelled line takes nothing from a guest who is coming', async () => {
 
 test('the cells show what a column with an unknown header holds', async () => {
   await expectContacts('Name,Kontakt,Seated at\nIda Voss,i@example.org,Table 4',
-    'Ida Voss|i@example.org|Table 4');
+    'Ida Voss|i@example.org|4');
   await expectContacts('Email,Name,Your name,Your email\nanonymous,,Ida Voss,i@example.org',
     'Ida Voss|i@example.org');
   for (const [text, field] of [
     ['Kto,Email\nIda Voss,i@example.org', 'name'], ['First name,Kto\nIda,Voss', 'last_name'],
     ['Name,Kto\nIda Voss,4 Elm Road', 'address'], ['Name,Kto\nIda Voss,3\nLiv Berg,3', 'table'],
+    ['Name,Kto\nIda Voss,101\nLiv Berg,102\nTom Lee,250', 'paddle'],
     ['Name,Street,Kto\nIda Voss,Polna 4,00-950', 'postcode'],
     ['Name,Street,Zip,Kto\nIda Voss,Polna 4,00-950,Radom', 'city'],
     ['Name,Street,Kto,City\nIda Voss,Polna,4,Radom', 'house_number'],
   ]) assert.deepEqual(asked(await guestsOfSaleIn(text)), [`Kto ${field}`, 'Kto null'], text);
   assert.deepEqual(asked(await guestsIn('Name,Spouse email\nIda Voss,t@example.org')),
     ['Spouse email email', 'Spouse email null']);
+});
+
+test('a table loses the word that pages and mails put before it', async () => {
+  for (const [cell, table] of [
+    ['Table 1', '1'], ['Tisch Nr. 12', '12'], ['mesa 3', '3'], ['Tavolo n° 4', '4'],
+    ['Tafel 5a', '5a'], ['Table B', 'B'], ['Table of honour', 'Table of honour'],
+  ]) await expectContacts(`Name;Table\nIda;${cell}`, `Ida|${table}`);
+});
+
+test('a bidder card is a paddle', async () => {
+  await expectGuests('Name;Bidder card\nIda;101\nLiv;250', ['101 Ida', '250 Liv']);
+});
+
+test('the question about a limit has the currency of the sale', async () => {
+  const { question } = await guestsOfSaleIn('Name;Limit\nIda;2.000');
+  assert.equal(question.words, '2.000: Did you mean €2,000.00 or €2.00?');
 });
 
 test('a table is no paddle, in any language', async () => {

@@ -36,8 +36,8 @@ export const guestsIn = (sheet, options) => (
   planOf(new GuestImport(MODEL, { read: () => null }), sheet, { accounts: [], ...options }));
 
 export const guestsOfSaleIn = (sheet, options) => planOf(
-  new GuestImport(MODEL, { read: () => null }, () => {}, () => ({ id: '1' })), sheet,
-  { accounts: [], ...options });
+  new GuestImport(MODEL, { read: () => null }, () => {}, () => ({ id: '1', currency: 'EUR' })),
+  sheet, { accounts: [], ...options });
 
 export const bidsIn = (sheet, options) => (
   planOf(new ResultImport(MODEL, () => '1'), sheet, { accounts: GUESTS, ...options }));

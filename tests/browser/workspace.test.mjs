@@ -157,9 +157,16 @@ test('the timed lots end alone, and an offer is open work until it is answered',
   await room.api('PATCH', `sales/${room.sale.id}`, { closes_at: Date.now() / 1_000 + 2_400 });
   const otto = await room.visit('Otto', 'operator', pathOf(room));
   const { page, dialog } = otto;
+  await page.route('**/api/accounts?numbers=*', async (route) => {
+    await dialog.waitFor(); // the names arrive when the question is open
+    await route.continue();
+  });
+  await page.reload();
   await expectText(page.locator('.sale-facts'), /^Open\s+Timed lots end from .*, in \d+ minutes$/);
   await otto.chooseMore('End the timed lots');
   await expectText(dialog, /3 timed lots end now.*Quilt.*Chess set/s);
+  await expectText(dialog, /Lamp\. Bob Stone/);
+  await page.unrouteAll({ behavior: 'wait' });
   await press(dialog, 'End the timed lots');
   await expectText(page.locator('.sale-facts'), 'Open');
   const { sale } = await room.api('GET', `sales/${room.sale.id}`);

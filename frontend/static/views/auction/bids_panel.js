@@ -9,6 +9,7 @@ import { VirtualList } from '../../parts/virtual_list.js';
 import { displayName } from '../../state/account_names.js';
 import { countedBids, isOpen } from '../../state/auction.js';
 import { isSealed } from '../../state/rules.js';
+import { voidedBids } from '../../state/voided_bids.js';
 import { texts } from '../../texts/texts.js';
 import { countOfBids } from './auction_facts.js';
 import { PriceChart } from './price_chart.js';
@@ -61,9 +62,10 @@ export class BidsPanel {
     const { bids } = this.#list;
     const { currency, corrections, live, sale_id: saleId } = this.#auction;
     // In the list of bids a correction looks like a retraction.
-    const voided = new Set(corrections.map(({ bid_number: number }) => bids[number]));
+    const voidings = new Set(corrections.map(({ bid_number: number }) => bids[number]));
     // Only the house takes bids on a live lot back.
-    for (const bid of live ? bids : []) if (bid.retracted_by !== '') voided.add(bid);
+    for (const bid of live ? bids : []) if (bid.retracted_by !== '') voidings.add(bid);
+    const voided = voidedBids(bids, corrections);
     const isFolded = ({ automatic }, i) => automatic && i < bids.length - 1;
     const count = bids.filter(isFolded).length;
     this.#fold.hidden = count === 0;
@@ -71,7 +73,9 @@ export class BidsPanel {
       ? texts.lot.hideAutomatic : texts.lot.showAutomatic({ count }));
     this.#rows.root.hidden = bids.length === 0;
     this.#rows.draw(bids.filter((bid, i) => this.#showsAutomatic || !isFolded(bid, i))
-      .map((bid) => ({ ...bid, currency, saleId, isVoided: voided.has(bid) })).reverse());
+      .map((bid) => ({
+        ...bid, currency, saleId, isVoiding: voidings.has(bid), isVoided: voided.has(bid),
+      })).reverse());
   }
 
   tick() {
@@ -87,13 +91,19 @@ function bidRow(bid) {
   return element('li', {},
     element('span', { className: 'bid-bidder data' }, ...bidderCell(bid)),
     timeElement(bid.timestamp),
-    element('span', { className: 'bid-amount',
-      textContent: formatMoney(bid.amount, bid.currency) }));
+    element('span', { className: 'bid-amount' }, ...amountCell(bid)));
 }
 
-function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoided, saleId }) {
+function amountCell({ amount, currency, retracted_by: retractedBy, isVoided }) {
+  const money = formatMoney(amount, currency);
+  const mark = (textContent) => element('span', { className: 'bid-mark', textContent });
+  if (isVoided) return [mark(texts.lot.bidVoided), element('s', {}, money)];
+  return retractedBy === '' ? [money] : [mark(texts.lot.newPrice), money];
+}
+
+function bidderCell({ bidder, automatic, retracted_by: retractedBy, isVoiding, saleId }) {
   const nameOf = (one) => shortened(displayName(one, saleId), TEXT_SHOWN);
-  if (isVoided) return [texts.lot.voided({ bidder: nameOf(retractedBy) })];
+  if (isVoiding) return [texts.lot.voided({ bidder: nameOf(retractedBy) })];
   if (retractedBy !== '') {
     return [bidder === '' ? texts.lot.retractedAll({ bidder: nameOf(retractedBy) })
       : texts.lot.retracted({ bidder: nameOf(retractedBy), leader: nameOf(bidder) })];

@@ -3,6 +3,7 @@
 import { formatMoney, formatWhole } from '../../format/locale.js';
 import { shortened } from '../../format/text.js';
 import { LOTS_IN_QUESTION, TEXT_SHOWN } from '../../limits.js';
+import { nameParagraph } from '../../parts/name_paragraph.js';
 import { displayName } from '../../state/account_names.js';
 import { hasBids, isOpen, isSold, lotNumberOf } from '../../state/auction.js';
 import { texts } from '../../texts/staff_texts.js';
@@ -36,7 +37,7 @@ export function lotWords(lot) {
  */
 export function lotLines(lots) {
   const lines = [...lots].sort((a, b) => Number(hasBids(b)) - Number(hasBids(a)))
-    .slice(0, LOTS_IN_QUESTION).map(lotWords);
+    .slice(0, LOTS_IN_QUESTION).map((lot) => nameParagraph(() => lotWords(lot)));
   const more = lots.length - lines.length;
   return more === 0 ? lines : [...lines, texts.desk.moreLots({ count: formatWhole(more) })];
 }

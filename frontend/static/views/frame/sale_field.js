@@ -125,9 +125,17 @@ export function lotsOf({ store, backlog }, saleId) {
 /**
  * A limit is stored without a currency. It is shown in that of the sale in which guests bid next.
  * @param {Model} model
+ * @returns {string | null}
+ */
+export function limitCurrency({ sales, house }) {
+  const sale = defaultSale(sales.all, [...RUNNING, 'PREVIEW']);
+  return sale?.currency ?? house.currency ?? sales.current?.currency ?? null;
+}
+
+/**
+ * @param {Model} model
  * @param {number} limit
  */
-export function limitWords({ sales, house }, limit) {
-  const sale = defaultSale(sales.all, [...RUNNING, 'PREVIEW']);
-  return formatMoney(limit, sale?.currency ?? house.currency ?? sales.current?.currency ?? null);
+export function limitWords(model, limit) {
+  return formatMoney(limit, limitCurrency(model));
 }

@@ -58,6 +58,11 @@ export class EmailFields {
     return this.#changed.length > 0;
   }
 
+  /** @returns {boolean} whether saving replaces an address, which ends the guest's links */
+  get isCorrected() {
+    return this.#changed.some(({ saved }) => saved !== '');
+  }
+
   /** @returns {boolean} false after showing a problem */
   check() {
     return this.#changed.map(({ field }) => field.showProblem(emailProblem(field.control)))
@@ -66,12 +71,14 @@ export class EmailFields {
 
   /**
    * Asks before a correction, because it signs the guest out.
+   * @param {string} wayBack says how she can sign in again
    * @returns {Promise<boolean>}
    */
-  async confirm() {
+  async confirm(wayBack = texts.emails.inviteAgain) {
     const corrections = this.#changed.filter(({ saved }) => saved !== '');
     const paragraphs = [...corrections.map(({ field, saved }) => (
-      texts.emails.replaces({ wrong: saved, right: field.value.trim() }))), texts.emails.ends];
+      texts.emails.replaces({ wrong: saved, right: field.value.trim() }))),
+    texts.emails.ends, wayBack];
     return corrections.length === 0 || confirm({
       title: texts.emails.question, action: texts.emails.correct, danger: true,
       body: element('div', {}, ...paragraphs.map(
@@ -158,7 +165,8 @@ export async function askToCorrectEmail(identity, number) {
   const fields = new EmailFields(identity, guest);
   const wasChanged = await askAndSend({
     title: guest.name || `#${guest.number}`, action: texts.emails.correct,
-    content: [fields.root, ...guest.email_from_desk ? [texts.emails.ends] : []],
+    content: [fields.root,
+      ...guest.email_from_desk ? [texts.emails.ends, texts.emails.inviteAgain] : []],
     read: () => (fields.check() ? { isChanged: fields.isChanged } : null),
     send: async ({ isChanged }, onRetry) => {
       await fields.save(guest.number, onRetry);

@@ -94,7 +94,8 @@ export function askForGuest(model, sale, guest, checksIn) {
       };
     },
     send: async (entries, onRetry) => {
-      if (!await email.confirm()) return null;
+      const wayBack = saver.renewsInvitation ? texts.emails.sendsInvitation : undefined;
+      if (!await email.confirm(wayBack)) return null;
       const saved = await saver.save(entries, listedPaddle, onRetry);
       if (saved !== null && proposesLimit() && entries.limit !== 0) {
         await limit.keep(entries.limit, onRetry);
@@ -137,6 +138,7 @@ class Saver {
   /** @type {Api.Cards['accounts'][number] | undefined} */
   #card;
   #isNew = false;
+  #owesInvitation = false;
   /** @type {Guest | null} the entry of an account that existed before */
   #before;
   /** @type {{table: string, isHere: boolean}} as the dialog began, or was last saved */
@@ -153,6 +155,11 @@ class Saver {
     this.#guest = guest && { ...guest };
     this.#before = guest;
     this.#saved = { table: guest?.table ?? '', isHere: guest?.checked_in ?? false };
+  }
+
+  /** A correction of the address ends the invitation's link. A rehearsal sends no mails. */
+  get renewsInvitation() {
+    return Boolean(this.#before?.invited) && !this.#sale.rehearsal && this.#sale.state !== 'CLOSED';
   }
 
   /**
@@ -183,7 +190,12 @@ class Saver {
     this.#saved = { table, isHere };
     if (setsLimit) this.#before &&= { ...this.#before, limit };
     if (paddle !== '') setPaddle(this.#sale.id, guest.number, paddle);
+    this.#owesInvitation ||= this.renewsInvitation && this.#email.isCorrected;
     await this.#email.save(guest.number, onRetry);
+    if (this.#owesInvitation) {
+      await changeGuests(this.#sale.id, [{ account: guest.number, invite: true }], onRetry);
+      this.#owesInvitation = false;
+    }
     const shown = paddle || (this.#sale.has_paddles ? null : this.#card?.paddle ?? null);
     return { name, card: this.#card && { ...this.#card, name, limit, paddle: shown } };
   }

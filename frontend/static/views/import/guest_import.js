@@ -3,16 +3,18 @@
 
 import { changeGuests, readPeopleOf } from '../../connection/guests.js';
 import { write } from '../../connection/writes.js';
-import { formatWhole } from '../../format/locale.js';
+import { formatMoney, formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import { TABLE_BYTES } from '../../limits.js';
 import { paddleKey } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
-import { limitWords } from '../frame/sale_field.js';
+import { limitCurrency } from '../frame/sale_field.js';
 import { nameOf, SheetReader } from '../sheets/cell_reader.js';
 import { People, plainPerson } from '../sheets/people.js';
 import { either } from '../sheets/doubts.js';
-import { GUEST_COLUMNS, refineGuestColumns, TABLE_COLUMN } from '../reading/guest_columns.js';
+import {
+  bareTable, GUEST_COLUMNS, refineGuestColumns, TABLE_COLUMN,
+} from '../reading/guest_columns.js';
 import { readGuests } from '../reading/guest_lines.js';
 import { skippedRow } from '../reading/other_lines.js';
 import { patiently } from '../sheets/server_lots.js';
@@ -87,6 +89,8 @@ export class GuestImport {
     return either(number, 'number');
   }
 
+  get #currency() { return this.#saleOf()?.currency ?? limitCurrency(this.#model); }
+
   async load() {
     const sale = this.#saleOf();
     delete this.fields.table;
@@ -102,7 +106,7 @@ export class GuestImport {
   plan = (grid, answers) => {
     const sheet = new SheetReader(grid, answers, ['limit']);
     const usualLimit = this.#limit.read();
-    const rows = readGuests(sheet, this.#people).map((line) => (line.skipped
+    const rows = readGuests(sheet, this.#people, this.#currency).map((line) => (line.skipped
       ? { ...skippedRow(line.cells, line.skipped), fields: {} } : this.#rowOf(line, usualLimit)));
     return { rows, question: sheet.question, isBlocked: usualLimit === undefined };
   };
@@ -120,14 +124,14 @@ export class GuestImport {
       || (this.#saleOf() !== null && account.role === 'bidder'
       && !account.has_sale_limit && (account.limit ?? Infinity) < (usualLimit ?? Infinity));
     const guest = needsLimit ? { limit: usualLimit, ...written } : written;
-    const table = 'table' in this.fields ? cells.optionalText('table') : undefined;
+    const table = 'table' in this.fields ? bareTable(cells.optionalText('table')) : undefined;
     if (table && bytesOf(table).length > TABLE_BYTES) cells.refuse('table', texts.selling.tooLong);
     if (table) guest.table = table;
     if (releases?.has_bid && guest.paddle) {
       warnings.push(texts.guests.hasBid({ name: releases.name ?? '', paddle: guest.paddle }));
     }
     const limitOf = (/** @type {number | null | undefined} */ limit) => (
-      typeof limit === 'number' ? limitWords(this.#model, limit) : '–');
+      typeof limit === 'number' ? formatMoney(limit, this.#currency) : '–');
     const { name, email, limit, paddle, address } = guest;
     /** @type {Guest} */
     const fields = account === undefined ? guest : {};
@@ -204,7 +208,7 @@ export class GuestImport {
       [texts.importing.withAddress, formatWhole(rows.filter(({ fields }) => fields.email).length)],
       [texts.importing.withPostalAddress, postal === 0 ? '' : formatWhole(postal)],
       [texts.account.limit,
-        listed(limits.sort((a, b) => b - a).map((limit) => limitWords(this.#model, limit)))],
+        listed(limits.sort((a, b) => b - a).map((limit) => formatMoney(limit, this.#currency)))],
     ];
   }
 

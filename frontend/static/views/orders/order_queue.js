@@ -80,6 +80,18 @@ export class OrderQueue {
     return oldest?.state === 'asked' ? oldest : undefined;
   }
 
+  /** The question, if the clerk has entered nothing after it. */
+  get newestQuestion() {
+    const { question } = this;
+    return question === this.entries.find(({ state }) => state !== 'undone') ? question : undefined;
+  }
+
+  /** The number of entries that may need the clerk before they count. */
+  get stalledCount() {
+    return this.entries.filter((entry) => (
+      isInDoubt(entry) || entry.state === 'held' || entry.state === 'unsent')).length;
+  }
+
   /**
    * Takes up the entries that this clerk has left unfinished in this browser.
    * @param {string} clerk like "#7"

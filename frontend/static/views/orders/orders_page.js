@@ -6,6 +6,7 @@ import { newIdempotencyKey } from '../../connection/writes.js';
 import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
+import { confirm } from '../../parts/confirmation.js';
 import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -99,8 +100,22 @@ export class OrdersPage {
   }
 
   close() {
+    const hash = saleHash(this.#sale.id, 'orders', { item: this.#itemId });
     this.#isOpen = false;
     this.draw();
+    if (this.#identity.isAtDesk && this.#queue.stalledCount > 0) this.#askToLeave(hash);
+  }
+
+  /**
+   * A change of the address cannot be prevented, so the page returns unless the clerk confirms.
+   * @param {string} hash of this page
+   */
+  async #askToLeave(hash) {
+    const leaves = await confirm({
+      title: texts.orders.leaveTitle, action: texts.orders.leave, danger: true,
+      body: element('p', {}, texts.orders.leaveWarning({ count: this.#queue.stalledCount })),
+    });
+    if (!leaves) location.hash = hash;
   }
 
   tick() {}
@@ -156,8 +171,10 @@ export class OrdersPage {
     const currency = this.#sale.sale?.currency;
     const current = this.#amount.peek({ currency });
     this.#levelButtons.show((this.#item?.levels ?? []).map((level) => {
-      const node = this.#action(formatMoneyBriefly(level, currency),
-        () => this.#setLevel(formatForField(level, currency)));
+      const node = this.#action(formatMoneyBriefly(level, currency), () => {
+        this.#answerByLevel(level);
+        this.#setLevel(formatForField(level, currency));
+      });
       node.setAttribute('aria-pressed', String(level === current));
       return keyed(level, node);
     }));
@@ -206,6 +223,17 @@ export class OrdersPage {
   }
 
   /**
+   * A clerk who types 250 and then sets that level has corrected herself. With other entries in
+   * between, 250 may have been a paddle, so the question stays.
+   * @param {number | undefined} level
+   */
+  #answerByLevel(level) {
+    const question = this.#queue.newestQuestion;
+    if (question?.levelId !== this.#levelId || level === undefined) return;
+    if (question.doubt?.level === level) this.#queue.answer(question, level);
+  }
+
+  /**
    * Returns false after showing a problem. The focus stays, so that the next paddle of a clerk who
    * does not look up cannot become the level.
    * @param {Api.Sale} sale
@@ -222,7 +250,10 @@ export class OrdersPage {
       this.#guest.control.setSelectionRange(0, this.#guest.value.length);
       return false;
     }
-    if (isSetting) this.#callLevel();
+    if (isSetting) {
+      this.#answerByLevel(amount);
+      this.#callLevel();
+    }
     if (isSetting || text === '') return true;
     const doubt = amount === undefined ? undefined
       : doubtAbout(text, { levels: item.levels, current: amount, currency: sale.currency });

@@ -25,6 +25,8 @@ const OTHER_NUMBER = anyWord('order|bestell\\w*|commande|pedido|ordine|attendee|
   'importe|importo|bedrag|\\w*total\\w*|paid|fees?|tax\\w*|discount|donations?|spende',
   'rating|score');
 const TABLE = /^(?:table|tisch|mesa|tavolo|tafel) \w{1,3}$/i;
+const WORD_FOR_TABLE =
+  /^(?:table|tisch|mesa|tavolo|tafel)(?: ?(?:(?:n[or°º]?\.?|#) ?)?(?=\d)| (?=[a-z]\d*$))/i;
 const ONE_NAME = /^\p{Lu}[\p{L}'’-]+(?: [\p{L}'’-]+){0,2}$/u;
 
 /** @type {Fields} */
@@ -53,6 +55,14 @@ export const TABLE_COLUMN = {
     + 'mesa n°, mesa asignada, tavolo, numero tavolo, numero del tavolo, n tavolo, n° tavolo, '
     + 'tavolo n, tafel, tafelnummer, tafel nr',
 };
+
+/**
+ * "4" for "Table 4", since pages and mails put their own word before it.
+ * @param {string} written
+ */
+export function bareTable(written) {
+  return written.replace(WORD_FOR_TABLE, '');
+}
 
 /**
  * Completes the guess from the headers, and returns the questions about it.

@@ -44,11 +44,12 @@ const HEADING = /^(?:table|tisch|mesa|tavolo|tafel) (?:\d+|\w)\b|:$|^[-=*#]|^\d+
 /**
  * @param {import('../sheets/cell_reader.js').SheetReader} sheet
  * @param {People} people
+ * @param {string | null} currency of the limits
  */
-export function readGuests(sheet, people) {
+export function readGuests(sheet, people, currency) {
   const postalAddressOf = postalReader(sheet.grid.columns);
   const all = sheet.grid.lines.map((line) => (
-    readLine(new CellReader(sheet, line), postalAddressOf)));
+    readLine(new CellReader(sheet, line), postalAddressOf, currency)));
   markAbsent(all, sheet.grid);
   const lines = all.filter(({ skipped }) => !skipped);
   const bare = lines.filter(({ cells }) => mayBeHeading(cells));
@@ -90,9 +91,10 @@ function markAbsent(all, { columns, lines }) {
 /**
  * @param {CellReader} cells
  * @param {ReturnType<typeof postalReader>} postalAddressOf
+ * @param {string | null} currency
  * @returns {GuestLine}
  */
-function readLine(cells, postalAddressOf) {
+function readLine(cells, postalAddressOf, currency) {
   /** @type {GuestLine['guest']} */
   const guest = { name: readName(cells) };
   const problem = guest.name === '' ? texts.importing.nameWanted : nameProblem(guest.name);
@@ -105,7 +107,9 @@ function readLine(cells, postalAddressOf) {
   const ofPaddle = paddleProblem(paddle);
   if (ofPaddle !== null) cells.refuse('paddle', ofPaddle);
   if (NO_LIMIT.test(cells.text('limit'))) guest.limit = null;
-  else if (cells.optionalText('limit')) guest.limit = cells.amount('limit', null, { zero: true });
+  else if (cells.optionalText('limit')) {
+    guest.limit = cells.amount('limit', currency, { zero: true });
+  }
   const address = postalAddressOf(cells);
   if (address !== '') guest.address = address;
 

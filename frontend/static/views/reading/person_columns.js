@@ -8,7 +8,7 @@ import { hasWordsOf } from '../sheets/people.js';
 export const PADDLE_NAMES = 'bidder number, bidder no, bidder id, bid no, bid number, paddle, '
   + 'paddle number, paddle no, paddle id, card, card number, guest number, guest no, bieternummer, '
   + 'bieter nr, karte, kartennummer, bieterkarte, kelle, paddel, paleta, paletta, biednummer, '
-  + 'numéro d’enchérisseur';
+  + 'numéro d’enchérisseur, bidder card, bidding card, bid card, bidder badge';
 
 /** @param {import('../../format/sheets/columns.js').Cell[]} values */
 export function areEmails(values) {
