@@ -282,6 +282,8 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
   await expectCount(dialog.getByRole('img'), 2);
   await finish(dashboard, 'Close');
 
+  const list = /\/invoices\?lines=0/;
+  await page.route(list, (route) => route.abort()); // this page does not learn of the other payment
   await withAnother(dashboard, async (other) => {
     await signIn(other, 'clerk', '#/operators/checkout');
     await find(other, bob.number);
@@ -292,10 +294,21 @@ scenario('of two clerks who take the same payment, one is refused', async (dashb
     await press(other.page, 'Take €50.00 in cash');
     await expectText(balance(other), 'To pay €81.00');
   });
-  // Also after the page has shown the other payment.
-  await expectText(balance(dashboard), 'To pay €81.00');
   await press(page, 'Take €50.00 in cash');
   await expectText(status(dashboard), /^Nothing was recorded: .* The balance is now €81\.00\.$/);
+  await page.unroute(list);
+
+  // A page that knows of a change shows only the new amount, and the next press does not pay it.
+  await operator.request('POST', `/api/sales/${sale.id}/invoices/${bob.number}/lines`,
+    { kind: 'charge', amount: 8.5, tax_percent: 0, text: 'Box' });
+  await expectText(balance(dashboard), 'To pay €89.50');
+  await expectText(shown(page.locator(PAY)), 'Continue with the changed bill');
+  await shown(page.locator(PAY)).press('Enter');
+  await expectText(status(dashboard), /^Nothing was recorded: .* The balance is now €89\.50\.$/);
+  await expectText(shown(page.locator(PAY)), 'Take €89.50 in cash');
+  await expectFocus(dashboard, 'party');
+  await chooseOnLine(page, 'Box', 'Remove');
+  await expectText(balance(dashboard), 'To pay €81.00');
   assert.deepEqual(await paymentsOf(bob), ['50 cash']);
   assert.equal((await invoiceOf(bob)).lines[0].collected_at, undefined);
 
@@ -328,7 +341,8 @@ scenario('a credit note, refund and payout leave a report without open balances'
     { kind: 'void_result', reason: 'item_problem' });
   await signIn(dashboard, 'operator', '#/operators/report');
   await expectText(shown(page.locator('.report-balance > p')),
-    'Open balances: 3. Invoices not issued yet: 2.');
+    '1 bill is not paid. 1 buyer has a credit. 1 consignor is not paid. '
+    + 'Invoices not issued yet: 2.');
   assert.match(await csv(), new RegExp(`,-41\\.33,{6}\r\n'=Bob Lee #${bob.number},91,{6}\r\n`));
   await expectUsable(dashboard, 'report');
 
@@ -337,6 +351,9 @@ scenario('a credit note, refund and payout leave a report without open balances'
   await finish(dashboard, 'Issue');
   await expectText(main(dashboard), /Documents issued: 2\./);
   await press(page, `Ann Lee #${ann.number}`);
+  await expectText(shown(page.locator(PAY)), 'Pay out €41.33 at the terminal');
+  assert.doesNotMatch(await main(dashboard).innerText(), /Documents issued/);
+  await chooseMethod(page, 'cash');
   await press(page, 'Pay out €41.33 in cash');
   await expectPrinted(dashboard,
     /Credit note 2 .* Total -€41\.33 .* Refunded .* Balance €0\.00 Key for [^:]+: [\da-f ]+$/);
@@ -411,7 +428,7 @@ scenario('a sale without fees has no word about them', async (dashboard) => {
   await expectText(dashboard.standing, /You lead/);
   await operator.request('POST', `/api/sales/${sale.id}/close`, {});
   await expectPlain('#/mine/purchases', /To pay · Fair\s+£5\s/);
-  await expectPlain(`#/operators/report?sale=${sale.id}`, /Open balances: 2/);
+  await expectPlain(`#/operators/report?sale=${sale.id}`, /1 bill is not paid\. 1 consignor is not paid\./);
   for (const [view, name, words] of [
     ['checkout', 'operator', 'Take'], ['consignors', 'Cora', 'Pay out'],
   ]) {

@@ -253,6 +253,10 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       await olga.fill({ amount });
       await olga.confirm('Save');
     }
+    await olga.shows('.parcels', '2 unpaid bills have their postage, but no invoice');
+    await olga.press('Issue all invoices');
+    await olga.confirm('Issue');
+    await olga.shows('.parcels', 'Documents issued: 2. 1 bill was left out');
     await olga.press('Collect', parcelOf('Cai'));
     await olga.confirm('Save');
     await guests.Ann.page.getByRole('button', { name: 'Pay €162.50 by card' }).waitFor();
@@ -269,6 +273,9 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
     await chooseMethod(olga.page, 'transfer');
     await olga.part(PAY).click();
     await eventually(async () => assert.equal((await bill('Bea')).paid, 64));
+    await olga.chooseMore('Refund');
+    assert.equal(await olga.dialog.getByLabel('Method').inputValue(), 'transfer');
+    await olga.confirm('Cancel');
     await room.api('POST', `invoices/${guests.Cai.number}/payments`, { amount: 96, method: 'cash' });
     await olga.go(staffPage('charges'));
     await olga.press('Charge €162.50 to 1 card');
@@ -278,6 +285,21 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
       const { delivery, gift_receipts: receipts } = await bill(name);
       assert.deepEqual([delivery.state, receipts], ['to_send', undefined], name);
     }
+  });
+
+  await t.test('a lot that leaves a paid parcel makes the desk check its postage', async () => {
+    const { Ann: ann } = guests;
+    const vase = (await bill('Ann')).delivery.lots[1].auction_id;
+    const correct = (fields) => operator.request('POST', `/api/auctions/${vase}/corrections`,
+      { reason: 'item_problem', ...fields });
+    await correct({ kind: 'void_result' });
+    await ann.shows('.purchases', 'The house owes you €36.00', 'your balance may change');
+    await ann.shows('[data-kind="lost"]', 'Result voided');
+    await olga.go(staffPage('parcels'));
+    await olga.press('Check the postage', parcelOf('Ann'));
+    await olga.shows('dialog', 'The lots to send have changed', 'The bill still has €6.50');
+    await olga.confirm('Cancel');
+    await correct({ kind: 'award', bidder: `#${ann.number}`, price: 30, force: true });
   });
 
   await t.test('the parcels are printed, sent and mailed, and the consignors paid', async () => {

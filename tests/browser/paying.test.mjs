@@ -42,7 +42,7 @@ test('the desk', async (t) => {
   await t.test('a card that cannot be charged leaves the method to the clerk', async () => {
     const methods = await openBill('Bob', 100);
     await desk.type('\n');
-    await desk.shows('.payment-form', 'Choose how the guest pays');
+    await desk.shows('.payment-form', 'Choose the method');
     assert.deepEqual(await methods(), []);
   });
 
@@ -50,7 +50,7 @@ test('the desk', async (t) => {
     const methods = await openBill('Eve', 500);
     await desk.press('Another amount');
     await desk.type('50.00\n');
-    await desk.shows('.payment-form', 'Choose how the guest pays');
+    await desk.shows('.payment-form', 'Choose the method');
     assert.deepEqual(await methods(), []);
   });
 

@@ -10,13 +10,14 @@ const STATUS_WORDS = {
   ENDED: texts.lot.ended, SOLD: texts.lot.sold, UNSOLD: texts.lot.unsold,
   CANCELLED: texts.lot.cancelled, PAUSED: texts.lot.paused,
 };
-export const STANDING_WORDS = {
+const STANDING_WORDS = {
   leading: texts.lot.leading, outbid: texts.lot.outbid, waiting: texts.lot.waiting,
   voided: texts.lot.bidVoided, won: texts.lot.won, lost: texts.lot.lost,
 };
 
-// A lead below the reserve wins nothing.
-export function standingWordOf(standing, { rules }) {
+// A lead below the reserve wins nothing, and nobody has lost a lot whose result was voided.
+export function standingWordOf(standing, { rules, isVoided }) {
+  if (standing === 'lost' && isVoided) return texts.corrections.voidResult;
   const isBelow = standing === 'leading' && rules?.reserve_met === false;
   return isBelow ? texts.lot.leadingBelow : STANDING_WORDS[standing] ?? '';
 }

@@ -11,6 +11,7 @@ import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
 import { askForAddress } from '../settlement/address_dialog.js';
 import { documentWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { isIncomplete } from '../settlement/delivery.js';
 import { giftReceiptsOf, receiptWords } from '../settlement/gift_receipt.js';
 import { printPapers, textBlock } from '../settlement/papers.js';
 
@@ -121,8 +122,9 @@ export function askForGiversName({ paper }) {
  * @param {string} saleId
  * @param {'invoices' | 'statements'} list
  * @param {string} title
+ * @param {() => Party[]} parties the newest state of the list
  */
-export async function askToIssueAll(saleId, list, title) {
+export async function askToIssueAll(saleId, list, title, parties) {
   const path = salePath(saleId);
   /** @type {{report: Api.Report}} */
   const { report } = await read(`${path}/report?limit=1`); // only its sums are needed
@@ -132,7 +134,11 @@ export async function askToIssueAll(saleId, list, title) {
     content: [...lacking(report), texts.checkout.issueHint],
     send: (_, onRetry) => changePaper('POST', `${path}/${list}/issue`, {}, onRetry),
   });
-  return answer === null ? '' : texts.checkout.issued({ documents: formatWhole(answer.issued) });
+  if (answer === null) return '';
+  const issued = texts.checkout.issued({ documents: formatWhole(answer.issued) });
+  const count = parties()
+    .filter((one) => 'delivery' in one && one.needs_issue && isIncomplete(one)).length;
+  return count === 0 ? issued : `${issued} ${texts.checkout.leftOut({ count })}`;
 }
 
 /**

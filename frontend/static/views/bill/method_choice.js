@@ -12,6 +12,22 @@ import { METHODS } from '../settlement/bill_tables.js';
 export const DESK_METHODS = { ...METHODS, card: texts.checkout.terminal };
 const SHOWN_AT_FIRST = 2;
 
+/**
+ * The method by which money goes back: the one by which most of it was paid. '' if it was paid only
+ * by card through a provider, since the desk then cannot return it in the same way.
+ * @param {Paper} paper
+ * @returns {Api.PaymentMethod | ''}
+ */
+export function methodOfReturn(paper) {
+  /** @type {Map<Api.PaymentMethod, number>} */
+  const sums = new Map();
+  for (const { method, amount, provider_id: provider } of paper.payouts ?? paper.payments) {
+    if (method !== 'card' || !provider) sums.set(method, (sums.get(method) ?? 0) + amount);
+  }
+  const [largest] = [...sums].filter(([, sum]) => sum > 0).sort((a, b) => b[1] - a[1]);
+  return largest?.[0] ?? (paper.paid > 0 ? '' : 'cash');
+}
+
 export class MethodChoice {
   #choices;
   #isChosen = false; // by the user
@@ -48,12 +64,14 @@ export class MethodChoice {
    * Keeps the method that the user has chosen. A guest with a saved card expects to pay with it, so
    * cash is never proposed for her.
    * @param {'none' | 'chargeable' | 'blocked'} card
+   * @param {Method} [proposed] instead of the first method
    */
-  offer(card) {
+  offer(card, proposed) {
     const offered = this.#choices.slice(card === 'chargeable' ? 0 : 1);
-    const chosen = offered.findIndex(({ radio }) => this.#isChosen && radio.checked);
-    if (chosen < 0) this.value = card === 'blocked' ? '' : offered[0].value;
-    this.#other.hidden = chosen >= SHOWN_AT_FIRST;
+    if (!this.#isChosen || !offered.some(({ radio }) => radio.checked)) {
+      this.value = proposed ?? (card === 'blocked' ? '' : offered[0].value);
+    }
+    this.#other.hidden = offered.findIndex(({ radio }) => radio.checked) >= SHOWN_AT_FIRST;
     const shown = this.#other.hidden ? offered : offered.slice(0, SHOWN_AT_FIRST);
     for (const choice of this.#choices) choice.label.hidden = !shown.includes(choice);
     setText(this.problem, '');

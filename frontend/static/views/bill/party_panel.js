@@ -1,8 +1,8 @@
 // One buyer or consignor at the desk: the bill, and beside it the form that settles it.
 //
-// A payment is sent with the ETag of the state from which its form was filled. A change by somebody
-// else updates the bill but not the form, so if two clerks take the same payment, the server
-// refuses the second.
+// A payment is sent with the ETag of the state from which its form was filled, so if two clerks
+// take the same payment, the server refuses the second. Once the page knows of a change by somebody
+// else, it updates the bill, and the form's next press only fills the form again.
 
 import { findGuests } from '../../connection/guests.js';
 import { readTagged, RequestError } from '../../connection/requests.js';
@@ -20,7 +20,7 @@ import { GuestWork, readGuestWork } from './guest_work.js';
 import { documentButtons, documentNotes } from './issuing.js';
 import { askToUndo } from './payment_dialogs.js';
 import { PaymentForm } from './payment_form.js';
-import { pay, settle } from './settling.js';
+import { pay, refuseOutdated, settle } from './settling.js';
 
 /** @typedef {Pick<PartyPanel<Paper>, 'change'>} Controls */
 /** @typedef {import('./payment_form.js').Way} Way */
@@ -67,6 +67,7 @@ export class PartyPanel {
   /** @type {State<Whole> | null} */
   shown = null;
   #isAsking = false;
+  #mayRepeat = false; // the last request may have been applied, and the form can send it again
   #reads = 0;
   #actions = 0; // that are under way
   #name = element('h3', { className: 'data' });
@@ -212,6 +213,7 @@ export class PartyPanel {
       // The form stays as it is, so that the request can be sent again, or with another day.
       keepsForm = error instanceof RequestError
         && (error.isTemporary || error.code === 'payment_day');
+      if (path === this.#path) this.#mayRepeat = error instanceof RequestError && error.isTemporary;
       throw error;
     } finally {
       if (path !== this.#path || !keepsForm) this.listener.changed();
@@ -248,6 +250,10 @@ export class PartyPanel {
   /** @param {boolean} isJoint */
   async #settle(isJoint) {
     const { state } = this.form;
+    if (state && this.form.isOutdated) {
+      this.change(() => refuseOutdated(this, state));
+      return;
+    }
     const entry = state && !this.#status.busy && !this.#isAsking && this.form.read(state.paper);
     if (!entry) return;
     this.#isAsking = true;
@@ -283,6 +289,9 @@ export class PartyPanel {
     if (fillsForm) {
       this.form.root.hidden = !this.kind.mayPay() || isBlank(paper);
       this.form.fill(this.shown);
+      this.#mayRepeat = false;
+    } else if (tag !== this.form.state?.tag && this.#actions === 0 && !this.#mayRepeat) {
+      this.form.markOutdated();
     }
     this.#draw(this.shown);
     return true;

@@ -14,7 +14,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
-import { DESK_METHODS } from './method_choice.js';
+import { DESK_METHODS, methodOfReturn } from './method_choice.js';
 import { ReducedLineFields } from './reduced_line.js';
 
 /**
@@ -81,7 +81,7 @@ export function askForRefund(paper, pay) {
   return askForAmount(paper, pay, texts.checkout.refund, [...reduces.nodes, ...hint], (amount) => {
     const reduction = reduces.read(amount);
     return reduction && { amount: -amount, ...reduction };
-  }, field);
+  }, methodOfReturn(paper), field);
 }
 
 /** @param {import('./party_panel.js').State<Invoice>} state */
@@ -126,7 +126,8 @@ export function askForDeposit(paper, pay) {
 
 /** @type {AskForPayment} */
 export function askToTakeBack(paper, pay) {
-  return askForAmount(paper, pay, texts.checkout.takeBack, [], (amount) => ({ amount: -amount }));
+  return askForAmount(paper, pay, texts.checkout.takeBack, [], (amount) => ({ amount: -amount }),
+    methodOfReturn(paper));
 }
 
 /** @type {AskForPayment} */
@@ -142,7 +143,11 @@ export function askToUndo(paper, pay) {
   const keepsDiscount = amount < 0 && paper.lines.some(({ kind }) => kind === 'discount');
   const roundUp = 'round_up_line' in paper
     ? paper.lines.find(({ id }) => id === paper.round_up_line) : undefined;
-  let undone = '';
+  const undone = texts.checkout.undone({
+    amount: moneyOf(Math.abs(amount), paper.currency), method: DESK_METHODS[method],
+    name: partyWords(paper),
+  });
+  let isRecorded = false;
   return askAndSend({
     title: `${texts.checkout.undo}?`, action: texts.desk.undo,
     content: [paymentWords(paper, { amount, method }), texts.checkout.undoHint,
@@ -152,8 +157,10 @@ export function askToUndo(paper, pay) {
     // The money comes first, so that a failure leaves no credit that the desk might pay out. A
     // second attempt repeats only the removal.
     send: async (_, onRetry) => {
-      undone ||= await pay(
-        { amount: -amount, method, credit: restoresCredit || undefined }, onRetry);
+      if (!isRecorded) {
+        await pay({ amount: -amount, method, credit: restoresCredit || undefined }, onRetry);
+      }
+      isRecorded = true;
       return roundUp ? `${undone} ${await removeRoundUp(paper, roundUp, onRetry)}` : undone;
     },
   });
@@ -208,16 +215,20 @@ export function paymentWords(paper, { amount, method }) {
  * @param {string} title
  * @param {(Node | string)[]} more
  * @param {(amount: number) => Omit<Payment, 'method'> | null} paymentOf null after a problem
+ * @param {Api.PaymentMethod | ''} proposed '': the user must choose
  */
-function askForAmount(paper, pay, title, more, paymentOf,
+function askForAmount(paper, pay, title, more, paymentOf, proposed = 'cash',
   amount = new AmountField(texts.invoice.amount, { name: 'amount' })) {
   const method = new Field(texts.checkout.method, select('method', DESK_METHODS));
+  if (proposed === '') method.control.prepend(new Option('', '', true, true));
+  else method.control.value = proposed;
   return askAndSend({
     title, action: texts.checkout.record,
     content: [partyWords(paper), amount.root, method.root, ...more],
     read: () => {
       const given = amount.read({ currency: paper.currency });
-      return given === undefined ? null : paymentOf(given);
+      const hasMethod = method.showProblem(method.value ? null : texts.checkout.methodWanted);
+      return given === undefined || !hasMethod ? null : paymentOf(given);
     },
     send: (payment, onRetry) => pay({ ...payment, method: method.control.value }, onRetry),
   });

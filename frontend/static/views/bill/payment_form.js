@@ -6,7 +6,7 @@ import { button, textInput } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
-import { MethodChoice } from './method_choice.js';
+import { MethodChoice, methodOfReturn } from './method_choice.js';
 import { actionWords } from './payment_dialogs.js';
 
 /** @typedef {{method: import('./method_choice.js').Method, received_on?: string}} Way */
@@ -18,6 +18,8 @@ export class PaymentForm {
   #method;
   /** @type {import('./party_panel.js').State<Whole> | null} from which the form was filled */
   state = null;
+  /** The bill has changed since the form was filled. */
+  isOutdated = false;
   amount = new AmountField(texts.invoice.amount, { name: 'amount' });
   received = new Field(texts.checkout.receivedOn, textInput('received_on', { type: 'date' }),
     texts.checkout.receivedHint);
@@ -59,7 +61,7 @@ export class PaymentForm {
     event.preventDefault();
     if (repeat) return; // the Enter that opened the bill may still be held down
     const pressed = target instanceof HTMLButtonElement ? target : this.submit;
-    if (pressed !== this.submit || this.#method.value !== 'saved_card') return pressed.click();
+    if (pressed !== this.submit || this.#way.method !== 'saved_card') return pressed.click();
     // Clerks settle bills with Enter, and pressing it once too often must not charge a card.
     setText(this.#method.problem, texts.charging.notByEnter);
     this.submit.focus();
@@ -77,11 +79,24 @@ export class PaymentForm {
     const { paper } = state;
     if (this.amount.root.contains(document.activeElement)) this.submit.focus();
     this.state = state;
+    this.isOutdated = false;
     this.amount.root.hidden = true;
     this.#method.root.hidden = paper.balance === 0;
     const card = this.#kind.charge?.(paper) ? 'chargeable' : 'blocked';
-    this.#method.offer('saved_card' in paper && paper.balance > 0 ? card : 'none');
+    this.#method.offer('saved_card' in paper && paper.balance > 0 ? card : 'none',
+      paper.balance < 0 ? methodOfReturn(paper) : undefined);
     this.draw();
+  }
+
+  /** Until the next fill(), the form has only its button, which names no amount. */
+  markOutdated() {
+    if (this.root.contains(document.activeElement)) this.submit.focus();
+    this.isOutdated = true;
+    const parts = [this.#method.root, this.amount.root, this.received.root, this.#another,
+      this.#joint];
+    for (const part of parts) part.hidden = true;
+    for (const line of [this.#method.problem, this.#note]) setText(line, '');
+    setText(this.submit, texts.checkout.continueChanged);
   }
 
   /** @returns {Way} */
@@ -92,7 +107,7 @@ export class PaymentForm {
   }
 
   draw() {
-    if (this.state === null) return;
+    if (this.state === null || this.isOutdated) return;
     const { paper, paper: { balance, currency }, isExtended } = this.state;
     const { method } = this.#way;
     const charge = method === 'saved_card' ? this.#kind.charge?.(paper) : null;

@@ -147,8 +147,19 @@ async function finish(panel, paths, entry, words, onRetry) {
  * @param {unknown} error
  * @returns {Promise<never>}
  */
-async function explain(panel, { path, paper }, error) {
+async function explain(panel, state, error) {
   if (!isOutdated(error)) throw error;
+  return refuseOutdated(panel, state);
+}
+
+/**
+ * Fills the form from the present state, and throws an error that says that nothing was recorded.
+ * @template {Paper} Whole
+ * @param {import('./party_panel.js').PartyPanel<Whole>} panel
+ * @param {import('./party_panel.js').State<Whole>} state that the user has seen
+ * @returns {Promise<never>}
+ */
+export async function refuseOutdated(panel, { path, paper }) {
   await panel.readAgain(true);
   panel.listener.finished(); // a second Enter must not pay the new balance
   const { balance } = panel.shown?.path === path ? panel.shown.paper : paper;

@@ -226,6 +226,7 @@ export class PartyPage {
     this.#opened += 1;
     const opened = this.#opened;
     this.panel.close();
+    if (!this.status.busy) this.status.show('');
     this.#search.clear();
     const typed = this.#search.value;
     try {
@@ -257,7 +258,8 @@ export class PartyPage {
   async #issueAll() {
     if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
     const { list, issueAll } = this.#kind;
-    const ask = () => askToIssueAll(this.#frame.sale?.id ?? '', list, issueAll);
+    const ask = () => askToIssueAll(this.#frame.sale?.id ?? '', list, issueAll,
+      () => this.#parties ?? []);
     this.status.follow(() => this.panel.act(ask), (words) => words);
   }
 

@@ -187,10 +187,21 @@ function soldLotsOf({ lots = [] }) {
   ])];
 }
 
-/** @param {Report} report */
-function summaryOf({ open_balances: { length }, unissued }) {
-  const open = length === 0 ? texts.checkout.noneOpen
-    : texts.checkout.someOpen({ count: formatWhole(length) });
+/**
+ * Counts the open balances in the words of the open work, which the page shows below it.
+ * @param {Report} report
+ */
+function summaryOf({ open_balances: balances, unissued }) {
+  /** @type {[role: string, sign: number, words: (values: {count: number}) => string][]} */
+  const kinds = [
+    ['buyer', 1, texts.work.unpaid], ['buyer', -1, texts.work.credits],
+    ['consignor', 1, texts.work.unpaidConsignors],
+    ['consignor', -1, texts.checkout.overpaidConsignors],
+  ];
+  const open = kinds.flatMap(([role, sign, words]) => {
+    const count = balances.filter(({ as, balance }) => as === role && balance * sign > 0).length;
+    return count === 0 ? [] : [`${words({ count })}.`];
+  }).join(' ') || texts.checkout.noneOpen;
   return unissued === 0 ? open
     : `${open} ${texts.checkout.unissued({ count: formatWhole(unissued) })}`;
 }

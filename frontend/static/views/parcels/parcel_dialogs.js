@@ -39,9 +39,13 @@ export function askForPostage({ invoice, path, tag }, usualRate) {
   const proposed = delivery?.tax_percent || usualRate;
   const rate = new PercentField(texts.checkout.lineRate, 'tax_percent');
   rate.show(proposed ?? 0);
+  const isCheck = postage !== null && delivery?.state === 'needs_postage';
   return askAndSend({
-    title: texts.parcels.setPostage, action: texts.account.save,
-    content: [...parcelOf(invoice), amount.root, ...proposed === null ? [] : [rate.root]],
+    title: isCheck ? texts.parcels.checkPostage : texts.parcels.setPostage,
+    action: texts.account.save,
+    content: [...parcelOf(invoice),
+      ...isCheck ? [texts.parcels.whyCheck({ amount: moneyOf(postage, currency) })] : [],
+      amount.root, ...proposed === null ? [] : [rate.root]],
     read: () => {
       const [given, percent] = [amount.read({ currency, zero: true }), rate.read()];
       return given === undefined || percent === undefined ? null

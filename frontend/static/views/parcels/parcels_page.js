@@ -7,10 +7,12 @@ import { paperPath, salePath } from '../../connection/writes.js';
 import { INVOICES_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
-import { showError, showStatus, statusLine } from '../../parts/form_status.js';
+import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
+import { askToIssueAll } from '../bill/issuing.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
+import { offerRestorePage } from '../frame/restore_notice.js';
 import { lineWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { choiceButtons, sentWords } from '../settlement/delivery.js';
 import { clearPapers, printPapers, saleWords, textBlock } from '../settlement/papers.js';
@@ -31,6 +33,11 @@ export class ParcelsPage {
   #buyers = null;
   #isAsking = false;
   #status = statusLine();
+  #notInvoiced = element('p', { className: 'note', hidden: true });
+  #issue = Object.assign(button(texts.checkout.issueAll, () => this.#issueAll()), { hidden: true });
+  #invoicing = element('div', { className: 'parcels-invoicing' },
+    this.#notInvoiced, this.#issue, statusLine());
+  #issued = new FormStatus(this.#invoicing);
   #empty = element('p', { className: 'empty', hidden: true, textContent: texts.parcels.none });
   #table = new Table(texts.parcels.title, [
     { name: texts.checkout.buyer, isHeader: true }, { name: texts.operators.lots },
@@ -40,7 +47,7 @@ export class ParcelsPage {
 
   actions = button('', () => this.#print());
   root = element('div', { className: 'view sheet parcels' },
-    this.#status, this.#empty, this.#table.root);
+    this.#status, this.#invoicing, this.#empty, this.#table.root);
 
   /** @param {Model} model */
   constructor(model) {
@@ -94,6 +101,18 @@ export class ParcelsPage {
     this.#empty.hidden = buyers?.length !== 0;
     this.#table.root.hidden = !buyers?.length;
     this.#table.show((buyers ?? []).map((buyer) => this.#rowOf(buyer)));
+    const untold = (buyers ?? []).filter(({ delivery, balance, needs_issue: isChanged }) => (
+      delivery.state === 'to_send' && balance > 0 && isChanged)).length;
+    setText(this.#notInvoiced, texts.parcels.notInvoiced({ count: untold }));
+    for (const part of [this.#notInvoiced, this.#issue]) part.hidden = untold === 0;
+    if (buyers === null) this.#issued.show('');
+  }
+
+  async #issueAll() {
+    if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
+    await this.#issued.follow(() => askToIssueAll(this.#sale.id ?? '', 'invoices',
+      texts.checkout.issueAll, () => this.#buyers ?? []), (words) => words);
+    this.#afterDialog();
   }
 
   /** The buyers whose parcel is paid, and can go to the post. */
@@ -171,6 +190,7 @@ export class ParcelsPage {
   async #ask(path, ask) {
     if (this.#isAsking) return;
     this.#isAsking = true;
+    this.#issued.show('');
     try {
       /** @type {{answer: Api.OneInvoice, tag: string | null}} */
       const { answer: { invoice }, tag } = await readTagged(path);

@@ -12,7 +12,7 @@ import { OWN_BIDS_SHOWN, TEXT_SHOWN } from '../../limits.js';
 import { element, setData, setText, timeElement } from '../../parts/element.js';
 import { hashOf } from '../../parts/router.js';
 import { saveFile } from '../../parts/save_file.js';
-import { STANDING_WORDS } from '../../parts/standing.js';
+import { standingWordOf } from '../../parts/standing.js';
 import { displayName } from '../../state/account_names.js';
 import { isOpen, parseEventId } from '../../state/auction.js';
 import { receiptFile, receipts } from '../../state/receipts.js';
@@ -168,10 +168,12 @@ export class BidReceipts {
     if (auction === undefined) {
       return { auctionName: name || texts.lot.number({ id }), standing: null };
     }
+    const standing = this.#model.standings.of(auction);
     return {
       auctionName: auction.name,
       currency: auction.currency ?? currency,
-      standing: this.#model.standings.of(auction),
+      standing,
+      standingWord: standingWordOf(standing, auction),
       hasProof: !(isOpen(auction) && isSealed(auction)),
     };
   }
@@ -194,7 +196,7 @@ function rowOf(entry, save) {
   const words = wordsOf(entry);
   const name = shortened(auctionName, TEXT_SHOWN);
   const badge = element('span', {
-    className: 'badge badge-standing', textContent: STANDING_WORDS[standing] ?? '',
+    className: 'badge badge-standing', textContent: entry.standingWord ?? '',
     hidden: standing === null,
   });
   setData(badge, 'standing', standing ?? '');

@@ -35,12 +35,13 @@ export function ownDelivery(invoice, onChange) {
       : [texts.delivery.goesTo, name, address].filter(Boolean).join('\n');
   const buttons = choiceButtons(invoice, true, onChange,
     state === 'unchosen' ? 'button button-primary' : 'link-button');
+  const waits = invoice.balance > 0 ? texts.delivery.waits : texts.delivery.mayChange;
   return [
     ...parcels.flatMap((parcel) => textBlock(
       [sentWords(parcel), ...parcel.lots.map(lineWords)].join('\n'))),
     ...lots.length === 0 ? [] : [element('div', { className: 'own-delivery' },
       ...textBlock(words), element('div', { className: 'bill-actions' }, ...buttons))],
-    ...textBlock(state === 'needs_postage' ? texts.delivery.waits : ''),
+    ...textBlock(state === 'needs_postage' ? waits : ''),
   ];
 }
 
