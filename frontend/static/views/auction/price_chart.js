@@ -148,7 +148,7 @@ export class PriceChart {
     const at = Math.min(this.#chosen ?? last, last);
     const point = this.#points[at];
     const price = formatMoney(point.price, this.#currency);
-    const words = at === 0 ? texts.lot.chartStart({ price })
+    const words = at === 0 || point.bidder === '' ? texts.lot.chartStart({ price })
       : texts.lot.chartBid({ number: formatWhole(at), count: formatWhole(last), price,
         bidder: shortened(displayName(point.bidder, this.#saleId), BIDDER_SHOWN),
         time: formatTime(point.time) });
