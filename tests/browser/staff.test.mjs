@@ -157,19 +157,6 @@ scenario('a sign-in mail has the language of the page', async (dashboard) => {
 
 // ---- The house -------------------------------------------------------------------
 
-async function expectEndInZoneOfSale() {
-  const { sale } = await operator.request('POST', '/api/sales', {
-    name: 'Winter', currency: 'USD', time_zone: 'America/Chicago',
-    closes_at: Date.UTC(new Date().getFullYear() + 1, 0, 4, 2) / 1_000,
-  });
-  const { id } = await operator.createAuction({ name: 'Sled', starting_bid: 5, sale_id: sale.id });
-  await operator.request('POST', `/api/sales/${sale.id}/open`, {});
-  await (await signUp('Carla', 'carla@example.org')).placeBid(id, 10);
-  await (await operator.invite('Dan', 500)).placeBid(id, 20);
-  await eventually(() => assert.match(mails.texts('carla@example.org').at(-1),
-    /Bidding ends on (Jan 3|3 Jan).* (8:00.PM|20:00) CST/));
-}
-
 scenario('the form of the house keeps what it does not change', async (dashboard) => {
   const { page } = dashboard;
   const choices = async () => {
@@ -185,7 +172,6 @@ scenario('the form of the house keeps what it does not change', async (dashboard
   await dashboard.go('#/operators/house');
   await page.getByRole('textbox', { name: 'Name', exact: true }).fill('Hall');
   await save(['Hall', 'Europe/Vienna', undefined, undefined, undefined]);
-  await expectEndInZoneOfSale();
   await page.getByLabel('Time zone').selectOption('Europe/Paris');
   await page.getByLabel('Language of e-mails').selectOption('Deutsch');
   await page.getByLabel('Bidders see').selectOption('Numbers only');
@@ -413,4 +399,19 @@ scenario('a clerk bids for a guest, reminds winners and takes the payment', asyn
   await button(bill, 'Mark as paid').click();
   await expectText(headline(dashboard), 'One winner owes $20.00.');
   assert.deepEqual(refused, []);
+});
+
+// The scenarios above need a house without a sale.
+scenario('a mail states the end of a lot in the time zone of its sale', async () => {
+  await operator.request('PUT', '/api/house', { time_zone: 'Europe/Vienna' });
+  const { sale } = await operator.request('POST', '/api/sales', {
+    name: 'Winter', currency: 'USD', time_zone: 'America/Chicago',
+    closes_at: Date.UTC(new Date().getFullYear() + 1, 0, 4, 2) / 1_000,
+  });
+  const { id } = await operator.createAuction({ name: 'Sled', starting_bid: 5, sale_id: sale.id });
+  await operator.request('POST', `/api/sales/${sale.id}/open`, {});
+  await (await signUp('Carla', 'carla@example.org')).placeBid(id, 10);
+  await (await operator.invite('Dan', 500)).placeBid(id, 20);
+  await eventually(() => assert.match(mails.texts('carla@example.org').at(-1),
+    /Bidding ends on (Jan 3|3 Jan).* (8:00.PM|20:00) CST/));
 });

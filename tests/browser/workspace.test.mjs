@@ -351,7 +351,10 @@ const IN_SIGHT = {
   audit: ['tbody tr'],
 };
 
-test('each page shows its name, its main action and its first rows at once', OPTIONS, async (t) => {
+// axe-core checks every page at two sizes.
+test('each page shows its name, its main action and its first rows at once', {
+  timeout: 1.5 * OPTIONS.timeout,
+}, async (t) => {
   const room = await openGala(t);
   const otto = await room.visit('Otto', 'operator', pathOf(room));
   const { page } = otto;
