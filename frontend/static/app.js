@@ -94,7 +94,9 @@ function requestDraw() {
 
 function draw() {
   // What the server has written stays until the page can show the same.
-  if (store.loaded) document.getElementById('document')?.remove();
+  if (store.loaded || store.auction(views.auctionId) !== undefined) {
+    document.getElementById('document')?.remove();
+  }
   scope.update(addressIn(hashAt()).path, !list.root.hidden || !eventPage.root.hidden);
   const changes = store.takeChanges();
   if (redrawAll) changes.all = true;
