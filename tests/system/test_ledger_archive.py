@@ -8,7 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import test_postgres
-from harness.accounts import ACCOUNTS, people
+from harness.accounts import ACCOUNTS, people, with_token
 from harness.gavel_process import OPERATOR, ROOT
 from harness.invoices import InvoicesTest, invoice_path
 from harness.program import main
@@ -59,9 +59,10 @@ class Archived(ArchiveTest, RestoreTest):
         self.issue(bill)
         self.pay(bill, 5)
         self.ask("POST", f"/sales/{sale}/close")
-        before = self.ask("GET", "/me/invoices", headers=self.ann.headers)
+        as_ann = with_token(self.gavel, self.ann).headers  # her session would expire
+        before = self.ask("GET", "/me/invoices", headers=as_ann)
         self.wait_days(31, 1)
-        self.assertEqual(self.ask("GET", "/me/invoices", headers=self.ann.headers), before)
+        self.assertEqual(self.ask("GET", "/me/invoices", headers=as_ann), before)
 
     def test_all_reads_stay_the_same_also_after_a_restore(self) -> None:
         sales = [self.settled() for _ in range(6)]  # more than stay in memory after a read
