@@ -59,9 +59,11 @@ class Archived(ArchiveTest, RestoreTest):
         self.issue(bill)
         self.pay(bill, 5)
         self.ask("POST", f"/sales/{sale}/close")
+        for _ in range(5):  # of so many ledgers, a read keeps only the caller's part
+            self.settled()
         as_ann = with_token(self.gavel, self.ann).headers  # her session would expire
         before = self.ask("GET", "/me/invoices", headers=as_ann)
-        self.wait_days(31, 1)
+        self.wait_days(31, 6)
         self.assertEqual(self.ask("GET", "/me/invoices", headers=as_ann), before)
 
     def test_all_reads_stay_the_same_also_after_a_restore(self) -> None:
