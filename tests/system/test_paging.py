@@ -195,6 +195,9 @@ class EveryList(PagingTest):
         for found, expected in zip(joined, whole):
             if path in REORDERED or path.startswith("/api/settlement"):
                 self.assertCountEqual(found, expected)
+            elif path.endswith("payments"):  # those of the same time have no certain order
+                self.assertCountEqual(found, expected)
+                self.assertEqual(*([one["time"] for one in rows] for rows in (found, expected)))
             else:
                 self.assertEqual(found, expected)
 
