@@ -1,4 +1,4 @@
-// Finds the consignor whom the desk names, and adds one who has no account yet.
+// Looks up the account of the consignor that the desk has typed, and creates it if none exists.
 
 import { findBidder } from '../../connection/paddles.js';
 import { readAccounts } from '../../connection/reads.js';

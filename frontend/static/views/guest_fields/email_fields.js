@@ -34,7 +34,7 @@ export class EmailFields {
 
   /**
    * @param {Model['identity']} identity
-   * @param {Owner | null} guest null for one who has no account yet
+   * @param {Owner | null} guest null if the account is not created yet
    */
   constructor(identity, guest) {
     this.#isOperator = identity.isOperator;
@@ -110,7 +110,7 @@ export class EmailFields {
   }
 
   /**
-   * Lists of guests do not say who has entered an address, and may be out of date.
+   * A guest list omits the origin of each address, and may be out of date.
    * @param {number} number
    */
   async #readAddresses(number) {

@@ -90,7 +90,7 @@ function isInverted({ name }) {
 }
 
 /**
- * Finds the columns that say who is coming, by their headers or by their cells.
+ * Recognises the attendance columns by their headers or by their cells.
  * @param {Column[]} guessed the columns with values that the user has not assigned
  */
 export function findAttendance(guessed) {

@@ -62,7 +62,7 @@ export function readGuests(sheet, people, currency) {
   if (last && isSum && !last.guest.email && !last.guest.paddle) {
     last.warnings.push(texts.importing.mayBeTotal);
   }
-  // A cancelled line must not take the account, address or paddle from a guest who is coming.
+  // A cancelled line must not claim an attending guest's account, address or paddle.
   lines.sort((a, b) => Number(a.isAbsent) - Number(b.isAbsent));
   findAccounts(lines, people);
   checkRepeats(lines, people);
