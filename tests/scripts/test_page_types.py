@@ -19,7 +19,7 @@ BUTTON = "frontend/static/parts/button.js"
 MISSPELLINGS = (
     (PANEL, "before.paper.paid", "before.paper.payed", "party_panel.js.*'payed' does not exist"),
     (PANEL, "listed.total", "listed.totl", "party_panel.js.*'totl' does not exist"),
-    (PANEL, "checkout.take", "checkout.tak", "party_panel.js.*'tak' does not exist"),
+    (PANEL, "checkout.undo", "checkout.und", "party_panel.js.*'und' does not exist"),
     (PANEL, "this.#model = model;", "this.#model = model; model.identty.listen(() => {});",
      "party_panel.js.*'identty' does not exist"),
     (PANEL, "submit.focus()", "submit.fokus()", "party_panel.js.*'fokus' does not exist"),
