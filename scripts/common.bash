@@ -4,6 +4,7 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 release_build=$root/build/release  # one set of objects for running, testing and packaging
 clang_version=19                   # Debian 12 and 13 both have it
+cmake_version=3.25                 # the minimum in CMakeLists.txt
 
 # Debian packages. COMMAND:PACKAGE is installed only if there is no COMMAND on the PATH.
 compiler_packages=("clang-$clang_version" "lld-$clang_version")
@@ -62,9 +63,65 @@ missing_packages() {
     done
 }
 
-# install_packages ENTRY...: installs missing packages with apt-get.
+has_apt() {
+    command -v dpkg-query >/dev/null && command -v apt-get >/dev/null
+}
+
+# offered_version PACKAGE: prints the version that apt would install, or nothing if its lists have none.
+offered_version() {
+    has_apt || return 0
+    LC_ALL=C apt-cache policy "^$1\$" | sed -En 's/^ *Candidate: ([0-9]+:)?([0-9.]+).*/\2/p' || true
+}
+
+# version_of COMMAND: prints nothing if there is no such command.
+version_of() {
+    "$1" --version 2>/dev/null | sed -n '1s/.*version \([0-9.]*\).*/\1/p' || true
+}
+
+# is_at_least VERSION MINIMUM
+is_at_least() {
+    printf '%s\n' "$2" "$1" | sort -C -V
+}
+
+available_cmake_version() {
+    if command -v cmake >/dev/null; then version_of cmake; else offered_version cmake; fi
+}
+
+is_clang_available() {
+    if has_apt; then
+        is_installed "clang-$clang_version" || [[ -n $(offered_version "clang-$clang_version") ]]
+    else
+        is_at_least "$(version_of "$(clang_compiler)")" "$clang_version"
+    fi
+}
+
+# require_toolchain ENTRY...: if these are the packages of a build, exits unless its compiler and CMake
+# are installed or in apt's lists.
+require_toolchain() {
+    [[ " $* " == *" cmake:cmake "* ]] || return 0
+    local lacking=() found
+    if [[ " $* " == *" clang-$clang_version "* ]] && ! is_clang_available; then
+        lacking+=("clang $clang_version (to try another C++20 compiler, set CXX, as in CXX=g++)")
+    fi
+    found=$(available_cmake_version)
+    is_at_least "$found" "$cmake_version" ||
+        lacking+=("CMake $cmake_version or later${found:+ (found only $found)}")
+    [[ ${#lacking[@]} -eq 0 ]] || die "cannot compile Gavel, because this system lacks:
+$(printf '  %s\n' "${lacking[@]}")
+Use Debian 12 or 13, or run Gavel in Docker (docs/installing.md#docker):
+  docker compose up"
+}
+
+# install_packages ENTRY...: installs missing packages with apt-get. If the packages are those of a
+# build that cannot succeed on this system, it exits and installs nothing.
 install_packages() {
-    if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
+    # Before apt's lists are updated, only an old CMake is certain: they may be empty, or be from before
+    # Debian 12 added this clang.
+    local cmake_found
+    cmake_found=$(available_cmake_version)
+    is_at_least "${cmake_found:-$cmake_version}" "$cmake_version" || require_toolchain "$@"
+    if ! has_apt; then
+        require_toolchain "$@"
         echo "$(basename "$0"): this is not a Debian system; install the equivalents of" \
             "${*//*:/}" >&2
         return
@@ -90,6 +147,8 @@ install_packages() {
     echo "installing ${missing[*]}"
     local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Dpkg::Use-Pty=0)
     "${apt[@]}" update
+    # Without a network, the update succeeds but leaves the lists empty. The installation reports that.
+    [[ -z $(offered_version cmake) ]] || require_toolchain "$@"
     "${apt[@]}" install --yes --no-install-recommends "${needed[@]}" >/dev/null ||
         die "apt-get could not install ${needed[*]}"
     for name in "${optional[@]}"; do
@@ -114,9 +173,9 @@ clang_compiler() {
     command -v "clang++-$clang_version" || command -v clang++
 }
 
-# CXX, or clang, for which the build is tuned, or the compiler of the system.
+# CXX, or clang, for which the build is tuned.
 release_compiler() {
-    echo "${CXX:-$(clang_compiler || echo c++)}"
+    echo "${CXX:-$(clang_compiler)}"
 }
 
 # is_configured FOLDER NAME VALUE: true if this variable of CMake has this value there.
