@@ -66,6 +66,16 @@ class UnpackedPackage(CheckedTest):
         return subprocess.run(["curl", "--silent", "--fail", "--noproxy", "*", url],
                               capture_output=True, text=True, check=False).stdout
 
+    def test_each_configuration_to_copy_is_where_the_manual_says(self) -> None:
+        manual = "".join(page.read_text() for page in (ROOT / "docs").glob("*.md"))
+        named = set(re.findall(r"`/usr/share/gavel/([^`]+)`", manual))
+        deploy = ROOT / "services/runner/deploy"
+        sources = {path.name for path in deploy.iterdir() if path.is_file()}
+        self.assertEqual(named, sources - {"gavel.conf", "gavel.service"})
+        for name in named:
+            self.assertEqual((self.files / "usr/share/gavel" / name).read_text(),
+                             (deploy / name).read_text(), name)
+
     def test_the_copyright_file_has_the_licenses_of_what_the_executable_contains(self):
         text = (self.files / "usr/share/doc/gavel/copyright").read_text()
         for name in ("RapiDoc", "Newsreader", "CLI11", "nlohmann"):
