@@ -25,7 +25,7 @@ endfunction()
 function(render source name)
   execute_process(COMMAND ${CMARK_GFM} --extension table ${source}
     OUTPUT_VARIABLE BODY COMMAND_ERROR_IS_FATAL ANY)
-  string(REGEX REPLACE "href=\"(docs/)?([a-z-]+)\\.md" "href=\"\\2.html" BODY "${BODY}")
+  string(REGEX REPLACE "href=\"(docs/)?([A-Za-z-]+)\\.md" "href=\"\\2.html" BODY "${BODY}")
   # The source files are not in the executable, so their names become plain text.
   string(REGEX REPLACE "<a href=\"\\.\\./[^\"]*\">(([^<]|</?code>)*)</a>" "\\1" BODY "${BODY}")
   # What can scroll must be reachable with the keyboard.
