@@ -67,15 +67,14 @@ void remove_database(const std::string& path) {
     }
 }
 
-void copy_database(const std::string& path, const std::string& copy) {
-    Database database(path, Database::Mode::read_only);
-    Statement(database, "VACUUM INTO ?").bind_text(1, copy).run();
+void copy_database(const std::string& path, const std::string& copy, CopySync sync) {
+    Database(path, Database::Mode::read_only).copy_to(copy, sync);
 }
 
-void copy_database_unsynced(const std::string& path, const std::string& copy) {
-    Database database(path, Database::Mode::read_only);
-    database.execute("PRAGMA synchronous = OFF");  // VACUUM applies it to the copy
-    Statement(database, "VACUUM INTO ?").bind_text(1, copy).run();
+void Database::copy_to(const std::string& copy, CopySync sync) {
+    if (sync == CopySync::off)
+        execute("PRAGMA synchronous = OFF");  // VACUUM applies it to the copy
+    Statement(*this, "VACUUM INTO ?").bind_text(1, copy).run();
 }
 
 void make_private(const std::string& path) {

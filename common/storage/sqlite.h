@@ -35,12 +35,13 @@ bool database_exists(const std::string& path);
 // Removes the database and its write-ahead log. Throws StorageError.
 void remove_database(const std::string& path);
 
+// `off` is for a copy that is read once and deleted. Every fsync delays those of the log on the
+// same disk.
+enum class CopySync : std::uint8_t { on, off };
+
 // Writes a consistent copy of the database to a new file, also while another process changes it.
 // The copy has no deleted content. Throws StorageError.
-void copy_database(const std::string& path, const std::string& copy);
-// The same without fsync, for a copy that is read once and deleted. Every fsync delays those of the
-// log on the same disk.
-void copy_database_unsynced(const std::string& path, const std::string& copy);
+void copy_database(const std::string& path, const std::string& copy, CopySync sync = CopySync::on);
 
 // Removes the permissions of other users on the files of a database: older versions let them read
 // the files. Ignores files that are missing or belong to another user.
@@ -62,6 +63,8 @@ class Database {
     void execute(const std::string& sql);
     // The first column of the first row, as text; "" when there is none.
     std::string query_text(const std::string& sql);
+    // Like copy_database(). After CopySync::off, this connection no longer syncs its own writes.
+    void copy_to(const std::string& copy, CopySync sync);
 
     const std::string& path() const { return path_; }
     sqlite3* handle() const { return handle_.get(); }

@@ -318,7 +318,7 @@ void AccountsService::send_copy(const JSONRequest&, const Responder& respond) {
     answer_from(disk_, respond, [&loop = host_.loop(), &thread = *thread_](AccountsStore& store) {
         const std::string& path = store.path();
         return copy_response(loop, thread, path, [&path](const std::string& copy) {
-            copy_database_unsynced(path, copy);
+            copy_database(path, copy, CopySync::off);
         });
     });
 }

@@ -166,7 +166,7 @@ void BackupHandler::send_events(const JSONRequest& request, const Responder& res
         on_disk(respond, [this] {
             const std::string path = log_path_ + ".events";
             return copy_response(host_.loop(), *disk_, path, [&path](const std::string& copy) {
-                copy_database_unsynced(path, copy);
+                copy_database(path, copy, CopySync::off);
             });
         });
     });

@@ -290,9 +290,7 @@ void HistoryStore::upgrade_rows() {
 
 void copy_posted_events(const std::string& path, const std::string& copy) {
     // A store on disk would sync each step of its creation.
-    HistoryStore empty(":memory:");
-    empty.database().execute("PRAGMA synchronous = OFF");
-    Statement(empty.database(), "VACUUM INTO ?").bind_text(1, copy).run();
+    HistoryStore(":memory:").database().copy_to(copy, CopySync::off);
     Database posted(copy);
     posted.execute("PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF");
     Statement(posted, "ATTACH ?1 AS live").bind_text(1, path).run();
