@@ -57,7 +57,8 @@ DELIBERATE: list[tuple[str, str, str]] = [
        r"gateway POST /api/auctions/ID/bid status: was 409, is \{'status': 200, "
        r".*'idempotent-replayed': 'true'") for release in ("0.4", "0.5")),
     *((release, "Content security policy",
-       r"frontend .* headers\.content-security-policy: .* img-src 'self' data:;")
+       r"frontend .* headers\.content-security-policy: "
+       r"was (.* img-src 'self')(;.*), is \1 data:\2$")
       for release in ("0.3", "0.4", "0.5")),
     # The recorded sale has an offer that is not answered yet.
     ("0.5", "Open work",

@@ -55,7 +55,7 @@ def changed_cells(recorded: str, actual: str, place: str) -> Iterator[Difference
 def differences(recorded: Any, actual: Any, place: str,
                 is_new_write: bool = False) -> Iterator[Difference]:
     def changed(expected: Any) -> Difference:
-        return Difference(place, f"was {expected!r:.200}, is {actual!r:.200}")
+        return Difference(place, f"was {expected!r:.500}, is {actual!r:.500}")
 
     if isinstance(recorded, dict) and VARIES in recorded:
         if recorded[VARIES] not in ("any", kind_of(actual)) and not MOMENTARY.search(place):
