@@ -16,7 +16,7 @@ from harness.fake_stripe import fake_stripe
 from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, ROOT, SERVICES_HOST, Platform, free_port
 from harness.http_client import HOST, call, url_of
 from harness.machines import files_with, wait_voters
-from harness.mail_server import MailServer, link_in
+from harness.mail_server import MailServer, link_in, text_of
 from harness.program import extended, main
 from harness.raft_cluster import DEFAULTS
 from harness.raft_test import RaftTest
@@ -63,6 +63,7 @@ class Evening:
         self.suffer()
         self.sell_and_pay()
         self.enter_a_late_cheque()
+        self.deliver_to_a_corrected_address()
         self.back_up_and_restore()
         self.search_for_secrets()
 
@@ -163,6 +164,31 @@ class Evening:
         [receipt] = self.ask("POST", self.invoice + "/payments", cheque)["invoice"]["gift_receipts"]
         self.assertEqual((receipt["name"], receipt["gift"], receipt["lines"][-1]["date"]),
                          ("Ann", 30, day))
+
+    def deliver_to_a_corrected_address(self):
+        [card] = self.ask("POST", "/accounts", {}, 201)["accounts"]
+        stranger, account = sign_in(self.gavel, card["link"], "Bob"), f"/accounts/{card['number']}"
+        for email in ("bop@example.org", "bob@example.org"):
+            self.ask("PUT", account + "/email", {"email": email}, 204)
+        self.ask("GET", "/me/invoices", None, 401, stranger)
+        self.ask("PUT", account + "/address", {"address": "2 Quarry Lane"}, 204)
+        week = self.ask("POST", "/sales", {"name": "Week", "currency": "GBP", "delivery": True},
+                        201)["sale"]["id"]
+        self.ask("POST", f"/sales/{week}/open")
+        lot = self.ask("POST", "/auctions", {
+            "sale_id": week, "name": "Jug", "starting_bid": 10, "duration_seconds": LOT_S},
+            201)["auction"]["id"]
+        self.ask("POST", f"/auctions/{lot}/bid", {"bidder": stranger.name, "amount": 20})
+        self.ask("POST", f"/sales/{week}/end_timed_lots")
+        bill = f"/sales/{week}/invoices/{card['number']}"
+        self.ask("PUT", bill + "/delivery", {"method": "deliver"})
+        self.ask("PUT", bill + "/delivery/postage", {"amount": 5})
+        self.ask("POST", bill + "/payments", {"amount": 25, "method": "transfer"})
+        sent = self.ask("POST", bill + "/delivery/parcels", {"tracking": "AB 12"})["invoice"]
+        self.assertEqual((sent["balance"], sent["delivery"]["state"]), (0, "done"))
+        wait_for(lambda: any("AB 12" in text_of(mail)
+                             for mail in self.mails.mails_to("bob@example.org")), 60, "his parcel")
+        self.assertEqual(self.mails.mails_to("bop@example.org"), [])
 
     def back_up_and_restore(self):
         def is_saved():
