@@ -61,6 +61,7 @@ BidList BidList::unpack(std::string bytes, std::int64_t earliest_us, std::int64_
             throw MalformedBytes("the amount or the time of a bid is out of range");
         }
         list.name_bytes_ += bid.bidder.size();
+        if (!bid.retracted_by.empty()) list.end_of_retractions_ = number + 1;
     });
     if (!list.empty()) list.last_ = list.read(list.size() - 1);
     return list;
@@ -83,6 +84,7 @@ void BidList::push_back(Bid bid) {
         out.step(is_first ? 0 : last_.amount.units, bid.amount.units);
     });
     name_bytes_ += bid.bidder.size();
+    if (!bid.retracted_by.empty()) end_of_retractions_ = size();
     const bool is_pair = size() > 1 && bid.time_us == last_.time_us;
     before_last_ = is_pair ? std::make_shared<const Bid>(std::move(last_)) : nullptr;
     last_ = std::move(bid);

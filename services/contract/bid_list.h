@@ -41,6 +41,8 @@ class BidList {
     bool empty() const { return size() == 0; }
     // The length of all names together.
     std::size_t name_bytes() const { return name_bytes_; }
+    // The number of entries up to and including the last one with `retracted_by`; 0 without one.
+    std::size_t end_of_retractions() const { return end_of_retractions_; }
     void push_back(Bid bid);
     // Call this when the auction is over: frees the space reserved for further bids.
     void shrink_to_fit();
@@ -59,6 +61,7 @@ class BidList {
 
     DeltaRecords records_;
     std::size_t name_bytes_ = 0;
+    std::size_t end_of_retractions_ = 0;
     Bid last_;
     std::shared_ptr<const Bid> before_last_;  // null unless it has the time of the last one
 };

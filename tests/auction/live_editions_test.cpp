@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/json/uncounted_bids.h"
 #include "tests/auction/live_commands.h"
 
 // Where live lots meet undos, accounts and corrections. Each rule is tested together with the
@@ -84,6 +85,23 @@ TEST_CASE("live: an undo corrects a parked lot while another one is on the block
     CHECK(b.state().maximum == money(400).units);
     CHECK(b.state().stage == LiveStage::upcoming);
     CHECK(b.sale_at(b.sale_id).on_block == current);
+}
+
+TEST_CASE("live: an undone bid does not count, and a renamed winner's bid counts once") {
+    EditionSale b(true);
+    const auto counted = [&b] {
+        const auto entries = static_cast<std::uint32_t>(b.at(b.id).bids.size());
+        return entries - uncounted_bids(b.at(b.id), entries);
+    };
+    b.perform({LiveAct::open});
+    b.perform({LiveAct::floor, "#1", 100});
+    b.perform({LiveAct::floor, "", 200});
+    CHECK(counted() == 2);
+    b.perform({LiveAct::undo});
+    CHECK(counted() == 1);
+    b.perform({LiveAct::sell});
+    b.perform({LiveAct::name, "#2"});
+    CHECK(counted() == 1);
 }
 
 TEST_CASE("live: a suspension voids the guest's bids on the block") {

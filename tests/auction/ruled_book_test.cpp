@@ -3,6 +3,7 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/json/public_auction.h"
+#include "services/auction/json/uncounted_bids.h"
 #include "tests/auction/ruled_commands.h"
 
 namespace gavel::auction {
@@ -308,8 +309,10 @@ TEST_CASE("a retraction computes the price again, and is public") {
     CHECK(public_bids(b.auction()) ==
           "ann 50, ann 100 automatic, bob 105, cy 150, bob 155 automatic, "
           "cy 150 retracted by bob, ann 50 retracted by cy, - 50 retracted by ann");
-    // The same state as without any bid.
-    CHECK(public_rule_state(b.auction(), 8) == R"("min_next_bid":50)");
+    // Three of the first six entries count, and at the end the lot is as without any bid.
+    CHECK(public_rule_state(b.auction(), 5) == R"("min_next_bid":160.0)");
+    CHECK(public_rule_state(b.auction(), 6) == R"("min_next_bid":155.0,"uncounted_bids":3)");
+    CHECK(public_rule_state(b.auction(), 8) == R"("min_next_bid":50,"uncounted_bids":8)");
     CHECK(b.code_of(bid(b.id, "dan", 50)) == Code::accepted);
     b.now_us += 12 * 3'600 * second_us;  // twelve hours are left, and the bid is as old
     CHECK(b.code_of(retract(b.id, "dan")) == Code::too_late_to_retract);
@@ -318,7 +321,20 @@ TEST_CASE("a retraction computes the price again, and is public") {
     CHECK(b.auction().current_bid() == money(50));
     b.apply(close(b.id));
     CHECK(b.code_of(retract(b.id, "dan")) == Code::not_open);
-    CHECK(b.result() == R"("outcome":"SOLD","winner":"dan","price":50)");
+    CHECK(b.result() == R"("outcome":"SOLD","winner":"dan","price":50,"uncounted_bids":10)");
+}
+
+TEST_CASE("an early retraction uncounts all bids of its bidder, and a late one only the latest") {
+    for (const auto& [hours, uncounted] : {std::pair{24, 3U}, std::pair{1, 2U}}) {
+        auto rules = proxy_rules();
+        rules.retractions = true;
+        RuledBook b(rules, hours * 3'600);
+        b.apply(bids(b.id, {{"ann", 60}, {"bob", 70}, {"ann", 80}}));
+        b.apply(retract(b.id, "ann"));
+        const AuctionBook read = AuctionBook::deserialize(b.book.serialize());
+        CHECK(uncounted_bids(b.auction(), 4) == uncounted);
+        CHECK(uncounted_bids(*read.find(b.id), 4) == uncounted);
+    }
 }
 
 TEST_CASE("a cancelled auction is over and has no winner") {

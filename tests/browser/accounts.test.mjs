@@ -403,6 +403,7 @@ scenario('operators enter and retract bids for guests', async (dashboard) => {
   await expectText(dashboard.price, '$60.00');
   await expectText(dashboard.bids.first(),
     new RegExp(`^Bids of Ben #${ben.number} retracted; Ann #${ann.number} leads`));
+  await expectText(dashboard.leader, `by Ann #${ann.number} · 1 bid`);
 });
 
 scenario('operators change limits, suspend, delete and give out new links', async (dashboard) => {

@@ -184,6 +184,21 @@ scenario('a guest whose bid is voided is not told that she was outbid', async (d
   await expectText(dashboard.leader, /· 3 bids$/);
 });
 
+scenario('a retracted bid is neither counted nor shown as outbid', async (dashboard) => {
+  const guest = await joinAsGuest(dashboard);
+  const { id } = await operator.createAuction({ name: 'Jug', starting_bid: 10, retractions: true });
+  const { accounts: [rival] } = await post('accounts', {});
+  await post(`auctions/${id}/bid`, { bidder: `#${rival.number}`, amount: 20 });
+  await dashboard.go(`#/auctions/${id}`);
+  await dashboard.typeBid('30');
+  await expectText(dashboard.price, '$30.00');
+  await post(`auctions/${id}/retract`, { bidder: guest });
+  await expectText(dashboard.standing, 'The house has voided your bid.');
+  await dashboard.page.reload();
+  await expectText(dashboard.standing, 'The house has voided your bid.');
+  await expectText(dashboard.leader, /· 1 bid$/);
+});
+
 scenario('a lot shows each correction, and its bidder gets a notice', async (dashboard) => {
   const { page } = dashboard;
   const guest = await joinAsGuest(dashboard);

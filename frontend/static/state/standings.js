@@ -13,7 +13,7 @@ const SAVE_MS = 500;
 const UNKNOWN = 'unknown';
 
 // 'waiting': the bids are sealed, so the standing is unknown until the end. 'voided': the house
-// has voided the user's last bid.
+// has voided, retracted or undone the user's last bid.
 export const STANDINGS = ['leading', 'outbid', 'voided', 'waiting', 'won', 'lost'];
 
 export class Standings {
@@ -24,6 +24,7 @@ export class Standings {
   #log = null; // the id of the server's log; auction ids are valid only in it
   #mine = new Map(); // id to last known standing, oldest first
   #bidAt = new Map(); // id to the last time at which the user is known to have had a valid bid
+  #takenBackAt = new Map(); // id to the time of the last retraction or undo of the user's bid
   #saveTimer = null;
 
   constructor(store, identity) {
@@ -68,6 +69,16 @@ export class Standings {
     this.#store.redraw(id);
   }
 
+  // A lot lists its corrections, but a retraction or an undo is known only from the stream.
+  noteTakenBack(id, time) {
+    if (!this.#mine.has(id) || !(time > (this.#takenBackAt.get(id) ?? 0))) return;
+    this.#takenBackAt.set(id, time);
+    this.#saveLater();
+    const auction = this.#store.auction(id);
+    if (auction !== undefined) this.#update(auction);
+    this.#store.redraw(id);
+  }
+
   has(id) {
     return this.#mine.has(id);
   }
@@ -96,10 +107,14 @@ export class Standings {
     if (isOpen(auction)) {
       if (isSealed(auction)) return 'waiting';
       if (first) return 'leading';
-      const isVoided = voidedAt(auction, this.#identity) > (this.#bidAt.get(auction.id) ?? 0);
+      const isVoided = this.#voidedAt(auction) > (this.#bidAt.get(auction.id) ?? 0);
       return isVoided ? 'voided' : 'outbid';
     }
     return this.#identity.is(winnerOf(auction)) ? 'won' : 'lost';
+  }
+
+  #voidedAt(auction) {
+    return Math.max(voidedAt(auction, this.#identity), this.#takenBackAt.get(auction.id) ?? 0);
   }
 
   #readAll() {
@@ -112,15 +127,19 @@ export class Standings {
     const before = this.#mine.get(auction.id);
     if (before === undefined && !this.#identity.is(auction.highest_bidder)) return;
     const after = this.#standing(auction);
-    if (after === 'leading') this.#noteBid(auction.id, voidedAt(auction, this.#identity));
+    if (after === 'leading') this.#noteBid(auction.id, this.#voidedAt(auction));
     if (before === after) return;
     this.#keep(auction.id, after);
     if (before !== UNKNOWN) this.#listener(auction, before, after);
   }
 
-  // Finds a bid that was outbid before the auction's state arrived.
+  // Finds a bid that was outbid before the auction's state arrived, or that was taken back.
   #readEvent(event) {
-    if (event.event_type !== 'bid' || this.#identity.name === '') return;
+    if (this.#identity.name === '') return;
+    if (event.retraction && this.#identity.is(event.retraction.bidder)) {
+      this.noteTakenBack(event.auction_id, event.timestamp);
+    }
+    if (event.event_type !== 'bid') return;
     if (!this.#identity.is(event.bid?.bidder)) return;
     const auction = this.#store.auction(event.auction_id);
     if (auction === undefined) return;
@@ -144,6 +163,7 @@ export class Standings {
   #forget() {
     this.#mine.clear();
     this.#bidAt.clear();
+    this.#takenBackAt.clear();
   }
 
   #keep(id, standing) {
@@ -153,6 +173,7 @@ export class Standings {
       const [oldest] = this.#mine.keys();
       this.#mine.delete(oldest);
       this.#bidAt.delete(oldest);
+      this.#takenBackAt.delete(oldest);
     }
     this.#saveLater();
   }
@@ -161,10 +182,11 @@ export class Standings {
     const kept = loadJson(KEY);
     if (kept?.name !== this.#identity.name || !Array.isArray(kept?.mine)) return;
     this.#log = String(kept.log);
-    for (const [id, standing, bidAt] of kept.mine.slice(-MINE_KEPT)) {
+    for (const [id, standing, bidAt, takenBackAt] of kept.mine.slice(-MINE_KEPT)) {
       const known = STANDINGS.includes(standing) || standing === UNKNOWN;
       if (known) this.#mine.set(String(id), standing);
       if (known && Number.isFinite(bidAt)) this.#bidAt.set(String(id), bidAt);
+      if (known && takenBackAt > 0) this.#takenBackAt.set(String(id), takenBackAt);
     }
   }
 
@@ -179,7 +201,8 @@ export class Standings {
     this.#saveTimer = null;
     saveText(KEY, JSON.stringify({
       log: this.#log, name: this.#identity.name,
-      mine: [...this.#mine].map(([id, standing]) => [id, standing, this.#bidAt.get(id) ?? 0]),
+      mine: [...this.#mine].map(([id, standing]) => (
+        [id, standing, this.#bidAt.get(id) ?? 0, this.#takenBackAt.get(id) ?? 0])),
     }));
   }
 }

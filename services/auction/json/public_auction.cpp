@@ -1,7 +1,6 @@
 #include "services/auction/json/public_auction.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -10,6 +9,7 @@
 #include "services/auction/json/live_json.h"
 #include "services/auction/json/lot_fields.h"
 #include "services/auction/json/lot_values.h"
+#include "services/auction/json/uncounted_bids.h"
 #include "services/auction/rules/buy_now.h"
 
 namespace gavel::auction {
@@ -103,40 +103,9 @@ void append_corrections(std::string& out, const Auction& auction, const PublicCl
     out += ']';
 }
 
-// Removes from `standing` the bids that the correction has voided. `lead` is the entry that the
-// correction has added to the list of bids. Only public values decide, so that the number of bids
-// does not show whether a bidder has raised a maximum.
-void remove_voided(std::vector<Bid>& standing, const Correction& voiding, const Bid& lead) {
-    const bool still_leads = lead.bidder == voiding.bidder;
-    // The latest offer is the last bid that the bidder placed, and the automatic ones after it.
-    const auto placed = std::find_if(standing.rbegin(), standing.rend(), [&](const Bid& bid) {
-        return bid.bidder == voiding.bidder && !bid.automatic;
-    });
-    const bool is_all = voiding.all || placed == standing.rend();
-    const auto first = is_all ? standing.begin() : std::prev(placed.base());
-    const auto is_voided = [&](const Bid& bid) {
-        return bid.bidder == voiding.bidder && (!still_leads || bid.amount > lead.amount);
-    };
-    standing.erase(std::remove_if(first, standing.end(), is_voided), standing.end());
-    // These were answers to a voided bid.
-    std::erase_if(standing,
-                  [&](const Bid& bid) { return bid.automatic && bid.amount > lead.amount; });
-}
-
-// The number of entries in the list of bids that do not count as bids because the house has voided
-// some: the voided bids, and the entry that records each correction.
-std::size_t uncounted_bids(const Auction& auction) {
-    std::vector<Bid> standing;
-    std::size_t read = 0;
-    auto next = auction.bids.begin();
-    for (const Correction& one : auction.corrections) {
-        if (one.kind != CorrectionKind::void_bid || one.bid_number >= auction.bids.size()) continue;
-        for (; read <= one.bid_number; ++read, ++next) {
-            if (read < one.bid_number) standing.push_back(*next);
-        }
-        remove_voided(standing, one, auction.bids[one.bid_number]);
-    }
-    return read - standing.size();
+void append_uncounted(JSONMembers& members, const Auction& auction, std::size_t bid_count) {
+    const std::uint32_t count = uncounted_bids(auction, static_cast<std::uint32_t>(bid_count));
+    if (count != 0) members.number("uncounted_bids", count);
 }
 
 // "$60.0" as in the history's bids, but "EUR 60.0" for a lot in another currency.
@@ -169,8 +138,9 @@ std::string public_details(const Auction& auction, const PublicClock& clock) {
     }
     if (!auction.corrections.empty()) {
         append_corrections(members.begin("corrections"), auction, clock);
-        const auto uncounted = static_cast<std::uint32_t>(uncounted_bids(auction));
-        if (uncounted != 0) members.number("uncounted_bids", uncounted);
+        // A lot with rules has the number in its rule state, since it also changes without a
+        // correction.
+        if (!auction.rule_state) append_uncounted(members, auction, auction.bids.size());
     }
     if (auction.details) append_details(members, *auction.details);
     return out;
@@ -257,6 +227,7 @@ std::string public_rule_state(const Auction& auction, std::uint32_t bid_count) {
     if (rules.reserve) members.flag("reserve_met", reserve_met(rules, lead));
     if (rules.buy_now_price) members.flag("can_buy_now", can_buy_now(rules, lead));
     if (rules.soft_close) members.number("extensions", rule_state.extensions_after(bid_count));
+    append_uncounted(members, auction, bid_count);
     return out;
 }
 
@@ -281,6 +252,7 @@ std::string public_result(const Auction& auction) {
     if (rule_state.rules.soft_close) {
         members.number("extensions", rule_state.extensions_after(bid_count));
     }
+    append_uncounted(members, auction, bid_count);
     return out;
 }
 

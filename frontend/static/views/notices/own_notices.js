@@ -129,7 +129,7 @@ export class OwnNotices {
   }
 
   // A notice for all followers of a lot must not replace one about the user's own bid.
-  async #showCorrection({ id, recipient, reason }) {
+  async #showCorrection({ id, recipient, reason, time }) {
     const { store, standings, backlog } = this.#model;
     if (recipient === '' && (this.#openId() === id || this.#notices.has(id))) return;
     if (recipient !== '' && store.auction(id) === undefined) {
@@ -138,6 +138,7 @@ export class OwnNotices {
     }
     const auction = store.auction(id);
     if (auction === undefined) return;
+    if (reason === 'bid_undone') standings.noteTakenBack(id, time);
     if (reason === 'result_changed' && standings.of(auction) === 'won' && this.#notices.has(id)) {
       return;
     }
@@ -174,7 +175,7 @@ function readNotice(text) {
     && typeof raw.recipient === 'string';
   return valid ? {
     eventId: raw.event_id, kind: raw.kind, id: raw.auction_id, recipient: raw.recipient,
-    closingTime: raw.closing_time, amount: raw.amount, reason: raw.reason,
+    closingTime: raw.closing_time, amount: raw.amount, reason: raw.reason, time: raw.time,
   } : null;
 }
 
