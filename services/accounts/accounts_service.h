@@ -38,7 +38,7 @@ namespace gavel::accounts {
 //                                                              202; 429 for a client over its quota
 //   POST /sign_in/provider {secret}   {url} of the provider's page
 //   POST /sign_in                     {sealed, link, cookie}, {passkey} or {code, state, secret}
-//                                     give {account, proof}; a new person gets an account
+//                                     give what proved() returns; a new person gets an account
 //   PATCH /sign_in/<account>          {email: null}, {language}, {messages} or {passkeys}; 204
 //   PUT /sign_in/<account>/email      a guest's first address; with ?by_operator=1 a correction
 //   POST /mails, /pushes {id, account, kind, notices}

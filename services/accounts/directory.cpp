@@ -30,6 +30,15 @@ void answering_errors(const Responder& respond, const std::function<void()>& wor
     }
 }
 
+ServiceRequest house_request(const char* method, const std::string& target,
+                             const nlohmann::json& body) {
+    ServiceRequest request = by_house(method, target, body.is_null() ? "" : json_text(body));
+    request.idempotent = true;
+    request.timeout_ms = limits::cluster_timeout_ms;
+    request.headers.set("Prefer", "return=minimal");
+    return request;
+}
+
 std::string person_path(AccountNumber account) {
     return "/people/" + std::to_string(account);
 }
@@ -59,14 +68,15 @@ Responder refusing_with(const HTTPError& instead, const Responder& respond) {
 
 void Directory::ask(const char* method, const std::string& target, const nlohmann::json& body,
                     const Responder& respond, UseObject then, std::string_view key) {
-    ServiceRequest request = by_house(method, target, body.is_null() ? "" : json_text(body));
+    ServiceRequest request = house_request(method, target, body);
     if (!key.empty()) {
         request.headers.set("Idempotency-Key", key);
         request.headers.set(client_header, "0");  // so that the key is the same on every machine
     }
-    request.idempotent = true;
-    request.timeout_ms = limits::cluster_timeout_ms;
-    request.headers.set("Prefer", "return=minimal");
+    send(std::move(request), respond, std::move(then));
+}
+
+void Directory::send(ServiceRequest request, const Responder& respond, UseObject then) {
     const auto use = [respond, then = std::move(then)](ServiceResult result) {
         if (!result.ok() || result.response.status >= 300) {
             return respond(passed_back(std::move(result), "auction service"));
@@ -75,8 +85,8 @@ void Directory::ask(const char* method, const std::string& target, const nlohman
         answering_errors(respond,
                          [&] { then(text.empty() ? nlohmann::json::object() : parse_json(text)); });
     };
-    (target.starts_with("/people") ? people_ : auctions_)
-        .send(std::move(request), lifetime_.guard(use));
+    ServiceClient& client = request.target.starts_with("/people") ? people_ : auctions_;
+    client.send(std::move(request), lifetime_.guard(use));
 }
 
 // If the logo cannot be read, the mail is sent without it, and the next mail requests it again.
@@ -111,6 +121,13 @@ void Directory::keep_logo(const std::string& hash, const ServiceResult& result) 
 
 void Directory::read(AccountNumber account, const Responder& respond, UseHolder then) {
     ask("GET", person_path(account), nullptr, respond, with_holder(std::move(then)));
+}
+
+void Directory::read_for(const Caller& caller, AccountNumber account, const Responder& respond,
+                         UseHolder then) {
+    ServiceRequest request = house_request("GET", person_path(account), nullptr);
+    request.caller = caller;
+    send(std::move(request), respond, with_holder(std::move(then)));
 }
 
 void Directory::read_recipient(AccountNumber account, const Responder& respond, UseHolder then) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "common/http/caller.h"
 #include "common/http/client/service_client.h"
 #include "common/mail/mail.h"
 #include "common/runtime/lifetime.h"
@@ -49,6 +50,10 @@ class Directory {
         : auctions_(auctions), people_(people) {}
 
     void read(AccountNumber account, const Responder& respond, UseHolder then);
+    // Like read(), but fails with 401 if the caller's credential has ended. A change on the
+    // condition of the holder's `revocations` therefore cannot follow the end of all sessions.
+    void read_for(const Caller& caller, AccountNumber account, const Responder& respond,
+                  UseHolder then);
     // Like read(), but for an account that was merged into another one, reads that other account.
     void read_recipient(AccountNumber account, const Responder& respond, UseHolder then);
     void find(const std::string& identity, const Responder& respond, UseHolder then);
@@ -72,6 +77,7 @@ class Directory {
              const Responder& respond, UseObject then, std::string_view key = "");
 
   private:
+    void send(ServiceRequest request, const Responder& respond, UseObject then);
     void keep_logo(const std::string& hash, const ServiceResult& result);
 
     ServiceClient& auctions_;

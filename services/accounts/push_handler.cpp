@@ -143,12 +143,12 @@ void PushHandler::subscribe(const JSONRequest& request, const Responder& respond
     const auto store = [this, stored, respond](const Holder& holder) {
         const json patch = patch_adding(holder, stored, parts_.host.wall_clock_us());
         if (patch.is_null()) return respond(no_content());
-        parts_.directory.change(holder.account, {{"patch", {{"push", patch}}}}, respond,
+        const json change{{"patch", {{"push", patch}}}, {"if_revocations", holder.revocations}};
+        parts_.directory.change(holder.account, change, respond,
                                 [respond](const Holder&) { respond(no_content()); });
     };
-    open_outbox(respond, [this, account = account_of(request), store, respond] {
-        parts_.directory.read(account, respond, store);
-    });
+    open_outbox(respond, [this, caller = request.caller(), account = account_of(request), store,
+                          respond] { parts_.directory.read_for(caller, account, respond, store); });
 }
 
 void PushHandler::unsubscribe(const JSONRequest& request, const Responder& respond) {

@@ -43,7 +43,7 @@ void SignInHandler::mail_link(const JSONRequest& request, const Responder& respo
         return respond(
             JSONResponse::unavailable("too many mails are waiting, try again later", 60));
     }
-    const auto go_on = [this, link, respond](const std::optional<StorageError>& error,
+    const auto go_on = [this, link, caller = request.caller(), respond](const std::optional<StorageError>& error,
                                              MailStore::Quota quota) {
         if (error || quota == MailStore::Quota::full) {
             return respond(JSONResponse::unavailable("no mail can be sent now, try again later"));
@@ -55,7 +55,7 @@ void SignInHandler::mail_link(const JSONRequest& request, const Responder& respo
         }
         // The answer must not reveal that others have requested links to this address.
         if (quota != MailStore::Quota::granted) return respond(JSONResponse(202, json::object()));
-        choose_link(link, respond);
+        choose_link(link, caller, respond);
     };
     const bool is_queued = parts_.disk.run(
         [mailbox = to_hex(bytes_of(hmac_sha256(parts_.secret, mailbox_of(link.email)))),
@@ -70,7 +70,7 @@ void SignInHandler::mail_link(const JSONRequest& request, const Responder& respo
 
 // If the address belongs to an account, the link signs in to that account, even if a different
 // account requested the link.
-void SignInHandler::choose_link(MailedLink link, const Responder& respond) {
+void SignInHandler::choose_link(MailedLink link, const Caller& caller, const Responder& respond) {
     auto send_for = [this, link, respond](Use use, const Holder& holder) mutable {
         link.use = use;
         link.account = holder.account;
@@ -79,10 +79,10 @@ void SignInHandler::choose_link(MailedLink link, const Responder& respond) {
         if (link.language.empty()) link.language = holder.text("language");
         send_link(link, respond);
     };
-    auto choose = [this, asking = link.account, respond, send_for](const Holder& owner) mutable {
+    auto choose = [this, asking = link.account, caller, respond, send_for](const Holder& owner) mutable {
         if (owner.account != house_account) return send_for(Use::sign_in, owner);
         if (asking == house_account) return send_for(Use::sign_up, owner);
-        parts_.directory.read(asking, respond, [send_for](const Holder& holder) mutable {
+        parts_.directory.read_for(caller, asking, respond, [send_for](const Holder& holder) mutable {
             send_for(Use::new_address, holder);
         });
     };
@@ -208,9 +208,9 @@ void SignInHandler::note_use(const MailedLink& link, const Holder& holder,
                     {"cookie", use.cookie},
                     {"revocations", revocations},
                     {"lifetime_us", lifetime_us}};
-    const auto admit = [this, link, holder, respond = use.respond](const json&) {
-        const auto answer = [respond, link](const Holder& known) {
-            respond(proved(known.account, link.use == Use::message ? "message" : "mail"));
+    const auto admit = [this, link, holder, revocations, respond = use.respond](const json&) {
+        const auto answer = [respond, link, revocations](const Holder& known) {
+            respond(proved(known.account, revocations, link.use == Use::message ? "message" : "mail"));
         };
         json patch = json::object();
         for (const auto& [name, value] :

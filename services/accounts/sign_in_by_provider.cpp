@@ -64,7 +64,7 @@ void SignInHandler::use_provider(const json& object, const Responder& respond) {
         parts_.directory.sign_up(
             subject_identity(subject), person, respond, [=](const Holder& holder) {
                 if (holder.account != house_account)
-                    return respond(proved(holder.account, "provider"));
+                    return respond(proved(holder.account, holder.revocations, "provider"));
                 respond(JSONResponse(200, {{"account", nullptr}, {"subject", subject}}));
             });
     };

@@ -17,8 +17,8 @@ namespace gavel::accounts {
 
 using nlohmann::json;
 
-Response proved(AccountNumber account, const char* proof) {
-    return JSONResponse(200, {{"account", account}, {"proof", proof}});
+Response proved(AccountNumber account, std::uint32_t revocations, const char* proof) {
+    return JSONResponse(200, {{"account", account}, {"revocations", revocations}, {"proof", proof}});
 }
 
 namespace {
@@ -172,8 +172,8 @@ void SignInHandler::use_passkey(const json& object, const Responder& respond) {
         json change{{"if_record", holder.record}};
         change["patch"]["passkeys"][response.id]["challenge_us"] = challenge_us;
         const Responder answer = refusing_with(wrong_passkey(), respond);
-        parts_.directory.change(holder.account, change, answer, [answer](const Holder& changed) {
-            answer(proved(changed.account, "passkey"));
+        parts_.directory.change(holder.account, change, answer, [answer, holder](const Holder&) {
+            answer(proved(holder.account, holder.revocations, "passkey"));
         });
     };
     parts_.directory.find(passkey_identity(response.id), respond, check);
@@ -217,13 +217,16 @@ void SignInHandler::change_account(const JSONRequest& request, const Responder& 
             if (patch.contains(again) && !patch[again].is_null())
                 patch["passkeys"].erase(known.key());
         }
-        parts_.directory.change(before.account, {{"patch", patch}}, respond,
+        json wanted{{"patch", patch}};
+        // Removing the address raises the count, so with a condition it could not be repeated.
+        if (!deletes_email) wanted["if_revocations"] = before.revocations;
+        parts_.directory.change(before.account, wanted, respond,
                                 [this, before, deletes_email, respond](const Holder&) {
                                     if (deletes_email) inform_former_address(before);
                                     respond(no_content());
                                 });
     };
-    parts_.directory.read(account_of(request), respond, change);
+    parts_.directory.read_for(request.caller(), account_of(request), respond, change);
 }
 
 }  // namespace gavel::accounts

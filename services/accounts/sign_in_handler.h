@@ -66,7 +66,7 @@ class SignInHandler : public JSONRequestHandler {
 
     // In sign_in_by_mail.cpp.
     void mail_link(const JSONRequest& request, const Responder& respond);
-    void choose_link(MailedLink link, const Responder& respond);
+    void choose_link(MailedLink link, const Caller& caller, const Responder& respond);
     void send_link(const MailedLink& link, const Responder& respond);
     void use_link(const nlohmann::json& object, const Responder& respond);
     void follow(const MailedLink& link, const LinkUse& use);
@@ -94,7 +94,8 @@ class SignInHandler : public JSONRequestHandler {
 };
 
 // Tells the gateway whose account it is, and how the person has proved that: "mail", "message" for
-// the link in a mail about lots, "passkey" or "provider".
-Response proved(AccountNumber account, const char* proof);
+// the link in a mail about lots, "passkey" or "provider". `revocations` is the account's count at
+// the time of the proof, so that a later revocation also stops the rest of the sign-in.
+Response proved(AccountNumber account, std::uint32_t revocations, const char* proof);
 
 }  // namespace gavel::accounts

@@ -47,6 +47,8 @@ std::optional<AccountState> parse_account_state(std::string_view name);
 // Error texts for callers without a credential, and for accounts that are not active.
 inline constexpr const char* account_needed_message =
     "this needs an account: sign in, or send a token as Authorization: Bearer gavel_...";
+inline constexpr const char* signed_out_message =
+    "you are no longer signed in, or your token is invalid";
 inline constexpr const char* merged_account_message =
     "this account was merged into another one: use the other account";
 inline constexpr const char* suspended_message = "this account is suspended";

@@ -23,7 +23,7 @@ TEST_CASE("a link proves the address that it was sent to, once") {
     CHECK(s.mails[0].to == "ann@example.org");
     CHECK(secret.starts_with(mailed_link_prefix));
     const json proof = s.link_proof(secret);
-    const json identity{{"account", 43}, {"proof", "mail"}};
+    const json identity{{"account", 43}, {"revocations", 0}, {"proof", "mail"}};
     CHECK(s.ask(200, "POST", "/sign_in", proof) == identity);
     CHECK(s.ask(200, "POST", "/sign_in", proof) == identity);  // the answer was lost
     s.ask(410, "POST", "/sign_in", s.link_proof(secret, "c2"));
@@ -69,6 +69,19 @@ TEST_CASE("a waiting mail is sent after a restart, and no file has its address")
     CHECK(s.mails[1].id == s.mails[0].id);
     s.service.reset();
     CHECK(testing::files_with("ann@example.org", directory) == "");
+}
+
+TEST_CASE("a session that has ended on the way can add no passkey and no address") {
+    ServedAccounts s;
+    const auto status_of = [&s](const char* method, const char* target, const char* body) {
+        const auto answer =
+            testing::ask(*s.service, method, target, body, {{caller_header, sha256_text("ended")}});
+        s.scheduler.run_ready();
+        s.scheduler.run_until([&] { return answer->arrived; });
+        return answer->status();
+    };
+    CHECK(status_of("PATCH", "/sign_in/7", R"({"passkeys":{}})") == 401);
+    CHECK(status_of("POST", "/sign_in/mail", R"({"email":"a@example.org","account":7})") == 401);
 }
 
 TEST_CASE("a link expires after 15 minutes") {

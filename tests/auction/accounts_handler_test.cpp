@@ -199,6 +199,29 @@ TEST_CASE("a debt binds the winner's account also after its lot has left the boo
               .at("has_open_business") == true);
 }
 
+TEST_CASE("a request that follows the correction of an address in the log gets no credential") {
+    Service s;
+    Headers caller = s.sign_in();
+    json wanted{{"sha256", sha256_text("late")}, {"kind", "link"}, {"account", 1}};
+    int status = 401;
+    SUBCASE("a link for another device") {}
+    SUBCASE("a token") { wanted["kind"] = "token"; }
+    SUBCASE("a sign-in") {
+        wanted.update({{"proof", "mail"}, {"revocations", 0}});
+        caller = {{caller_header, "house"}};
+        status = 410;
+    }
+    const std::uint64_t index = s.last_index();
+    s.service.house().submit({.action = ChangePeople{0, {{.account = 1, .ends_access = true}}}},
+                             [](SubmitError, const Outcome*) {});
+    // The first attempt arrives before the correction is applied, and so enters the log.
+    for (int attempt = 0; attempt < 2; ++attempt) {
+        CHECK(s.post("/credentials", json_text(wanted), caller)->status() == status);
+        CHECK(s.last_index() == index + 2);
+    }
+    CHECK(s.accounts().find(1)->credentials.empty());
+}
+
 TEST_CASE("the only operator cannot resign") {
     Service s;
     const Headers olga = s.sign_in(Role::manager);

@@ -155,6 +155,15 @@ TEST_CASE("saved cards: a corrected address ends the consent, and the card trust
     CHECK(b.consent(300, other_session, true) == OutcomeCode::desk_session);
 }
 
+TEST_CASE("saved cards: a consent of a session that has ended on the way has no effect") {
+    OnlineSale b;
+    const Command late{.if_credential = other_session,
+                       .action = ConsentToCharges{b.id, 1, money(9).units, other_session, true}};
+    CHECK(b.code(decode(encode(late))) == OutcomeCode::signed_out);
+    CHECK(b.gala().card_consents.empty());
+    CHECK_THROWS_AS(decode(encode(under(31, late))), MalformedBytes);
+}
+
 TEST_CASE("saved cards: a merge moves the card, and ends the consent") {
     OnlineSale b;
     b.owe_with_card();

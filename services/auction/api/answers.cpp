@@ -367,6 +367,7 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::too_many_credentials:
             return {{{409, "too_many_credentials"},
                      "there are too many unused links or tokens: delete some first"}};
+        case OutcomeCode::signed_out: return {{{401, "unknown_credential"}, signed_out_message}};
         case OutcomeCode::link_used: return {{{410, "link_used"}, used_link_message}};
         case OutcomeCode::key_reused:
             return {
@@ -548,6 +549,7 @@ Response answer_for(const Outcome& outcome, const AuctionDocument* document, int
                          document, success_status, lean);
     response.headers.add("Gavel-Index", std::to_string(outcome.index));
     if (response.status == 503) response.headers.set("Retry-After", "60");
+    if (response.status == 401) response.headers.set("WWW-Authenticate", "Bearer");
     return response;
 }
 

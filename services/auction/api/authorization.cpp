@@ -436,8 +436,7 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
     if (!caller.credential) return {};
     const Credential* const credential = accounts.find(*caller.credential, now_us);
     if (credential == nullptr || credential->kind == CredentialKind::link) {
-        throw unauthorized("you are no longer signed in, or your token is invalid",
-                           {401, "unknown_credential"});
+        throw unauthorized(signed_out_message, {401, "unknown_credential"});
     }
     const Account& account = *accounts.find(credential->account);
     return {credential->is_for_bidding ? Role::bidder : account.rights.role,

@@ -110,6 +110,14 @@ bool needs_current_book(const Caller& caller, const Action& action) {
            std::holds_alternative<PrepareTransaction>(action);
 }
 
+// True if the action grants something that would outlast the revocation of the caller's credential.
+// That revocation may be in the log already, but not yet applied, so the book must check again.
+bool grants_access(const Action& action) {
+    return std::holds_alternative<AddCredential>(action) ||
+           std::holds_alternative<CreateAccounts>(action) ||
+           std::holds_alternative<ConsentToCharges>(action);
+}
+
 }  // namespace
 
 Render render_count(const char* name) {
@@ -147,6 +155,7 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     complete_action(action, mode, house_);
     Command command;
     if (caller.role) command.caller = caller.name();
+    if (grants_access(action)) command.if_credential = caller.credential;
     command.action = std::move(action);
     command.time_us = house_.clock().to_log_us(began_us);  // for admission; set again at append
     if (request != nullptr) read_keys(*request, caller, command);

@@ -196,6 +196,9 @@ Applied AuctionBook::take_effect(const Command& command) {
 }
 
 std::optional<Outcome> AuctionBook::failed_condition(const Command& command) const {
+    if (command.if_credential != 0 && accounts_.find_credential(command.if_credential) == nullptr) {
+        return Outcome{.code = OutcomeCode::signed_out};
+    }
     if (!command.unchanged_since) return std::nullopt;
     const auto party_has_changed = [&]<class T>(const T& action) {
         if constexpr (OnLedger<T>) {

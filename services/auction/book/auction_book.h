@@ -116,7 +116,7 @@ class AuctionBook {
     bool has_older_keys() const { return outcomes_.older_keys.size() > 0; }
 
     // The outcome `changed`, if the command names an entry of the log and its auction or party has
-    // changed after that entry.
+    // changed after that entry. The outcome `signed_out`, if Command::if_credential has ended.
     std::optional<Outcome> failed_condition(const Command& command) const;
 
     // Null when there is no such auction, or it has left the book. Valid until the next change of
@@ -310,6 +310,7 @@ class AuctionBook {
     // The guest lists follow a merge, before the accounts do, and a deletion
     // (decisions/guests.cpp).
     void join_guests(const MergeAccounts& both);
+    void forget_invitations(AccountNumber account);
     void remove_guest(AccountNumber deleted);
     // The first command of Command::rules_with_people has come.
     void begin_people();

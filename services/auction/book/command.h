@@ -347,6 +347,9 @@ struct AddCredential {
     bool replaces_links = false;  // the account's unused links end, also the mailed ones
     bool is_for_bidding = false;  // see Credential
     bool is_proved = false;       // likewise
+    // Account::revocations when the person proved her identity. If it has changed since, the
+    // outcome is `link_used`.
+    std::optional<std::uint32_t> if_revocations = {};
     bool operator==(const AddCredential&) const = default;
 };
 
@@ -390,7 +393,8 @@ struct ChangePeople {
         bool has_new_address = false;  // the account's mailed links end
         bool lacks_name = false;       // the record contains no name; from format 28 on
         // The former address was a stranger's, so the credentials and consents of the account end,
-        // and the mailed links of all its numbers. From format 31 on.
+        // and the mailed links of all its numbers. From format 31 on. From format 32 on, it also
+        // no longer counts as invited to any sale.
         bool ends_access = false;
         bool operator==(const Change&) const = default;
     };
@@ -562,6 +566,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_request_notes = 30;
     static constexpr std::uint8_t rules_with_refund_messages = 30;  // and those about disputes
     static constexpr std::uint8_t rules_with_corrected_emails = 31;
+    static constexpr std::uint8_t rules_with_ordered_revocations = 32;
     static constexpr std::uint8_t rules_with_invoiced_charges = 31;
     static constexpr std::uint8_t rules_with_kept_refund_marks = 31;
 
@@ -584,6 +589,8 @@ struct Command {
     // AddReceiptKey, and to every command while the book has no key. So the first key needs no
     // entry of its own, and every backup with a lot has it.
     std::string key_secret = {};
+    // The command has no effect if this credential of its caller has ended; 0: no condition.
+    CredentialId if_credential = 0;
     Action action;
     bool operator==(const Command&) const = default;
 };

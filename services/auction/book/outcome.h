@@ -199,8 +199,10 @@ enum class OutcomeCode : std::uint8_t {
     no_delivery,      // the sale offers none
     no_parcel,        // the buyer has no lots that the step could apply to
     postage_pending,  // the desk has not set the postage yet
+
+    signed_out,  // see Command::if_credential
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::postage_pending;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::signed_out;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -335,6 +337,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::own_invoice:
         case OutcomeCode::accounts_full:
         case OutcomeCode::too_many_credentials:
+        case OutcomeCode::signed_out:
         case OutcomeCode::ledger_on_disk:
         case OutcomeCode::desk_session:
         case OutcomeCode::charge_pending:

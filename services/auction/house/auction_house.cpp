@@ -131,6 +131,7 @@ void AuctionHouse::submit(Command command, Done done) {
     }
     // Before there were accounts, a caller was a name.
     if (command.rules_version < Command::rules_with_accounts) command.caller.reset();
+    if (command.rules_version < Command::rules_with_ordered_revocations) command.if_credential = 0;
     const bool needs_key = live_.book().receipt_keys().empty() ||
                            std::holds_alternative<AddReceiptKey>(command.action);
     command.key_secret.clear();

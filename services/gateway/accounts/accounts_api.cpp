@@ -256,6 +256,7 @@ void AccountsAPI::prove(const JSONRequest& request, const json& proof, const Gue
         Guest known = guest;
         if (const json& account = identity.at("account"); !account.is_null()) {
             link["account"] = account;
+            link.update(members(identity, {"revocations"}));
         } else {
             link.update({{"role", to_string(Role::bidder)}, {"limit", 0}, {"uses", 1}});
             known.identity = json_text(identity);

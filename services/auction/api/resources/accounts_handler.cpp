@@ -542,6 +542,20 @@ class AccountsHandler : public JSONRequestHandler {
                profile_field(book().settings(), "staff_sign_in") == "passkey";
     }
 
+    // AddCredential::if_revocations for a link that follows a proof for this account. If that is a
+    // merged one, the link goes to its holder, which has a count of its own.
+    std::optional<std::uint32_t> revocations_at_proof(const json& object,
+                                                      AccountNumber number) const {
+        const json* const count = find_member(object, "revocations");
+        const Account* const account = accounts().find(number);
+        if (count == nullptr || account == nullptr ||
+            house_.rules_version() < Command::rules_with_ordered_revocations) {
+            return std::nullopt;
+        }
+        if (*count != account->revocations) throw HTTPError({410, "link_used"}, used_link_message);
+        return accounts().find(accounts().holder_of(number))->revocations;
+    }
+
     void add_credential(const JSONRequest& request, const Responder& respond) {
         const CallingAccount caller = caller_of(request);
         const json& object = request.object();
@@ -553,6 +567,7 @@ class AccountsHandler : public JSONRequestHandler {
         add.kind = is_link ? CredentialKind::link : CredentialKind::token;
         if (const auto account = Fields(object).find("account")) {
             add.account = accounts().holder_of(account->account());
+            add.if_revocations = revocations_at_proof(object, account->account());
         }
         if (add.account == house_account) {
             if (!is_link) throw bad_request("a token needs an account");

@@ -103,7 +103,7 @@ std::unique_ptr<JSONRequestHandler> images_handler(Submitter& submitter, ImageLi
 //
 //     GET /people?numbers=1,2      {people: {1: {name, email, quiet}}}; with `public=1` only those
 //                                  who have bid or sold
-//     GET /people/N
+//     GET /people/N                401 if the request has a credential that has ended
 //     POST /people/find            {identity}; {account: null} if it is nobody's
 //     POST /people                 {identity, patch}: finds the identity's account, or creates one
 //     PATCH /people/N              {patch, if_record?, if_revocations?}

@@ -106,8 +106,16 @@ class PeopleHandler : public JSONRequestHandler {
     void read(const JSONRequest& request, const Responder& respond) {
         AccountNumber number = account_in(request);
         if (request.query("holder") == "1") number = book().accounts().holder_of(number);
-        if (!attachments_.lacks_record_of(number)) return respond(describe(number));
-        once_complete(respond, [this, number] { return describe(number); });
+        const auto answer = [this, number, credential = request.caller().credential]() -> Response {
+            const bool has_ended =
+                credential &&
+                book().accounts().find(*credential, house_.clock().now_us()) == nullptr;
+            if (!has_ended) return describe(number);
+            return JSONResponse::error(
+                unauthorized(signed_out_message, {401, "unknown_credential"}));
+        };
+        if (!attachments_.lacks_record_of(number)) return respond(answer());
+        once_complete(respond, answer);
     }
 
     void find(const JSONRequest& request, const Responder& respond) {

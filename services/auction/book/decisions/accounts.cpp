@@ -73,7 +73,11 @@ Outcome AuctionBook::decide(const ChangePeople& people, const Command& command) 
     Outcome outcome = decide<ChangePeople>(people, command);
     if (outcome.code != OutcomeCode::accounts_changed) return outcome;
     for (const auto& change : people.changes) {
-        if (change.ends_access) end_consents(change.account);
+        if (!change.ends_access) continue;
+        end_consents(change.account);
+        if (command.rules_version >= Command::rules_with_ordered_revocations) {
+            forget_invitations(change.account);
+        }
     }
     return outcome;
 }

@@ -53,6 +53,13 @@ void AuctionBook::join_guests(const MergeAccounts& both) {
     }
 }
 
+void AuctionBook::forget_invitations(AccountNumber account) {
+    for (const auto& [id, sale] : sales_.all()) {
+        if (sale.guests.find(account) == nullptr) continue;
+        sales_.find_mutable(id)->guests.forget_invitation(account);
+    }
+}
+
 void AuctionBook::remove_guest(AccountNumber deleted) {
     for (const auto& [id, sale] : sales_.all()) sales_.find_mutable(id)->guests.remove(deleted);
 }

@@ -26,6 +26,7 @@ struct Parts {
     enum : std::uint8_t {
         idempotency = 1,
         session = 2,
+        credential = 8,
         key_secret = 0x10,
         search = 0x20,
         condition = 0x40,
@@ -564,7 +565,8 @@ void fields(Is<AddCredential> auto& add, auto& codec) {
     codec(add.sha256, add.kind, add.account, add.rights, add.uses, add.lifetime_us);
     codec.numbered(field<1, 18>(add.replaces_links),  //
                    field<2, 18>(add.is_for_bidding),  //
-                   field<3, 25>(add.is_proved));
+                   field<3, 25>(add.is_proved),       //
+                   field<4, 32>(add.if_revocations));
     codec.require(add.kind == CredentialKind::link ||
                       (add.kind == CredentialKind::token && add.account != house_account),
                   "a credential has a kind that cannot be added");
@@ -652,6 +654,7 @@ void optional_parts(auto& command, auto& codec) {
     if (command.unchanged_since) codec(*command.unchanged_since);
     if (command.searched_batches != 0) codec(command.searched_batches);
     if (!command.key_secret.empty()) codec(command.key_secret);
+    if (command.if_credential != 0) codec(command.if_credential);
 }
 
 }  // namespace
@@ -665,7 +668,8 @@ std::string encode(const Command& command) {
         (command.idempotency ? Parts::idempotency : 0) | (command.session ? Parts::session : 0) |
         (command.unchanged_since ? Parts::condition : 0) | (command.caller ? Parts::caller : 0) |
         (command.searched_batches != 0 ? Parts::search : 0) |
-        (command.key_secret.empty() ? 0 : Parts::key_secret);
+        (command.key_secret.empty() ? 0 : Parts::key_secret) |
+        (command.if_credential != 0 ? Parts::credential : 0);
     out(record_layout, out.version, command.time_us, static_cast<std::uint8_t>(parts));
     optional_parts(command, out);
     write_action(out, command.action);
@@ -689,7 +693,7 @@ Command decode(std::string_view record) {
                "a record was made under rules that this version does not know");
     const auto parts = in.u8();
     constexpr int all_parts = Parts::idempotency | Parts::session | Parts::condition |
-                              Parts::caller | Parts::search | Parts::key_secret;
+                              Parts::caller | Parts::search | Parts::key_secret | Parts::credential;
     constexpr int both_keys = Parts::idempotency | Parts::session;
     in.require((parts & ~all_parts) == 0 && (parts & both_keys) != both_keys,
                "a record has an unknown kind of key");
@@ -701,7 +705,12 @@ Command decode(std::string_view record) {
     command.searched_batches = has_search ? 1 : 0;
     const bool has_secret = (parts & Parts::key_secret) != 0;
     command.key_secret.resize(has_secret ? 1 : 0);
+    const bool has_credential = (parts & Parts::credential) != 0;
+    command.if_credential = has_credential ? 1 : 0;
     optional_parts(command, in);
+    in.require(!has_credential || (command.if_credential != 0 &&
+                                   in.version >= Command::rules_with_ordered_revocations),
+               "a record depends on a credential, which it cannot do");
     in.require(!has_secret || (command.key_secret.size() == limits::seed_bytes &&
                                in.version >= Command::rules_with_signed_receipts),
                "a record has a secret for a key, which it cannot have");

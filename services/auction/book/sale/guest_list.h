@@ -51,6 +51,8 @@ class GuestList {
     // REQUIRES: there is no first_clash()
     void apply(const std::vector<GuestChange>& changes);
     void remove(AccountNumber account);
+    // REQUIRES: the account has an entry
+    void forget_invitation(AccountNumber account) { entries_.at(account).is_invited = false; }
     // `into` takes over the entry of `account`. If either entry has a limit, the joined one gets
     // `limit_units`.
     void join(AccountNumber account, AccountNumber into, std::int64_t limit_units);

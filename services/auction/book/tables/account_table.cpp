@@ -138,6 +138,9 @@ Outcome AccountTable::apply(const AddCredential& add_one, const Context& context
     const Account* const account = find(add_one.account);
     if (account == nullptr) return outcome_of(OutcomeCode::not_found);
     if (is_merged(add_one.account)) return outcome_of(OutcomeCode::account_merged);
+    if (add_one.if_revocations.value_or(account->revocations) != account->revocations) {
+        return outcome_of(OutcomeCode::link_used);
+    }
     const bool is_known = credentials_.contains(id_of(add_one.sha256));
     if (is_known || account->state == AccountState::deleted) {
         return outcome_of(OutcomeCode::ignored);
