@@ -34,11 +34,12 @@ namespace gavel::accounts {
 //   PUT /names/<account>/address      the postal address
 //   DELETE /names/<account>           204 once the leader has erased a deleted account's person
 //   GET /sign_in?account=             {sign_in, challenge, provider, account?}: the ways to sign in
-//   POST /sign_in/mail {email, client, account?, language?, region?}
-//                                                              202; 429 for a client over its quota
+//   POST /sign_in/mail {email, client, account?, language?, region?, auction_id?, page?,
+//                       with_code?}   202 {challenge?}; 429 for a client over its quota
 //   POST /sign_in/provider {secret}   {url} of the provider's page
-//   POST /sign_in                     {sealed, link, cookie}, {passkey} or {code, state, secret}
-//                                     give what proved() returns; a new person gets an account
+//   POST /sign_in                     {sealed, link, cookie}, {challenge, digits, cookie},
+//                                     {passkey} or {code, state, secret} give what proved()
+//                                     returns; a new person gets an account
 //   PATCH /sign_in/<account>          {email: null}, {language}, {messages} or {passkeys}; 204
 //   PUT /sign_in/<account>/email      a guest's first address; with ?by_operator=1 a correction
 //   POST /mails, /pushes {id, account, kind, notices}

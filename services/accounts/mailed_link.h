@@ -46,9 +46,8 @@ struct MailedLink {
     // Needed because, after a restore, the account number may belong to another person.
     std::string generation = {};
     std::string email = {};
-    std::string language = {};     // of the person who asked for it; "": unknown
-    std::string region = {};       // likewise
-    std::uint64_t auction_id = 0;  // the lot to which it leads; 0: none. It is not sealed.
+    std::string language = {};  // of the person who asked for it; "": unknown
+    std::string region = {};    // likewise
 
     // Begins with mailed_link_prefix.
     std::string secret(const Sealer& sealer) const;

@@ -154,14 +154,16 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
 
 }  // namespace
 
-Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, AccountNumber account) {
+Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, AccountNumber account,
+ const std::string& code) {
+    const std::string about_code = code.empty() ? "" : head.say("signIn.code", {{"code", code}}) + "\n\n";
     const std::string about_link =
         account == house_account
             ? head.say("signIn.link", {{"house", head.house}})
             : head.say("signIn.linkToAccount",
                        {{"house", head.house}, {"account", name_of_account(account)}});
     return head.button_mail(head.say("signIn.subject", {{"house", head.house}}),
-                            {about_link, head.say("button.signIn"), "in/" + link_secret},
+                            {about_code + about_link, head.say("button.signIn"), "in/" + link_secret},
                             head.say("signIn.notRequested"));
 }
 

@@ -16,8 +16,10 @@
 
 namespace gavel::accounts {
 
-// `account` gets the address; house_account: the link is for signing in only.
-Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, AccountNumber account);
+// `account` gets the address; house_account: the link is for signing in only. `code`, unless it is
+// empty, signs in too.
+Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, AccountNumber account,
+ const std::string& code = "");
 // To the address that the account had until now.
 Mail former_address_mail(const Letterhead& head, AccountNumber account);
 Mail test_mail(const Letterhead& head);

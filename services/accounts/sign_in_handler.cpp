@@ -18,7 +18,8 @@ namespace gavel::accounts {
 using nlohmann::json;
 
 Response proved(AccountNumber account, std::uint32_t revocations, const char* proof) {
-    return JSONResponse(200, {{"account", account}, {"revocations", revocations}, {"proof", proof}});
+    return JSONResponse(200,
+                        {{"account", account}, {"revocations", revocations}, {"proof", proof}});
 }
 
 namespace {
@@ -78,6 +79,7 @@ void SignInHandler::prove(const JSONRequest& request, const Responder& respond) 
         if (!passkey->is_object()) throw invalid_field("passkey", "passkey must be an object");
         return use_passkey(*passkey, respond);
     }
+    if (object.contains("challenge")) return use_code(object, respond);
     if (object.contains("code")) return use_provider(object, respond);
     use_link(object, respond);
 }

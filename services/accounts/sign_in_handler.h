@@ -50,6 +50,16 @@ class SignInHandler : public JSONRequestHandler {
         std::string link;
         std::string cookie;
         Responder respond;
+        bool is_by_code = false;  // the person has entered the code of the link's mail
+    };
+    // A request for a mailed link.
+    struct LinkRequest {
+        MailedLink link;
+        Caller caller;
+        std::string mailbox;           // a keyed hash of the address
+        std::uint64_t auction_id = 0;  // the lot to which the link leads; 0: none
+        std::string page = {};         // the page to which it leads, like "#/mine"; "": none
+        bool with_code = false;
     };
 
     void prove(const JSONRequest& request, const Responder& respond);
@@ -66,8 +76,12 @@ class SignInHandler : public JSONRequestHandler {
 
     // In sign_in_by_mail.cpp.
     void mail_link(const JSONRequest& request, const Responder& respond);
-    void choose_link(MailedLink link, const Caller& caller, const Responder& respond);
-    void send_link(const MailedLink& link, const Responder& respond);
+    void choose_link(LinkRequest wanted, const Responder& respond);
+    void send_link(const LinkRequest& wanted, const Responder& respond);
+    // Passes the code for the link's mail to `then`, or "" if it gets none, and answers with 202.
+    void make_code(const LinkRequest& wanted, const std::string& secret, const Responder& respond,
+                   const std::function<void(const std::string&)>& then);
+    void use_code(const nlohmann::json& object, const Responder& respond);
     void use_link(const nlohmann::json& object, const Responder& respond);
     void follow(const MailedLink& link, const LinkUse& use);
     void change_address(const MailedLink& link, const Holder& holder, const LinkUse& use);
@@ -93,9 +107,10 @@ class SignInHandler : public JSONRequestHandler {
     std::vector<ProviderThread> provider_threads_;  // last: joined before the rest is destroyed
 };
 
-// Tells the gateway whose account it is, and how the person has proved that: "mail", "message" for
-// the link in a mail about lots, "passkey" or "provider". `revocations` is the account's count at
-// the time of the proof, so that a later revocation also stops the rest of the sign-in.
+// Tells the gateway whose account it is, and how the person has proved that: "mail", "code",
+// "message" for the link in a mail about lots, "passkey" or "provider". `revocations` is the
+// account's count at the time of the proof, so that a later revocation also stops the rest of the
+// sign-in.
 Response proved(AccountNumber account, std::uint32_t revocations, const char* proof);
 
 }  // namespace gavel::accounts

@@ -59,6 +59,9 @@ inline constexpr std::string_view mailed_link_prefix = "mail_";
 // For both kinds of links.
 inline constexpr const char* used_link_message = "this link was used already, or has expired";
 
+inline constexpr const char* link_only_message =
+    "this code can no longer be used: open the link in the mail instead";
+
 // How long a cookie signs an account with this role in.
 std::int64_t cookie_seconds_of(Role role);
 

@@ -421,6 +421,16 @@ inline constexpr std::uint64_t max_mailed_links_to_address = 5;
 inline constexpr std::uint64_t max_mailed_links_of_client = 2'000;  // a whole hall has one address
 inline constexpr std::int64_t mailed_links_period_us = 3'600LL * 1'000'000;
 inline constexpr std::uint64_t max_mailed_links = 100'000;  // within an hour; further requests: 503
+inline constexpr std::size_t max_link_page_bytes = 500;     // a longer `page` of a link: 400
+// The codes in sign-in mails. Beyond each of their limits, only the link works.
+inline constexpr std::size_t code_digits = 8;
+inline constexpr std::int64_t code_us = 10LL * 60 * 1'000'000;
+inline constexpr std::size_t max_open_codes = 20'000;
+inline constexpr std::int64_t max_wrong_codes_of_challenge = 5;
+inline constexpr std::int64_t max_wrong_codes_of_mailbox = 10;  // within the period
+inline constexpr std::int64_t max_wrong_codes = 500;            // likewise
+inline constexpr std::int64_t wrong_codes_period_us = 86'400LL * 1'000'000;
+// Passkeys, and the links in other mails.
 inline constexpr std::int64_t challenge_us = 5LL * 60 * 1'000'000;  // then a passkey's answer: 401
 inline constexpr std::uint64_t max_passkeys = 20;                   // of an account; a new one: 409
 inline constexpr std::size_t max_passkey_field_bytes = 4'096;       // a longer field: 400

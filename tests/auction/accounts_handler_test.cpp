@@ -205,7 +205,9 @@ TEST_CASE("a request that follows the correction of an address in the log gets n
     json wanted{{"sha256", sha256_text("late")}, {"kind", "link"}, {"account", 1}};
     int status = 401;
     SUBCASE("a link for another device") {}
-    SUBCASE("a token") { wanted["kind"] = "token"; }
+    SUBCASE("a token") {
+        wanted["kind"] = "token";
+    }
     SUBCASE("a sign-in") {
         wanted.update({{"proof", "mail"}, {"revocations", 0}});
         caller = {{caller_header, "house"}};
@@ -220,6 +222,32 @@ TEST_CASE("a request that follows the correction of an address in the log gets n
         CHECK(s.last_index() == index + 2);
     }
     CHECK(s.accounts().find(1)->credentials.empty());
+}
+
+TEST_CASE("no credential that follows from a code is proved, or gets the rights of the staff") {
+    Service s;
+    s.sign_in();
+    const auto add = [&s](const std::string& maker, const char* kind, const char* secret,
+                          const char* proof) {
+        const json wanted{
+            {"sha256", sha256_text(secret)}, {"kind", kind}, {"account", 1}, {"proof", proof}};
+        REQUIRE(s.post("/credentials", json_text(wanted), {{caller_header, maker}})->status() ==
+                201);
+    };
+    add("house", "link", "link", "code");
+    s.apply(RedeemLink{sha256_of({"link"}), sha256_of({"phone"})});
+    add(sha256_text("phone"), "token", "token", "mail");
+    add(sha256_text("phone"), "link", "device", "mail");
+    s.apply(RedeemLink{sha256_of({"device"}), sha256_of({"laptop"})});
+    s.apply(SetAccount{1, Role::manager});
+    const auto restarted = AuctionBook::deserialize(s.service.house().live().book().serialize());
+    for (const char* secret : {"phone", "token", "laptop"}) {
+        const CallingAccount caller =
+            find_account({.credential = sha256_of({secret})}, restarted.accounts(), 0);
+        CHECK(caller.is_from_code);
+        CHECK_FALSE(caller.is_proved);
+        CHECK(caller.role == Role::bidder);
+    }
 }
 
 TEST_CASE("the only operator cannot resign") {

@@ -234,8 +234,8 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::desk_session:
             return {{{403, "desk_session"},
                      "this session cannot give or raise a consent to charge the card, because it "
-                     "may have been opened by the desk: sign in by mail or passkey, or save the "
-                     "card again"}};
+                     "may have been opened by the desk or with a code: sign in with a mailed link "
+                     "or a passkey, or save the card again"}};
         case OutcomeCode::charge_pending:
             return {{{409, "charge_pending"},
                      "the buyer's saved card is being charged: wait for the result"}};

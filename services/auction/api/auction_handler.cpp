@@ -50,6 +50,7 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(requests_handler(submitter_));
     add(house_setup_handler(attachments));
     add(accounts_handler(submitter_, people_));
+    add(codes_handler(house_));
     add(images_handler(submitter_, image_library_));
     add(people_handler(submitter_, attachments, people_));
     add(invoices_handler(submitter_, attachments, people_, courier_));

@@ -439,13 +439,15 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
         throw unauthorized(signed_out_message, {401, "unknown_credential"});
     }
     const Account& account = *accounts.find(credential->account);
-    return {credential->is_for_bidding ? Role::bidder : account.rights.role,
+    const bool is_limited = credential->is_limited(account.rights.role);
+    return {is_limited ? Role::bidder : account.rights.role,
             credential->account,
             account.state,
             credential->kind == CredentialKind::token,
-            credential->is_for_bidding,
+            is_limited,
             credential->is_proved,
-            id_of(credential->sha256)};
+            id_of(credential->sha256),
+            credential->is_from_code};
 }
 
 bool is_active_staff(const CallingAccount& caller) {

@@ -23,10 +23,11 @@ struct CallingAccount {
     AccountNumber number = house_account;
     AccountState state = AccountState::active;
     bool has_token = false;  // its credential is a token
-    // Of its credential (Credential::is_for_bidding). `role` is then bidder for every account.
+    // Of its credential (Credential::is_limited()). `role` is then bidder for every account.
     bool is_for_bidding = false;
     bool is_proved = false;  // likewise
     CredentialId credential = 0;
+    bool is_from_code = false;  // see Credential
 
     std::string name() const { return name_of_account(number); }
 };

@@ -307,7 +307,7 @@ class AuctionBook {
     void void_bids_of_deleted(AccountNumber account, const Command& command);
     void void_bids_on_block(AccountNumber account, const Command& command);
     void void_all_bids(const Auction& lot, const std::string& bidder, const Command& command);
-    // The guest lists follow a merge, before the accounts do, and a deletion
+    // The guest lists follow a merge, before the accounts do, a corrected address and a deletion
     // (decisions/guests.cpp).
     void join_guests(const MergeAccounts& both);
     void forget_invitations(AccountNumber account);

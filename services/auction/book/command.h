@@ -350,6 +350,7 @@ struct AddCredential {
     // Account::revocations when the person proved her identity. If it has changed since, the
     // outcome is `link_used`.
     std::optional<std::uint32_t> if_revocations = {};
+    bool is_from_code = false;  // see Credential
     bool operator==(const AddCredential&) const = default;
 };
 
@@ -567,6 +568,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_refund_messages = 30;  // and those about disputes
     static constexpr std::uint8_t rules_with_corrected_emails = 31;
     static constexpr std::uint8_t rules_with_ordered_revocations = 32;
+    static constexpr std::uint8_t rules_with_codes = 32;
     static constexpr std::uint8_t rules_with_invoiced_charges = 31;
     static constexpr std::uint8_t rules_with_kept_refund_marks = 31;
 

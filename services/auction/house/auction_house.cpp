@@ -355,6 +355,7 @@ void AuctionHouse::log_new_heads() {
 }
 
 void AuctionHouse::apply_entry(const LogEntry& entry) {
+    if (entry.epoch != applied_epoch_) epoch_start_ = {entry.index, scheduler().now_us()};
     applied_epoch_ = entry.epoch;
     // Epochs never decrease along the log, so a command that was appended in an earlier epoch and
     // is not applied yet never will be.

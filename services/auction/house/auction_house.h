@@ -118,6 +118,13 @@ class AuctionHouse : public StateMachine {
     SubmitError not_caught_up() const;
     // The book has every command that was acknowledged before this process started.
     bool is_current() const { return is_current_; }
+    // The first entry that this process has applied in the present epoch. For an owner that has
+    // caught up, this is where its ownership began.
+    struct EpochStart {
+        std::uint64_t index = 0;
+        std::int64_t applied_us = 0;  // the scheduler's time
+    };
+    const EpochStart& epoch_start() const { return epoch_start_; }
     // Other nodes have the log, too.
     bool has_replicas() const { return !log_->is_only_copy(); }
     // The version of the rules for new commands: the highest one that all nodes of the cluster
@@ -192,6 +199,7 @@ class AuctionHouse : public StateMachine {
     // The state that follows from the log.
     LiveBook live_;
     std::uint64_t applied_epoch_ = 0;  // of the last applied entry
+    EpochStart epoch_start_;
     bool is_current_ = false;
     std::uint8_t common_rules_ = Command::current_rules_version;
     bool is_confirming_ = false;

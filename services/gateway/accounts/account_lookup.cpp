@@ -27,7 +27,7 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
     caller.limit = answer.at("limit");
     caller.committed = answer.at("committed");
     caller.details = members(answer, {"commitments", "paddle", "merged", "guest_of", "card",
-                                      "may_consent", "card_consents", "held_order"});
+                                      "may_consent", "card_consents", "held_order", "from_code"});
     for (const auto& entry : answer.value("guest_of", nlohmann::json::array())) {
         if (entry.at("limit") != 0 && !entry.contains("limit_by_card"))
             caller.has_limit_in_sale = true;

@@ -91,6 +91,18 @@ Responder with_warning_of(const Response& earlier, const Responder& respond) {
     });
 }
 
+// Blanks are ignored, since people copy a code from a mail, or type it in groups.
+std::string read_code(const json& object) {
+    std::string code = text_member(object, "code");
+    std::erase(code, ' ');
+    if (code.size() != limits::code_digits ||
+        code.find_first_not_of("0123456789") != std::string::npos) {
+        throw invalid_field(
+            "code", "code must be a text of " + std::to_string(limits::code_digits) + " digits");
+    }
+    return code;
+}
+
 void require_own_or_operator(const CallerAccount& caller, AccountNumber account) {
     if (caller.number == account || caller.is_operator()) return;
     throw HTTPError({403, "other_account"}, "you can do this only for your own account");
@@ -220,6 +232,18 @@ void AccountsAPI::sign_in(const JSONRequest& request, const Responder& respond) 
         return prove(by_nobody, {{"passkey", *passkey}}, guest, respond);
     }
     const std::string link = text_member(object, "link");
+    if (link.empty() && (object.contains("challenge") || object.contains("code"))) {
+        const std::string challenge = text_member(object, "challenge");
+        if (challenge.empty() || challenge.size() > limits::max_name_bytes) {
+            throw invalid_field("challenge",
+                                "challenge must be the text that with_code has returned");
+        }
+        const std::string code = read_code(object);
+        guest.cookie = cookie_secret(parts_.host, challenge + code, read_write_key(request));
+        const json proof{
+            {"challenge", challenge}, {"digits", code}, {"cookie", sha256_text(guest.cookie)}};
+        return prove(by_nobody, proof, guest, respond);
+    }
     if (link.empty()) throw invalid_field("link", "link, passkey or email is required");
     const std::string secret(secret_in(link));
     guest.cookie = cookie_secret(parts_.host, secret, read_write_key(request));
@@ -240,8 +264,17 @@ void AccountsAPI::mail_link(const JSONRequest& request, std::optional<AccountNum
               {"language", language_of(request)},
               {"region", reader_region(request)}};
     if (account) link["account"] = *account;
+    link.update(members(request.object(), {"page", "with_code"}));
+    const json with_code = link.value("with_code", json(false));
+    if (!with_code.is_boolean())
+        throw invalid_field("with_code", "with_code must be true or false");
+    const auto finish = [with_code](json sent, const Responder& answer) {
+        if (with_code == true) sent["link_only"] = !sent.contains("challenge");
+        answer(JSONResponse(202, sent));
+    };
     pass_on(accounts_service(), accounts_service_name,
-            patient(following(request, "POST", "/sign_in/mail", json_text(link))), respond);
+            patient(following(request, "POST", "/sign_in/mail", json_text(link))),
+            with_object(respond, finish));
 }
 
 void AccountsAPI::prove(const JSONRequest& request, const json& proof, const Guest& guest,
@@ -605,8 +638,15 @@ AfterCheck AccountsAPI::change_own_sign_in(const JSONRequest& request, AccountNu
             throw HTTPError(403, "a token cannot change how its account signs in");
         }
         const json& object = request.object();
-        if (caller->is_for_bidding && (object.contains("email") || object.contains("passkeys"))) {
+        const bool changes_sign_in = object.contains("email") || object.contains("passkeys");
+        if (caller->is_for_bidding && changes_sign_in) {
             throw HTTPError(403, "this session is for bidding only: sign in again");
+        }
+        // Either would lead to a session that may consent for a card that is saved later.
+        if (caller->details.value("from_code", false) && changes_sign_in) {
+            throw HTTPError({403, "code_session"},
+                            "a session that began with a code cannot change the address or the "
+                            "passkeys: sign in with a mailed link");
         }
         // A passkey would let a session of the desk sign in as one that may consent.
         if (object.contains("passkeys") && !caller->details.value("may_consent", true)) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "services/contract/limits.h"
 #include "tests/simulation/server/world.h"
 
 namespace gavel::server_simulation {
@@ -36,6 +37,11 @@ ServiceRequest request_of(const Guests::Guest& guest, const char* method, const 
     if (!guest.cookie.empty()) request.headers.set("Cookie", guest.cookie);
     request.timeout_ms = 15'000;
     return request;
+}
+
+std::string cookie_set_by(const Response& answer) {
+    const auto cookie = answer.headers.find("Set-Cookie").value_or("");
+    return std::string(cookie.substr(0, cookie.find(';')));
 }
 
 std::string path_of(const Guests::Guest& guest) {
@@ -94,10 +100,36 @@ void Guests::use_link(Guest& guest, const std::string& link) {
                                      " and " + std::to_string(number));
         }
         ++world_.statistics().workload["sign-ups"];
-        const auto cookie = answer.headers.find("Set-Cookie").value_or("");
-        guest.cookie = cookie.substr(0, cookie.find(';'));
+        guest.cookie = cookie_set_by(answer);
+        if (number % 3 == 0) return request_code(guest);
         after_a_while([this, &guest] { rename(guest); });
     });
+}
+
+void Guests::request_code(Guest& guest) {
+    ask(request_of(guest, "POST", "/api/sign_in", {{"email", guest.address}, {"with_code", true}}),
+        [this, &guest](const Response& answer, bool) {
+            if (!expect(guest, answer, 202)) return;
+            const std::string challenge = parse_json(answer.body).value("challenge", "");
+            after_a_while([this, &guest, challenge] { use_code(guest, challenge); });
+        });
+}
+
+// The code may be that of a repeated request, and a new leader knows no earlier challenge.
+void Guests::use_code(Guest& guest, const std::string& challenge) {
+    const std::string before = "Your code is ";
+    const std::string& text = world_.mail_server().inbox(guest.address).back().text;
+    if (challenge.empty() || !text.starts_with(before)) return rename(guest);
+    const json proof{{"challenge", challenge},
+                     {"code", text.substr(before.size(), limits::code_digits)}};
+    ask(request_of(guest, "POST", "/api/sign_in", proof),
+        [this, &guest](const Response& answer, bool) {
+            if (answer.status == 401 || answer.status == 410) return rename(guest);
+            if (!expect(guest, answer, 201)) return;
+            ++world_.statistics().workload["sign-ins with a code"];
+            guest.cookie = cookie_set_by(answer);
+            rename(guest);  // is refused if this is the session of another account
+        });
 }
 
 // ---- With an account ---------------------------------------------------------------------------

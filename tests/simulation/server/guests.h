@@ -45,6 +45,9 @@ class Guests {
     void request_link(const Guest& guest);
     void await_links(Guest& guest, int rounds);
     void use_link(Guest& guest, const std::string& link);
+    // Some guests sign in once more, with a code, and go on in that session.
+    void request_code(Guest& guest);
+    void use_code(Guest& guest, const std::string& challenge);
     void rename(Guest& guest);
     void check_copies(const Guest& guest);
     void bid(Guest& guest);

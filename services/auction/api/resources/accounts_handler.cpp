@@ -270,6 +270,7 @@ class AccountsHandler : public JSONRequestHandler {
             JSONMembers of_card(card);
             add_own_card(of_card, book(), caller, people_);
             if (!card.empty()) body += ',' + card;
+            if (caller.is_from_code) body += R"(,"from_code":true)";
             if (caller.has_token) body += R"(,"has_token":true)";
             if (accounts().find(caller.number)->is_consignor) body += R"(,"is_consignor":true)";
             if (caller.role != accounts().find(caller.number)->rights.role) {
@@ -586,8 +587,9 @@ class AccountsHandler : public JSONRequestHandler {
                 caller.is_for_bidding || is_weak(text_member(object, "proof"), add.account);
         }
         // The house makes a link after a proof, and a session passes its own on to further devices.
+        add.is_from_code = caller.is_from_code || text_member(object, "proof") == "code";
         add.is_proved =
-            house_.rules_version() >= Command::rules_with_saved_cards &&
+            !add.is_from_code && house_.rules_version() >= Command::rules_with_saved_cards &&
             (caller.number == house_account ? !text_member(object, "proof").empty()
                                             : caller.is_proved && add.account == caller.number);
         const auto render = [id = id_of(add.sha256)](const Outcome&) {
@@ -633,9 +635,8 @@ class AccountsHandler : public JSONRequestHandler {
         const RedeemLink redeem{digest_member(object, "link"), digest_member(object, "cookie")};
         const auto render = [this, id = id_of(redeem.cookie)](const Outcome& outcome) {
             const Credential* const cookie = accounts().find_credential(id);
-            const Role role = cookie != nullptr && cookie->is_for_bidding
-                                  ? Role::bidder
-                                  : accounts().find(outcome.account)->rights.role;
+            const Role own = accounts().find(outcome.account)->rights.role;
+            const Role role = cookie != nullptr && cookie->is_limited(own) ? Role::bidder : own;
             return JSONResponse::rendered(201, R"({"account":)" + std::to_string(outcome.account) +
                                                    R"(,"role":")" + to_string(role) + "\"}");
         };

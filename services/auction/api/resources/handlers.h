@@ -115,6 +115,14 @@ std::unique_ptr<JSONRequestHandler> images_handler(Submitter& submitter, ImageLi
 std::unique_ptr<JSONRequestHandler> people_handler(Submitter& submitter, Attachments& attachments,
                                                    People& people);
 
+// The codes in sign-in mails (codes/code_table.h), for the accounts services. The owner of the log
+// answers from its memory, and appends nothing.
+//
+//     POST /codes          {mailbox, account, link} gives {challenge, code}, or {} if only the link
+//                          works. `code` is "" for the staff, and if `link` is ""
+//     POST /codes/check    {challenge, code} gives {link}; 401 wrong_code, 410 link_only
+std::unique_ptr<JSONRequestHandler> codes_handler(AuctionHouse& house);
+
 // What nodes ask of each other, whichever leads:
 //
 //     PUT /attachments/records     stores the records in the body

@@ -566,7 +566,8 @@ void fields(Is<AddCredential> auto& add, auto& codec) {
     codec.numbered(field<1, 18>(add.replaces_links),  //
                    field<2, 18>(add.is_for_bidding),  //
                    field<3, 25>(add.is_proved),       //
-                   field<4, 32>(add.if_revocations));
+                   field<4, 32>(add.if_revocations),  //
+                   field<5, 32>(add.is_from_code));
     codec.require(add.kind == CredentialKind::link ||
                       (add.kind == CredentialKind::token && add.account != house_account),
                   "a credential has a kind that cannot be added");

@@ -27,7 +27,8 @@ void fields(Is<Credential> auto& credential, auto& codec) {
           credential.uses, credential.created_us, credential.expires_us);
     codec.numbered(field<1, 18>(credential.maker),           //
                    field<2, 18>(credential.is_for_bidding),  //
-                   field<3, 25>(credential.is_proved));
+                   field<3, 25>(credential.is_proved),       //
+                   field<4, 32>(credential.is_from_code));
     codec.require(credential.kind <= CredentialKind::token && credential.uses > 0,
                   "a credential has an unknown kind or no uses");
     require_time(credential.expires_us, codec);

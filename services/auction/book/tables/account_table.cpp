@@ -156,7 +156,7 @@ Outcome AccountTable::apply(const AddCredential& add_one, const Context& context
     make_room(add_one.account, context);
     add({add_one.sha256, add_one.kind, add_one.account, add_one.rights, add_one.uses,
          context.now_us, context.now_us + add_one.lifetime_us, context.maker(),
-         add_one.is_for_bidding, add_one.is_proved});
+         add_one.is_for_bidding, add_one.is_proved, add_one.is_from_code});
     // The maker may have lost the role since the command was appended.
     const Role role = add_one.account == house_account ? add_one.rights.role : account->rights.role;
     if (context.knows_people() && is_staff(role)) remove_unbacked_links();
@@ -204,8 +204,8 @@ Outcome AccountTable::apply(const RedeemLink& redeem, const Context& context) {
     const AccountRights rights = accounts_[number].rights;
     make_room(number, context);
     add({redeem.cookie, CredentialKind::cookie, number, rights, 1, now_us,
-         now_us + cookie_lifetime_us(rights.role), used.maker, used.is_for_bidding,
-         used.is_proved});
+         now_us + cookie_lifetime_us(rights.role), used.maker, used.is_for_bidding, used.is_proved,
+         used.is_from_code});
     return outcome_of(OutcomeCode::accounts_changed, number);
 }
 

@@ -63,6 +63,11 @@ struct Credential {
     bool is_for_bidding = false;
     // It follows from the person's mailbox, passkey or provider, and not from a link of the desk.
     bool is_proved = false;
+    // It follows from a mailed code, which is short enough to be guessed. It is never proved.
+    bool is_from_code = false;
+
+    // True if it gives only a bidder's rights while its account has this role.
+    bool is_limited(Role role) const { return is_for_bidding || (is_from_code && is_staff(role)); }
 };
 
 // The price that an account may have to pay for an auction. Account 0: nobody's.
