@@ -143,7 +143,7 @@ struct DeliveryHandler::Draft {
     std::set<std::uint64_t> sales = {};    // whose documents are not read yet
     std::set<std::uint64_t> numbers = {};  // of these documents; see Notice::number
     using LotsBySale = std::map<std::string, std::vector<std::uint64_t>>;
-    LotsBySale open_in_sales = {};      // lots whose time zone is not read yet
+    LotsBySale lots_in_sales = {};      // lots whose sale is not read yet
     LotsBySale won_in_sales = {};       // lots whose cost is not read yet
     std::vector<MailedLot> debts = {};  // debts that belong to no lot
     Money card_amount = {};
@@ -172,12 +172,14 @@ struct DeliveryHandler::Draft {
         const std::string outcome =
             kind == Notice::Kind::lost ? text_member(auction, "outcome") : "";
         if (outcome == "SOLD" && has_won) return;
-        if (kind == Notice::Kind::won && !is_push && auction.contains("sale_id")) {
+        const bool is_mailed_win = kind == Notice::Kind::won && !is_push;
+        if (is_mailed_win && auction.contains("sale_id")) {
             won_in_sales[text_member(auction, "sale_id")].push_back(auction_id);
         }
         const json end = auction.value("closing_time", json());
-        if (is_about_bidding && end.is_number() && auction.contains("sale_id")) {
-            open_in_sales[text_member(auction, "sale_id")].push_back(auction_id);
+        if ((is_mailed_win || (is_about_bidding && end.is_number())) &&
+            auction.contains("sale_id")) {
+            lots_in_sales[text_member(auction, "sale_id")].push_back(auction_id);
         }
         lots[auction_id] = {
             auction_id,
@@ -307,18 +309,20 @@ void DeliveryHandler::read_lots(const std::shared_ptr<Draft>& draft) {
                              nullptr, draft->respond,
                              [this, draft, open, auction_id = id](const json& answer) {
                                  draft->add(auction_id, answer.at("auction"));
-                                 if (--*open == 0) read_time_zones(draft);
+                                 if (--*open == 0) read_sales(draft);
                              });
     }
 }
 
-void DeliveryHandler::read_time_zones(const std::shared_ptr<Draft>& draft) {
-    if (draft->open_in_sales.empty()) return read_costs(draft);
-    const auto sale = draft->open_in_sales.extract(draft->open_in_sales.begin());
+void DeliveryHandler::read_sales(const std::shared_ptr<Draft>& draft) {
+    if (draft->lots_in_sales.empty()) return read_costs(draft);
+    const auto sale = draft->lots_in_sales.extract(draft->lots_in_sales.begin());
     const auto note = [this, draft, ids = sale.mapped()](const json& answer) {
-        const std::string zone = text_member(answer.at("sale"), "time_zone");
-        for (const std::uint64_t id : ids) draft->lots[id].time_zone = zone;
-        read_time_zones(draft);
+        for (const std::uint64_t id : ids) {
+            draft->lots[id].time_zone = text_member(answer.at("sale"), "time_zone");
+            draft->lots[id].sale_name = text_member(answer.at("sale"), "name");
+        }
+        read_sales(draft);
     };
     const std::string target = "/sales/" + sale.key() + "?level=linearizable";
     parts_.directory.ask("GET", target, nullptr, draft->respond, note);
@@ -402,8 +406,28 @@ void DeliveryHandler::read_card_payment(const std::shared_ptr<Draft>& draft) {
                                      {"amount_units", draft->card_amount.units},
                                      {"order", std::to_string(*draft->numbers.begin())}});
         }
+        if (draft->kind != Notice::Kind::order_paid) return send(draft);
+        for (const json& line : invoice.at("lines")) {
+            if (text_member(line, "order_id") != std::to_string(*draft->numbers.begin())) continue;
+            return read_event_of_ticket(draft, text_member(line, "item_id"));
+        }
         send(draft);
     });
+}
+
+void DeliveryHandler::read_event_of_ticket(const std::shared_ptr<Draft>& draft,
+                                           const std::string& item_id) {
+    const std::string sale = "/sales/" + std::to_string(*draft->sales.begin());
+    const auto note = [this, draft](const json& answer) {
+        draft->papers.front()["event"] = answer.at("sale");
+        send(draft);
+    };
+    const auto read_sale = [this, draft, sale, note](const json& answer) {
+        if (answer.at("item").value("admits", json()) != true) return send(draft);
+        parts_.directory.ask("GET", sale + "?level=linearizable", nullptr, draft->respond, note);
+    };
+    parts_.directory.ask("GET", sale + "/items/" + item_id + "?level=linearizable", nullptr,
+                         draft->respond, read_sale);
 }
 
 // A merge may have moved the parcel to the invoice of the buyer's holder.

@@ -186,6 +186,13 @@ std::string gift_receipt_text(const Letterhead& head, const nlohmann::json& rece
     return text + (thanks.empty() ? "" : '\n' + thanks + '\n') + '\n' + goods_text(head, receipt);
 }
 
+// The first paragraph about a paper that has a `sale_name`.
+std::string thanks_text(const Letterhead& head, const nlohmann::json& paper, bool is_gift) {
+    return head.say(is_gift ? "thanks.giver" : "thanks.buyer",
+                    {{"sale", text_member(paper, "sale_name")}}) +
+           "\n\n";
+}
+
 MailButton invoices_button(const Letterhead& head, const std::string& link_secret) {
     return {head.say("link.invoices"), head.say("button.invoices"), "in/purchases/" + link_secret};
 }
@@ -198,6 +205,7 @@ Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& in
     for (const auto& invoice : invoices) {
         text += (text.empty() ? "" : "\n") + invoice_text(head, invoice);
     }
+    text.insert(0, thanks_text(head, invoices.front(), false));
     const std::string title = document_title(head, invoices.back().at("documents").back());
     // No payment instructions are passed, because an invoice with an open balance already includes
     // them.
@@ -232,11 +240,15 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
                        "\n\n";
     if (has_failed && card.contains("problem")) text += say("card.saveAnother") + "\n\n";
     if (is_order) {
+        bool is_gift = false;
         for (const auto& line : invoice.at("lines")) {
             if (line.value("order_id", "") == text_member(paper, "order")) {
                 text += own_line(text_member(line, "text"));
+                is_gift = line.at("kind") == "gift";
             }
         }
+        text.insert(0, thanks_text(head, invoice, is_gift));
+        if (paper.contains("event")) text += own_line(when_and_where(head, paper.at("event")));
     } else {
         text += charges_text(head, invoice, invoice) +
                 fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));
@@ -257,7 +269,8 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
 Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parcels,
                  const std::string& link_secret, const std::string& unsubscribe_key) {
     const nlohmann::json& parcel = parcels.front();
-    std::string text = head.say("parcel.sent", {{"house", head.house},
+    std::string text = thanks_text(head, parcel, false) +
+                       head.say("parcel.sent", {{"house", head.house},
                                                 {"sale", text_member(parcel, "sale_name")}}) +
                        "\n\n";
     for (nlohmann::json lot : parcel.at("lots")) {
@@ -277,6 +290,7 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
     for (const auto& receipt : receipts) {
         text += (text.empty() ? "" : "\n") + gift_receipt_text(head, receipt);
     }
+    if (receipts.front().at("gift") > 0) text.insert(0, thanks_text(head, receipts.front(), true));
     const bool corrects = !receipts.back().value("replaces", nlohmann::json::array()).empty();
     const char* const subject = corrects ? "subject.correctedGiftReceipt" : "subject.giftReceipt";
     return head.payment_mail(head.say(subject, {{"house", head.house}}), text, "",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
 #include "common/base/json.h"
@@ -155,16 +156,18 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
 }  // namespace
 
 Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, AccountNumber account,
- const std::string& code) {
-    const std::string about_code = code.empty() ? "" : head.say("signIn.code", {{"code", code}}) + "\n\n";
+                  const std::string& code) {
+    const std::string about_code =
+        code.empty() ? "" : head.say("signIn.code", {{"code", code}}) + "\n\n";
     const std::string about_link =
         account == house_account
             ? head.say("signIn.link", {{"house", head.house}})
             : head.say("signIn.linkToAccount",
                        {{"house", head.house}, {"account", name_of_account(account)}});
-    return head.button_mail(head.say("signIn.subject", {{"house", head.house}}),
-                            {about_code + about_link, head.say("button.signIn"), "in/" + link_secret},
-                            head.say("signIn.notRequested"));
+    return head.button_mail(
+        head.say("signIn.subject", {{"house", head.house}}),
+        {about_code + about_link, head.say("button.signIn"), "in/" + link_secret},
+        head.say("signIn.notRequested"));
 }
 
 Mail former_address_mail(const Letterhead& head, AccountNumber account) {
@@ -184,20 +187,26 @@ Mail backup_failure_mail(const Letterhead& head, const std::string& reason) {
                              head.say("button.backup"), "operators/setup/backup"});
 }
 
-Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
-                     const std::string& link_secret, const std::string& unsubscribe_key) {
-    const nlohmann::json& guest = guests.front();
-    const nlohmann::json& event = guest.at("sale");
-    const std::string sale = text_member(event, "name");
+std::string when_and_where(const Letterhead& head, const nlohmann::json& event) {
     const std::string place = text_member(event, "place");
-    const std::string paddle = text_member(guest, "paddle");
-    const std::string table = text_member(guest, "table");
-    std::string text = head.say("invitation.text", {{"house", head.house}, {"sale", sale}});
+    std::string text;
     if (const auto start = event.value("starts_at", nlohmann::json()); start.is_number()) {
         text += '\n' + time_text(head, "invitation.start", start.get<std::int64_t>(),
                                  text_member(event, "time_zone"));
     }
     if (!place.empty()) text += '\n' + head.say("invitation.place", {{"place", place}});
+    return text;
+}
+
+Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
+                     const std::string& link_secret, const std::string& unsubscribe_key) {
+    const nlohmann::json& guest = guests.front();
+    const nlohmann::json& event = guest.at("sale");
+    const std::string sale = text_member(event, "name");
+    const std::string paddle = text_member(guest, "paddle");
+    const std::string table = text_member(guest, "table");
+    std::string text = head.say("invitation.text", {{"house", head.house}, {"sale", sale}});
+    text += when_and_where(head, event);
     if (!paddle.empty()) text += '\n' + head.say("invitation.paddle", {{"paddle", paddle}});
     if (!table.empty()) text += '\n' + head.say("invitation.table", {{"table", table}});
     return head.linked_mail(head.say("invitation.subject", {{"sale", sale}}), text + '\n',
@@ -208,6 +217,12 @@ Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& 
 Mail lots_mail(const Letterhead& head, Kind kind, const std::vector<MailedLot>& lots,
                const std::string& link_secret, const std::string& unsubscribe_key) {
     std::string text;
+    std::set<std::string> sales;
+    for (const MailedLot& lot : lots) {
+        if (kind != Kind::won || lot.sale_name.empty() || !sales.insert(lot.sale_name).second)
+            continue;
+        text += head.say("thanks.buyer", {{"sale", lot.sale_name}}) + "\n\n";
+    }
     for (const MailedLot& lot : lots) text += sentence_about(head, kind, lot) + '\n';
     const auto add_total = [&](const char* key) {
         text += '\n' + head.say(key, {{"total", total_text(head, lots)}}) + '\n';

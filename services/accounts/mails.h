@@ -19,7 +19,7 @@ namespace gavel::accounts {
 // `account` gets the address; house_account: the link is for signing in only. `code`, unless it is
 // empty, signs in too.
 Mail sign_in_mail(const Letterhead& head, const std::string& link_secret, AccountNumber account,
- const std::string& code = "");
+                  const std::string& code = "");
 // To the address that the account had until now.
 Mail former_address_mail(const Letterhead& head, AccountNumber account);
 Mail test_mail(const Letterhead& head);
@@ -44,6 +44,7 @@ struct MailedLot {
     std::string time_zone = {};  // of the lot's sale; "": the house's
     // The state of its buyer's delivery, as the API names it; "": the sale offers none.
     std::string delivery = {};
+    std::string sale_name = {};  // "": the lot is in no sale
 };
 
 // One mail for notices of one kind about one or more lots. It has a link that signs the reader in
@@ -62,7 +63,8 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
                         const std::string& link_secret, const std::string& unsubscribe_key);
 
 // About a payment with a card: the charge of a saved one, its failure, or an order that was paid at
-// once. `paper` has the buyer's `invoice`, the `amount_units`, and the id of the `order`.
+// once. `paper` has the buyer's `invoice`, the `amount_units`, and the id of the `order`. For a
+// ticket, it also has the sale as `event`.
 Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
                const std::string& link_secret);
 
@@ -74,8 +76,12 @@ Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parc
 Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
                      const std::string& link_secret, const std::string& unsubscribe_key);
 
-// The same for a notification on a phone, as JSON: {title, body, path}. It names only the first
-// lots.
+// The start of a sale in its time zone, and its place, as far as it has them. Each follows a line
+// break.
+std::string when_and_where(const Letterhead& head, const nlohmann::json& event);
+
+// Like lots_mail(), for a notification on a phone, as JSON: {title, body, path}. It names only the
+// first lots.
 std::string push_text(const Letterhead& head, Notice::Kind kind, std::vector<MailedLot> lots);
 
 }  // namespace gavel::accounts

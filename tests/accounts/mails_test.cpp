@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "common/base/json.h"
+
 namespace gavel::accounts {
 namespace {
 
@@ -27,6 +29,31 @@ Mail mail_about(Notice::Kind kind, const std::vector<MailedLot>& lots, const cha
 
 std::string first_line(const Mail& mail) {
     return mail.text.substr(0, mail.text.find('\n'));
+}
+
+TEST_CASE("the mail for a paid order begins with thanks, and a ticket's says when and where") {
+    nlohmann::json paper = parse_json(R"({"amount_units": 800000, "order": "1", "invoice": {
+        "currency": "EUR", "sale_name": "Gala",
+        "lines": [{"order_id": "1", "kind": "gift", "text": "Dinner"}]}})");
+    const auto mail = [&paper] {
+        return card_mail(head_for("en"), Notice::Kind::order_paid, paper, "LINK");
+    };
+    CHECK(first_line(mail()) == "Thank you for supporting Gala.");
+    paper["invoice"]["lines"][0]["kind"] = "item";
+    paper["event"] = {
+        {"starts_at", 1'799'028'000}, {"time_zone", "America/Chicago"}, {"place", "<b>Gym"}};
+    const Mail ticket = mail();
+    CHECK(ticket.text.substr(0, ticket.text.find("This link")) ==
+          "Thank you for taking part in Gala.\n\nYou have paid €80.00 by card:\n\nDinner\n\n"
+          "It begins on 3 Jan 2027 at 20:00 CST.\nPlace: <b>Gym\n\n");
+    CHECK(ticket.html.find("<b>") == std::string::npos);
+}
+
+TEST_CASE("a winner is thanked once for each sale") {
+    const MailedLot lot{.auction_id = 7, .name = "Vase", .amount = {600'000}, .sale_name = "Gala"};
+    CHECK(mail_about(Notice::Kind::won, {lot, lot}, "en")
+              .text.starts_with("Thank you for taking part in Gala.\n\nYou have won"));
+    CHECK(mail_about(Notice::Kind::outbid, {lot}, "en").text.starts_with("Somebody"));
 }
 
 TEST_CASE("a mail has the reader's language, or else that of the house, and the house's name") {
