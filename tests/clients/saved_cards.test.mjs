@@ -137,6 +137,35 @@ describe('saved cards', () => {
     await Promise.all([fake.close(), mails.close()]);
   });
 
+  // This is the first case, because only links work for some minutes after a restart.
+  it('the session of a code agrees only for a card that it has saved, and buys a ticket', async () => {
+    const email = 'coda@example.org';
+    const sale = await newSale({ starts_at: 1_799_028_000, time_zone: 'America/Chicago', place: 'Gym' });
+    const byLink = await joinByMail(email);
+    await saveCard(byLink);
+    const { challenge } = await done('POST', '/sign_in', { email, with_code: true }, { headers: {} });
+    const code = await eventually(() => /Your code is (\d{8})/.exec(mails.texts(email).join())[1]);
+    const { cookie } = await done('POST', '/sign_in', { challenge, code }, { headers: {} });
+    const byCode = { headers: { Cookie: cookie.split(';')[0] } };
+    const device = await join((await done('POST', '/me/device_link', {}, byCode)).link);
+    const { token } = await done('POST', '/tokens', {}, byCode);
+    const agree = (who) => api('PUT', `${sale}/card_consent`, { up_to: 300 }, who);
+    for (const who of [byCode, device, { headers: { Authorization: `Bearer ${token}` } }]) {
+      assert.equal((await agree(who)).code, 'desk_session');
+    }
+    await saveCard(byCode, CARDS.authenticates);
+    assert.equal((await agree(byCode)).status, 200);
+    await saveCard(byLink);
+    assert.equal((await get(`${sale}/guests?q=coda`)).guests[0].limit, 0);
+    await done('DELETE', '/me/card', undefined, byLink);
+
+    await done('POST', `${sale}/items`, { name: 'Dinner', price: 40, admits: true });
+    fake.pay((await done('POST', `${sale}/items/2/orders`, { quantity: 2, pay_now: true }, byCode)).url);
+    await done('POST', '/me/card/check', {}, byCode);
+    await eventually(() => assert.match(mails.texts(email).join(),
+      /Thank you for taking part in Gala.*2 × Dinner.*Jan 3, 2027 at 8:00.PM CST.*Place: Gym.*This link/s), SLOW_MS);
+  });
+
   it('the key of another account blames no guest, and her card works again with its own', async () => {
     const sale = await newSale();
     const guests = [await debtor(sale), await debtor(sale)];

@@ -68,6 +68,8 @@ class Correction(InvoicesTest, MachinesTest):
                  self.ask("POST", "/me/device_link", {}, 201, stranger.headers)["link"]]
 
         self.put(ann, RIGHT)
+        [entry] = self.ask("GET", f"/sales/{sale}/guests")["guests"]
+        self.assertFalse(entry.get("invited"))
         for person in (ann, stranger, token):
             self.ask("GET", "/me/invoices", None, 401, person.headers)
         for link in links:

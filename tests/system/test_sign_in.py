@@ -1,10 +1,14 @@
 #!/usr/bin/env python3
-"""Accounts get e-mail addresses, and bidders get messages about lots."""
+"""Accounts get e-mail addresses, guests sign in with codes, and bidders get messages."""
 
 from __future__ import annotations
 
+import re
+
 from harness.accounts import ACCOUNTS, Person, change, people, sign_in, with_token
 from harness.gavel_process import OPERATOR, Platform
+from harness.http_client import Answer
+from harness.machines import MachinesTest, ask_node, leader_of, wait_voters
 from harness.mail_server import MailServer, link_in, text_of
 from harness.program import main
 from harness.system_test import SystemTest
@@ -137,6 +141,101 @@ class Mails(SystemTest):
         self.assertTrue(self.me(gavel, ann)["messages"])
         unknown = gavel.call("POST", "/api/unsubscribe/guess", {})
         self.assertEqual(unknown.status, 404)
+
+
+class Codes(MachinesTest):
+    def request(self, gavel: Platform, email: str, **fields: str) -> tuple[dict | None, str]:
+        """The right challenge and code, unless only the link works, and the link."""
+        before = {link_in(mail) for mail in self.server.mails_to(email)}
+        answer = self.send(gavel, {"email": email, "with_code": True, **fields})
+        self.assert_answer(answer, 202)
+        mail = wait_for(lambda: [mail for mail in self.server.mails_to(email)
+                                 if link_in(mail) not in before], 15, "the mail arrives")[0]
+        code = re.match(r"Your code is (\d{8})\.", text_of(mail))
+        self.assertEqual(answer.json["link_only"], code is None)
+        proof = {"challenge": answer.json["challenge"], "code": code[1]} if code else None
+        return proof, link_in(mail)
+
+    def send(self, gavel: Platform, body: dict, key: str | None = None) -> Answer:
+        def decided() -> list[Answer]:
+            answer = gavel.call("POST", "/api/sign_in", body,
+                                {"Idempotency-Key": key} if key else {})
+            return [answer] if answer.status < 500 else []
+
+        return wait_for(decided, 30, "a leader answers")[0]
+
+    def guesses(self, machines: list[Platform], email: str) -> int:
+        """How many wrong codes a new challenge takes, each at another gateway."""
+        proof, _ = self.request(machines[0], email)
+        if proof is None:
+            return 0
+        for count in range(1, 7):
+            wrong = {**proof, "code": f"{(int(proof['code']) + count) % 10**8:08}"}
+            if self.send(machines[count % len(machines)], wrong).code != "wrong_code":
+                break
+        self.assertEqual(self.send(machines[0], proof).code, "link_only")
+        return count
+
+    def test_a_code_signs_in_once_and_its_session_adds_no_other_way_in(self) -> None:
+        gavel = self.platform(separate=True, environment={**ACCOUNTS, "MAIL_URL": self.server.url})
+        email = {"email": "ann@example.org"}
+        proof, link = self.request(gavel, email["email"], page="#/sales/7/give?n=2")
+        assert proof is not None
+        self.assertTrue(link.endswith("?page=%23%2Fsales%2F7%2Fgive%3Fn%3D2"), link)
+        bodies: list[dict] = [
+            {**email, "page": "https://example.org/#/"}, {**email, "page": "#/a\nb"},
+            {**email, "page": "#/" + "a" * 499}, {**email, "with_code": "yes"},
+            {**proof, "code": 12345678}, {**proof, "code": "1234567"}, {"code": "12345678"}]
+        for body in bodies:
+            self.assert_answer(self.send(gavel, body), 400)
+
+        typed = {**proof, "code": f" {proof['code']} ", "name": "Ann"}
+        first, again = (self.send(gavel, typed, "a key that nobody guesses") for _ in range(2))
+        self.assert_answer(first, 201)
+        self.assertEqual(again.headers["set-cookie"], first.headers["set-cookie"])
+        for body in (proof, {"link": link}):
+            self.assertEqual(self.send(gavel, body).code, "link_used")
+        ann = Person(first.json["account"]["number"],
+                     {"Cookie": first.headers["set-cookie"].split(";")[0]})
+        device = gavel.call("POST", "/api/me/device_link", {}, ann.headers).json["link"]
+        for session in (ann, sign_in(gavel, device)):
+            account = self.me(gavel, session)
+            self.assertEqual((account["name"], account["from_code"]), ("Ann", True))
+            for wish in ({"email": "other@example.org"}, {"passkeys": {"id": None}}):
+                answer = gavel.call("PATCH", f"/api/accounts/{ann.number}", wish, session.headers)
+                self.assertEqual((answer.status, answer.code), (403, "code_session"))
+
+    def test_a_restart_gives_no_new_guesses_and_the_link_still_works(self) -> None:
+        self.allow_mails_at_least_once()
+        gavel = self.machine()
+        self.assertEqual([self.guesses([gavel], "ann@example.org") for _ in range(3)], [5, 5, 0])
+        proof, link = self.request(gavel, "bob@example.org", page="#/mine")
+        assert proof is not None
+        gavel.restart()
+        self.assertEqual(self.guesses([gavel], "ann@example.org"), 0)
+        self.assertEqual(self.send(gavel, proof).code, "link_only")
+        self.assertNotIn("from_code", self.me(gavel, sign_in(gavel, link)))
+
+    def test_all_gateways_share_the_counts_and_a_new_leader_gives_no_new_guesses(self) -> None:
+        first = self.machine()
+        term = ask_node(first, "GET", "/raft/status").json["term"]
+        proof, link = self.request(first, "bob@example.org")
+        assert proof is not None
+        machines = [first, self.join(first), self.join(first)]
+        wait_voters(machines)
+        counts = [self.guesses(machines[i:] + machines[:i], f"Ann+{i}@example.org")
+                  for i in range(3)]
+        leader = leader_of(machines)
+        # On a busy machine, an unplanned election can end the guessing earlier.
+        self.assertLessEqual(sum(counts), 10)
+        if ask_node(leader, "GET", "/raft/status").json["term"] == term:
+            self.assertEqual(counts, [5, 5, 0])
+
+        leader.kill()
+        machines.remove(leader)
+        self.assertEqual(self.send(machines[0], proof).code, "link_only")
+        self.assertEqual(self.guesses(machines, "ann@example.org"), 0)
+        self.assert_answer(self.send(machines[1], {"link": link}, "a key that nobody guesses"), 201)
 
 
 if __name__ == "__main__":
