@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "services/auction/book/billing/cards/charges.h"
+#include "services/auction/book/sums/positions.h"
 #include "tests/auction/gala_book.h"
 
 namespace gavel::auction {
@@ -19,6 +21,10 @@ struct PayingGala : GalaBook {
     void next_day() { pass(day_us / second_us); }
     OutcomeCode send(Action action, const std::string& caller = "#0") {
         return code(decode(encode({.caller = caller, .action = std::move(action)})));
+    }
+    OutcomeCode undo(std::int64_t amount, const std::string& buyer = "#1") {
+        return send(RecordPayment{
+            .sale_id = id, .party = buyer, .units = -amount * pound, .is_undo = true});
     }
     // Pays the only open card page.
     void pay_page(const std::string& payment_id) {
@@ -171,7 +177,7 @@ TEST_CASE("payments: a bounced cheque withdraws the receipt of its own gift") {
     CHECK(g.gift_days() == PayingGala::Days{2});
 }
 
-TEST_CASE("payments: a refund that is undone within a day leaves the gift its date") {
+TEST_CASE("payments: a refund that is paid back within a day leaves the gift its date") {
     PayingGala g;
     g.give(300);
     g.done(g.payment(300));
@@ -184,6 +190,53 @@ TEST_CASE("payments: a refund that is undone within a day leaves the gift its da
     g.next_day();
     g.done(g.payment(50));
     CHECK(g.gift_days() == PayingGala::Days{3});
+}
+
+TEST_CASE("payments: an undo takes back one entry of the desk, once, also after a merge") {
+    PayingGala g;
+    g.give(300);
+    g.done(g.payment(100));
+    g.done({.action = RecordPayment{g.id, "#1", 30 * GalaBook::pound, PaymentMethod::cash}});
+    g.done({.action = RecordPayment{
+                .sale_id = g.id, .party = "#1", .units = GalaBook::pound, .provider_id = "bank"}});
+    for (const int other : {99, 30, 1}) CHECK(g.undo(other) == OutcomeCode::no_payment_to_undo);
+    g.apply({.action = MergeAccounts{1, 2}});
+    CHECK(g.undo(100, "#2") == OutcomeCode::accepted);
+    g.book = AuctionBook::deserialize(g.book.serialize());
+    CHECK(g.undo(100, "#2") == OutcomeCode::no_payment_to_undo);
+    CHECK(g.undo(-100, "#2") == OutcomeCode::no_payment_to_undo);
+    CHECK_FALSE(has_standing_refund(g.party("#2")));
+    const SaleReport::Method sums = report_of(g.sale_at(g.id)).methods.back();
+    CHECK((sums.received == GalaBook::pound && sums.refunded == 0));
+    CHECK(first_rules_version(RecordPayment{.party = "#1", .units = 1, .is_undo = true}) == 32);
+}
+
+TEST_CASE("payments: a full refund stands until it is undone, which gives the gift its date back") {
+    PayingGala g;
+    g.give(300);
+    g.done(g.payment(300));
+    g.done(g.payment(-300));
+    CHECK(has_standing_refund(g.party()));
+    g.next_day();
+    CHECK(g.undo(-300) == OutcomeCode::accepted);
+    CHECK_FALSE(has_standing_refund(g.party()));
+    CHECK(g.gift_days() == PayingGala::Days{0});
+    g.next_day();
+    CHECK(g.undo(300) == OutcomeCode::accepted);
+    g.done(g.payment(300));
+    CHECK(g.gift_days() == PayingGala::Days{2});
+}
+
+TEST_CASE("payments: removing the mark of a paid lot is an undo, from format 32 on") {
+    const auto is_refund = [](std::uint8_t format) {
+        PayingGala g(format);
+        const AuctionId lot = g.sell_lot(300, 100);
+        for (const bool is_paid : {true, false}) g.send(MarkSettlement{{lot}, is_paid});
+        REQUIRE(g.party().payments.size() == 2);
+        return has_standing_refund(g.party());
+    };
+    CHECK(is_refund(31));
+    CHECK_FALSE(is_refund(32));
 }
 
 TEST_CASE("payments: the refund of a line takes the payment that paid for it") {

@@ -252,18 +252,18 @@ TEST_CASE("charges: a refund stands unless it undoes an entry, or is undone") {
     const auto stands = [](std::vector<Payment> payments) {
         return has_standing_refund({.bidder = "#1", .payments = std::move(payments)});
     };
-    const auto cash = [](std::int64_t units, std::int64_t hours = 0) {
-        return Payment{units, PaymentMethod::cash, hours * 3'600'000'000, "#4"};
+    using Standing = Payment::Standing;
+    const auto cash = [](std::int64_t units, Standing standing = Standing::stands) {
+        return Payment{.units = units, .by = "#4", .standing = standing};
     };
     const auto card = [](std::int64_t units, const char* id) {
         return Payment{units, PaymentMethod::card, 0, "#4", false, id};
     };
-    CHECK_FALSE(stands({cash(100), cash(-100, 23)}));
-    CHECK_FALSE(stands({cash(100), cash(20), cash(-100)}));
-    CHECK_FALSE(stands({cash(100), cash(-30), cash(30)}));
+    CHECK_FALSE(stands({cash(100, Standing::undone), cash(-100, Standing::undo)}));
+    CHECK_FALSE(stands({cash(100), cash(-30, Standing::undone), cash(30, Standing::undo)}));
     CHECK_FALSE(stands({card(100, "pi"), card(-30, "re"), card(30, "re:reversed")}));
     CHECK(stands({cash(100), cash(-30)}));
-    CHECK(stands({cash(100), cash(-100, 24)}));
+    CHECK(stands({cash(100), cash(-100)}));
     CHECK(stands({cash(100), card(100, "pi"), cash(-100), cash(-100)}));
     CHECK(stands({card(100, "pi"), card(-100, "re")}));
     CHECK(stands({card(100, "pi"), card(-100, "")}));

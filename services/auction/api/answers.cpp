@@ -348,6 +348,9 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
                      "with this amount, your donations would exceed your limit: ask the desk to "
                      "enter it",
                      "amount"}};
+        case OutcomeCode::no_payment_to_undo:
+            return {{{409, "no_payment_to_undo"},
+                     "no entry of the desk with this method and the opposite amount is left"}};
         case OutcomeCode::nothing_to_replace:
             return {{{409, "nothing_to_replace"}, "there is no valid document to replace"}};
         case OutcomeCode::invoice_full:

@@ -570,6 +570,8 @@ struct Command {
     static constexpr std::uint8_t rules_with_ordered_revocations = 32;
     static constexpr std::uint8_t rules_with_codes = 32;
     static constexpr std::uint8_t rules_with_invoiced_charges = 31;
+    static constexpr std::uint8_t rules_with_undone_payments = 32;
+    static constexpr std::uint8_t rules_with_awaited_postage = 32;  // by a merge or a charge
     static constexpr std::uint8_t rules_with_kept_refund_marks = 31;
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).

@@ -201,8 +201,9 @@ enum class OutcomeCode : std::uint8_t {
     postage_pending,  // the desk has not set the postage yet
 
     signed_out,  // see Command::if_credential
+    no_payment_to_undo,
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::signed_out;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::no_payment_to_undo;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -316,6 +317,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::invoice_full:
         case OutcomeCode::donation_over_limit:
         case OutcomeCode::nothing_to_replace:
+        case OutcomeCode::no_payment_to_undo:
         case OutcomeCode::rehearsal:
         case OutcomeCode::no_pending_charge:
         case OutcomeCode::order_paid:

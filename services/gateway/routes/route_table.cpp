@@ -239,7 +239,7 @@ std::vector<Route> rest_routes() {
          audited(), &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/payments", by_log(desk),
          audited("amount method reduce_price credit provider_id currency line quantity auction_id "
-                 "premium received_on donation other_invoices"),
+                 "premium received_on donation other_invoices undo"),
          &InvoicesAPI::write},
         {"PUT", "/api/sales/<sale_id>/invoices/<account>/delivery", by_log(any_account),
          audited("method"), &InvoicesAPI::write},
@@ -303,7 +303,7 @@ std::vector<Route> rest_routes() {
         {"DELETE", "/api/sales/<sale_id>/statements/<account>/lines/<line_id>", by_log(operators),
          audited(), &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/statements/<account>/payouts", by_log(operators),
-         audited("amount method advance"), &InvoicesAPI::write},
+         audited("amount method advance undo"), &InvoicesAPI::write},
         {"GET", "/api/sales/<sale_id>/report", by_log(staff), unaudited, &RelayAPI::read_secret},
         {"GET", "/api/sales/<sale_id>/payments", by_log(staff), unaudited, &RelayAPI::read_secret},
         {"GET", "/api/restore", by_log(staff), unaudited, &RelayAPI::read_restore},

@@ -132,15 +132,22 @@ void Treasurer::skip_numbers() {
     });
 }
 
-// No two payments of a party have the same amount.
+// No two payments of a party have the same amount. Some entries undo the one before them.
 void Treasurer::pay(const std::string& target, bool is_refund) {
     const auto count = static_cast<std::int64_t>(writer_.writes());
-    const std::int64_t cents = is_refund ? -1 - count : 200 + count;
+    const std::vector<std::int64_t>& earlier = paid_cents_[target];
+    const bool is_undo = !earlier.empty() && count % 7 < 2;
+    const std::int64_t fresh = is_refund ? -1 - count : 200 + count;
+    const std::int64_t cents = is_undo ? -earlier.back() : fresh;
     json payment{{"amount", static_cast<double>(cents) / 100}, {"method", "cash"}};
-    if (is_refund) payment["reduce_price"] = count % 2 == 0;
-    if (target.ends_with("/payouts")) payment["advance"] = count % 2 == 0;
     std::string other_target;
-    if (!is_refund && target.ends_with("/payments")) {
+    if (is_undo) {
+        payment["undo"] = true;
+    } else if (is_refund) {
+        payment["reduce_price"] = count % 2 == 0;
+    } else if (target.ends_with("/payouts")) {
+        payment["advance"] = count % 2 == 0;
+    } else {
         if (count % 5 == 0) payment["received_on"] = "2023-11-01";  // before the simulation begins
         if (count % 4 == 0) payment["donation"] = 1.5;
         if (count % 3 == 0) {

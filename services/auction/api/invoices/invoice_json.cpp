@@ -58,8 +58,10 @@ std::vector<std::string> document_warnings(const Party& party, const nlohmann::j
 
 // A payment and its donation come from one command, so they have the same time.
 void add_round_up(SaleObject& out, const Party& buyer) {
-    if (buyer.payments.empty()) return;
-    const Payment& last = buyer.payments.back();
+    const auto standing = std::find_if(buyer.payments.rbegin(), buyer.payments.rend(),
+                                       [](const Payment& one) { return one.stands(); });
+    if (standing == buyer.payments.rend()) return;
+    const Payment& last = *standing;
     for (const InvoiceLine& line : buyer.free_lines) {
         if (line.kind == LineKind::donation && line.order == 0 && line.added_us == last.time_us &&
             line.units <= last.units) {

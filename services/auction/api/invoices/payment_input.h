@@ -16,6 +16,9 @@ namespace gavel::auction {
 // `credit`, `provider_id` and `currency`.
 void read_provider_fields(const Fields& fields, const Currency& currency, RecordPayment& payment);
 
+// Reads `undo`, which a payout can have too.
+void read_undo(const Fields& fields, RecordPayment& payment);
+
 // Reads `received_on`, a day in `zone`.
 void read_received_day(const Fields& fields, const std::string& zone, std::int64_t unix_us,
                        RecordPayment& payment);

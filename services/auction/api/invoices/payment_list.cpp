@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <cstdlib>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -38,6 +37,11 @@ struct PaymentEntry {
     const Payment* payment = nullptr;
     bool is_payout = false;
 
+    const char* kind() const {
+        if (payment->standing == Payment::Standing::undo) return "undo";
+        if (is_payout) return "payout";
+        return payment->units > 0 ? "payment" : "refund";
+    }
     // Nothing unless the method is `card`.
     std::optional<CardChannel> channel() const {
         if (payment->method != PaymentMethod::card) return std::nullopt;
@@ -56,12 +60,11 @@ struct PaymentSum {
     SaleReport::Method money;
 
     void add(const PaymentEntry& entry) {
-        const std::int64_t units = entry.payment->units;
         ++count;
         if (entry.is_payout) {
-            money.paid_out += units;
+            money.paid_out += entry.payment->units;
         } else {
-            (units > 0 ? money.received : money.refunded) += std::abs(units);
+            money.add_of_buyer(*entry.payment);
         }
     }
     void write(SaleObject& row) const {
@@ -209,8 +212,8 @@ Response list_of_payments(const JSONRequest& request, const Sale& sale,
     });
     const auto add_more = [&context](SaleObject& row, const PaymentEntry& entry) {
         const Payment& payment = *entry.payment;
-        const char* const of_buyer = payment.units > 0 ? "payment" : "refund";
-        row.text("kind", entry.is_payout ? "payout" : of_buyer);
+        row.text("kind", entry.kind());
+        if (payment.standing == Payment::Standing::undone) row.flag("undone", true);
         row.text("method", payment_methods.at(static_cast<std::size_t>(payment.method)));
         if (!payment.received_on.empty()) row.text("received_on", payment.received_on);
         add_clerk(row, entry.clerk(context), context);

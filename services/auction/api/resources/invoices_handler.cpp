@@ -273,8 +273,7 @@ class InvoicesHandler : public JSONRequestHandler {
         std::string body = std::string("{\"") + paper.name + "\":";
         paper.append(body, *sale, is_known ? sale->ledger.party(party_id) : blank,
                      invoice_context(bidder), Detail::all);
-        if (paper.side == Side::buyer &&
-            book().rules_version() >= Command::rules_with_allocated_payments) {
+        if (book().rules_version() >= Command::rules_with_allocated_payments) {
             body += R"(,"extended_payments":true)";
         }
         return JSONResponse::rendered(status, body + '}');
@@ -588,6 +587,7 @@ class InvoicesHandler : public JSONRequestHandler {
         RecordPayment payment{sale_in(request).id, party, read_signed_units(fields.at("amount")),
                               read_code<PaymentMethod>(fields.at("method"), payment_methods),
                               IsPayout};
+        read_undo(fields, payment);
         if (const auto given = fields.find(option); given && given->flag()) {
             if ((payment.units > 0) != IsPayout) {
                 throw given->refusal(given->name + " needs an amount " +

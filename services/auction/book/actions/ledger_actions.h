@@ -64,11 +64,13 @@ struct RecordPayment {
     bool is_credit = false;        // a payment that may exceed the balance
     std::string provider_id = {};  // unique in the house; it implies is_credit
     ReducedLine reduces = {};      // with reduces_price
-    // The rest is only for money that a buyer pays.
+    // These four are only for money that a buyer pays.
     std::string received_on = {};     // like 2026-12-31
     std::int64_t received_us = 0;     // noon of that day, since the book knows no time zones
     std::int64_t donation_units = 0;  // the part of `units` that is added to the bill as a donation
     std::vector<OtherInvoice> others = {};
+    // It takes back the desk's newest standing entry with this method and the opposite amount.
+    bool is_undo = false;
     bool operator==(const RecordPayment&) const = default;
 };
 

@@ -86,7 +86,9 @@ void fields(Is<Payment> auto& payment, auto& codec) {
                    field<4, 28>(payment.order),        //
                    field<5, 28>(payment.source),       //
                    field<6, 28>(payment.received_on),  //
-                   field<7, 28>(payment.received_us));
+                   field<7, 28>(payment.received_us),  //
+                   field<8, 32>(payment.standing));
+    codec.require(payment.standing <= Payment::Standing::undo, "a payment has an unknown standing");
     codec.require(payment.method <= PaymentMethod::other && payment.units != INT64_MIN,
                   "a payment has an unknown method, or is out of range");
 }

@@ -374,7 +374,8 @@ void fields(Is<RecordPayment> auto& payment, auto& codec) {
                    field<7, 28>(payment.received_on),     //
                    field<8, 28>(payment.received_us),     //
                    field<9, 28>(payment.donation_units),  //
-                   field<10, 28>(payment.others));
+                   field<10, 28>(payment.others),         //
+                   field<11, 32>(payment.is_undo));
     require_time(payment.received_us, codec);
     require_units(payment.donation_units, 0, codec);
     codec.require(payment.others.size() <= limits::max_other_invoices,

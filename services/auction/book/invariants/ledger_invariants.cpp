@@ -173,6 +173,15 @@ void check_paid_orders(const Sale& sale, const Party& buyer, const AccountTable&
     }
 }
 
+// The undone entries and their undos cancel each other.
+void check_undos(const std::vector<Payment>& entries) {
+    std::map<PaymentMethod, Units> sums;
+    for (const Payment& entry : entries) {
+        if (!entry.stands()) sums[entry.method] += entry.units;
+    }
+    for (const auto& [method, sum] : sums) assert(sum == 0);
+}
+
 // The postage is on the bill as lines for shipping, and only a delivery has a priced parcel.
 void check_delivery(const Sale& sale, const Party& buyer) {
     const Delivery& delivery = buyer.delivery;
@@ -215,6 +224,8 @@ void check_ledger(const AuctionBook& book, const Sale& sale) {
         check_free_lines(sale, party);
         check_document_numbers(party);
         check_delivery(sale, party);
+        check_undos(party.payments);
+        check_undos(party.payouts);
         check_paid_orders(sale, party, book.accounts());
         check_merged(sale, party, book.accounts());
         if (sale.ledger.issues_receipts) check_gift_receipts(sale, party, book);

@@ -47,6 +47,9 @@ inline constexpr std::array line_kinds = {"hammer",     "premium", "donation",
 // The times of a ledger are Unix times, so a correction of the clock changes no document.
 
 struct Payment {
+    // The desk takes back a mistaken entry with an opposite one. Neither has moved any money.
+    enum class Standing : std::uint8_t { stands, undone, undo };
+
     std::int64_t units = 0;  // negative: a refund
     PaymentMethod method = PaymentMethod::other;
     std::int64_t time_us = 0;
@@ -58,7 +61,10 @@ struct Payment {
     std::string source = {};  // of a refund or lost dispute: the provider_id of the card payment
     std::string received_on = {};  // the day of its arrival, if the desk has entered one
     std::int64_t received_us = 0;  // a time on that day
+    // Before format 32, every entry stands.
+    Standing standing = Standing::stands;
 
+    bool stands() const { return standing == Standing::stands; }
     std::int64_t arrived_us() const { return received_us != 0 ? received_us : time_us; }
     bool operator==(const Payment&) const = default;
 };

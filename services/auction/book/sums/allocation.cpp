@@ -16,7 +16,8 @@ class PaymentAllocator {
 
     Allocation run() {
         for (const Payment& payment : payments_) {
-            result_.uses.push_back({payment.order, 0, std::max<Units>(payment.units, 0)});
+            const Units money = payment.stands() ? std::max<Units>(payment.units, 0) : 0;
+            result_.uses.push_back({payment.order, 0, money});
         }
         const Charges position = position_of(sale_, buyer_);
         unpaid_ = position.total();
@@ -25,7 +26,8 @@ class PaymentAllocator {
                          [](const Line& a, const Line& b) { return a.added_us < b.added_us; });
 
         for (std::size_t i = 0; i < payments_.size(); ++i) {
-            if (is_undone_refund(i)) {
+            if (!payments_[i].stands()) continue;
+            if (is_repaid_refund(i)) {
                 result_.uses[i + 1].left = 0;
             } else if (payments_[i].units < 0) {
                 deduct_refund(i);
@@ -45,7 +47,7 @@ class PaymentAllocator {
 
   private:
     using Line = Allocation::Line;
-    static constexpr std::int64_t undo_within_us = 86'400'000'000;
+    static constexpr std::int64_t repaid_within_us = 86'400'000'000;
 
     static bool is_near(Units a, Units b, std::int64_t tolerance) {
         return a - b <= tolerance && b - a <= tolerance;
@@ -97,15 +99,15 @@ class PaymentAllocator {
         }
     }
 
-    // True if the desk has taken this refund back with its next entry, so that no money has moved.
+    // True if the next entry pays this refund back within a day, which leaves gifts their dates.
     // The reversal of a whole payment is different: what follows a bounced cheque is new money.
-    bool is_undone_refund(std::size_t position) const {
+    bool is_repaid_refund(std::size_t position) const {
         if (position + 1 >= payments_.size()) return false;
         const Payment& refund = payments_[position];
         const Payment& next = payments_[position + 1];
         if (refund.units > 0 || next.units != -refund.units || next.method != refund.method ||
             !refund.provider_id.empty() || !next.provider_id.empty() || next.received_us != 0 ||
-            next.time_us - refund.time_us >= undo_within_us) {
+            next.time_us - refund.time_us >= repaid_within_us || !next.stands()) {
             return false;
         }
         for (std::size_t i = 0; i < position && refund.order == 0; ++i) {

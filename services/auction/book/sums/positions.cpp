@@ -41,8 +41,7 @@ void add_buyer(SaleReport& report, const Sale& sale, const Party& buyer) {
     }
     add_taxes(report, position);
     for (const Payment& payment : buyer.payments) {
-        auto& method = report.methods.at(static_cast<std::size_t>(payment.method));
-        (payment.units > 0 ? method.received : method.refunded) += std::abs(payment.units);
+        report.methods.at(static_cast<std::size_t>(payment.method)).add_of_buyer(payment);
     }
     report.tax += position.tax();
     report.total += position.total();

@@ -49,6 +49,14 @@ struct SaleReport {
         Units received = 0;
         Units refunded = 0;
         Units paid_out = 0;  // to consignors
+        // An undo is subtracted from the sum that has the undone entry.
+        void add_of_buyer(const Payment& payment) {
+            if ((payment.units > 0) != (payment.standing == Payment::Standing::undo)) {
+                received += payment.units;
+            } else {
+                refunded -= payment.units;
+            }
+        }
         Units net() const { return received - refunded - paid_out; }
     };
     struct Balance {

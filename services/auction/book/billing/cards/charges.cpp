@@ -36,17 +36,6 @@ bool has_chargeback(const Sale& sale, const CardTable& cards, const Party& buyer
     });
 }
 
-// The ledger does not say why money went back. An entry of the desk counts as undone if the desk
-// has recorded the opposite amount with the same method within a day.
-bool undoes(const Payment& later, const Payment& earlier) {
-    constexpr std::int64_t day_us = 86'400'000'000;
-    if (later.units != -earlier.units || later.method != earlier.method) return false;
-    if (earlier.provider_id.empty()) {
-        return later.provider_id.empty() && later.time_us - earlier.time_us < day_us;
-    }
-    return later.provider_id == earlier.provider_id + std::string(reversal_suffix);
-}
-
 // Removes earlier skipped charges, so that repeated requests do not fill the ledger.
 CardCharge& add_charge(Party& buyer, CardCharge charge) {
     std::erase_if(buyer.charges,
@@ -145,17 +134,13 @@ bool has_lines_of_desk(const Party& buyer) {
 }
 
 bool has_standing_refund(const Party& buyer) {
-    std::vector<const Payment*> standing;  // the newest first
-    for (const Payment& payment : buyer.payments) {
-        const auto undone = std::ranges::find_if(
-            standing, [&payment](const Payment* earlier) { return undoes(payment, *earlier); });
-        if (undone == standing.end()) {
-            standing.insert(standing.begin(), &payment);
-        } else {
-            standing.erase(undone);
-        }
-    }
-    return std::ranges::any_of(standing, [](const Payment* one) { return one->units < 0; });
+    return std::ranges::any_of(buyer.payments, [&buyer](const Payment& one) {
+        if (one.units > 0 || !one.stands()) return false;
+        if (one.provider_id.empty()) return true;
+        const Payment* const reversal =
+            buyer.payment_of_provider(one.provider_id + std::string(reversal_suffix));
+        return reversal == nullptr || reversal->units != -one.units;
+    });
 }
 
 const CardCharge* last_charge(const Party& buyer) {

@@ -49,8 +49,8 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
 // The desk has added a line whose amount it was free to choose.
 bool has_lines_of_desk(const Party& buyer);
 
-// Money has gone back to the buyer, which may be why her bill is open. An entry that was undone
-// does not count, and neither does the entry that has undone it.
+// Money has gone back to the buyer, which may be why her bill is open. An undo does not count, and
+// neither does a refund that the desk has undone or the provider has reversed.
 bool has_standing_refund(const Party& buyer);
 
 // The buyer's last charge that was not skipped; null if there is none.

@@ -23,6 +23,26 @@ bool is_reversal(const RecordPayment& payment, const std::vector<Payment>& earli
            (earlier.back().units == -payment.units || payment.units <= -sum_of(earlier));
 }
 
+// The position of the entry that an undo with these values takes back. Money that a provider has
+// reported has really moved, so it can only be refunded.
+std::optional<std::size_t> entry_to_undo(const std::vector<Payment>& entries, std::int64_t units,
+                                         PaymentMethod method) {
+    for (std::size_t i = entries.size(); i-- > 0;) {
+        const Payment& one = entries[i];
+        if (one.stands() && one.provider_id.empty() && one.units == -units && one.method == method)
+            return i;
+    }
+    return std::nullopt;
+}
+
+// Pairs `undo`, which is one of `entries`, with the entry that it takes back, if there is one.
+void pair_undo(std::vector<Payment>& entries, Payment& undo) {
+    const auto position = entry_to_undo(entries, undo.units, undo.method);
+    if (!position) return;
+    entries[*position].standing = Payment::Standing::undone;
+    undo.standing = Payment::Standing::undo;
+}
+
 void keep_provider_id(CardTable& cards, const RecordPayment& payment) {
     if (payment.provider_id.empty()) return;
     cards.payments[payment.provider_id] = {payment.sale_id, payment.party, payment.units};
@@ -40,6 +60,9 @@ std::optional<OutcomeCode> refusal_of_payment(const Sale& sale, const RecordPaym
     if (!sale.details.currency.can_express({payment.units})) return OutcomeCode::too_fine;
     const Party& known = sale.ledger.party(PartyId::of(payment.party));
     const auto& earlier = payment.is_payout ? known.payouts : known.payments;
+    if (payment.is_undo && !entry_to_undo(earlier, payment.units, payment.method)) {
+        return OutcomeCode::no_payment_to_undo;
+    }
     const Units paid = sum_of(earlier);
     const Units balance =
         (payment.is_payout ? proceeds_of(sale, known).total() : position_of(sale, known).total()) +
@@ -50,7 +73,7 @@ std::optional<OutcomeCode> refusal_of_payment(const Sale& sale, const RecordPaym
         return OutcomeCode::charge_pending;
     }
     const bool may_exceed = payment.is_advance || payment.is_credit || has_moved ||
-                            (allows_reversal && is_reversal(payment, earlier));
+                            payment.is_undo || (allows_reversal && is_reversal(payment, earlier));
     if (payment.units > 0 && payment.units > balance && !may_exceed) {
         return OutcomeCode::above_balance;
     }
@@ -151,6 +174,7 @@ Outcome decide(Sale& sale, const RecordPayment& payment, const BillingContext& c
     Party& party = sale.ledger.change(payment.party, context.index);
     party.payouts.push_back(
         {payment.units, payment.method, context.unix_us, context.caller, payment.is_advance});
+    if (payment.is_undo) pair_undo(party.payouts, party.payouts.back());
     if (context.has_complete_documents() && !payment.is_advance && sum_of(party.payouts) != 0 &&
         proceeds_of(sale, party).tax != 0) {
         issue_due(sale, PartyId::of(payment.party), context, Side::consignor);
@@ -173,6 +197,7 @@ Payment& enter_payment(Sale& sale, const RecordPayment& payment, const BillingCo
         {payment.units, payment.method, moved_us, context.caller, false, payment.provider_id});
     entered.received_on = payment.received_on;
     entered.received_us = std::min(payment.received_us, context.unix_us);
+    if (payment.is_undo) pair_undo(party.payments, entered);
     keep_provider_id(context.cards(), payment);
     announce_if_refund(sale, party, payment.units, payment.provider_id, context);
     if (payment.units > 0) {
@@ -234,6 +259,9 @@ std::uint32_t mark_lots(Sale& sale, const std::set<AuctionId>& ids, const MarkSe
             const auto part =
                 static_cast<std::int64_t>(std::clamp<Units>(sum, -INT64_MAX, INT64_MAX));
             buyer.payments.push_back({part, PaymentMethod::other, now_us, context.caller});
+            if (part < 0 && context.rules_version >= Command::rules_with_undone_payments) {
+                pair_undo(buyer.payments, buyer.payments.back());
+            }
             announce_if_refund(sale, buyer, part, "", context);
             sum -= part;
         }
