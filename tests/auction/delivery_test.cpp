@@ -180,6 +180,22 @@ TEST_CASE("delivery: a merge makes one parcel of two, with one postage") {
     CHECK(b.balance(2) == 107);
 }
 
+TEST_CASE("delivery: a merge issues no invoice that lacks its postage, from format 32 on") {
+    const auto invoices = [](std::uint8_t format, bool has_both) {
+        DeliverySale b;
+        if (has_both) b.win("#2");
+        b.prepare_parcel(5);
+        b.accept(IssueInvoices{b.id, "#1"});
+        b.rules_version = format;
+        REQUIRE(b.send(MergeAccounts{1, 2}) == OutcomeCode::accounts_changed);
+        CHECK(b.buyer(1).documents.size() == 2);
+        return b.buyer(2).documents.size();
+    };
+    CHECK(invoices(31, true) == 1);
+    CHECK(invoices(32, true) == 0);
+    CHECK(invoices(32, false) == 1);
+}
+
 TEST_CASE("delivery: a merge into an account without lots keeps the parcel ready") {
     DeliverySale b;
     b.prepare_parcel(5);

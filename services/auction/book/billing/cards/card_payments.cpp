@@ -122,8 +122,13 @@ void invoice_charge(Sale& sale, const Checkout& charge, const BillingContext& co
         context.restore.awaits_numbers) {
         return;
     }
-    issue_due(sale, PartyId::of(payer_of(sale, charge.start.party, context.accounts)), context,
-              Side::buyer);
+    const PartyId payer = PartyId::of(payer_of(sale, charge.start.party, context.accounts));
+    // A win or a merge during the charge may have changed the parcel.
+    if (context.rules_version >= Command::rules_with_awaited_postage &&
+        delivery_state(sale, sale.ledger.party(payer)) == DeliveryState::needs_postage) {
+        return;
+    }
+    issue_due(sale, payer, context, Side::buyer);
 }
 
 void end_checkout(Sale* named, const CardFact& fact, const BillingContext& context) {

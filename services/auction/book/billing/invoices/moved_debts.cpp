@@ -6,6 +6,7 @@
 
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/billing/invoices/documents.h"
+#include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 
 namespace gavel::auction {
@@ -160,7 +161,10 @@ void move_debts(Sale& sale, AccountNumber account, const BillingContext& context
         // The merged account's position is now empty, so replacing its documents only cancels them.
         const Outcome cancelled =
             decide(sale, IssueInvoices{sale.id, merged.bidder, side, true}, context);
-        if (cancelled.affected != 0) issue_due(sale, {into}, context, side);
+        const bool awaits_postage = side == Side::buyer &&
+                                    context.rules_version >= Command::rules_with_awaited_postage &&
+                                    is_bill_incomplete(delivery_state(sale, holder));
+        if (cancelled.affected != 0 && !awaits_postage) issue_due(sale, {into}, context, side);
     }
 }
 
