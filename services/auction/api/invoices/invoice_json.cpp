@@ -10,6 +10,7 @@
 #include "services/auction/api/invoices/document_json.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/item_json.h"
+#include "services/auction/api/invoices/party_key.h"
 #include "services/auction/api/invoices/payment_list.h"
 #include "services/auction/api/invoices/sale_object.h"
 #include "services/auction/book/auction_book.h"
@@ -210,18 +211,13 @@ void add_sold_lots(SaleObject& out, const Sale& sale, const InvoiceContext& cont
 
 }  // namespace
 
-std::string payment_reference(const Sale& sale, const Party& buyer) {
-    const AccountNumber account = account_named(buyer.bidder);
-    return std::to_string(sale.id) + '-' + (account == 0 ? buyer.bidder : std::to_string(account));
-}
-
 void append_invoice(std::string& out, const Sale& sale, const Party& buyer,
                     const InvoiceContext& context, Detail detail) {
     const nlohmann::json person = context.person_behind(buyer);
     const Charges position = position_of(sale, buyer);
     SaleObject invoice(out, sale);
     add_head(invoice, sale, buyer, Side::buyer, person, context);
-    invoice.text("reference", payment_reference(sale, buyer));
+    invoice.text("reference", payment_reference(sale, buyer, context));
     invoice.flag("tax_exempt", buyer.is_exempt);
     invoice.text_or_null("exemption", buyer.exemption);
     invoice.flag("needs_issue", !not_issued(position, buyer).lines.empty());

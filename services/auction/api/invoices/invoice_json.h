@@ -22,7 +22,4 @@ void append_statement(std::string& out, const Sale& sale, const Party& consignor
 void append_report(std::string& out, const Sale& sale, const InvoiceContext& context,
                    ListPage& page, Detail detail = Detail::sums);
 
-// What a payer writes on a transfer. It names the sale and the account, as in "1798170388969-42".
-std::string payment_reference(const Sale& sale, const Party& buyer);
-
 }  // namespace gavel::auction

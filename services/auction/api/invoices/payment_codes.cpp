@@ -7,7 +7,6 @@
 
 #include "common/base/json.h"
 #include "common/http/url.h"
-#include "services/auction/api/invoices/invoice_json.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/json/bank_account.h"
@@ -59,7 +58,8 @@ std::string placeholder_warning(std::string link) {
            percent_encode(unknown.substr(0, limits::max_search_bytes)) + "}: use " + known;
 }
 
-nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const nlohmann::json& profile) {
+nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const std::string& reference,
+                             const nlohmann::json& profile) {
     auto codes = nlohmann::json::array();
     const Units balance = balance_of(sale, buyer);
     if (balance <= 0 || sale.details.is_rehearsal) return codes;
@@ -67,7 +67,6 @@ nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const nlohman
     const Currency& currency = sale.details.currency;
     std::string amount;
     append_units(amount, balance, currency);
-    const std::string reference = payment_reference(sale, buyer);
     if (std::string link = text_member(profile, "payment_link"); !link.empty()) {
         std::string cents = amount;
         std::erase(cents, '.');

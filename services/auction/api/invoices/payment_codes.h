@@ -12,7 +12,8 @@ namespace gavel::auction {
 //
 //     link   the house's payment_link, with {amount}, {cents}, {currency} and {reference} filled in
 //     epc    the text of a QR code for a transfer in euros (EPC069-12, version 002)
-nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const nlohmann::json& profile);
+nlohmann::json payment_codes(const Sale& sale, const Party& buyer, const std::string& reference,
+                             const nlohmann::json& profile);
 
 // The text of a warning about the first unknown placeholder in a payment_link; "" without one.
 std::string placeholder_warning(std::string link);

@@ -23,7 +23,7 @@ void read_undo(const Fields& fields, RecordPayment& payment);
 void read_received_day(const Fields& fields, const std::string& zone, std::int64_t unix_us,
                        RecordPayment& payment);
 
-// Converts a buyer's number or name, as in the path of an invoice, to her name in the ledger.
+// Converts a buyer's number or name to her name in the ledger.
 using FindBuyer = std::function<std::string(const std::string&)>;
 // Reads `donation` and `other_invoices`.
 void read_joint_parts(const Fields& fields, const FindBuyer& find_buyer, RecordPayment& payment);

@@ -14,6 +14,7 @@
 #include "services/auction/api/cards/card_requests.h"
 #include "services/auction/api/invoices/gift_json.h"
 #include "services/auction/api/invoices/invoice_json.h"
+#include "services/auction/api/invoices/party_key.h"
 #include "services/auction/api/invoices/payment_codes.h"
 #include "services/auction/api/invoices/payment_input.h"
 #include "services/auction/api/invoices/payment_list.h"
@@ -215,23 +216,32 @@ class InvoicesHandler : public JSONRequestHandler {
         return party_named(request, std::string(request.path_parameter("party")));
     }
 
-    // Returns the party, spelled as in the lots. A number means an account, unless the caller is
-    // staff and the ledger knows that number only as a free name.
-    std::string party_named(const JSONRequest& request, const std::string& text) const {
-        const Sale& sale = sale_in(request);
-        const Ledger& ledger = sale.ledger;
-        std::string named = ledger.spelling_of(normalize_name(text));
-        const AccountNumber number = parse_id(named).value_or(account_named(named));
-        const bool is_account =
-            number != house_account && book().accounts().find(number) != nullptr;
-        const bool is_known = ledger.parties.contains(PartyId::of(named));
-        const bool means_name =
-            is_known && !ledger.parties.contains({number}) && is_active_staff(caller_of(request));
-        if (is_account && !means_name) return name_of_account(number);
-        if (is_known) return named;
+    // The buyer or consignor with this name, spelled as in the lots, also if these are still open.
+    std::optional<std::string> find_party(const Sale& sale, const std::string& name) const {
+        std::string named = sale.ledger.spelling_of(name);
+        if (sale.ledger.parties.contains(PartyId::of(named))) return named;
         const InvoiceContext::OpenLots open = invoice_context().open_lots(sale, named);
         if (!open.consigned.empty()) return open.consigned.front()->rule_state->rules.seller;
         if (!open.led.empty()) return open.led.front()->bids.back().bidder;
+        return std::nullopt;
+    }
+
+    // Returns the party with this key (party_key.h). A number means an account, unless the caller
+    // is staff and the ledger knows that number only as a free name.
+    std::string party_named(const JSONRequest& request, const std::string& text) const {
+        const Sale& sale = sale_in(request);
+        const auto& parties = sale.ledger.parties;
+        const std::string key = normalize_name(text);
+        if (const auto name = name_behind_prefix(key)) {
+            if (const auto found = find_party(sale, *name)) return *found;
+        }
+        const AccountNumber number = parse_id(key).value_or(account_named(key));
+        const bool is_account =
+            number != house_account && book().accounts().find(number) != nullptr;
+        const bool means_name = parties.contains(PartyId::of(key)) && !parties.contains({number}) &&
+                                is_active_staff(caller_of(request));
+        if (is_account && !means_name) return name_of_account(number);
+        if (const auto found = find_party(sale, key)) return *found;
         throw HTTPError(404, "the sale has no such buyer or consignor");
     }
 
@@ -386,8 +396,10 @@ class InvoicesHandler : public JSONRequestHandler {
     Response read_codes(const JSONRequest& request) {
         const PartyId id = PartyId::of(party_in(request));
         const Sale& sale = sale_in(request);
+        const Party& buyer = sale.ledger.party(id);
+        const std::string reference = payment_reference(sale, buyer, invoice_context());
         return JSONResponse(200,
-                            {{"codes", payment_codes(sale, sale.ledger.party(id),
+                            {{"codes", payment_codes(sale, buyer, reference,
                                                      parse_json(profile_in(book().settings())))}});
     }
 
@@ -609,7 +621,10 @@ class InvoicesHandler : public JSONRequestHandler {
         // could learn from the status code whether that person exists.
         const auto find_buyer = [&](const std::string& text) {
             require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
-            return redirected(request, party_named(request, text));
+            // In JSON, the text "42" is a free name, as in the `bidder` of an invoice.
+            const auto exact = find_party(sale_in(request), normalize_name(text));
+            const bool is_name = exact && account_named(*exact) == 0;
+            return is_name ? *exact : redirected(request, party_named(request, text));
         };
         read_joint_parts(fields, find_buyer, payment);
         submit_payment(request, IsPayout ? statement_paper : invoice_paper, payment, respond);
