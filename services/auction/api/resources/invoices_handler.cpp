@@ -245,14 +245,19 @@ class InvoicesHandler : public JSONRequestHandler {
         throw HTTPError(404, "the sale has no such buyer or consignor");
     }
 
+    // The party itself, or its holder if a merge has moved its positions.
+    std::string owner_of_positions(const Sale& sale, const std::string& named, Side side) const {
+        const bool stays = sale.ledger.party(PartyId::of(named)).has_position(side);
+        return stays ? named : book().accounts().holder_named(named);
+    }
+
     // A bank transfer may carry the reference of a merged account, so a write is redirected to the
     // holder once the positions of the invoice or statement have moved there.
     std::string redirected(const JSONRequest& request, const std::string& named) const {
+        if (is_read(request.method())) return named;
         const bool is_statement = request.path().find("/statements/") != std::string::npos;
-        const Party& party = sale_in(request).ledger.party(PartyId::of(named));
-        const bool stays = is_read(request.method()) ||
-                           party.has_position(is_statement ? Side::consignor : Side::buyer);
-        return stays ? named : book().accounts().holder_named(named);
+        return owner_of_positions(sale_in(request), named,
+                                  is_statement ? Side::consignor : Side::buyer);
     }
 
     std::string party_in(const JSONRequest& request) const {
@@ -404,8 +409,9 @@ class InvoicesHandler : public JSONRequestHandler {
     }
 
     Response read_gift_receipt(const JSONRequest& request) {
-        const PartyId id = PartyId::of(party_in(request));
+        const std::string named = party_in_path(request);
         const Sale& sale = sale_in(request);
+        const PartyId id = PartyId::of(owner_of_positions(sale, named, Side::buyer));
         const Party& buyer = sale.ledger.party(id);
         std::string body = R"({"gift_receipt":)";
         // When a receipt is mailed, `mailed` is its number. In a notice from before format 22, it
