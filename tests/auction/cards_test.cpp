@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -356,6 +357,27 @@ TEST_CASE("cards: an intention ends once its page could not last 30 minutes") {
     };
     CHECK(kind_at(25) == FactKind::opened);
     CHECK(kind_at(26) == FactKind::ended);
+}
+
+TEST_CASE("cards: a page opens whatever becomes of the address, and no key has two bodies") {
+    std::map<std::string, std::string> bodies;
+    const auto open = [&bodies](const WebRequest& request, const std::stop_token&) {
+        const std::string key(request.headers.find("Idempotency-Key").value_or(""));
+        CHECK(bodies.try_emplace(key, request.body).first->second == request.body);
+        if (request.body.ends_with("&customer_email=ann%40typo")) {
+            return WebResponse{.status = 400, .body = R"({"error":{"message":"ann@typo"}})"};
+        }
+        return WebResponse{.status = 200, .body = R"({"id":"cs_1","url":"https://pay.example"})"};
+    };
+    const StripeSettings settings{.call = open};
+    for (const char* email : {"ann@typo", "ann@a.example", "ann@b.example", "", "ann@a.example"}) {
+        Stripe stripe(settings, {});
+        stripe.follow({{1, "#1", money(1).units, "/"}, {"EUR"}, "Gala"}, {}, false, 0, email);
+        const Stripe::Report report = stripe.take_report();
+        CHECK(report.facts.at(0).kind == FactKind::opened);
+        CHECK(report.calls.at(0).message.empty());
+    }
+    CHECK(bodies.size() == 4);
 }
 
 }  // namespace

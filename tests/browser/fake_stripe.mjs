@@ -103,6 +103,8 @@ class FakeStripe {
   paused = { calls: [] };
   /** @type {Record<string, number>} by the card's number; 2034 for all others */
   expiryYears = {};
+  /** @type {string[]} addresses that are refused although they look right */
+  invalidEmails = [];
   managedPayments = true; // the default of the account
   clockOffset = 0; // seconds
   delayMs = 0; // of each call
@@ -150,7 +152,7 @@ class FakeStripe {
     session.payment_status = 'paid';
     session.customer_details = {
       ...payer, address: null, phone: null, tax_exempt: 'none', tax_ids: [], business_name: null,
-      individual_name: null,
+      individual_name: null, email: session.customer_email ?? payer.email,
     };
     session.payment_intent = session.id.replace('cs_test', 'pi');
     this.#charges.set(session.payment_intent, this.now);
@@ -319,7 +321,14 @@ class FakeStripe {
   #open({
     line_items: items, mode, customer_creation: creation, metadata, success_url, cancel_url, client_reference_id,
     managed_payments: managed, payment_method_types: methods, expires_at = this.now + DAY,
+    customer_email = null,
   }) {
+    // Stripe does not publish its rule. It is known to refuse blanks and domains without a dot.
+    if (customer_email !== null
+      && (!/^\S+@\S+\.\S+$/.test(customer_email) || this.invalidEmails.includes(customer_email))) {
+      throw new Invalid(400, 'email_invalid', `Invalid email address: ${customer_email}`, undefined,
+        { param: 'customer_email' });
+    }
     if (methods && (managed?.enabled ?? this.managedPayments)) {
       throw new Invalid(400, undefined, 'payment_method_types cannot be used with Managed Payments');
     }
@@ -336,7 +345,7 @@ class FakeStripe {
     const session = this.#add(this.sessions, 'cs_test', 'checkout.session', {
       mode, metadata, success_url, cancel_url, client_reference_id, currency, amount_total: amount,
       status: 'open', payment_status: isSetup ? 'no_payment_required' : 'unpaid', customer: null,
-      payment_intent: null, expires_at, livemode: this.livemode,
+      payment_intent: null, expires_at, livemode: this.livemode, customer_email,
     });
     if (creation === 'always') this.#createsCustomer.add(session.id);
     return Object.assign(session, { url: `${this.url}/pay/${session.id}` });

@@ -37,6 +37,16 @@ std::int64_t cases_start_seconds(const CardTable& cards, std::int64_t unix_us) {
                     whole_seconds(unix_us) - limits::listed_cases_seconds);
 }
 
+// "" for a buyer without an account or an address, and while this node lacks her record. The record
+// of a deleted account may still be waiting for its erasure.
+std::string email_of_buyer(const std::string& party, const AccountTable& accounts,
+                           const People& people) {
+    const AccountNumber holder = accounts.holder_of(account_named(party));
+    const auto* const account = holder == house_account ? nullptr : accounts.find(holder);
+    if (account == nullptr || account->state == AccountState::deleted) return "";
+    return text_member(people.joined(holder), "email");
+}
+
 void log_call(const StripeCall& call) {
     service_logger("cards")->warn("Stripe fails at {} with {}: {} (request {})", call.name,
                                   call.code, call.message,
@@ -57,11 +67,13 @@ CardCourier::Work CardCourier::work_on_checkout(const std::string& key,
         is_outdated = balance_of(*sale, buyer) != start.balance_units ||
                       (buyer.has_pending_charge() && !mutated("charges_leave_pages_open"));
     }
-    return {[checkout, is_outdated, only_reads = is_left_alone(checkout),
+    const std::string email =
+        checkout.session.empty() ? email_of_buyer(start.party, book().accounts(), people_) : "";
+    return {[checkout, email, is_outdated, only_reads = is_left_alone(checkout),
              marks = marks_of(key, checkout, book(), house_.log_id()),
              age = whole_seconds(unix_us() - checkout.time_us)](Stripe& stripe) {
                 if (only_reads) stripe.only_read();
-                stripe.follow(checkout, marks, is_outdated, age);
+                stripe.follow(checkout, marks, is_outdated, age, email);
             },
             is_outdated && !checkout.session.empty() ? 2 : 1};
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "common/base/crypto.h"
 #include "common/base/mutant.h"
 #include "common/http/url.h"
 #include "services/auction/cards/restore/bill_metadata.h"
@@ -123,10 +124,23 @@ Stripe::Report Stripe::take_report() {
 
 // ---- Checkouts ---------------------------------------------------------------------------------
 
+// The address is not in the log, so it can differ between two attempts. Stripe refuses an
+// idempotency key that returns with other parameters, so each address has a key of its own.
 json Stripe::create_session(const Checkout& checkout, const SessionMarks& marks,
-                            const std::string& idempotency_key) {
-    return calls_.send({"sessions.create", "POST", "/v1/checkout/sessions", false,
-                        session_form(checkout, marks), idempotency_key});
+                            const std::string& idempotency_key, const std::string& email) {
+    const auto create = [&](const std::string& more, const std::string& key) {
+        return calls_.send({"sessions.create", "POST", "/v1/checkout/sessions", false,
+                            session_form(checkout, marks) + more, key});
+    };
+    if (!email.empty()) {
+        json session = create('&' + form_text({{"customer_email", email}}),
+                              idempotency_key + '-' + sha256_text(idempotency_key + email));
+        if (calls_.last().cause != StripeCause::account) return session;
+        // Stripe refuses some addresses that Gavel accepts, and its message quotes them, so it must
+        // not be reported. If the refusal has another cause, the next call shows that too.
+        calls_.forget_last();
+    }
+    return create("", idempotency_key);
 }
 
 // An API key that may not read charges must still find payments, so after a 403 the session is read
@@ -145,13 +159,14 @@ json Stripe::expire_session(const std::string& id) {
         {"sessions.expire", "POST", "/v1/checkout/sessions/" + id + "/expire", true});
 }
 
-void Stripe::open_session(const Checkout& checkout, const SessionMarks& marks) {
+void Stripe::open_session(const Checkout& checkout, const SessionMarks& marks,
+                          const std::string& email) {
     CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key};
     for (int attempt = 1; attempt <= creation_keys; ++attempt) {
         // A node of format 21 sends different parameters, so the idempotency keys must differ too.
         // Its keys lack "page".
         const json session =
-            create_session(checkout, marks, marks.key + "-page-" + std::to_string(attempt));
+            create_session(checkout, marks, marks.key + "-page-" + std::to_string(attempt), email);
         if (calls_.last().status == 500) continue;
         if (calls_.last().is_refusal()) {
             fact.text = calls_.last().code;
@@ -177,7 +192,7 @@ void Stripe::add_missing(const Checkout& checkout, CardFact fact, std::int64_t a
 }
 
 void Stripe::follow(const Checkout& checkout, const SessionMarks& marks, bool is_outdated,
-                    std::int64_t age_seconds) {
+                    std::int64_t age_seconds, const std::string& email) {
     CardFact fact{checkout.start.sale_id, CardFact::Kind::ended, marks.key, checkout.session};
     const bool is_order = checkout.purpose == Checkout::Purpose::order;
     const bool is_saving = checkout.purpose == Checkout::Purpose::saving;
@@ -185,7 +200,7 @@ void Stripe::follow(const Checkout& checkout, const SessionMarks& marks, bool is
         const std::int64_t most_seconds =
             is_order ? limits::order_intention_seconds : limits::checkout_intention_seconds;
         if (!is_outdated && !only_reads_ && age_seconds <= most_seconds) {
-            return open_session(checkout, marks);
+            return open_session(checkout, marks, email);
         }
         return report_.facts.push_back(std::move(fact));
     }
@@ -331,7 +346,7 @@ void Stripe::test(std::int64_t unix_us, bool with_saved_cards) {
                             "Test of Gavel",
                             unix_us};
     const std::string id =
-        word_in(create_session(checkout, {"test", "test", "0", "0", "0"}, ""), "id");
+        word_in(create_session(checkout, {"test", "test", "0", "0", "0"}, "", ""), "id");
     if (calls_.last().status == 0 || calls_.last().cause == StripeCause::key) return;
     if (!id.empty()) {
         expire_session(id);

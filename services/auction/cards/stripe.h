@@ -66,9 +66,10 @@ class Stripe {
     // From now on, a checkout's page or payment is only read, and never opened or ended.
     void only_read() { only_reads_ = true; }
 
-    // Creates or reads the session. Expires it if it is old, or `is_outdated`.
+    // Creates or reads the session. Expires it if it is old, or `is_outdated`. A new session shows
+    // the buyer's `email`, so that she need not type it.
     void follow(const Checkout& checkout, const SessionMarks& marks, bool is_outdated,
-                std::int64_t age_seconds);
+                std::int64_t age_seconds, const std::string& email = "");
     // Creates or reads the refund. Facts about refunds and disputes lack their sale.
     void follow(const CardCase& refund, const Currency& currency, Earlier earlier,
                 std::int64_t age_seconds);
@@ -98,9 +99,10 @@ class Stripe {
     static constexpr int creation_keys = 3;
 
     void add_missing(const Checkout& checkout, CardFact fact, std::int64_t age_seconds);
-    void open_session(const Checkout& checkout, const SessionMarks& marks);
+    void open_session(const Checkout& checkout, const SessionMarks& marks,
+                      const std::string& email);
     nlohmann::json create_session(const Checkout& checkout, const SessionMarks& marks,
-                                  const std::string& idempotency_key);
+                                  const std::string& idempotency_key, const std::string& email);
     nlohmann::json read_session(const std::string& id);
     nlohmann::json expire_session(const std::string& id);
     nlohmann::json create_refund(const std::string& payment, std::int64_t amount,

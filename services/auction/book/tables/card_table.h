@@ -21,7 +21,8 @@ class AccountTable;
 struct Sale;
 
 // A card page, or the charge of a saved card, until the provider reports its end. It stores all
-// parameters of the call to the provider, so that a new leader repeats the same call.
+// parameters of the call to the provider except the buyer's e-mail address, so that a new leader
+// repeats the same call.
 struct Checkout {
     enum class Purpose : std::uint8_t {
         bill,
