@@ -186,15 +186,18 @@ void write_item_sums(SaleWriter& out, const char*) {
     Units total = 0;
     std::int64_t appeals = 0;
     std::int64_t tickets = 0;
+    bool has_late_appeal = false;
     for (const auto& [id, item] : out.sale.items) {
         total += item.total;
         appeals += item.details.is_appeal() ? 1 : 0;
         tickets += item.details.admits ? 1 : 0;
+        has_late_appeal |= item.details.is_appeal() && item.details.is_available_after_close;
     }
     out.number("item_count", static_cast<std::int64_t>(out.sale.items.size()));
     append_units(out.begin("items_total"), total, out.sale.details.currency);
     out.number("appeal_count", appeals);
     out.number("ticket_count", tickets);
+    if (has_late_appeal) out.flag("takes_gifts_after_close", true);
 }
 
 void write_has_description(SaleWriter& out, const char* name) {

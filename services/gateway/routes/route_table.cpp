@@ -144,7 +144,8 @@ constexpr std::string_view of_lot =
     "starting_bid closes_at seller currency increments buy_now_price buy_now_policy "
     "hammer_tax_percent value";
 constexpr std::string_view of_item =
-    "price levels stock max_per_buyer goal value tax_percent available_in_preview admits";
+    "price levels stock max_per_buyer goal value tax_percent available_in_preview admits "
+    "available_after_close";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
     "guest_limit card_limit delivery starts_at goal";

@@ -75,7 +75,8 @@ void Treasurer::order(const std::string& sale_id) {
     const int made = items_[sale_id];
     if (made == 0 || (made == 1 && queue.happens(0.3))) {
         const json seat{{"name", "Seat"}, {"price", 3.33}, {"stock", 3}, {"tax_percent", 7}};
-        return writer_.write("POST", items, made == 0 ? seat : json{{"name", "Appeal"}},
+        const json appeal{{"name", "Appeal"}, {"available_after_close", true}};
+        return writer_.write("POST", items, made == 0 ? seat : appeal,
                              [=, this](const json&) { ++items_[sale_id]; });
     }
     const bool is_gift = made == 2 && queue.happens(0.5);

@@ -154,6 +154,8 @@ constexpr std::array all_item_fields{
     clearable<&ItemDetails::is_available_in_preview, &SetItem::is_available_in_preview,
               &Field::flag, &ItemWriter::flag>("available_in_preview"),
     clearable<&ItemDetails::admits, &SetItem::admits, &Field::flag, &ItemWriter::flag>("admits"),
+    clearable<&ItemDetails::is_available_after_close, &SetItem::is_available_after_close,
+              &Field::flag, &ItemWriter::flag>("available_after_close"),
 };
 
 // Anybody with an account can make a prepaid gift, under a name of her choice. The name of such a

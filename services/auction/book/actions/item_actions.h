@@ -29,6 +29,7 @@ struct SetItem {
     std::optional<std::vector<std::string>> level_texts = {};
     std::optional<bool> is_available_in_preview = {};
     std::optional<bool> admits = {};
+    std::optional<bool> is_available_after_close = {};
     bool operator==(const SetItem&) const = default;
 };
 

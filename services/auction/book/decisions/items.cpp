@@ -40,6 +40,7 @@ ItemDetails item_after(const SetItem& change, ItemDetails details) {
     take(details.level_texts, change.level_texts);
     take(details.is_available_in_preview, change.is_available_in_preview);
     take(details.admits, change.admits);
+    take(details.is_available_after_close, change.is_available_after_close);
     return details;
 }
 

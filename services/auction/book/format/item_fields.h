@@ -24,7 +24,8 @@ void fields(Is<ItemDetails> auto& details, auto& codec) {
                    field<9, 24>(details.image),                     //
                    field<10, 24>(details.level_texts),              //
                    field<11, 24>(details.is_available_in_preview),  //
-                   field<12, 24>(details.admits));
+                   field<12, 24>(details.admits),                   //
+                   field<13, 32>(details.is_available_after_close));
     codec.require(
         details.level_texts.empty() || details.level_texts.size() == details.levels.size(),
         "an item does not have one text for each level");
@@ -70,7 +71,8 @@ void fields(Is<SetItem> auto& change, auto& codec) {
                    field<11, 24>(change.image),                    //
                    field<12, 24>(change.level_texts),              //
                    field<13, 24>(change.is_available_in_preview),  //
-                   field<14, 24>(change.admits));
+                   field<14, 24>(change.admits),                   //
+                   field<15, 32>(change.is_available_after_close));
     require_units(change.price.value_or(0), 0, codec);
     require_percent(change.tax.value_or(0), codec);
 }

@@ -32,6 +32,7 @@ struct ItemDetails {
     std::vector<std::string> level_texts = {};  // what each level pays for; none, or one for each
     bool is_available_in_preview = false;
     bool admits = false;  // it is a ticket: its buyer joins the guest list
+    bool is_available_after_close = false;
 
     bool is_appeal() const { return price == 0; }
     bool operator==(const ItemDetails&) const = default;

@@ -21,14 +21,18 @@ std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const Item& item,
     return is_full ? std::optional(OutcomeCode::items_full) : std::nullopt;
 }
 
+bool is_available(const ItemDetails& item, SaleState state) {
+    if (state == SaleState::preview) return item.is_available_in_preview;
+    if (state == SaleState::closed) return item.is_available_after_close;
+    return state == SaleState::open;
+}
+
 // An order that the desk enters is accepted even if the sale is not open, and is not subject to the
 // buyer's limit.
 std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const Order& order,
                                               const AccountTable& accounts) {
     const bool is_own = order.by.empty();
-    const bool is_early = sale.state == SaleState::preview &&
-                          sale.items.at(order.item).details.is_available_in_preview;
-    if (is_own && sale.state != SaleState::open && !is_early) {
+    if (is_own && !is_available(sale.items.at(order.item).details, sale.state)) {
         return sale.state == SaleState::paused ? OutcomeCode::sale_paused : OutcomeCode::sale_state;
     }
     const AccountNumber account = account_named(order.bidder);
