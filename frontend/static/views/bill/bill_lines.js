@@ -58,11 +58,12 @@ export function chargeLines(invoice, { store }, actionsOf) {
 /**
  * @param {Paper} paper
  * @param {Model} model
- * @param {HTMLElement | ''} undo for the last payment. It is for the desk's mistakes, so it is not
- *   offered for a payment made through a provider.
+ * @param {HTMLElement | ''} undo for the last payment that stands. It is for the desk's mistakes,
+ *   so it is not offered for a payment made through a provider.
  */
 export function paymentLines(paper, model, undo) {
   const payments = paper.payouts ?? paper.payments;
+  const last = standingPayments(paper).at(-1);
   return paymentRows(paper, model).map((words, i) => row(`payment-${i}`, words,
-    i === payments.length - 1 && payments[i].provider_id === undefined ? [undo] : []));
+    payments[i] === last && payments[i].provider_id === undefined ? [undo] : []));
 }

@@ -12,7 +12,7 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { moneyOf, partyWords } from '../settlement/bill_tables.js';
+import { moneyOf, partyWords, standingPayments } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
 import { DESK_METHODS, methodOfReturn } from './method_choice.js';
 import { ReducedLineFields } from './reduced_line.js';
@@ -138,7 +138,7 @@ export function askForAdvance(paper, pay) {
 
 /** @type {AskForPayment} */
 export function askToUndo(paper, pay) {
-  const [{ amount, method }] = (paper.payouts ?? paper.payments).slice(-1);
+  const [{ amount, method }] = standingPayments(paper).slice(-1);
   const restoresCredit = paper.payouts === undefined && amount < 0 && -amount > paper.balance;
   const keepsDiscount = amount < 0 && paper.lines.some(({ kind }) => kind === 'discount');
   const roundUp = 'round_up_line' in paper
@@ -158,7 +158,8 @@ export function askToUndo(paper, pay) {
     // second attempt repeats only the removal.
     send: async (_, onRetry) => {
       if (!isRecorded) {
-        await pay({ amount: -amount, method, credit: restoresCredit || undefined }, onRetry);
+        await pay({ amount: -amount, method, undo: true, credit: restoresCredit || undefined },
+          onRetry);
       }
       isRecorded = true;
       return roundUp ? `${undone} ${await removeRoundUp(paper, roundUp, onRetry)}` : undone;

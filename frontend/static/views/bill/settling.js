@@ -20,8 +20,10 @@ import { amountLess, askAboutAmount } from './unusual_amount.js';
  * @param {import('./payment_dialogs.js').Payment} payment
  * @param {OnRetry} onRetry
  */
-export async function pay({ path, paper, tag }, payment, onRetry) {
-  await changePaper('POST', `${path}/${paper.payouts ? 'payouts' : 'payments'}`, payment, onRetry,
+export async function pay({ path, paper, tag, isExtended }, payment, onRetry) {
+  // Beside a node of release 0.5, an undo can only be recorded as the opposite amount.
+  const sent = isExtended ? payment : { ...payment, undo: undefined };
+  await changePaper('POST', `${path}/${paper.payouts ? 'payouts' : 'payments'}`, sent, onRetry,
     tag);
   return paymentWords(paper, payment);
 }

@@ -130,7 +130,7 @@ export class ReportPayments {
     showStatus(this.#status, '', 'none');
     this.#more.hidden = after === '';
     this.#list.show(payments.map((one, i) => this.#list.row(i, [
-      dataText(partyWords(one)), timeElement(one.time), KINDS[one.kind], methodWords(one),
+      dataText(partyWords(one)), timeElement(one.time), kindWords(one), methodWords(one),
       dataText(clerkWords(one)), moneyOf(one.amount, report.currency),
     ])));
   }
@@ -242,11 +242,17 @@ export async function readPaymentLines(saleId) {
   ], ...groups.flat().map((one) => [
     methodWords(one), clerkWords(one), formatFullTime(one.time),
     new Date(one.time * 1000).toISOString().replace('T', ' ').replace(/\..*/, ''), one.received_on,
-    partyWords(one), KINDS[one.kind], one.amount, currency, one.provider_id,
+    partyWords(one), kindWords(one), one.amount, currency, one.provider_id,
     one.payment ?? one.provider_id,
   ]), [], [texts.checkout.method, texts.report.clerk, texts.report.count, ...SUM_HEADS],
   ...groups.map((group) => [wayWords(group[0]), clerkWords(group[0]), ...sumCells(group)]),
   [texts.invoice.total, '', ...sumCells(payments)]];
+}
+
+/** @param {Api.ListedPayment} payment */
+function kindWords({ kind, undo, undone }) {
+  if (undo) return texts.report.undo;
+  return undone ? texts.report.undone({ kind: KINDS[kind] }) : KINDS[kind];
 }
 
 /** @param {Api.ListedPayment[]} payments */

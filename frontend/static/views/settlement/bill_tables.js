@@ -182,6 +182,14 @@ function consignorTable(sums, currency, lots, commissionWords, more) {
 }
 
 /**
+ * The payments or payouts that are neither undone nor an undo.
+ * @param {Paper} paper
+ */
+export function standingPayments(paper) {
+  return (paper.payouts ?? paper.payments).filter(({ undo, undone }) => !undo && !undone);
+}
+
+/**
  * The words and the amount of each payment.
  * @param {Paper} paper
  * @param {Model} model
@@ -190,7 +198,8 @@ export function paymentRows(paper, model) {
   const { currency, payments, payouts } = paper;
   const [forward, back] = payouts === undefined ? [texts.invoice.payment, texts.invoice.refund]
     : [texts.invoice.payout, texts.invoice.payment];
-  const wordsFor = (/** @type {Api.Payment} */ { amount, advance }) => {
+  const wordsFor = (/** @type {Api.Payment} */ { amount, advance, undo }) => {
+    if (undo) return texts.invoice.undo;
     if (advance) return texts.invoice.advance;
     return amount > 0 ? forward : back;
   };

@@ -38,9 +38,8 @@ struct PaymentEntry {
     bool is_payout = false;
 
     const char* kind() const {
-        if (payment->standing == Payment::Standing::undo) return "undo";
         if (is_payout) return "payout";
-        return payment->units > 0 ? "payment" : "refund";
+        return payment->counts_as_income() ? "payment" : "refund";
     }
     // Nothing unless the method is `card`.
     std::optional<CardChannel> channel() const {
@@ -213,7 +212,7 @@ Response list_of_payments(const JSONRequest& request, const Sale& sale,
     const auto add_more = [&context](SaleObject& row, const PaymentEntry& entry) {
         const Payment& payment = *entry.payment;
         row.text("kind", entry.kind());
-        if (payment.standing == Payment::Standing::undone) row.flag("undone", true);
+        row.standing(payment);
         row.text("method", payment_methods.at(static_cast<std::size_t>(payment.method)));
         if (!payment.received_on.empty()) row.text("received_on", payment.received_on);
         add_clerk(row, entry.clerk(context), context);

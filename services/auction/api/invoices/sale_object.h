@@ -113,6 +113,10 @@ class SaleObject : public JSONObject {
         });
         taxes(charges.taxes);
     }
+    void standing(const Payment& payment) {
+        if (payment.standing == Payment::Standing::undo) flag("undo", true);
+        if (payment.standing == Payment::Standing::undone) flag("undone", true);
+    }
     void payments(std::string_view name, const std::vector<Payment>& all,
                   const CardTable* cards = nullptr) {
         list(name, all, [cards](SaleObject& out, const Payment& payment) {
@@ -123,8 +127,7 @@ class SaleObject : public JSONObject {
             out.text_or_null("by", payment.by);
             if (payment.order != 0) out.text("order_id", std::to_string(payment.order));
             if (payment.is_advance) out.flag("advance", true);
-            if (payment.standing == Payment::Standing::undo) out.flag("undo", true);
-            if (payment.standing == Payment::Standing::undone) out.flag("undone", true);
+            out.standing(payment);
             if (!payment.provider_id.empty()) out.text("provider_id", payment.provider_id);
             if (cards != nullptr && cards->card_payment(payment.provider_id) != nullptr) {
                 out.units("refundable", cards->refundable_units(payment.provider_id));

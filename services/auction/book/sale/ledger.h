@@ -65,6 +65,8 @@ struct Payment {
     Standing standing = Standing::stands;
 
     bool stands() const { return standing == Standing::stands; }
+    // False for a buyer's refund. An undo counts like the entry that it takes back.
+    bool counts_as_income() const { return (units > 0) != (standing == Standing::undo); }
     std::int64_t arrived_us() const { return received_us != 0 ? received_us : time_us; }
     bool operator==(const Payment&) const = default;
 };

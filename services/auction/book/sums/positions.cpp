@@ -1,7 +1,6 @@
 #include "services/auction/book/sums/positions.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <utility>
 
 #include "services/auction/book/sums/reductions.h"

@@ -49,9 +49,8 @@ struct SaleReport {
         Units received = 0;
         Units refunded = 0;
         Units paid_out = 0;  // to consignors
-        // An undo is subtracted from the sum that has the undone entry.
         void add_of_buyer(const Payment& payment) {
-            if ((payment.units > 0) != (payment.standing == Payment::Standing::undo)) {
+            if (payment.counts_as_income()) {
                 received += payment.units;
             } else {
                 refunded -= payment.units;
