@@ -51,7 +51,7 @@ export class EventIntro {
     this.#drawProgress(sale, total);
     const isOver = sale.state === 'CLOSED';
     this.#tickets.hidden = isOver || !sale.ticket_count;
-    this.#give.hidden = isOver || !sale.appeal_count;
+    this.#give.hidden = isOver ? !sale.takes_gifts_after_close : !sale.appeal_count;
     this.#actions.hidden = this.#tickets.hidden && this.#give.hidden;
     this.#tickets.className = 'button button-primary';
     this.#give.className = this.#tickets.hidden ? 'button button-primary' : 'button';

@@ -132,8 +132,10 @@ export class ItemsPage {
  * @param {Api.Sale} sale
  * @param {Api.Item} item
  */
-function isAvailable({ state }, { available_in_preview: isEarly = false }) {
-  return state === 'OPEN' || (state === 'PREVIEW' && isEarly);
+function isAvailable({ state }, item) {
+  if (state === 'PREVIEW') return item.available_in_preview === true;
+  if (state === 'CLOSED') return item.available_after_close === true;
+  return state === 'OPEN';
 }
 
 /**

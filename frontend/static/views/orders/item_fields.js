@@ -7,7 +7,7 @@ import { texts } from '../../texts/staff_texts.js';
 
 /** The fields that present an item to guests. Files do not have them. */
 const PRESENTATION = /** @type {const} */ ([
-  'description', 'image', 'level_texts', 'available_in_preview', 'admits',
+  'description', 'image', 'level_texts', 'available_in_preview', 'available_after_close', 'admits',
 ]);
 /** @typedef {Exclude<keyof Api.ItemFields, typeof PRESENTATION[number]>} Column */
 

@@ -20,6 +20,7 @@ export class ItemPresentation {
   #story;
   #picture = new PictureField(texts.announcing.picture, 'photograph');
   #early;
+  #late;
   #admits;
   levelTexts = element('div', { className: 'question', hidden: true });
 
@@ -36,9 +37,11 @@ export class ItemPresentation {
     this.#picture.hash = item?.image ?? null;
     this.#early = check('available_in_preview', texts.announcing.early,
       item?.available_in_preview === true);
+    this.#late = check('available_after_close', texts.announcing.late,
+      item?.available_after_close === true);
     this.#admits = check('admits', texts.announcing.admits, item?.admits === true);
-    this.nodes = [...isAppeal ? [] : [this.#admits.root], this.#early.root, this.#story.root,
-      this.#picture.root];
+    const boxes = isAppeal ? [this.#early, this.#late] : [this.#admits, this.#early];
+    this.nodes = [...boxes.map(({ root }) => root), this.#story.root, this.#picture.root];
     this.showLevels(item?.levels ?? []);
   }
 
@@ -77,6 +80,7 @@ export class ItemPresentation {
       description: this.#story.value.trim() || null, image: this.#picture.hash,
       level_texts: words.some(Boolean) ? words : null,
       available_in_preview: this.#early.control.checked || null,
+      available_after_close: this.#late.control.checked || null,
       admits: this.#admits.control.checked || null,
     };
   }

@@ -52,6 +52,7 @@ export const ITEM_DECISIONS = {
     exceptInRehearsal: true,
   },
   admits: COPIED,
+  available_after_close: COPIED,
 };
 
 /**
