@@ -260,7 +260,7 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
 scenario('during an upgrade, an excess takes a request of its own', async (room, { checkout }) => {
   const [ann, bob] = [await debtor(room, 'Ann', '71', 60), await debtor(room, 'Bob', '72', 90)];
   const desk = await atCheckout(room);
-  await desk.page.route(/invoices\/\d+$/, async (route) => {
+  await desk.page.route(/invoices\/%23\d+$/, async (route) => {
     const response = await route.fetch();
     await route.fulfill({ response, json: { invoice: (await response.json()).invoice } });
   });

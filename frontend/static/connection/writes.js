@@ -72,9 +72,17 @@ export function salePath(saleId) {
   return `api/sales/${encodeURIComponent(saleId)}`;
 }
 
-// list: invoices or statements. party: the number of an account, or a name without one.
+/**
+ * A name that looks like the number of an account gets a prefix, as in "name:42".
+ * @param {string | number} party an account as 42 or "#42", or the name of a guest without one
+ */
+export function partyKey(party) {
+  return typeof party === 'string' && /^(?:name:)*\d+$/i.test(party) ? `name:${party}` : `${party}`;
+}
+
+// list: invoices or statements. party: as in partyKey().
 export function paperPath(saleId, list, party) {
-  return `${salePath(saleId)}/${list}/${encodeURIComponent(party)}`;
+  return `${salePath(saleId)}/${list}/${encodeURIComponent(partyKey(party))}`;
 }
 
 // Idempotency keys of requests without an answer. If the user sends the same request again, it has

@@ -128,6 +128,7 @@ declare module '*/writes.js' {
     fields: Api.Bidder, onRetry: () => void): Promise<Api.OneAuction>;
   function auctionPath(auctionId: string): string;
   function salePath(saleId: string): string;
+  function partyKey(party: string | number): string;
   function paperPath(saleId: string, list: 'invoices' | 'statements', party: string | number):
     string;
 }

@@ -6,7 +6,9 @@ import { keyed } from '../../parts/keyed_list.js';
 import { pathOf } from '../../parts/lot_image.js';
 import { Menu } from '../../parts/menu.js';
 import { texts } from '../../texts/staff_texts.js';
-import { lineWords, moneyOf, paymentRows, priceWords } from '../settlement/bill_tables.js';
+import {
+  lineWords, moneyOf, paymentRows, priceWords, standingPayments,
+} from '../settlement/bill_tables.js';
 import { handedOverWords } from '../settlement/delivery.js';
 
 /** @typedef {(HTMLElement | '')[]} Actions '' stands for one that does not apply */

@@ -4,7 +4,7 @@ import { formatWhole } from '../../format/locale.js';
 import { LOTS_IN_QUESTION } from '../../limits.js';
 import { element } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
-import { saleHash } from '../frame/page_sale.js';
+import { partyHash, saleHash } from '../frame/page_sale.js';
 import { lineWords, moneyOf } from '../settlement/bill_tables.js';
 import { caseWords } from './card_cases.js';
 
@@ -89,6 +89,6 @@ function listWords(sentence, lots) {
  * @param {Party} party
  * @param {string} textContent
  */
-function linkTo(page, { sale_id: sale, bidder: party }, textContent) {
-  return element('a', { href: saleHash(sale, page, { party }), textContent });
+function linkTo(page, { sale_id: sale, bidder }, textContent) {
+  return element('a', { href: partyHash(sale, bidder, page), textContent });
 }

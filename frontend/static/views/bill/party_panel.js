@@ -107,7 +107,7 @@ export class PartyPanel {
   /**
    * Throws a RequestError.
    * @param {string} saleId
-   * @param {string | number} party
+   * @param {string} party like "#42", or a name without an account
    */
   async open(saleId, party) {
     this.#path = paperPath(saleId, this.kind.list, party);

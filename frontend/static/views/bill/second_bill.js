@@ -98,7 +98,8 @@ function askForGuest(first, title, find) {
       field.clear();
       field.control.select();
       const { number, name } = await find(field.value.trim());
-      const path = paperPath(first.sale_id, 'invoices', number ?? String(name));
+      const bidder = number === null ? String(name) : `#${number}`;
+      const path = paperPath(first.sale_id, 'invoices', bidder);
       /** @type {{answer: {invoice: Invoice}, tag: string | null}} */
       const { answer: { invoice: paper }, tag } = await readTagged(path);
       let problem = paper.bidder === first.bidder ? texts.checkout.sameGuest : null;

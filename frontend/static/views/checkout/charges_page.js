@@ -11,7 +11,7 @@ import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { askToGiveUpCharges, inWords, reasonWords, resultWords } from '../bill/card_charge.js';
 import { OpenWorkList } from '../frame/open_work.js';
-import { PageSale, saleHash } from '../frame/page_sale.js';
+import { PageSale, partyHash } from '../frame/page_sale.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 
 /** @type {Api.Work['kind'][]} */
@@ -127,7 +127,7 @@ export class ChargesPage {
 
   /** @param {Api.DueCharge | Api.ListedCharge} row */
   #buyerOf(row) {
-    const href = saleHash(this.#sale.id, 'checkout', { party: row.bidder });
+    const href = partyHash(this.#sale.id, row.bidder);
     return element('a', { className: 'data', href, name: row.bidder }, partyWords(row));
   }
 

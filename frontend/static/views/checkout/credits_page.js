@@ -5,7 +5,7 @@ import { INVOICES_POLL_MS } from '../../limits.js';
 import { element, setText, timeElement } from '../../parts/element.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
-import { saleHash } from '../frame/page_sale.js';
+import { partyHash } from '../frame/page_sale.js';
 import { moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { saleWords } from '../settlement/papers.js';
 import { caseWords, isTrouble } from '../bill/card_cases.js';
@@ -79,6 +79,6 @@ export class CreditsPage {
 
 /** @param {Api.Credit | Api.ListedCardCase} one */
 function buyerCells(one) {
-  const href = saleHash(one.sale_id, 'checkout', { party: one.bidder });
+  const href = partyHash(one.sale_id, one.bidder);
   return [element('a', { className: 'data', href }, partyWords(one)), dataText(saleWords(one))];
 }

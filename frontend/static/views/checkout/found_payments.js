@@ -8,7 +8,7 @@ import { element, setText, timeElement } from '../../parts/element.js';
 import { dataText, Table } from '../../parts/table.js';
 import { displayName } from '../../state/account_names.js';
 import { texts } from '../../texts/staff_texts.js';
-import { saleHash } from '../frame/page_sale.js';
+import { partyHash } from '../frame/page_sale.js';
 import { moneyOf } from '../settlement/bill_tables.js';
 import { askToAssignPayment, purchaseWords } from './assign_dialog.js';
 
@@ -65,7 +65,7 @@ export class FoundPayments {
   /** @param {Api.FoundMoney} one */
   #row(one) {
     const name = one.bidder === null ? texts.found.noBuyer : displayName(one.bidder, one.sale_id);
-    const href = saleHash(one.sale_id, 'checkout', { party: one.bidder });
+    const href = partyHash(one.sale_id, one.bidder ?? '');
     return this.#table.row(one.id, [
       one.bidder === null ? name : element('a', { className: 'data', href }, name),
       element('div', {}, ...purchaseWords(one).map((words) => element('div', {}, dataText(words)))),

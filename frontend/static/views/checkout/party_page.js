@@ -15,7 +15,7 @@ import { Menu } from '../../parts/menu.js';
 import { replaceHash } from '../../parts/router.js';
 import { findPeople, resembling } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
-import { saleHash } from '../frame/page_sale.js';
+import { bidderOfKey, saleHash } from '../frame/page_sale.js';
 import { offerRestorePage } from '../frame/restore_notice.js';
 import { billTable, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { printPapers } from '../settlement/papers.js';
@@ -117,7 +117,7 @@ export class PartyPage {
     const party = address.query.get('party');
     if (party === null || address.saleId === null) return;
     replaceHash(saleHash(address.saleId, this.#kind.page));
-    await this.#open(async () => party.replace(/^#/, ''));
+    await this.#open(async () => bidderOfKey(party));
   }
 
   close() {
@@ -163,7 +163,7 @@ export class PartyPage {
     const all = this.#parties ?? [];
     const found = this.#found.sort((a, b) => Number(a.balance === 0) - Number(b.balance === 0));
     const rows = found.slice(0, BUYERS_SHOWN).map((one) => {
-      const link = button(partyWords(one), () => this.#open(async () => one.account ?? one.bidder),
+      const link = button(partyWords(one), () => this.#open(async () => one.bidder),
         'link-button data');
       link.name = `party-${one.bidder}`;
       return [link, moneyOf(one.balance, one.currency)];
@@ -189,7 +189,7 @@ export class PartyPage {
 
   async #wanted() {
     const { number, name } = await this.#find(this.#search.value.trim());
-    return number ?? String(name);
+    return number === null ? String(name) : `#${number}`;
   }
 
   /**
@@ -221,7 +221,7 @@ export class PartyPage {
     throw new RequestError(found.length === 0 ? texts.desk.noGuest : texts.desk.severalGuests);
   }
 
-  /** @param {() => Promise<string | number>} find */
+  /** @param {() => Promise<string>} find */
   async #open(find) {
     this.#opened += 1;
     const opened = this.#opened;

@@ -23,7 +23,7 @@ import { labelOf, resembling } from '../../state/people.js';
 import { isCollected, isPaid } from '../../state/settlement.js';
 import { texts } from '../../texts/staff_texts.js';
 import { confirmPrice } from '../corrections/reserve_question.js';
-import { saleHash } from '../frame/page_sale.js';
+import { partyHash } from '../frame/page_sale.js';
 import { CheckoutFrame } from './checkout_frame.js';
 import { reminderButton } from './reminders.js';
 import { statement, sumWords, titleOf } from '../settlement/statement.js';
@@ -189,7 +189,7 @@ export class SettlementPage {
   #payment(bidder, lot) {
     if (!lot.sale_id) return this.#mark(bidder, lot, 'paid', isPaid(lot));
     return element('a', {
-      href: saleHash(lot.sale_id, 'checkout', { party: bidder }),
+      href: partyHash(lot.sale_id, bidder),
       textContent: isPaid(lot) ? texts.settlement.paid : texts.settlement.owing,
     });
   }

@@ -1,5 +1,6 @@
 // The sale that a page of the staff is about, and the addresses of that sale's pages.
 
+import { partyKey } from '../../connection/writes.js';
 import { hashOf } from '../../parts/router.js';
 import { NO_SALE } from '../../state/sales.js';
 
@@ -20,6 +21,23 @@ import { NO_SALE } from '../../state/sales.js';
 export function saleHash(saleId, page, parameters) {
   const end = page === 'overview' ? [] : page.split('/');
   return hashOf(['operators', 'sales', saleId ?? NO_SALE, ...end], parameters);
+}
+
+/**
+ * The address of a bill, or on the page "consignors" of a statement.
+ * @param {string | null} saleId
+ * @param {string} bidder
+ */
+export function partyHash(saleId, bidder, page = 'checkout') {
+  return saleHash(saleId, page, { party: partyKey(bidder) });
+}
+
+/**
+ * The bidder in such an address.
+ * @param {string} key
+ */
+export function bidderOfKey(key) {
+  return /^\d+$/.test(key) ? `#${key}` : key.replace(/^name:(?=(?:name:)*\d+$)/i, '');
 }
 
 export class PageSale {

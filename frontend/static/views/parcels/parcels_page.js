@@ -11,7 +11,7 @@ import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { askToIssueAll } from '../bill/issuing.js';
-import { PageSale, saleHash } from '../frame/page_sale.js';
+import { PageSale, partyHash } from '../frame/page_sale.js';
 import { offerRestorePage } from '../frame/restore_notice.js';
 import { lineWords, moneyOf, partyWords } from '../settlement/bill_tables.js';
 import { choiceButtons, sentWords } from '../settlement/delivery.js';
@@ -124,7 +124,7 @@ export class ParcelsPage {
   /** @param {Buyer} buyer */
   #rowOf(buyer) {
     const { bidder, sale_id: saleId, delivery: { state, lots, parcels, address } } = buyer;
-    const href = saleHash(saleId, 'checkout', { party: bidder });
+    const href = partyHash(saleId, bidder);
     const place = state === 'unchosen' ? texts.parcels.unchosen
       : state === 'collect' ? texts.parcels.collects : address ?? texts.parcels.noAddress;
     const shown = state === 'done' ? parcels.flatMap((parcel) => parcel.lots) : lots;
