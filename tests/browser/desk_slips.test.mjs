@@ -255,6 +255,8 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
     checkout.roundUpRemoved({ amount: '€8.00' }));
   const { lines, payments } = await billOf(room, ann);
   assert.deepEqual([lines, payments], [['charge 92'], [100, -100]]);
+  await desk.shows('.party-details', 'Entry cancelled');
+  assert.equal(await desk.page.locator('[name="undo"]').count(), 0);
 });
 
 scenario('during an upgrade, an excess takes a request of its own', async (room, { checkout }) => {

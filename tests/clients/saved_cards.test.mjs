@@ -186,6 +186,22 @@ describe('saved cards', () => {
     await results(sale, ['succeeded', 'succeeded']);
   });
 
+  it('a card of another account can be replaced', async () => {
+    const sale = await newSale();
+    const guest = await debtor(sale);
+    const changeBack = fake.changeAccount();
+    try {
+      await done('POST', '/cards/test', {});
+      await cardIs(guest, 'unknown', 0);
+      await saveCard(guest, CARDS.poor);
+      await cardIs(guest, undefined, 500);
+      assert.deepEqual(await obstacles(sale), [null]);
+      await done('PUT', `${sale}/card_consent`, { up_to: 0 }, guest);
+    } finally {
+      await restart(() => { changeBack(); });
+    }
+  });
+
   it('a test does not fail for cards that it has yet to read again', async () => {
     const guest = await debtor(await newSale());
     const changeBack = fake.changeAccount();
@@ -324,6 +340,37 @@ describe('saved cards', () => {
     await done('PUT', `${sale}/card_consent`, { up_to: 9 }, tia);
   });
 
+  it('card pages have the buyer’s address, unless Stripe refuses it', async () => {
+    const sale = await newSale();
+    fake.invalidEmails = ['odd@example.org'];
+    for (const [email, shown] of [['eva+gala@example.org', true], ['odd@example.org', false]]) {
+      const guest = await debtor(sale, undefined, await joinByMail(email));
+      await done('POST', `${guest.bill}/checkout`, {});
+      await done('POST', `${sale}/items/1/orders`, { amount: 5, pay_now: true }, guest);
+      assert.deepEqual(fake.sessions.slice(-3).map((one) => one.customer_email),
+        Array(3).fill(shown ? email : null));
+    }
+    await cardsFail(false);
+  });
+
+  it('an address that is corrected while Stripe’s answers are lost reaches the page', async () => {
+    const [sale, { number }] = [await newSale(), await newGuest()];
+    const bill = `${sale}/invoices/${number}`;
+    await done('PUT', `/accounts/${number}/email`, { email: 'uma@example.com' });
+    await done('POST', `${bill}/lines`, { kind: 'charge', amount: 9 });
+    const first = fake.calls.length;
+    fake.faults['sessions.create'] = Array(50).fill('lost');
+    const asked = api('POST', `${bill}/checkout`, {});
+    await eventually(() => assert.equal(fake.sessions.at(-1)?.customer_email, 'uma@example.com'));
+    await done('PUT', `/accounts/${number}/email`, { email: 'uma@example.org' });
+    await eventually(() => assert.equal(fake.sessions.at(-1).customer_email, 'uma@example.org'), SLOW_MS);
+    fake.faults = {};
+    await asked;
+    const { url } = await done('POST', `${bill}/checkout`, {});
+    assert.equal(fake.session(url).customer_email, 'uma@example.org');
+    assert.ok(fake.calls.slice(first).every(({ status }) => status !== 400));
+  });
+
   it('a clerk charges one guest, whose payment is mailed, audited and refunded like any other',
     async () => {
       const sale = await newSale();
@@ -353,7 +400,7 @@ describe('saved cards', () => {
     const sale = await newSale();
     const guest = await debtor(sale);
     for (const amount of [100, -100]) {
-      await done('POST', `${guest.bill}/payments`, { amount, method: 'cash' });
+      await done('POST', `${guest.bill}/payments`, { amount, method: 'cash', undo: amount < 0 });
     }
     assert.equal((await get(`${sale}/charges/preview`)).total, 100, 'an undone slip is no refund');
     await done('POST', `${sale}/charges`, chargeOf(guest));

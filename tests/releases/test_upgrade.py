@@ -263,8 +263,8 @@ class From05(Upgrade, RaftTest):
     new_fields = {"delivery": True}
 
     def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
-        # Formats 27 to 30 have no field of a lot or a sale. SetupOfMachines and the next test
-        # cover their commands.
+        # Formats 27 to 30 and 32 have no field of a lot or a sale. SetupOfMachines and the next
+        # test cover their commands.
         self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > 30)
 
     def test_payments_go_on_beside_the_release_and_their_new_fields_wait_for_the_upgrade(self):
@@ -297,6 +297,10 @@ class From05(Upgrade, RaftTest):
         self.assert_answer(post_as_house(leader, *assignment), 503)
         self.assert_answer(post_as_house(leader, "/restore/confirm", {}), 503)
         self.assert_answer(post_as_house(leader, f"/sales/{sale}/end_timed_lots", {}), 503)
+        undo = {"amount": 20, "method": "cash", "undo": True}
+        late_appeal = {"name": "Library", "available_after_close": True}
+        self.assert_answer(post_as_house(leader, bill + "/payments", undo), 503)
+        self.assert_answer(post_as_house(leader, f"/sales/{sale}/items", late_appeal), 503)
         self.assertEqual(refund_messages(), [])
         cluster.wait_equal_books()
 
@@ -306,6 +310,8 @@ class From05(Upgrade, RaftTest):
         self.assertIs(post("/restore/confirm")["waiting"], False)
         self.assertEqual(post(f"/sales/{sale}/end_timed_lots")["sale"]["state"], "OPEN")
         self.assert_answer(post_as_house(leader, *assignment), 404)
+        self.assertIs(post(bill + "/payments", **undo)["invoice"]["payments"][1]["undone"], True)
+        post(f"/sales/{sale}/items", **late_appeal)
         post(bill + "/payments", amount=-5, method="cash")
         self.assertEqual(len(refund_messages()), 1)
         self.assertEqual(refund_messages(query=""), [], "a notifier of 0.5 cannot read this kind")

@@ -66,6 +66,14 @@ class Archived(ArchiveTest, RestoreTest):
         self.wait_days(31, 6)
         self.assertEqual(self.ask("GET", "/me/invoices", headers=as_ann), before)
 
+    def test_a_gift_to_an_appeal_that_stays_open_brings_the_ledger_back(self) -> None:
+        sale, as_ann = self.settled(), with_token(self.gavel, self.ann).headers
+        items = f"/sales/{sale}/items"
+        self.ask("POST", items, {"name": "Roof", "available_after_close": True}, 201)
+        self.wait_days(9, archived=1)
+        self.ask("POST", items + "/1/orders", {"amount": 20}, 201, as_ann)
+        self.assert_has(self.invoice(invoice_path(sale, self.ann)), total=70, balance=20)
+
     def test_all_reads_stay_the_same_also_after_a_restore(self) -> None:
         sales = [self.settled() for _ in range(6)]  # more than stay in memory after a read
 

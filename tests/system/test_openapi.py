@@ -419,13 +419,16 @@ class Walk(SystemTest):
         image = self.walk("POST", "/api/images", 201, image_file(2)).json["hash"]
         self.walk("PATCH", item, 200, {"value": 30, "admits": True, "available_in_preview": True,
                                        "description": "At dinner.", "image": image}, **seat)
-        self.walk("PATCH", item, 200, {"level_texts": ["a tile"]}, item_id=2, **sale)
+        self.walk("PATCH", item, 200, {"level_texts": ["a tile"], "available_after_close": True},
+                  item_id=2, **sale)
         self.walk("PUT", one + "/screen", 200, {"show": "item", "item": "2", "level": 100}, **sale)
         self.walk("POST", item + "/orders", 201, {"bidder": guest.name, "show_name": True}, **seat)
         self.walk("POST", item + "/orders", 201, {"paddle": "X9", "amount": 5}, item_id=2, **sale)
         for path in (one + "/items", item, item + "/orders", one + "/open_work", one + "/guests"):
             self.walk("GET", path, 200, **seat)
         paper, own = one + "/invoices/{account}", {**sale, "account": guest.number}
+        for slip in ({"amount": 5}, {"amount": -5, "undo": True}):
+            self.walk("POST", paper + "/payments", 200, {**slip, "method": "cash"}, **own)
         self.walk("POST", paper + "/payments", 200,
                   {"amount": 111, "method": "cash", "donation": 1,
                    "received_on": time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))},

@@ -16,7 +16,7 @@ from harness.gala import GalaTest
 from harness.gavel_process import OPERATOR, ROOT, clean_environment, die_with_the_test, free_port
 from harness.health import wait_verdict
 from harness.http_client import call
-from harness.invoices import InvoicesTest, invoice_path, statement_path
+from harness.invoices import InvoicesTest, ItemsTest, invoice_path, statement_path
 from harness.machines import MachinesTest
 from harness.mail_server import link_in, text_of
 from harness.openapi import Description
@@ -157,11 +157,57 @@ class CashBoxes(GalaTest):
                          [("payment", 100, "#1"), ("refund", -100, "#1"), ("payment", 20, "#1")])
         self.assertEqual(self.clerks()[1], {**of_clerk, "by_name": None})
 
+    def test_an_undo_is_no_refund_and_lowers_the_sum_of_its_entry(self) -> None:
+        self.sold(self.gala, self.ann, 100, seller=self.cy.name)
+        undo = {"amount": -100, "method": "cash", "undo": True}
+        for path, option in ((invoice_path(self.gala, self.ann) + "/payments", "reduce_price"),
+                             (statement_path(self.gala, self.cy) + "/payouts", "advance")):
+            self.ask("POST", path, {"amount": 100, "method": "cash"})
+            self.assertIn(option, self.ask("POST", path, {**undo, option: True}, 400)["error"])
+            self.ask("POST", path, undo)
+            self.assertIn("no entry", self.ask("POST", path, undo, 409)["error"])
+        rows = self.ask("GET", f"/sales/{self.gala}/payments")["payments"]
+        self.assertEqual([(row["kind"], "undone" in row, "undo" in row) for row in rows],
+                         [("payment", True, False), ("payment", False, True),
+                          ("payout", True, False), ("payout", False, True)])
+        self.assert_has(self.clerks()[0], count=4, received=0, refunded=0, paid_out=0)
+
     def test_the_list_is_for_the_staff_and_names_a_wrong_filter(self) -> None:
         path = f"/sales/{self.gala}/payments"
         self.ask("GET", path, None, 403, self.ann.headers)
         for name in "method", "channel", "by":
             self.assertIn(name, self.ask("GET", f"{path}?{name}=x", None, 400)["error"])
+
+
+class Parties(ItemsTest):
+    def setUp(self) -> None:
+        self.gavel = self.platform()
+        self.ann, self.bob = people(self.gavel, 2)
+        self.gala = self.sale(fees={})
+        self.appeal = self.item()
+
+    def test_each_reference_leads_to_its_own_invoice_although_names_are_numbers(self) -> None:
+        bills = f"/sales/{self.gala}/invoices"
+        keys = {"#1": "1", "1": "name:1", "name:1": "name:name:1", "77": "77", "name:x": "name:x"}
+        for bidder in keys:
+            self.order(self.appeal, bidder=bidder, amount=10)
+        for bidder, key in keys.items():
+            self.assert_has(self.pay(f"{bills}/{key.upper()}", 4), bidder=bidder, paid=4,
+                            reference=f"{self.gala}-{key}")
+        self.ask("POST", bills + "/name:77/payments",
+                 {"amount": 6, "method": "cash", "other_invoices": [{"bidder": "1", "amount": 6}]})
+        self.assertEqual([self.invoice(f"{bills}/{key}")["balance"] for key in keys.values()],
+                         [6, 0, 6, 0, 6])
+        self.ask("GET", bills + "/name:2", None, 404)
+        self.ask("GET", bills + "/name:1", None, 403, self.ann.headers)
+
+    def test_the_number_of_a_merged_account_leads_to_the_gift_receipt(self) -> None:
+        former = invoice_path(self.gala, self.bob)
+        self.order(self.appeal, bidder=self.bob.name, amount=10)
+        self.pay(former, 10)
+        self.ask("POST", f"/accounts/{self.bob.number}/merge", {"into": self.ann.number})
+        receipt = self.ask("GET", former + "/gift_receipt", headers=self.ann.headers)
+        self.assert_has(receipt["gift_receipt"], account=self.ann.number, gift=10)
 
 
 class Providers(InvoicesTest):
