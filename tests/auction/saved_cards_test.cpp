@@ -248,6 +248,21 @@ TEST_CASE("charges: one that succeeds issues the invoice, from format 31 on") {
     CHECK(b.book.messages().count(Notice::Kind::invoice_issued) == invoices);
 }
 
+TEST_CASE("charges: one whose parcel changes meanwhile issues no invoice") {
+    OnlineSale b;
+    b.owe_with_card();
+    b.accept(EditSale{.sale_id = b.id, .offers_delivery = true});
+    b.done(award(b.done(lot_of(b.id)), "#1", 50));
+    b.accept(ChangeDelivery{b.id, "#1", ChangeDelivery::Step::deliver});
+    b.accept(ChangeDelivery{b.id, "#1", ChangeDelivery::Step::set_postage});
+    b.accept(b.charge(150));
+    const CardFact fact = b.open_newest();
+    b.done(award(b.done(lot_of(b.id)), "#1", 50));
+    b.end(fact, CardFact::Kind::paid);
+    CHECK(b.guest().payments.size() == 1);
+    CHECK(b.guest().documents.empty());
+}
+
 TEST_CASE("charges: a refund stands unless it undoes an entry, or is undone") {
     const auto stands = [](std::vector<Payment> payments) {
         return has_standing_refund({.bidder = "#1", .payments = std::move(payments)});

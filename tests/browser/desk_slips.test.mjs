@@ -259,6 +259,18 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
   assert.equal(await desk.page.locator('[name="undo"]').count(), 0);
 });
 
+test('a guest whose name is the number of an account pays her own bill', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB', { ACCESS: 'open' });
+  const ann = await debtor(room, 'Ann', '71', 60);
+  await room.api('POST', 'items', { name: 'Roof' });
+  await room.api('POST', 'items/1/orders', { bidder: String(ann.number), amount: 25 });
+  const desk = await atCheckout(room);
+  await desk.part(`[name="party-${ann.number}"]`).click();
+  await desk.press('Take €25.00 in cash');
+  await desk.shows(STATUS, '€25.00 taken from');
+  assert.deepEqual((await billOf(room, ann)).payments, []);
+});
+
 scenario('during an upgrade, an excess takes a request of its own', async (room, { checkout }) => {
   const [ann, bob] = [await debtor(room, 'Ann', '71', 60), await debtor(room, 'Bob', '72', 90)];
   const desk = await atCheckout(room);

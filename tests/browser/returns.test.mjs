@@ -132,3 +132,22 @@ testOnce('the form offers a consignor neither a value nor the hammer', { timeout
   await sam.follow(room.texts.selling.openLot);
   assert.deepEqual(room.problems, []);
 });
+
+testOnce('an appeal stays open after the sale has closed', { timeout }, async (t) => {
+  const room = await GalaRoom.open(t, browser, 'en-GB');
+  const { texts, sale } = room;
+  const otto = await room.visit('Otto', 'operator', `#/operators/sales/${sale.id}/items`);
+  await otto.press(texts.orders.addAppeal);
+  await otto.fill({ name: 'A new roof', levels: '100' });
+  await otto.dialog.getByLabel(texts.announcing.late).check();
+  await otto.confirm(texts.account.save);
+  await room.operator.request('PATCH', `/api/sales/${sale.id}`, { description: 'For the roof.' });
+  await room.api('POST', 'items', { name: 'Dinner', price: 90 });
+  for (const step of ['open', 'close']) await room.api('POST', step, {});
+  const ann = await room.visit('Ann', 'bidder', `#/sales/${sale.id}/event`, 500);
+  await ann.part('.event-side a[href$="give"]').click();
+  await ann.press(room.money(100, 0));
+  await ann.confirm(texts.items.giveSum({ amount: room.money(100, 0) }));
+  await expectCount(ann.page.getByRole('button', { name: texts.items.buy, exact: true }), 0);
+  assert.equal((await room.api('GET', `invoices/${ann.number}`)).invoice.balance, 100);
+});
