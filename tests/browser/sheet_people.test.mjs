@@ -163,6 +163,53 @@ test('of two people, each is offered with the own address only', async () => {
   ]) assert.deepEqual(await offered(text), expected, text);
 });
 
+test('of two people, each keeps the own postal address and answer', async () => {
+  const outcomes = async (text) => Promise.all((await guestsIn(text)).doubts[0].choices.map(
+    async (choice) => {
+      const chosen = new Map([choice, ...choice.also].map((one) => [one.column.index, one.field]));
+      return outcomesOf(await guestsIn(text, { chosen }), ({ fields }) => (
+        [fields.name, fields.address].filter(Boolean).join(' ')))[0];
+    }));
+  for (const header of ['Name,Street,Name,Street', 'Buyer,Buyer street,Guest,Guest street',
+    'Buyer,,Guest,\nName,Street,Name,Street']) {
+    assert.deepEqual(await outcomes(`${header}\nIda,4 Elm Road,Tom,5 Oak Road`),
+      ['Ida 4 Elm Road', 'Tom 5 Oak Road'], header);
+  }
+  for (const header of ['Name,RSVP,Partner,Partner RSVP', 'Guest,,Partner,\nName,RSVP,Name,RSVP']) {
+    assert.deepEqual(await outcomes(`${header}\nIda,yes,Tom,no`), ['Ida', 'Tom?'], header);
+  }
+});
+
+test('a header can have two lines', async () => {
+  for (const header of [
+    'Name,,Email,Address,,Table\nFirst,Last,,Street,City,',
+    'Name,,Email,Street,City,Table\nFirst,Last,,,,',
+    'Gala\nGast,Gast,Gast,Adresse,Adresse,Tisch\nVorname,Name,E-Mail,Straße,Ort,Tisch',
+    'Voornaam,Achternaam,E-mail,Straat,Plaats,Tafel\nFirst,Last,Email,Street,City,Table',
+    'Guest list,,,Printed on Monday,,\nFirst,Last,Email,Street,City,Table',
+  ]) {
+    await expectContacts(`${header}\nIda,Voss,i@example.org,Kade 7,Ede,3`,
+      'Ida Voss|i@example.org|Kade 7\nEde|3');
+  }
+  await expectContacts(',Shipping,,Billing,\nName,Street,City,Street,City\nIda,Kade 7,Ede,Dam 1,Oss',
+    'Ida|Dam 1\nOss');
+  const header = 'Name,RSVP,\n,Yes,No\n';
+  await expectGuests(`${header}Ida,x,\n${header}Liv,,x`, ['Ida', 'Liv?']);
+});
+
+test('the first guest is not taken for a second line of the header', async () => {
+  for (const text of ['Name,,Email\nIda,Voss,', 'First,Last\nIda,Street',
+    'Name,Paid,\nIda,yes,no', 'Email,Name,\n,Ida,Guest',
+    'Table,Attendee,Role,Paid by,Email\nTable 1,Ida,Guest,Card,', 'Name,,,Email\nIda,Guest,Card,',
+  ]) assert.equal((await guestsOfSaleIn(`${text}\nLiv`, { hasNames: true })).rows.length, 2, text);
+});
+
+test('a placeholder needs consent, and a ditto repeats the cell above', async () => {
+  await expectGuests('First,Last\nTBD,TBD\n+1,\nTom,Guest', ['TBD TBD?', '+1?', 'Tom Guest']);
+  await expectContacts('First,Last,Street,Table\nIda,Voss,Kade 7,3\nTom,Ditto,Same as above,ditto',
+    'Ida Voss|Kade 7|3', 'Tom Ditto|Kade 7|3');
+});
+
 test('a guest who is not coming needs consent', async () => {
   for (const [header, yes, ...noes] of [
     ['Attendee Status', 'Checked In', 'Not Attending', 'Refunded', 'canceled'],
@@ -173,6 +220,8 @@ test('a guest who is not coming needs consent', async () => {
     ['Zusage/Absage', 'ja', 'nein'], ['Rückmeldung', 'kommt', 'kommt nicht', 'nimmt nicht teil'],
     ['Réponse', 'Présente', 'Je ne pourrai pas venir', 'Absent'], ['Statut', 'Validé', 'Remboursé'],
     ['Asistencia', 'Sí', 'No asistirá', 'No'], ['Stato', 'Confermato', 'Annullato', 'Non viene'],
+    ['Order status', 'wc-completed', 'wc-failed', 'abgelaufen', 'Waitlisted'],
+    ['Ci sarai?', 'Sì', 'No'],
     ['Aanwezig', 'ja', 'nee', 'afgemeld'], ['Notes', 'not cancelled', 'cannot come this year'],
   ]) {
     const lines = [yes, ...noes].map((cell, i) => `Ida ${'ABCD'[i]};${i + 1};${cell}`);
@@ -202,10 +251,14 @@ test('the cells show what a column with an unknown header holds', async () => {
     ['Name,Kto\nIda Voss,101\nLiv Berg,102\nTom Lee,250', 'paddle'],
     ['Name,Street,Kto\nIda Voss,Polna 4,00-950', 'postcode'],
     ['Name,Street,Zip,Kto\nIda Voss,Polna 4,00-950,Radom', 'city'],
+    ['Name,Street,Kto,City\nIda Voss,Polna 4,Borki,Radom', 'address'],
+    ['Name,Kto\nIda Voss,yes\nLiv Berg,no', 'attendance'],
     ['Name,Street,Kto,City\nIda Voss,Polna,4,Radom', 'house_number'],
   ]) assert.deepEqual(asked(await guestsOfSaleIn(text)), [`Kto ${field}`, 'Kto null'], text);
   assert.deepEqual(asked(await guestsIn('Name,Spouse email\nIda Voss,t@example.org')),
     ['Spouse email email', 'Spouse email null']);
+  assert.deepEqual(asked(await guestsIn('Name,Parent email,Seats\nIda Voss,t@example.org,0')),
+    ['Parent email email', 'Parent email null', 'Seats attendance', 'Seats null']);
 });
 
 test('a table loses the word that pages and mails put before it', async () => {
@@ -298,6 +351,7 @@ test('the parts of a postal address are joined in the order of their country', a
       '7 bis rue Haute\nBât. B\n89100 Sens'],
     ['Piso,Calle,Número,C.P.,Población', '2,Calle Alta,7,42001,Soria',
       'Calle Alta 7\nPiso 2\n42001 Soria'],
+    ['Tipo de vía,Calle,Número', 'Avenida,del Sol,7', 'Avenida del Sol 7'],
     ['Via,N. civico,Comune,CAP,Prov.', 'Via Alta,7,Rieti,02100,RI', 'Via Alta 7\n02100 Rieti RI'],
     ['House no,Street,Postcode,Town', '4,Elm Road,LS1 4AB,Leeds', '4 Elm Road\nLeeds LS1 4AB'],
     ['Straße privat,Ort privat,Postleitzahl privat', 'Am Bach 4,Jena,07743',

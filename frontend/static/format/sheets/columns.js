@@ -1,5 +1,6 @@
 // Finds the header line of a sheet, and guesses which field each column holds.
 
+import { IMPORT_COLUMNS } from '../../limits.js';
 import { isGeneral, namesWithin, plainName } from './header_words.js';
 
 /** @typedef {import('./csv_lines.js').Line} Line */
@@ -44,6 +45,16 @@ import { isGeneral, namesWithin, plainName } from './header_words.js';
  * @typedef {(columns: Column[], isGuessed: (column: Column) => boolean) => Doubt[]} Refine
  */
 
+/**
+ * Joins the header with a neighbouring line. It receives the line above, the header and the line
+ * below, all of the same length. `offset` is -1 or 1 for the line that it has joined, or 0.
+ * @typedef {(lines: string[][], isName: (header: string) => boolean) =>
+ *   {offset: number, cells: string[]}} JoinHeader
+ */
+/**
+ * @typedef {{fields: Fields, required?: string[][], refine?: Refine, joinHeader?: JoinHeader}} Kind
+ */
+
 const LINES_ABOVE_NAMES = 20; // a title and notes, for example
 const VALUES_SEEN = 200;
 const CELLS_SEARCHED = 30; // of a line, for a name among other words
@@ -53,13 +64,13 @@ const YEAR = /^(?:19|20)\d\d(?: ?[-–/] ?(?:19|20)?\d\d)?$/;
 /**
  * The columns of a sheet with their fields, and the questions about them.
  * @param {import('./csv_lines.js').Sheet} sheet
- * @param {{fields: Fields, required?: string[][], refine?: Refine}} kind
+ * @param {Kind} kind
  * @param {Map<number, string | null>} chosen the fields that the user has given to columns
  * @param {boolean} [hasNames] whether a line names the columns, if the user has said so
  */
 export function gridOf(sheet, kind, chosen = new Map(), hasNames = undefined) {
   const { fields, required = [], refine } = kind;
-  const grid = { ...findColumns(sheet, fields, hasNames), separator: sheet.separator };
+  const grid = { ...findColumns(sheet, kind, hasNames), separator: sheet.separator };
   const doubts = assignColumns(grid.columns, fields, chosen);
   const isGuessed = (/** @type {Column} */ { index, isHidden }) => !chosen.has(index) && !isHidden;
   const proposals = proposalsFor(grid.columns, isGuessed, fields, required);
@@ -180,6 +191,26 @@ function findNames(lines, fields, hasNames) {
 }
 
 /**
+ * The header as one line, and the range of lines that it occupies. `to` is exclusive.
+ * @param {Line[]} lines
+ * @param {number} first from findNames()
+ * @param {Kind} kind
+ */
+function headerAt(lines, first, { fields, joinHeader }) {
+  if (first < 0) return { head: null, from: 0, to: 0 };
+  const single = { head: lines[first], from: first, to: first + 1 };
+  const near = [-1, 0, 1].map((offset) => lines[first + offset]?.cells ?? []);
+  const length = Math.max(...near.map((cells) => cells.length));
+  if (joinHeader === undefined || length > IMPORT_COLUMNS) return single;
+  const padded = near.map((cells) => Array.from({ length }, (_, i) => String(cells[i] ?? '')));
+  const { offset, cells } = joinHeader(padded, nameTest(fields));
+  if (offset === 0) return single;
+  const width = Math.max(near[1].length, near[1 + offset].length);
+  const from = Math.min(first, first + offset);
+  return { head: { ...lines[first], cells: cells.slice(0, width) }, from, to: from + 2 };
+}
+
+/**
  * The number of columns of a CSV file. Some programs leave out the empty cells at the end of a
  * line, so the first line may be shorter than the others. Below a header, a longer line more
  * likely has a stray separator, unless such lines are usual and the separator is not a comma.
@@ -198,16 +229,17 @@ function widthOf(head, lines, separator) {
  * Returns the columns, without assigning fields to them. `above` and `hidden` are the lines that
  * are not imported.
  * @param {import('./csv_lines.js').Sheet} sheet
- * @param {Fields} fields
+ * @param {Kind} kind
  * @param {boolean | undefined} hasNames
  */
-function findColumns({ lines: all, separator, hiddenColumns = [] }, fields, hasNames) {
+function findColumns({ lines: all, separator, hiddenColumns = [] }, kind, hasNames) {
   const lines = all.filter(({ isHidden }) => !isHidden);
-  const { first, isUnsure } = findNames(lines, fields, hasNames);
-  const head = first < 0 ? null : lines[first];
-  const isRepeated = (/** @type {Line} */ { cells }) => (
-    head?.cells.every((name, i) => name === cells[i])); // on each printed page
-  const body = lines.slice(first + 1).filter((line) => !isRepeated(line));
+  const { first, isUnsure } = findNames(lines, kind.fields, hasNames);
+  const { head, ...range } = headerAt(lines, first, kind);
+  const headers = lines.slice(range.from, range.to);
+  const isRepeated = (/** @type {Line} */ { cells }) => headers.some((header) => (
+    header.cells.every((name, i) => name === cells[i]))); // on each printed page
+  const body = lines.slice(range.to).filter((line) => !isRepeated(line));
   const full = body.filter((line) => filledCells(line).length > 1);
   const width = separator === undefined
     ? lines.reduce((most, { cells }) => Math.max(most, cells.length), 0)
@@ -225,7 +257,7 @@ function findColumns({ lines: all, separator, hiddenColumns = [] }, fields, hasN
   }).filter(({ name, values }) => name !== '' || values.length > 0);
   return {
     columns, lines: body, width, head, isUnsure,
-    above: lines.slice(0, Math.max(first, 0)), hidden: all.filter(({ isHidden }) => isHidden),
+    above: lines.slice(0, range.from), hidden: all.filter(({ isHidden }) => isHidden),
   };
 }
 

@@ -16,6 +16,7 @@ import {
   bareTable, GUEST_COLUMNS, refineGuestColumns, TABLE_COLUMN,
 } from '../reading/guest_columns.js';
 import { readGuests } from '../reading/guest_lines.js';
+import { joinHeader } from '../reading/header_rows.js';
 import { skippedRow } from '../reading/other_lines.js';
 import { patiently } from '../sheets/server_lots.js';
 import { listed } from '../sheets/summary.js';
@@ -37,6 +38,7 @@ export class GuestImport {
   ];
   /** @type {import('../../format/sheets/columns.js').Fields} */
   fields = { ...GUEST_COLUMNS };
+  joinHeader = joinHeader;
   #model;
   #limit;
   #onCards;

@@ -1,9 +1,12 @@
 // Recognises the guests of a list who are not coming.
 
+import { anyOrNone } from '../../format/sheets/columns.js';
 import { shortened } from '../../format/text.js';
 import { texts } from '../../texts/staff_texts.js';
 import { isNothing, isZero, nameOf } from '../sheets/cell_reader.js';
-import { anyWord, COMPANION, mostlyMatch, plainHeader, plainText } from './header_parts.js';
+import {
+  anyWord, COMPANION, mostlyMatch, OTHER_SUBJECT, plainHeader, plainText,
+} from './header_parts.js';
 import { NO, YES } from './marks.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
@@ -30,6 +33,11 @@ const DECLINES = anyWord(
   'afgemeld|afmelding\\w*|afgezegd|geannuleerd|terugbetaald|afgewezen|geweigerd|afwezig',
   'verhinderd|(?:komt?|komen|kan|kunnen)(?: \\w+)?(?: helaas)? niet|niet (?:aanwezig|bij)');
 const NOT_DECLINED = /\b(?:not|nicht|non|no|niet|partially) (?:cancel|refund|storn|erstat|annul)/;
+// These words count only in an attendance column: in a remark, a card may have expired.
+const LAPSED = anyWord('failed|expired?|expiree|invalid|abandon\\w+|chargeback|reversed',
+  'abgelaufen|fehlgeschlagen|ungultig|abgebrochen|echouee?|(?:caducad|fallid|scadut|fallit)[oa]',
+  'verlopen|mislukt|ongeldig|wait(?:ing)? ?list\\w*|warteliste|liste d attente|lista de espera',
+  'lista d attesa|wachtlijst');
 const ACCEPTS = anyWord('^(?:yes|ja|oui|si)|attending|attend|accept\\w*|confirm\\w*|coming|going',
   'be there|checked in|registered|zugesagt|zusage|angemeldet|bestatigt|komm(?:t|e|en)|dabei|teil',
   'present[es]?|inscrite?|participer?\\w*|asist(?:e|o|ire|ira)|partecip[aoe]\\w*|confermat[oa]',
@@ -43,12 +51,17 @@ const ASKS_ATTENDANCE = anyWord('rsvp\\w*|r s v p|attend(?:ing|ance|s)?|coming|g
   'confirmed|will you (?:come|join|be)|can you (?:come|join|make)|teilnahme\\w*|teilnehmen|teil',
   'zusagen?|zugesagt|komm(?:t|st|en)|dabei|ruckmeldung|u a w g|presence|presente?s?',
   'participation|participe[rz]\\w*|viendrez|venez|asist(?:e|encia|ira|iras)|confirmad[oa]',
-  'vienes?|partecip(?:a|i|azione|era|erai)|presenza|confermat[oa]|aanwezig\\w*|komt?|deelname');
+  'vienes?|partecip(?:a|i|azione|era|erai)|presenza|confermat[oa]|aanwezig\\w*|komt?|deelname',
+  'des notres|vendras?|ci sar(?:ai|ete)|erbij');
 const ASKS_ANSWER = anyWord('response|reply|answer|antwort|anmeldung|reponse|respuesta',
   'confirmacion|risposta|conferma|antwoord|reactie|aanmelding');
 const ASKS_STATUS = anyWord('\\w*status|state|statut|etat|estado|stato');
 const NOT_OF_ATTENDANCE = anyWord('\\w*mail\\w*|newsletter|marketing|photos?|fotos?\\w*|consent',
   'terms|policy|privacy|datenschutz\\w*|gift aid|parking|(?:last|previous) year|vorjahr|how|who');
+const OTHER_TICK = anyWord('paid|bezahlt|payee?|pagado|pagato|betaald|check\\w*|eingecheckt|vip',
+  'veg\\w+|member|mitglied|sponsor|bus');
+const PARTY_SIZE = anyWord('quantity|qty|party size|^(?:number of )?(?:tickets|seats|people)$',
+  '^anzahl$|personen|personnes|personas|persone');
 
 /** @type {import('../../format/sheets/columns.js').FieldOfSheet} */
 export const ATTENDANCE = {
@@ -67,12 +80,13 @@ export function isDeclineAlone(text) {
 }
 
 /** @param {string} text */
-const saysNo = (text) => NO.test(text) || BEGINS_WITH_NO.test(text) || declines(text);
+const saysNo = (text) => NO.test(text) || BEGINS_WITH_NO.test(text) || declines(text)
+  || LAPSED.test(plainText(text));
 /** @param {string} text */
 const saysYes = (text) => !saysNo(text) && (YES.test(text) || ACCEPTS.test(plainText(text)));
 
 /** @param {Column} column */
-function asksWhoComes({ name }) {
+export function asksWhoComes({ name }) {
   return ASKS_ATTENDANCE.test(plainHeader(name)) || ASKS_ANSWER.test(plainHeader(name));
 }
 
@@ -82,10 +96,13 @@ function isAboutOthers({ name }) {
 }
 
 /**
- * Whether a tick in the column means that the guest is not coming, as under "Cancelled".
+ * Whether a tick in the column means that the guest is not coming, as under "Cancelled" or
+ * "RSVP: No".
  * @param {Column} column
  */
-function isInverted({ name }) {
+function isInverted(column) {
+  const { name } = column;
+  if (asksWhoComes(column) && NO.test(name.split(': ')[1] ?? '')) return true;
   return declines(name) && !ASKS_ATTENDANCE.test(plainHeader(name).replace(DECLINES, ''));
 }
 
@@ -103,6 +120,21 @@ export function findAttendance(guessed) {
       || (hasAnswer && (asksWhoComes(column) || (ASKS_STATUS.test(header) && !column.field)));
     if (isFound && !isAboutOthers(column)) column.field = 'attendance';
   }
+}
+
+/**
+ * Asks whether a column of yes and no, or a number of people that can be 0, says who is coming.
+ * @param {Column[]} unused
+ */
+export function attendanceDoubts(unused) {
+  return anyOrNone(unused.filter((column) => {
+    const [header, values] = [plainHeader(column.name), column.values.map(String)];
+    if (isAboutOthers(column) || OTHER_TICK.test(header)) return false;
+    if (values.includes('0')) return PARTY_SIZE.test(header);
+    return !OTHER_SUBJECT.test(header) && values.some(saysYes)
+      && values.some((text) => saysNo(text) && !declines(text))
+      && mostlyMatch(column, { test: (text) => saysYes(text) || saysNo(text) });
+  }), 'attendance');
 }
 
 /**

@@ -3,14 +3,19 @@
 
 import { anyOrNone } from '../../format/sheets/columns.js';
 import { texts } from '../../texts/staff_texts.js';
-import { COMPANION, OTHER_SUBJECT } from './header_parts.js';
+import { asksWhoComes } from './attendance.js';
+import { anyWord, COMPANION, OTHER_SUBJECT, plainHeader } from './header_parts.js';
 import { DISPLAYED, NAME_PARTS } from './person_columns.js';
 import { areSame, emailsIn, likenessOf, namesOf, personsIn } from './persons.js';
+import { POSTAL_COLUMNS } from './postal_address.js';
 
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
 /** @typedef {import('../../format/sheets/columns.js').Doubt} Doubt */
 /** @typedef {import('./persons.js').Person} Person */
 /** @typedef {ReturnType<typeof emailsIn>} Emails */
+
+const PARENT = anyWord('parents?|mother|father|guardian|eltern\\w*|mutter|vater|erziehungs\\w+',
+  'mere|pere|responsable|madre|padres?|tutore?|genitor[ei]|ouders?|moeder|vader|verzorgers?');
 
 /**
  * Of the persons that are the same one, keeps the one with the most names, or else the longest.
@@ -49,14 +54,49 @@ function ownersOf({ column, owner, isSure }, emails, persons) {
 }
 
 /**
+ * The person whom the column's header mentions. If the header is repeated after each person, the
+ * column's place decides.
+ * @param {Column} column
+ * @param {Column[]} columns
+ * @param {Person[]} persons
+ */
+function subjectOf(column, columns, persons) {
+  const before = (/** @type {Column} */ { index }) => (
+    persons.findLast(({ parts }) => parts[0].column.index < index));
+  if (columns.some((other) => other.name === column.name && before(other) !== before(column))) {
+    return before(column);
+  }
+  const words = plainHeader(column.name).split(' ');
+  return persons.findLast(({ owner }) => (
+    /\p{L}/u.test(owner) && owner.split(' ').every((word) => words.includes(word))));
+}
+
+/**
+ * Takes the person's own answer to the invitation, and leaves out the others' postal addresses.
+ * @param {Person} person
+ * @param {Column[]} columns
+ * @param {Person[]} persons
+ */
+function detailsOf(person, columns, persons) {
+  const answers = columns.filter((column) => column.field === null && asksWhoComes(column)
+    && subjectOf(column, columns, persons) === person);
+  const foreign = columns.filter((column) => (column.field ?? '') in POSTAL_COLUMNS
+    && (subjectOf(column, columns, persons) ?? person) !== person);
+  return [...answers.map((column) => ({ column, field: 'attendance' })),
+    ...foreign.map((column) => ({ column, field: null }))];
+}
+
+/**
  * Asks which of the persons each line means. Meanwhile the preview has the most likely one.
  * @param {Person[]} persons
  * @param {Column[]} names the columns of all names
  * @param {Emails} emails
+ * @param {Column[]} guessed the columns that may hold further details of the persons
  * @returns {Doubt[]}
  */
-function whoIsMeant(persons, names, emails) {
+function whoIsMeant(persons, names, emails, guessed = []) {
   const all = [...names, ...emails.map(({ column }) => column)];
+  const others = guessed.filter((column) => !all.includes(column));
   const choices = persons.map((person) => {
     const own = emails.filter((email) => ownersOf(email, emails, persons).includes(person));
     const used = [...person.parts, ...own.map(({ column }) => ({ column, field: 'email' }))];
@@ -66,7 +106,8 @@ function whoIsMeant(persons, names, emails) {
       COMPANION.test(person.owner), own.length === 0,
       own[0]?.column.index < person.parts[0].column.index, !person.isSure,
     ].reduce((sum, isAgainst) => 2 * sum + Number(isAgainst), 0);
-    const also = [...used.slice(1), ...unused.map((column) => ({ column, field: null }))];
+    const also = [...used.slice(1), ...unused.map((column) => ({ column, field: null })),
+      ...detailsOf(person, others, persons)];
     return { rank, choice: { ...used[0], also } };
   }).sort((a, b) => a.rank - b.rank).map(({ choice }) => choice);
   for (const { column, field } of [choices[0], ...choices[0].also]) column.field = field;
@@ -101,7 +142,9 @@ function takeEmails(emails, persons) {
     !COMPANION.test(owner) && !OTHER_SUBJECT.test(owner)));
   const own = possible.filter(({ owner, isSure }) => (
     (isSure && !/\p{L}/u.test(owner)) || persons.some((one) => owner && one.owner === owner)));
-  const taken = own.length === 0 && possible.length === 1 ? possible : own;
+  // Beside a parent's address, the name may be that of the child.
+  const isOnly = possible.length === 1 && !PARENT.test(possible[0].owner);
+  const taken = own.length === 0 && isOnly ? possible : own;
   for (const { column } of taken) column.field = 'email';
   return taken.length > 0 ? [] : anyOrNone(emails.map(({ column }) => column), 'email');
 }
@@ -128,7 +171,7 @@ export function findGuest(guessed, chosen) {
       && (column.field !== 'first_name' || persons.length > 1))); // initials stay
   if (persons.length > 1) {
     for (const column of guessed) if (column.field === 'name') column.field = null;
-    return whoIsMeant(persons, names, emails);
+    return whoIsMeant(persons, names, emails, guessed);
   }
   const parts = person.parts.filter(({ field }) => !chosen.some((one) => one.field === field));
   if (parts.length === 0) return takeEmails(emails, all);

@@ -4,7 +4,7 @@ import { anyOrNone } from '../../format/sheets/columns.js';
 import { IMPORT_COLUMNS } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 import { areAmounts, areNumbers } from '../sheets/lot_columns.js';
-import { ATTENDANCE, findAttendance } from './attendance.js';
+import { ATTENDANCE, attendanceDoubts, findAttendance } from './attendance.js';
 import { findGuest } from './companions.js';
 import {
   anyWord, areDistinct, COMPANION, mostlyMatch, OTHER_SUBJECT, plainHeader, ROLE,
@@ -23,7 +23,7 @@ const OTHER_NUMBER = anyWord('order|bestell\\w*|commande|pedido|ordine|attendee|
   'tickets?|karten|places|adults|anzahl|menge|nombre|cantidad|aantal|number of|how many|age|alter',
   'year|jahr|date|datum|time\\w*|price|preis|prix|precio|prezzo|prijs|amount|betrag|montant',
   'importe|importo|bedrag|\\w*total\\w*|paid|fees?|tax\\w*|discount|donations?|spende',
-  'rating|score');
+  'rating|score|grade|class|klasse|classe|curso|groep|entry');
 const TABLE = /^(?:table|tisch|mesa|tavolo|tafel) \w{1,3}$/i;
 const WORD_FOR_TABLE =
   /^(?:table|tisch|mesa|tavolo|tafel)(?: ?(?:(?:n[or°º]?\.?|#) ?)?(?=\d)| (?=[a-z]\d*$))/i;
@@ -103,6 +103,7 @@ export function refineGuestColumns(columns, isGuessed, fields) {
     ...doubts, ...doubts.some(({ field }) => field === 'name') ? [] : nameDoubts(unknown, columns),
     ...anyOrNone(lacks('paddle') ? numbers.filter(areDistinct) : [], 'paddle'),
     ...anyOrNone(lacks('table') ? repeated : [], 'table'),
+    ...attendanceDoubts(lacks('attendance') ? guessed.filter(({ field }) => field === null) : []),
   ];
 }
 

@@ -7,7 +7,7 @@ import { CellReader } from '../sheets/cell_reader.js';
 import { nameKey } from '../sheets/people.js';
 import { absenceReader, declines, isDeclineAlone } from './attendance.js';
 import { mayBeHeading, ONLY_TOTAL, WITH_TOTAL } from './other_lines.js';
-import { readAddress, readName } from './person_columns.js';
+import { NAME_PARTS, readAddress, readName } from './person_columns.js';
 import { postalReader } from './postal_address.js';
 
 /** @typedef {import('../sheets/people.js').People} People */
@@ -39,6 +39,10 @@ const ADDRESS =
 const NO_LIMIT = /^(?:any|unlimited|no limit|unbegrenzt|ohne limit)$/i;
 const NO_PADDLE = /^(?:tb[acd]|\?+|pending|offen|folgt)$/i;
 const NO_NAME = /^$|\d|guests|limit|gäste|personen/i;
+const PLACEHOLDER = new RegExp('^(?:(?:tb[acd]|n\\. ?n\\.?|n/a|[?-]{1,9}|\\+ ?1|plus one|info requested'
+  + '|unknown|unbekannt|begleitung|accompagnant|acompañante|accompagnatore|introducé)(?: |$))+$',
+'i');
+const DITTO = /^(?:["”〃]|-"-|ditt?o|dto\.|[ií]dem|(?:same )?as above|s\. ?o\.|(?:siehe|wie) oben)$/i;
 const HEADING = /^(?:table|tisch|mesa|tavolo|tafel) (?:\d+|\w)\b|:$|^[-=*#]|^\d+ (?:guests|gäste)/i;
 
 /**
@@ -48,9 +52,10 @@ const HEADING = /^(?:table|tisch|mesa|tavolo|tafel) (?:\d+|\w)\b|:$|^[-=*#]|^\d+
  */
 export function readGuests(sheet, people, currency) {
   const postalAddressOf = postalReader(sheet.grid.columns);
-  const all = sheet.grid.lines.map((line) => (
+  const grid = { ...sheet.grid, lines: withoutDittos(sheet.grid) };
+  const all = grid.lines.map((line) => (
     readLine(new CellReader(sheet, line), postalAddressOf, currency)));
-  markAbsent(all, sheet.grid);
+  markAbsent(all, grid);
   const lines = all.filter(({ skipped }) => !skipped);
   const bare = lines.filter(({ cells }) => mayBeHeading(cells));
   if (sheet.has('paddle') && 2 * bare.length < lines.length) {
@@ -68,6 +73,23 @@ export function readGuests(sheet, people, currency) {
   checkRepeats(lines, people);
   checkPaddles(lines, people);
   return all;
+}
+
+/**
+ * The lines, with each cell such as "same as above" replaced by the cell above it.
+ * @param {import('../sheets/cell_reader.js').Grid} grid
+ */
+function withoutDittos({ columns, lines }) {
+  const names = columns.filter(({ field }) => (field ?? '') in NAME_PARTS).map((one) => one.index);
+  /** @type {(text: string, index: number) => boolean} Ditto is also a surname. */
+  const isDitto = (text, index) => (
+    DITTO.test(text) && !(names.includes(index) && /^\p{Lu}/u.test(text)));
+  /** @type {(string | number)[]} */
+  let above = [];
+  return lines.map((line) => {
+    above = line.cells.map((cell, i) => (isDitto(String(cell), i) ? above[i] || cell : cell));
+    return { ...line, cells: above };
+  });
 }
 
 /**
@@ -125,6 +147,7 @@ function readLine(cells, postalAddressOf, currency) {
   if (isTotal && !guest.email) skipped = texts.importing.total;
   // Only warn about a name with a word for a total in it: Ada Sum may be a real guest.
   const warnings = !isKnown && WITH_TOTAL.test(guest.name) ? [texts.importing.mayBeTotal] : [];
+  if (PLACEHOLDER.test(guest.name)) warnings.push(texts.importing.nameWanted);
   return { cells, guest, skipped, warnings };
 }
 

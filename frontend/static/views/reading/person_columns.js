@@ -32,15 +32,16 @@ export const NAME_PARTS = {
     + 'hoe heet je',
   first_name: 'first name, first, name first, given name, given names, forename, forenames, '
     + 'christian name, fname, vorname, vornamen, prénom, prénoms, primer nombre, nombre de pila, '
-    + 'voornaam, roepnaam',
+    + 'vorn, rufname, voornaam, roepnaam',
   middle_name: 'middle name, middle names, middle, name middle, middle initial, additional name, '
     + 'zweiter vorname, weitere vornamen, zweitname, deuxième prénom, particule, segundo nombre, '
     + 'secondo nome, tweede voornaam, tussenvoegsel, tussenvoegsels, tussenv',
   last_name: 'last name, last, name last, surname, family name, second name, lname, first surname, '
     + 'nachname, familienname, zuname, nom de famille, apellido, apellidos, primer apellido, '
-    + '1er apellido, apellido paterno, cognome, primo cognome, achternaam, familienaam',
+    + '1er apellido, apellido paterno, cognome, primo cognome, achternaam, familienaam, nachn, '
+    + 'apellidos primero',
   second_last_name: 'second surname, second last name, zweiter nachname, segundo apellido, '
-    + 'apellido materno, secondo cognome, tweede achternaam',
+    + 'apellido materno, secondo cognome, tweede achternaam, apellidos segundo',
 };
 /** Each of these headers means the whole name, or the part that no other column has. */
 export const ANY_NAME = 'name, names, nom, nombre, nombres, nome, naam';

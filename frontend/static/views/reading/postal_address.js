@@ -14,14 +14,17 @@ import { areEmails } from './person_columns.js';
 /** @typedef {import('../../format/sheets/columns.js').Column} Column */
 /** @typedef {import('../../format/sheets/columns.js').Fields} Fields */
 
-// `more` is a further line of the street, and `addition` follows the house number.
+// `more` is a further line of the street, and `addition` follows the house number. `kind` is a
+// word of the street's name, such as "Avenida".
 const PARTS = {
   address: 'street, street name, street and number, street and house number, straße, str, '
     + 'straße und hausnummer, straße hausnummer, straße nr, straße und nr, rue, voie, '
     + 'rue et numéro, numéro et rue, calle, calle y número, via, via e numero, '
-    + 'via e numero civico, straat, straatnaam, straat en huisnummer, straat en nummer',
+    + 'via e numero civico, straat, straatnaam, straat en huisnummer, straat en nummer, str nr',
+  kind: 'street type, type de voie, tipo de vía, tipo vía, toponimo',
   more: 'apt, apartment, flat, unit, suite, extended, po box, adresszusatz, postfach, complément, '
-    + 'boîte postale, piso, puerta, interno, scala, casella postale, bus, postbus',
+    + 'boîte postale, piso, puerta, interno, scala, casella postale, bus, postbus, house name, '
+    + 'building, bâtiment, escalera',
   house_number: 'house number, house no, house nr, street number, street no, hausnummer, haus nr, '
     + 'numéro de rue, numéro de voie, number de rue, civico, numero civico, n civico, '
     + 'number civico, huisnummer, huis nr',
@@ -29,7 +32,7 @@ const PARTS = {
     + 'hausnummer zusatz, toevoeging, toev, huisnummer toevoeging, huisletter',
   city: 'city, town, town city, city town, city state zip, suburb, ort, wohnort, stadt, plz ort, '
     + 'plz und ort, ville, commune, localité, ciudad, localidad, población, municipio, città, '
-    + 'comune, località, woonplaats, plaats, stad, gemeente',
+    + 'comune, località, woonplaats, plaats, stad, gemeente, post town',
   region: 'state, st, province, province code, state province, state region, state code, county, '
     + 'region, bundesland, provincia, prov, provincie',
   postcode: 'zip, zip code, postcode, postal code, zip postal code, postal zip code, zip postal, '
@@ -38,7 +41,7 @@ const PARTS = {
     + 'paese, nazione',
 };
 /** @type {Record<string, string>} */
-const FIELD_OF = { more: 'address', addition: 'house_number' };
+const FIELD_OF = { more: 'address', kind: 'address', addition: 'house_number' };
 const ANY_ADDRESS = 'address, addr, postal address, adresse, anschrift, postanschrift, '
   + 'postadresse, adresse postale, adresszeile, dirección, dirección postal, domicilio, indirizzo, '
   + 'adres, postadres';
@@ -178,8 +181,13 @@ function missingParts(unknown, streets, all) {
   const codes = near.filter((column) => lacks('postcode') && mostlyMatch(column, POSTCODE));
   const cities = near.filter((column) => lacks('city') && column.index > streets[0].index
     && mostlyMatch(column, /^(?:\d{4,5} )?\p{Lu}[\p{L} '’.-]{3,}$/u));
+  const isBetween = (/** @type {Column} */ { index }) => (
+    postal.some((one) => one.index === index - 1 && /address|house_number/.test(one.field ?? ''))
+    && postal.some((one) => one.index === index + 1 && !streets.includes(one)));
+  const further = near.filter((column) => isBetween(column) && !areEmails(column.values)
+    && !areTicks(column.values) && ![...numbers, ...codes, ...cities].includes(column));
   return [...anyOrNone(number ? [] : numbers, 'house_number'), ...anyOrNone(codes, 'postcode'),
-    ...anyOrNone(cities, 'city')];
+    ...anyOrNone(cities, 'city'), ...anyOrNone(further, 'address')];
 }
 
 /**
@@ -192,7 +200,7 @@ function addressesIn(columns) {
     (field ?? '') in POSTAL_COLUMNS && values.length > 0));
   const ranks = postal.filter(({ field }) => field === 'address').map(({ name }) => rankOf(name));
   const isLate = (/** @type {Column} */ { name }) => (
-    Number((meaningOf(name)?.part ?? '') in FIELD_OF));
+    Number(/more|addition/.test(meaningOf(name)?.part ?? '')));
   return [...new Set(ranks)].sort().map((rank) => postal
     .filter(({ name }) => rankOf(name) === rank || !ranks.includes(rankOf(name)))
     .sort((a, b) => isLate(a) - isLate(b)));
@@ -227,6 +235,7 @@ function customsOf(own) {
     && !/zip|post ?code|postal.?code|city|town|suburb/i.test(column.name));
   return {
     isContinental, isCodeLeft: (code?.index ?? 0) < (city?.index ?? 0),
+    kind: own.find(({ name }) => meaningOf(name)?.part === 'kind'),
     isEnglishNumber: /house|street/i.test(number?.name ?? ''),
   };
 }
@@ -235,7 +244,7 @@ function customsOf(own) {
  * @param {{own: Column[], further: Column[]} & ReturnType<typeof customsOf>} address
  * @param {import('../sheets/cell_reader.js').CellReader} cells
  */
-function writtenAddress({ own, further, isContinental, isCodeLeft, isEnglishNumber }, cells) {
+function writtenAddress({ own, further, kind, isContinental, isCodeLeft, isEnglishNumber }, cells) {
   const textsOf = (/** @type {string} */ wanted) => own.flatMap((column) => {
     // Google puts " ::: " between the values of two addresses of the same kind.
     const text = column.field === wanted ? cells.textIn(column).split(':::')[0].trim() : '';
@@ -244,8 +253,9 @@ function writtenAddress({ own, further, isContinental, isCodeLeft, isEnglishNumb
     return needsLabel ? `${column.name.split(/ - |: /).at(-1)} ${text}` : text;
   }).filter((text, i, all) => wanted === 'house_number'
     || !all.slice(0, i).some((earlier) => earlier.split(', ').includes(text)));
-  const [street, ...more] = textsOf('address');
-  if (street === undefined) return '';
+  const more = textsOf('address');
+  const street = more.splice(0, kind && cells.textIn(kind) ? 2 : 1).join(' ');
+  if (street === '') return '';
   const [city, region, code] = ['city', 'region', 'postcode'].map((field) => (
     textsOf(field).join(' ').replace(/^'(?=\d)/, ''))); // a shop's guard for leading zeros
   const province = region === city ? '' : region;

@@ -59,6 +59,7 @@ import { listed, Summary } from './summary.js';
  * @property {Node[]} [options]
  * @property {(file: File) => string | null} [takeFile]
  * @property {import('../../format/sheets/columns.js').Refine} [refine]
+ * @property {import('../../format/sheets/columns.js').JoinHeader} [joinHeader]
  * @property {() => Promise<void>} load reads what the server has
  * @property {(grid: Grid, answers: import('./cell_reader.js').Answers) => {rows: Planned[],
  *   question: import('./cell_reader.js').Question | null, note?: string, isBlocked?: boolean}} plan
