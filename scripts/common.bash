@@ -96,12 +96,17 @@ is_clang_available() {
 }
 
 # require_toolchain ENTRY...: if these are the packages of a build, exits unless its compiler and CMake
-# are installed or in apt's lists.
+# are installed or in apt's lists. A system without apt may try its own compiler.
 require_toolchain() {
     [[ " $* " == *" cmake:cmake "* ]] || return 0
     local lacking=() found
     if [[ " $* " == *" clang-$clang_version "* ]] && ! is_clang_available; then
-        lacking+=("clang $clang_version (to try another C++20 compiler, set CXX, as in CXX=g++)")
+        if ! has_apt && command -v "$(release_compiler)" >/dev/null; then
+            echo "$(basename "$0"): this system lacks clang $clang_version, so Gavel is compiled with" \
+                "$(release_compiler). If that fails, use Docker: docker compose up" >&2
+        else
+            lacking+=("clang $clang_version (to try another C++20 compiler, set CXX, as in CXX=g++)")
+        fi
     fi
     found=$(available_cmake_version)
     is_at_least "$found" "$cmake_version" ||
@@ -173,9 +178,9 @@ clang_compiler() {
     command -v "clang++-$clang_version" || command -v clang++
 }
 
-# CXX, or clang, for which the build is tuned.
+# CXX, or clang, for which the build is tuned, or the compiler of the system.
 release_compiler() {
-    echo "${CXX:-$(clang_compiler)}"
+    echo "${CXX:-$(clang_compiler || echo c++)}"
 }
 
 # is_configured FOLDER NAME VALUE: true if this variable of CMake has this value there.

@@ -93,11 +93,12 @@ class Toolchain(unittest.TestCase):
     def test_without_apt_the_tools_must_be_on_the_path(self) -> None:
         self.assert_lacks("clang 19", "CMake 3.25")
         self.fake("cmake", "echo cmake version 3.25.0")
-        self.fake("clang++", "echo Apple clang version 15.0.0")
         self.assert_lacks("clang 19")
         self.install(CXX="g++")
+        self.fake("c++", "true")
+        self.assertRegex(self.install(), r"lacks clang 19.* with c\+\+.*docker compose up")
         self.fake("clang++", "echo 'clang version 20.1.8 (Fedora 20.1.8-1.fc42)'")
-        self.install()
+        self.assertNotIn("lacks", self.install())
 
     def test_the_script_requires_the_same_cmake_as_the_build(self) -> None:
         [minimum] = re.findall(r"cmake_minimum_required\(VERSION ([\d.]+)",
