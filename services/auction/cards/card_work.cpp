@@ -8,6 +8,7 @@
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/cards/card_courier.h"
+#include "services/contract/input.h"
 #include "services/contract/limits.h"
 
 // The part of CardCourier that runs a job, and logs its facts.
