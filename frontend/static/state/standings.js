@@ -70,12 +70,14 @@ export class Standings {
   }
 
   // A lot lists its corrections, but a retraction or an undo is known only from the stream.
-  noteTakenBack(id, time) {
+  // price: that of the lot afterwards.
+  noteTakenBack(id, time, price) {
     if (!this.#mine.has(id) || !(time > (this.#takenBackAt.get(id) ?? 0))) return;
     this.#takenBackAt.set(id, time);
     this.#saveLater();
     const auction = this.#store.auction(id);
-    if (auction !== undefined) this.#update(auction);
+    // Otherwise the lot's new state has not arrived yet.
+    if (auction?.current_bid === price) this.#update(auction);
     this.#store.redraw(id);
   }
 
@@ -107,14 +109,12 @@ export class Standings {
     if (isOpen(auction)) {
       if (isSealed(auction)) return 'waiting';
       if (first) return 'leading';
-      const isVoided = this.#voidedAt(auction) > (this.#bidAt.get(auction.id) ?? 0);
+      const lostAt = Math.max(
+        voidedAt(auction, this.#identity), this.#takenBackAt.get(auction.id) ?? 0);
+      const isVoided = lostAt > (this.#bidAt.get(auction.id) ?? 0);
       return isVoided ? 'voided' : 'outbid';
     }
     return this.#identity.is(winnerOf(auction)) ? 'won' : 'lost';
-  }
-
-  #voidedAt(auction) {
-    return Math.max(voidedAt(auction, this.#identity), this.#takenBackAt.get(auction.id) ?? 0);
   }
 
   #readAll() {
@@ -127,7 +127,10 @@ export class Standings {
     const before = this.#mine.get(auction.id);
     if (before === undefined && !this.#identity.is(auction.highest_bidder)) return;
     const after = this.#standing(auction);
-    if (after === 'leading') this.#noteBid(auction.id, this.#voidedAt(auction));
+    if (after === 'leading') {
+      this.#noteBid(auction.id, voidedAt(auction, this.#identity));
+      this.#takenBackAt.delete(auction.id);
+    }
     if (before === after) return;
     this.#keep(auction.id, after);
     if (before !== UNKNOWN) this.#listener(auction, before, after);
@@ -137,7 +140,7 @@ export class Standings {
   #readEvent(event) {
     if (this.#identity.name === '') return;
     if (event.retraction && this.#identity.is(event.retraction.bidder)) {
-      this.noteTakenBack(event.auction_id, event.timestamp);
+      this.noteTakenBack(event.auction_id, event.timestamp, event.retraction.amount);
     }
     if (event.event_type !== 'bid') return;
     if (!this.#identity.is(event.bid?.bidder)) return;

@@ -129,7 +129,7 @@ export class OwnNotices {
   }
 
   // A notice for all followers of a lot must not replace one about the user's own bid.
-  async #showCorrection({ id, recipient, reason, time }) {
+  async #showCorrection({ id, recipient, reason, time, amount }) {
     const { store, standings, backlog } = this.#model;
     if (recipient === '' && (this.#openId() === id || this.#notices.has(id))) return;
     if (recipient !== '' && store.auction(id) === undefined) {
@@ -138,7 +138,7 @@ export class OwnNotices {
     }
     const auction = store.auction(id);
     if (auction === undefined) return;
-    if (reason === 'bid_undone') standings.noteTakenBack(id, time);
+    if (reason === 'bid_undone') standings.noteTakenBack(id, time, amount);
     if (reason === 'result_changed' && standings.of(auction) === 'won' && this.#notices.has(id)) {
       return;
     }
