@@ -17,6 +17,20 @@ void knock_down_in_room(LiveSale& b) {
     b.perform({LiveAct::sell});
 }
 
+TEST_CASE("from format 32 on, a guest whose address is corrected no longer counts as invited") {
+    for (const int version : {31, 32}) {
+        SaleBook b;
+        b.rules_version = static_cast<std::uint8_t>(version);
+        b.apply(create_accounts(2, 100));
+        const SaleId id = b.sale();
+        b.apply({.action = ChangeGuests{
+                     id, {{.account = 1, .invites = true}, {.account = 2, .invites = true}}}});
+        b.apply({.action = ChangePeople{0, {{.account = 1, .ends_access = true}}}});
+        CHECK(b.sale_at(id).guests.find(1)->is_invited == (version == 31));
+        CHECK(b.sale_at(id).guests.find(2)->is_invited);
+    }
+}
+
 TEST_CASE("guests: a snapshot keeps the entries, and finds them by each paddle") {
     LiveSale b;
     b.add_accounts();

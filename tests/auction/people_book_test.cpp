@@ -4,7 +4,7 @@
 
 #include "common/base/crypto.h"
 #include "services/contract/limits.h"
-#include "tests/auction/sale_commands.h"
+#include "tests/auction/commands.h"
 
 // The commands of format 18 in the book and in its snapshots.
 namespace gavel::auction {
@@ -74,20 +74,6 @@ TEST_CASE("a mailed link works for one cookie, until a new address or a sign-out
     CHECK(use("c", "3", 1) == OutcomeCode::accounts_changed);
     b.run(RevokeCredentials{1});
     CHECK(use("d", "4", 1) == OutcomeCode::link_used);
-}
-
-TEST_CASE("from format 32 on, a guest whose address is corrected no longer counts as invited") {
-    for (const int version : {31, 32}) {
-        SaleBook b;
-        b.rules_version = static_cast<std::uint8_t>(version);
-        b.apply(create_accounts(2, 100));
-        const SaleId id = b.sale();
-        b.apply({.action = ChangeGuests{
-                     id, {{.account = 1, .invites = true}, {.account = 2, .invites = true}}}});
-        b.apply({.action = ChangePeople{0, {{.account = 1, .ends_access = true}}}});
-        CHECK(b.sale_at(id).guests.find(1)->is_invited == (version == 31));
-        CHECK(b.sale_at(id).guests.find(2)->is_invited);
-    }
 }
 
 TEST_CASE("queued messages stay for a limited time, and generations for ever") {
