@@ -155,8 +155,11 @@ describe('saved cards', () => {
     }
     await saveCard(byCode, CARDS.authenticates);
     assert.equal((await agree(byCode)).status, 200);
+    const limits = async () => ((await me(byLink)).card_consents ?? [])
+      .map(({ limit }) => limit).filter(Boolean);
+    assert.deepEqual(await limits(), [500]);
     await saveCard(byLink);
-    assert.equal((await get(`${sale}/guests?q=coda`)).guests[0].limit, 0);
+    assert.deepEqual(await limits(), []);
     await done('DELETE', '/me/card', undefined, byLink);
 
     await done('POST', `${sale}/items`, { name: 'Dinner', price: 40, admits: true });

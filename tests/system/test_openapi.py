@@ -37,6 +37,8 @@ UNANSWERED = {"Webhook.reason", "Snapshot.truncated", "DailyHead", "RefusedBid.c
               "Node", "Transaction", "Account.email", "Account.for_bidding", "Account.language",
               "PostedEvent", "Passkey", "Status.bidder_tokens", "SettlementPage.winners.email",
               "Cluster.public_peers", "Cluster.plain_peers", "Cluster.without_stripe_key"}
+# No mail arrives here; test_sign_in.py signs in with a code.
+UNANSWERED |= {"Account.from_code"}
 # One process has none of these parts, and no failures.
 UNANSWERED |= {"Cluster.coordinators", "Cluster.coordinators.url", "Cluster.coordinators.reachable",
                "Cluster.backup_service", "Cluster.log", "HealthEvent", "HealthProblem"}
@@ -124,6 +126,8 @@ class Walk(SystemTest):
         self.addCleanup(self.treasurer.close)
         self.walk("POST", "/api/webhooks", 201,
                   {"url": self.treasurer.url, "kinds": ["invoice_issued", "invoice_paid"]})
+        # Before any restart, after which only links work for a while.
+        self.walk("POST", "/api/sign_in", 202, {"email": "bea@example.org", "with_code": True})
         port = self.gavel.ports["gateway"]
         with (StreamReader(port, "/api/updates/stream?notices=1") as stream,
               StreamReader(port, "/api/updates/stream?lean=1") as lean):
