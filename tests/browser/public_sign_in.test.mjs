@@ -82,6 +82,14 @@ scenario('a mailed link makes an account', async (dashboard) => {
     'ann@example.org');
 }, SITE);
 
+scenario('a mailed link leads to the page that asked for it', async (dashboard, gavel) => {
+  const operator = await Account.join(gavel, gavel.makeSignInLink(), 'Olga');
+  await operator.request('POST', '/api/sign_in', { email: 'kim@example.org', page: '#/mine?a=1' });
+  await dashboard.go(await mails.link('kim@example.org'));
+  await button(dashboard.page, 'Join').click();
+  await dashboard.page.waitForURL(/#\/mine\?a=1$/);
+}, SITE);
+
 scenario('a stranger signs up from a lot, returns, and awaits approval', async (guest, gavel) => {
   const { page } = guest;
   const main = page.getByRole('main');

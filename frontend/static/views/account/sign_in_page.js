@@ -43,6 +43,7 @@ export class SignInPage {
   #isSpent = false;
   #knownName = ''; // of the link's account
   #isForStaff = false;
+  #page = ''; // the address to which a mailed link leads
   #lot = null;
   #replacesPage = false;
   #usesLink = false; // although the user is signed in already
@@ -97,6 +98,7 @@ export class SignInPage {
       if (query.has('items')) wantPage(['sales', query.get('items'), 'give']);
       if (query.has('card')) wantPage(['sales', query.get('card'), 'card']);
     }
+    this.#page = query.get('page') ?? '';
     const secret = rest.at(-1) ?? null;
     this.#lot = first === 'in' && rest.length > 1 ? rest[0] : null;
     if (this.#lot !== null && this.#identity.account !== null) {
@@ -195,6 +197,7 @@ export class SignInPage {
     const { account } = this.#identity;
     const path = this.#lot === null ? wantedPage() : pageOfLink(this.#lot, this.#model.sales);
     if (this.#lot === 'purchases') location.replace('#/mine/purchases');
+    else if (this.#page.startsWith('#/')) location.replace(this.#page);
     else if (path !== null && account?.name !== '') returnToPage(path);
     else {
       if (path !== null) wantPage(path); // the account's page asks for the name first
