@@ -401,7 +401,7 @@ std::vector<Route> rest_routes() {
 
         // Signing in and out. The link, passkey or key in the request authenticates the caller.
         {"GET", "/api/me", anybody, unaudited, &AccountsAPI::describe_caller},
-        {"POST", "/api/sign_in", anybody, audited("keep_name"), &AccountsAPI::sign_in},
+        {"POST", "/api/sign_in", anybody, audited("keep_name with_code"), &AccountsAPI::sign_in},
         {"POST", "/api/sign_in/check", anybody, audited("with_name"), &CredentialsAPI::check_link},
         {"GET", "/api/sign_in/provider", anybody, unaudited, &AccountsAPI::begin_with_provider},
         {"GET", "/api/sign_in/provider/callback", anybody, audited(),

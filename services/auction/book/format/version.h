@@ -34,8 +34,8 @@ namespace gavel::auction {
 //     steps
 // 31: delivery; the end of a sale's timed lots; invoices that a charge issues; corrected e-mail
 //     addresses; a refund keeps its marks until the provider has it
-// 32: sessions from a mailed code; the day of a payment at the desk; the provider's account of a
-//     saved card
+// 32: sessions from a mailed code; grants that a revocation stops; undone payments; items that stay
+//     available after the close; invoices of merges and charges wait for the postage
 inline constexpr std::uint8_t format_version = 32;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
