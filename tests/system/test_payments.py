@@ -172,6 +172,15 @@ class CashBoxes(GalaTest):
                           ("payout", True, False), ("payout", False, True)])
         self.assert_has(self.clerks()[0], count=4, received=0, refunded=0, paid_out=0)
 
+    def test_an_undo_corrects_the_cash_box_of_the_clerk_who_made_the_entry(self) -> None:
+        self.sold(self.gala, self.ann, 100)
+        path = invoice_path(self.gala, self.ann) + "/payments"
+        self.ask("POST", path, {"amount": 25, "method": "cash"})
+        self.ask("POST", path, {"amount": 25, "method": "cash"}, 200, self.clerk.headers)
+        self.ask("POST", path, {"amount": -25, "method": "cash", "undo": True})
+        self.assertEqual([(row["by"], row["net"]) for row in self.clerks()],
+                         [("#0", 25), (self.clerk.name, 0)])
+
     def test_the_list_is_for_the_staff_and_names_a_wrong_filter(self) -> None:
         path = f"/sales/{self.gala}/payments"
         self.ask("GET", path, None, 403, self.ann.headers)

@@ -36,6 +36,7 @@ struct PaymentEntry {
     const Party* party = nullptr;
     const Payment* payment = nullptr;
     bool is_payout = false;
+    const Payment* undone = nullptr;  // of an undo: the entry that it takes back
 
     const char* kind() const {
         if (is_payout) return "payout";
@@ -47,10 +48,10 @@ struct PaymentEntry {
         return is_at_stripe(*payment) ? CardChannel::stripe : CardChannel::terminal;
     }
     // The account that has entered it, or the holder of that account. "": nobody, as for a payment
-    // that Stripe has reported.
+    // that Stripe has reported. An undo corrects the cash box of the clerk who made the mistake.
     std::string clerk(const InvoiceContext& context) const {
-        return context.is_known() ? context.book().accounts().holder_named(payment->by)
-                                  : payment->by;
+        const std::string& by = (undone != nullptr ? undone : payment)->by;
+        return context.is_known() ? context.book().accounts().holder_named(by) : by;
     }
 };
 
@@ -74,11 +75,26 @@ struct PaymentSum {
     }
 };
 
+void add_payment_entries(std::vector<PaymentEntry>& all, const Party& party, bool are_payouts) {
+    std::vector<const Payment*> undone;  // whose undos are still to come, the newest first
+    for (const Payment& payment : are_payouts ? party.payouts : party.payments) {
+        all.push_back({&party, &payment, are_payouts});
+        if (payment.standing == Payment::Standing::undone) undone.insert(undone.begin(), &payment);
+        if (payment.standing != Payment::Standing::undo) continue;
+        const auto entry = std::ranges::find_if(undone, [&payment](const Payment* one) {
+            return one->units == -payment.units && one->method == payment.method;
+        });
+        if (entry == undone.end()) continue;
+        all.back().undone = *entry;
+        undone.erase(entry);
+    }
+}
+
 std::vector<PaymentEntry> payment_entries_of(const Sale& sale) {
     std::vector<PaymentEntry> all;
     for (const auto& [id, party] : sale.ledger.parties) {
-        for (const Payment& payment : party.payments) all.push_back({&party, &payment, false});
-        for (const Payment& payout : party.payouts) all.push_back({&party, &payout, true});
+        add_payment_entries(all, party, false);
+        add_payment_entries(all, party, true);
     }
     return all;
 }
