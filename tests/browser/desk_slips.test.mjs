@@ -257,6 +257,8 @@ scenario('the rest of a cheque for two is a donation, which Undo removes', async
   assert.deepEqual([lines, payments], [['charge 92'], [100, -100]]);
   await desk.shows('.party-details', 'Entry cancelled');
   assert.equal(await desk.page.locator('[name="undo"]').count(), 0);
+  await desk.type('72\n');
+  await desk.shows('.party-head', 'Bob');
 });
 
 test('a guest whose name is the number of an account pays her own bill', { timeout }, async (t) => {

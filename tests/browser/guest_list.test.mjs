@@ -119,6 +119,20 @@ scenario('an operator corrects an address, and mails follow the guest’s langua
   assert.equal(mails.subjects('anne@example.org').length, 1);
 }, { withMail: true });
 
+scenario('a corrected address takes the guest’s dead slip off the page', async (room) => {
+  const desk = await room.visit('Oskar', 'operator', room.at('guests'));
+  await desk.press('Add a guest');
+  await desk.fill({ name: 'Gina', email: 'gnia@example.org', limit: '100' });
+  await desk.confirm('Add a guest');
+  const print = desk.page.getByRole('button', { name: 'Print', exact: true });
+  await expectCount(print, 1);
+  await desk.press('Gina');
+  await desk.fill({ email: 'gina@example.org' });
+  await desk.press('Save');
+  await desk.confirm(room.texts.emails.correct);
+  await expectCount(print, 0);
+}, { withMail: true });
+
 scenario('under People, each address of a merged guest has a field', async (room) => {
   const [ann, twin] = [await room.list('Ann'), await room.list('Anne')];
   const ask = (method, { number }, path, body) => (

@@ -92,8 +92,7 @@ export class PartyPanel {
     this.#model = model;
     this.kind = kind;
     this.listener = listener;
-    this.form = new PaymentForm(kind,
-      { settle: (isJoint) => this.#settle(isJoint), leave: listener.finished });
+    this.form = new PaymentForm(kind, (isJoint) => this.#settle(isJoint));
     this.work = new GuestWork(model, (lot) => this.#finishLot(lot));
     this.root = element('section', { className: 'party-panel', hidden: true },
       element('div', { className: 'party-head' },
@@ -102,6 +101,12 @@ export class PartyPanel {
         this.#balance, this.form.root, statusLine(), this.#cardNotes),
       element('div', { className: 'party-details' }, this.#list, this.#foot, this.#documents));
     this.#status = new FormStatus(this.root);
+    // The next guest's paddle or name goes to the search, unless it is typed into a field.
+    this.root.addEventListener('keydown', ({ key, target, ctrlKey, metaKey }) => {
+      const isInField = target instanceof Element
+        && target.matches('input:not([type="radio"], [type="checkbox"]), select, textarea');
+      if (!isInField && /^\S$/u.test(key) && !ctrlKey && !metaKey) listener.finished();
+    });
   }
 
   /**
@@ -234,6 +239,7 @@ export class PartyPanel {
       if (this.#model.restore?.mustOfferPage && !await offerRestorePage(this.#model)) return;
       const result = state && await this.act(() => ask(state));
       if (result !== null) this.#status.show(typeof result === 'string' ? result : '', 'done');
+      if (document.activeElement === document.body) this.listener.finished(); // its row is gone
     }), { name });
   }
 

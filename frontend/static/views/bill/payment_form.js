@@ -30,9 +30,9 @@ export class PaymentForm {
 
   /**
    * @param {import('./party_panel.js').Kind<Whole>} kind
-   * @param {{settle: (isJoint: boolean) => void, leave: () => void}} listener
+   * @param {(isJoint: boolean) => void} settle
    */
-  constructor(kind, { settle, leave }) {
+  constructor(kind, settle) {
     this.#kind = kind;
     this.#method = new MethodChoice(kind.methods);
     this.#joint = button(texts.checkout.withAnother, () => this.#leaveCard() || settle(true),
@@ -41,22 +41,16 @@ export class PaymentForm {
       this.#method.root, this.#method.problem, this.amount.root, this.received.root, this.submit,
       this.#note, element('div', { className: 'payment-links' }, this.#another, this.#joint));
     this.root.addEventListener('input', () => this.draw());
-    this.root.addEventListener('keydown', (event) => this.#onKey(event, leave));
+    this.root.addEventListener('keydown', (event) => this.#onKey(event));
     this.root.addEventListener('submit', (/** @type {Event} */ event) => {
       event.preventDefault();
       settle(false);
     });
   }
 
-  /**
-   * @param {KeyboardEvent} event
-   * @param {() => void} leave
-   */
-  #onKey(event, leave) {
-    const { key, target, repeat, ctrlKey, metaKey } = event;
-    // The next guest's paddle or name goes to the search.
-    const isOnChoice = target instanceof Element && target.matches('button, [type="radio"]');
-    if (isOnChoice && /^\S$/u.test(key) && !ctrlKey && !metaKey) leave();
+  /** @param {KeyboardEvent} event */
+  #onKey(event) {
+    const { key, target, repeat } = event;
     if (key !== 'Enter' || event.isComposing) return;
     event.preventDefault();
     if (repeat) return; // the Enter that opened the bill may still be held down

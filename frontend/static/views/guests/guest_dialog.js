@@ -48,11 +48,12 @@ export function checkTable(field) {
 
 /**
  * Resolves with null if the user cancels. card: the sign-in slip of a new account.
+ * isSignedOut: her address was corrected, so her earlier slips no longer work.
  * @param {Model} model
  * @param {Sale} sale
  * @param {Guest | null} guest null for one who walks in
  * @param {boolean} checksIn
- * @returns {Promise<{name: string, card?: GuestCard} | null>}
+ * @returns {Promise<{name: string, card?: GuestCard, isSignedOut: boolean} | null>}
  */
 export function askForGuest(model, sale, guest, checksIn) {
   const listedPaddle = sale.has_paddles ? guest?.paddle ?? '' : '';
@@ -73,10 +74,10 @@ export function askForGuest(model, sale, guest, checksIn) {
   drawLimit();
   const question = !checksIn || guest?.limit !== 0 ? []
     : [lacksLimit(guest) ? texts.guests.whichLimit : texts.desk.limitWanted];
-  const action = guest?.listed ? texts.account.save : texts.guests.add;
+  const action = guest ? texts.account.save : texts.guests.add;
   const saver = new Saver(sale, guest, email);
   return askAndSend({
-    title: guest?.listed ? guestWords(guest) : texts.guests.add,
+    title: guest ? guestWords(guest) : texts.guests.add,
     action: checksIn ? texts.guests.checkIn : action,
     content: [name.root, email.root, paddle.root, ...question, limit.root, table.root, here.root],
     read: () => {
@@ -139,6 +140,7 @@ class Saver {
   #card;
   #isNew = false;
   #owesInvitation = false;
+  #isSignedOut = false;
   /** @type {Guest | null} the entry of an account that existed before */
   #before;
   /** @type {{table: string, isHere: boolean}} as the dialog began, or was last saved */
@@ -190,6 +192,7 @@ class Saver {
     this.#saved = { table, isHere };
     if (setsLimit) this.#before &&= { ...this.#before, limit };
     if (paddle !== '') setPaddle(this.#sale.id, guest.number, paddle);
+    this.#isSignedOut ||= this.#email.isCorrected;
     this.#owesInvitation ||= this.renewsInvitation && this.#email.isCorrected;
     await this.#email.save(guest.number, onRetry);
     if (this.#owesInvitation) {
@@ -197,7 +200,8 @@ class Saver {
       this.#owesInvitation = false;
     }
     const shown = paddle || (this.#sale.has_paddles ? null : this.#card?.paddle ?? null);
-    return { name, card: this.#card && { ...this.#card, name, limit, paddle: shown } };
+    const card = this.#card && { ...this.#card, name, limit, paddle: shown };
+    return { name, card, isSignedOut: this.#isSignedOut };
   }
 
   /** @param {Entries} entries */

@@ -197,9 +197,8 @@ export class GuestsPage {
   /** @param {import('../printing/cards_page.js').GuestCard[]} cards */
   #showSlips(cards) {
     this.#cards = cards;
-    if (cards.length > 0) {
-      this.#slips.show(cardsOf(cards, this.#model, this.#sale.sale), cards[0].link);
-    }
+    if (cards.length === 0) this.#slips.clear();
+    else this.#slips.show(cardsOf(cards, this.#model, this.#sale.sale), cards[0].link);
   }
 
   /** @param {Guest | null} guest */
@@ -212,6 +211,9 @@ export class GuestsPage {
     if (saved === null) return;
     const name = saved.name || (guest === null ? '' : guestWords(guest));
     this.#status.show(texts.guests.saved({ name }), 'done');
+    if (saved.isSignedOut) {
+      this.#showSlips(this.#cards.filter(({ number }) => number !== guest?.number));
+    }
     if (saved.card) this.#showSlips([saved.card, ...this.#cards]);
   }
 
