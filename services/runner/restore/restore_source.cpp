@@ -134,8 +134,10 @@ bool operator_wants_wait() {
 // reach.
 void remove_unless_restored(const std::string& fetched, const std::string& backup) {
     using std::filesystem::weakly_canonical;
-    if (weakly_canonical(backup).string().starts_with(weakly_canonical(fetched).string())) return;
+    // `backup` may be "-", which cannot be resolved if the working directory is not accessible.
     std::error_code ignored;
+    const std::string source = weakly_canonical(backup, ignored);
+    if (source.starts_with(weakly_canonical(fetched, ignored).string())) return;
     std::filesystem::remove_all(fetched, ignored);
 }
 
