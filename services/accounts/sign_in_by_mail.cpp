@@ -162,6 +162,7 @@ void SignInHandler::make_code(const LinkRequest& wanted, const std::string& secr
     };
     if (!wanted.with_code) return respond(finish(json::object()));
     // The link is mailed even if the leader makes no code, as one of an earlier release cannot.
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
     const Responder answer(lifetime_.guard([finish, respond](Response response) {
         if (response.status != 202) return respond(finish(json::object()));
         respond(std::move(response));
