@@ -32,7 +32,7 @@ RENAMED = (
 )
 UNTYPED = (
     (BUTTON, "{string}", "{any}", r"button.js\(\d\).*'any'"),
-    (BUTTON, "return node;", "return JSON.parse('{}').node;", r"button.js\(\d\d\).*'any'"),
+    (BUTTON, "type: 'button'", "type: JSON.parse('{}').type", r"button.js\(\d\d\).*'any'"),
 )
 
 
