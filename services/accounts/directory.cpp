@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "common/http/client/forwarding.h"
 #include "services/contract/input.h"
+#include "services/contract/limits.h"
 
 namespace gavel::accounts {
 namespace {
