@@ -77,7 +77,7 @@ export class MailServer {
         text.includes(`To: <${address}>`) && text.includes(`Subject: ${subject}`))) ?? '';
       const [, hash] = new RegExp(`(#/${page}/\\S+)\\s`).exec(mail.replaceAll(/=\r?\n/g, '')) ?? [];
       if (hash === undefined) throw new Error(`no link for ${address} in ${this.#output}`);
-      return hash;
+      return hash.replaceAll('=3D', '='); // quoted-printable
     });
   }
 
