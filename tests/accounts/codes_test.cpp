@@ -113,7 +113,7 @@ TEST_CASE("codes: nothing is logged before the right code, which works once with
     CHECK(s.ask(200, "POST", "/sign_in", proof)["account"] == 43);  // the answer was lost
     proof["cookie"] = sha256_text("c2");
     s.ask(410, "POST", "/sign_in", proof);
-    s.ask(410, "POST", "/sign_in", s.link_proof(s.secret_of_mail(1), "c2"));
+    s.ask(410, "POST", "/sign_in", ServedCodes::link_proof(s.secret_of_mail(1), "c2"));
 }
 
 TEST_CASE("codes: strangers, guests and the staff get the same responses, but the staff no code") {
@@ -128,7 +128,7 @@ TEST_CASE("codes: strangers, guests and the staff get the same responses, but th
         for (const int status : {401, 401, 401, 401, 410}) s.ask(status, "POST", "/sign_in", proof);
         ++count;
         CHECK(s.code_of_mail(count).empty() == (count == 3));
-        s.ask(200, "POST", "/sign_in", s.link_proof(s.secret_of_mail(count)));
+        s.ask(200, "POST", "/sign_in", ServedCodes::link_proof(s.secret_of_mail(count)));
     }
 }
 
