@@ -3,6 +3,7 @@ foreach(name lint outcome_codes page_types results texts toolchain)
   add_test(NAME scripts_${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(scripts_${name} PROPERTIES LABELS lint TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+set_tests_properties(scripts_lint PROPERTIES TIMEOUT 1200)  # clang-tidy is slow beside other tests
 
 if(is_release)  # other builds have other tests
   add_test(NAME scripts_tiers COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_tiers.py)
