@@ -36,7 +36,9 @@ namespace gavel::auction {
 //     addresses; a refund keeps its marks until the provider has it
 // 32: sessions from a mailed code; grants that a revocation stops; undone payments; items that stay
 //     available after the close; invoices of merges and charges wait for the postage
-inline constexpr std::uint8_t format_version = 32;
+// 33: seats, free tickets and a sale's capacity; purchases of several items; cards that a payment
+//     saves; limits from tickets; arrivals; mails with tickets, refunds and announcements
+inline constexpr std::uint8_t format_version = 33;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.
