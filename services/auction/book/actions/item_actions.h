@@ -30,16 +30,27 @@ struct SetItem {
     std::optional<bool> is_available_in_preview = {};
     std::optional<bool> admits = {};
     std::optional<bool> is_available_after_close = {};
+    std::optional<std::int64_t> seats = {};
+    bool is_free = false;  // a `price` of 0 makes it a free ticket, and not an appeal
     bool operator==(const SetItem&) const = default;
 };
 
-// All units or none.
-struct PlaceOrder {
-    SaleId sale_id = 0;
-    std::string party;  // "": see `paddle`
+struct OrderLine {
     ItemId item = 0;
     std::int64_t quantity = 1;
     std::int64_t amount = 0;  // 0: the price of these units
+    bool operator==(const OrderLine&) const = default;
+};
+
+// A purchase: places one order for each line, either all or none. The orders get consecutive ids,
+// and the outcome has the first.
+struct PlaceOrder {
+    SaleId sale_id = 0;
+    std::string party;  // "": see `paddle`
+    // These three are the first OrderLine.
+    ItemId item = 0;
+    std::int64_t quantity = 1;
+    std::int64_t amount = 0;
     bool shows_name = false;
     // Only from the desk.
     std::string paddle = {};
@@ -47,8 +58,18 @@ struct PlaceOrder {
     OrderId replaces = 0;  // the gift of an unknown paddle that this order replaces
     // Only for an order that its buyer pays at once: the address to which the card page returns.
     std::string return_url = {};
-    bool is_live = false;  // the provider is not in test mode
+    bool is_live = false;                       // the provider is not in test mode
+    std::vector<OrderLine> further_lines = {};  // no item occurs in two lines
+    bool exceeds_capacity = false;  // only from the desk: the sale's capacity does not apply
+    // If not 0, the payment saves its card, with a consent to this amount.
+    std::int64_t keep_card_units = 0;
+    std::uint64_t credential = 0;  // that has asked to keep the card
 
+    std::vector<OrderLine> lines() const {
+        std::vector<OrderLine> all{{item, quantity, amount}};
+        all.insert(all.end(), further_lines.begin(), further_lines.end());
+        return all;
+    }
     bool is_prepaid() const { return !return_url.empty(); }
     bool operator==(const PlaceOrder&) const = default;
 };

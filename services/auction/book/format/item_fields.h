@@ -11,21 +11,28 @@ void require_quantity(std::int64_t quantity, const auto& codec) {
     codec.require(quantity > 0 && quantity <= limits::max_item_units, "a quantity is out of range");
 }
 
+void require_seats(std::int64_t seats, const auto& codec) {
+    codec.require(seats >= 0 && seats <= limits::max_seats_of_unit, "the seats are out of range");
+}
+
 void fields(Is<ItemDetails> auto& details, auto& codec) {
     codec(details.name);
-    codec.numbered(field<1, 21>(details.price),                     //
-                   field<2, 21>(details.levels),                    //
-                   field<3, 21>(details.stock),                     //
-                   field<4, 21>(details.max_per_buyer),             //
-                   field<5, 21>(details.goal),                      //
-                   field<6, 21>(details.value),                     //
-                   field<7, 21>(details.tax),                       //
-                   field<8, 24>(details.description),               //
-                   field<9, 24>(details.image),                     //
-                   field<10, 24>(details.level_texts),              //
-                   field<11, 24>(details.is_available_in_preview),  //
-                   field<12, 24>(details.admits),                   //
-                   field<13, 32>(details.is_available_after_close));
+    codec.numbered(field<1, 21>(details.price),                      //
+                   field<2, 21>(details.levels),                     //
+                   field<3, 21>(details.stock),                      //
+                   field<4, 21>(details.max_per_buyer),              //
+                   field<5, 21>(details.goal),                       //
+                   field<6, 21>(details.value),                      //
+                   field<7, 21>(details.tax),                        //
+                   field<8, 24>(details.description),                //
+                   field<9, 24>(details.image),                      //
+                   field<10, 24>(details.level_texts),               //
+                   field<11, 24>(details.is_available_in_preview),   //
+                   field<12, 24>(details.admits),                    //
+                   field<13, 32>(details.is_available_after_close),  //
+                   field<14, 33>(details.seats),                     //
+                   field<15, 33>(details.is_free));
+    require_seats(details.seats, codec);
     codec.require(
         details.level_texts.empty() || details.level_texts.size() == details.levels.size(),
         "an item does not have one text for each level");
@@ -38,7 +45,8 @@ void fields(Is<Item> auto& item, auto& codec) {
     codec.numbered(field<1, 21>(item.givers),       //
                    field<2, 21>(item.kept_orders),  //
                    field<3, 25>(item.held),         //
-                   field<4, 29>(item.created_us));
+                   field<4, 29>(item.created_us),   //
+                   field<5, 33>(item.further_seats));
 }
 
 void fields(Is<Order> auto& order, auto& codec) {
@@ -51,40 +59,57 @@ void fields(Is<Order> auto& order, auto& codec) {
                    field<6, 22>(order.reduced),     //
                    field<7, 25>(order.is_prepaid),  //
                    field<8, 25>(order.is_held),     //
-                   field<9, 29>(order.first_id));
+                   field<9, 29>(order.first_id),    //
+                   field<10, 33>(order.seats),      //
+                   field<11, 33>(order.placed_with));
+    require_seats(order.seats, codec);
     require_quantity(order.quantity, codec);
-    require_units(order.amount, 1, codec);
+    require_units(order.amount, 0, codec);
 }
 
 void fields(Is<SetItem> auto& change, auto& codec) {
     codec(change.sale_id, change.item);
-    codec.numbered(field<1, 21>(change.name),                      //
-                   field<2, 21>(change.price),                     //
-                   field<3, 21>(change.levels),                    //
-                   field<4, 21>(change.stock),                     //
-                   field<5, 21>(change.max_per_buyer),             //
-                   field<6, 21>(change.goal),                      //
-                   field<7, 21>(change.value),                     //
-                   field<8, 21>(change.tax),                       //
-                   field<9, 21>(change.removes),                   //
-                   field<10, 24>(change.description),              //
-                   field<11, 24>(change.image),                    //
-                   field<12, 24>(change.level_texts),              //
-                   field<13, 24>(change.is_available_in_preview),  //
-                   field<14, 24>(change.admits),                   //
-                   field<15, 32>(change.is_available_after_close));
+    codec.numbered(field<1, 21>(change.name),                       //
+                   field<2, 21>(change.price),                      //
+                   field<3, 21>(change.levels),                     //
+                   field<4, 21>(change.stock),                      //
+                   field<5, 21>(change.max_per_buyer),              //
+                   field<6, 21>(change.goal),                       //
+                   field<7, 21>(change.value),                      //
+                   field<8, 21>(change.tax),                        //
+                   field<9, 21>(change.removes),                    //
+                   field<10, 24>(change.description),               //
+                   field<11, 24>(change.image),                     //
+                   field<12, 24>(change.level_texts),               //
+                   field<13, 24>(change.is_available_in_preview),   //
+                   field<14, 24>(change.admits),                    //
+                   field<15, 32>(change.is_available_after_close),  //
+                   field<16, 33>(change.seats),                     //
+                   field<17, 33>(change.is_free));
+    require_seats(change.seats.value_or(0), codec);
     require_units(change.price.value_or(0), 0, codec);
     require_percent(change.tax.value_or(0), codec);
 }
 
+void fields(Is<OrderLine> auto& line, auto& codec) {
+    codec(line.item, line.quantity, line.amount);
+    require_quantity(line.quantity, codec);
+    require_units(line.amount, 0, codec);
+}
+
 void fields(Is<PlaceOrder> auto& order, auto& codec) {
     codec(order.sale_id, order.party, order.item, order.quantity, order.amount);
-    codec.numbered(field<1, 21>(order.shows_name),  //
-                   field<2, 21>(order.paddle),      //
-                   field<3, 21>(order.is_once),     //
-                   field<4, 21>(order.replaces),    //
-                   field<5, 25>(order.return_url),  //
-                   field<6, 25>(order.is_live));
+    codec.numbered(field<1, 21>(order.shows_name),        //
+                   field<2, 21>(order.paddle),            //
+                   field<3, 21>(order.is_once),           //
+                   field<4, 21>(order.replaces),          //
+                   field<5, 25>(order.return_url),        //
+                   field<6, 25>(order.is_live),           //
+                   field<7, 33>(order.further_lines),     //
+                   field<8, 33>(order.exceeds_capacity),  //
+                   field<9, 33>(order.keep_card_units),   //
+                   field<10, 33>(order.credential));
+    require_units(order.keep_card_units, 0, codec);
     require_quantity(order.quantity, codec);
     require_units(order.amount, 0, codec);
 }

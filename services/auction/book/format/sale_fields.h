@@ -10,6 +10,11 @@
 // (codec.h), and the effect of an edit.
 namespace gavel::auction {
 
+void fields(Is<SeatQuestion> auto& question, auto& codec) {
+    codec.numbered(field<1, 33>(question.text),  //
+                   field<2, 33>(question.choices));
+}
+
 template <class Value>
 auto& sale_member(Is<SaleDetails> auto& details, Value SaleDetails::*member) {
     return details.*member;
@@ -85,7 +90,11 @@ using StoredSaleFields = StoredSaleFieldList<
     StoredSaleField<&Announcement::sponsors, &EditSale::sponsors, 0, 18, 24>,
     StoredSaleField<&SaleDetails::screen, &EditSale::screen, 7, 19, 24>,
     StoredSaleField<&SaleDetails::card_limit_units, &EditSale::card_limit_units, 8, 20, 25>,
-    StoredSaleField<&SaleDetails::offers_delivery, &EditSale::offers_delivery, 9, 21, 31>>;
+    StoredSaleField<&SaleDetails::offers_delivery, &EditSale::offers_delivery, 9, 21, 31>,
+    StoredSaleField<&SaleDetails::capacity, &EditSale::capacity, 10, 22, 33>,
+    StoredSaleField<&SaleDetails::seat_question, &EditSale::seat_question, 11, 23, 33>,
+    StoredSaleField<&SaleDetails::tickets_approve, &EditSale::tickets_approve, 12, 24, 33>,
+    StoredSaleField<&SaleDetails::pay_at_door, &EditSale::pay_at_door, 13, 25, 33>>;
 
 inline SaleDetails sale_after(const EditSale& edit, SaleDetails details) {
     StoredSaleFields::apply(edit, details);

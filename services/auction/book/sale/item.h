@@ -20,7 +20,7 @@ using OrderId = std::uint32_t;
 // What the house chooses for an item.
 struct ItemDetails {
     std::string name;
-    std::int64_t price = 0;                 // 0: it is an appeal
+    std::int64_t price = 0;                 // 0: it is an appeal, or `is_free`
     std::vector<std::int64_t> levels = {};  // amounts that an appeal proposes
     std::optional<std::int64_t> stock = {};
     std::int64_t max_per_buyer = 0;          // 0: any number
@@ -33,8 +33,11 @@ struct ItemDetails {
     bool is_available_in_preview = false;
     bool admits = false;  // it is a ticket: its buyer joins the guest list
     bool is_available_after_close = false;
+    std::int64_t seats = 0;  // the people whom one unit of a ticket admits; 0: not chosen, so one
+    bool is_free = false;    // a ticket with the price 0. An appeal can admit its givers, too
 
-    bool is_appeal() const { return price == 0; }
+    bool is_appeal() const { return price == 0 && !is_free; }
+    std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
     bool operator==(const ItemDetails&) const = default;
 };
 
@@ -47,9 +50,12 @@ struct Item {
     std::uint32_t kept_orders = 0;               // gifts of unknown paddles, with no buyer yet
     std::int64_t held = 0;  // units of held orders and of each FoundLine; they are not in `count`
     std::int64_t created_us = 0;  // log time; 0 before format 29
+    // The seats of the units in `count` and `held`, apart from the first seat of each unit.
+    std::int64_t further_seats = 0;
 
     // REQUIRES: it has a stock
     std::int64_t units_left() const { return details.stock.value_or(0) - count - held; }
+    std::int64_t seats_taken() const { return details.admits ? count + held + further_seats : 0; }
     bool operator==(const Item&) const = default;
 };
 
@@ -72,7 +78,14 @@ struct Order {
     bool is_prepaid = false;  // it stands only once it is paid, and counts against no limit
     bool is_held = false;     // such an order reserves its units until then, and is on no invoice
     OrderId first_id = 0;     // the id that it had before a restore lost it; 0: it was never lost
+    // ItemDetails::seats when it was placed, or when its item became a ticket. It has seats only
+    // while its item admits.
+    std::int64_t seats = 0;
+    OrderId placed_with = 0;  // the first order of its purchase; 0: it is the first
 
+    std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
+    std::int64_t all_seats() const { return quantity * seats_per_unit(); }
+    std::int64_t standing_seats() const { return standing_quantity() * seats_per_unit(); }
     std::int64_t standing_quantity() const { return quantity - returned; }
     std::int64_t standing_amount() const { return amount - reduced; }
     bool operator==(const Order&) const = default;

@@ -17,6 +17,13 @@
 
 namespace gavel::auction {
 
+// What a sale asks about each seat, for example the meal.
+struct SeatQuestion {
+    std::string text = {};                  // "": it asks nothing
+    std::vector<std::string> choices = {};  // none: any answer
+    bool operator==(const SeatQuestion&) const = default;
+};
+
 // What the house chooses for a sale. format/sale_fields.h lists how its members are stored and
 // edited.
 struct SaleDetails {
@@ -34,13 +41,18 @@ struct SaleDetails {
     std::string terms = {};  // "": bidders need not accept any
     Fees fees = {};
     std::string video_url = {};  // of a live sale; "": none
-    // The limit that the desk's forms propose for guests. No rule reads it.
+    // The limit that the desk's forms propose for guests, and that `tickets_approve` gives.
     std::optional<std::int64_t> guest_limit_units = {};
     Announcement announcement = {};
     ScreenChoice screen = {};
     // The limit of a guest with a saved card and a consent; 0: the desk approves each guest.
     std::int64_t card_limit_units = 0;
     bool offers_delivery = false;
+    std::int64_t capacity = 0;  // the seats that all tickets share; 0: any number
+    SeatQuestion seat_question = {};
+    // A paid ticket gives `guest_limit_units`, which is then an amount above 0.
+    bool tickets_approve = false;
+    bool pay_at_door = false;  // guests who are not approved may order tickets without paying
     bool operator==(const SaleDetails&) const = default;
 };
 
@@ -69,6 +81,10 @@ struct EditSale {
     std::optional<ScreenChoice> screen = {};
     std::optional<std::int64_t> card_limit_units = {};
     std::optional<bool> offers_delivery = {};
+    std::optional<std::int64_t> capacity = {};
+    std::optional<SeatQuestion> seat_question = {};
+    std::optional<bool> tickets_approve = {};
+    std::optional<bool> pay_at_door = {};
     bool operator==(const EditSale&) const = default;
 };
 
