@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstdint>
+
+#include "services/auction/book/billing/context.h"
+
+// Which purchases and refunds are confirmed to the buyer by mail.
+namespace gavel::auction {
+
+// Queues the one mail about a purchase, if it was paid at once, has a ticket, or has a gift that
+// was made after the close. Call it once, when the orders are on the bill. `first` is the first of
+// them, and `paid_units` is the amount of its card page, or 0 if it had none.
+void confirm_purchase(const Sale& sale, OrderId first, std::int64_t paid_units,
+                      const BillingContext& context);
+
+// Queues a mail if this new entry in the buyer's payments refunds tickets. A refund that names no
+// line counts if she has ever had tickets in the sale, because a void removes their line.
+void confirm_if_ticket_refund(const Sale& sale, const Party& buyer, const RecordPayment& payment,
+                              const BillingContext& context);
+
+}  // namespace gavel::auction
