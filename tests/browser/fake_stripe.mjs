@@ -146,8 +146,8 @@ class FakeStripe {
 
   session(urlOrId) { return this.#find(this.sessions, urlOrId.split('/').at(-1)); }
 
-  // Returns the id of the PaymentIntent.
-  pay(urlOrId, payer = PAYER) {
+  // Returns the id of the PaymentIntent. The card's number matters only for later charges.
+  pay(urlOrId, payer = PAYER, number = CARDS.good) {
     const session = this.#leave(urlOrId, 'complete');
     session.payment_status = 'paid';
     session.customer_details = {
@@ -156,6 +156,7 @@ class FakeStripe {
     };
     session.payment_intent = session.id.replace('cs_test', 'pi');
     this.#charges.set(session.payment_intent, this.now);
+    this.#takeCard(session, number);
     this.#announce('checkout.session.completed', session);
     return session.payment_intent;
   }
@@ -163,16 +164,23 @@ class FakeStripe {
   // Completes a page in setup mode.
   saveCard(urlOrId, number = CARDS.good) {
     const session = this.#leave(urlOrId, 'complete');
-    const method = session.id.replace('cs_test', 'pm');
     session.setup_intent = session.id.replace('cs_test', 'seti');
-    if (this.#createsCustomer.has(session.id)) {
-      session.customer = this.#add(this.customers, 'cus', 'customer', {}).id;
-    }
-    this.#cards.set(method, { number, customer: session.customer });
+    this.#takeCard(session, number);
     this.#announce('checkout.session.completed', session);
   }
 
   #createsCustomer = new Set();
+  #savesCard = new Set();
+
+  // A payment attaches its card only with both a customer and `setup_future_usage`; see
+  // docs.stripe.com/payments/checkout/save-during-payment.
+  #takeCard(session, number) {
+    if (this.#createsCustomer.has(session.id)) {
+      session.customer = this.#add(this.customers, 'cus', 'customer', {}).id;
+    }
+    const customer = this.#savesCard.has(session.id) ? session.customer : null;
+    this.#cards.set(session.id.replace('cs_test', 'pm'), { number, customer });
+  }
 
   #createPayment({ amount, currency, customer, payment_method: method, description, metadata }) {
     if (!this.customers.some(({ id }) => id === customer)) {
@@ -303,14 +311,15 @@ class FakeStripe {
 
   #retrieve(id, { expand = [] }) {
     const session = this.session(id);
-    if (session.setup_intent && expand.includes('setup_intent.payment_method')) {
+    const intent = `${session.mode}_intent`;
+    if (session[intent] && expand.includes(`${intent}.payment_method`)) {
       const method = id.replace('cs_test', 'pm');
-      const { number } = this.#cards.get(method);
+      const { number, customer } = this.#cards.get(method);
       const card = {
         brand: 'visa', last4: number.slice(-4), exp_month: 7, exp_year: this.expiryYears[number] ?? 2034,
       };
-      return { ...session,
-        setup_intent: { id: session.setup_intent, status: 'succeeded', payment_method: { id: method, card } } };
+      const expanded = { status: 'succeeded', payment_method: { id: method, card, customer } };
+      return { ...session, [intent]: { id: session[intent], ...expanded } };
     }
     const payment = session.payment_intent;
     if (!payment || !expand.includes('payment_intent.latest_charge')) return session;
@@ -321,7 +330,7 @@ class FakeStripe {
   #open({
     line_items: items, mode, customer_creation: creation, metadata, success_url, cancel_url, client_reference_id,
     managed_payments: managed, payment_method_types: methods, expires_at = this.now + DAY,
-    customer_email = null,
+    customer_email = null, payment_intent_data: ofPayment,
   }) {
     // Stripe does not publish its rule. It is known to refuse blanks and domains without a dot.
     if (customer_email !== null
@@ -339,6 +348,10 @@ class FakeStripe {
     if (isSetup && (items || !methods)) {
       throw new Invalid(400, undefined, 'setup mode takes no line_items, and needs a currency or methods');
     }
+    const usage = ofPayment?.setup_future_usage;
+    if ((isSetup && ofPayment) || ![undefined, 'on_session', 'off_session'].includes(usage)) {
+      throw new Invalid(400, undefined, 'Invalid payment_intent_data');
+    }
     const { currency = null, unit_amount: price } = isSetup ? {} : items[0].price_data;
     const amount = isSetup ? null : price * items[0].quantity;
     if (!isSetup) checkAmount(amount, currency);
@@ -347,6 +360,7 @@ class FakeStripe {
       status: 'open', payment_status: isSetup ? 'no_payment_required' : 'unpaid', customer: null,
       payment_intent: null, expires_at, livemode: this.livemode, customer_email,
     });
+    if (isSetup || usage) this.#savesCard.add(session.id);
     if (creation === 'always') this.#createsCustomer.add(session.id);
     return Object.assign(session, { url: `${this.url}/pay/${session.id}` });
   }
@@ -416,7 +430,9 @@ class FakeStripe {
   }
 
   #reply({ name, params, key }, text, work) {
-    const lacking = [PERMISSIONS[name], params.expand && PERMISSIONS.expand]
+    const readsCard = params.expand?.some((path) => path.endsWith('.payment_method'));
+    const lacking = [PERMISSIONS[name], params.expand && PERMISSIONS.expand,
+      readsCard && PERMISSIONS['paymentMethods.retrieve']]
       .find((permission) => this.lacks.includes(permission));
     if (lacking) {
       return new Refusal(403, undefined, `The provided key 'rk_test_****${this.key.slice(-4)}' does `

@@ -219,6 +219,14 @@ void CardCourier::want_of_buyer(const std::string& key, SaleId id, const std::st
     job.party = sale != nullptr ? payer_of(*sale, party, book().accounts()) : party;
 }
 
+// The job leaves its sale, so that no request about the buyer's bill waits for her card.
+void CardCourier::want_kept_card(const std::string& key, const Checkout& paid) {
+    constexpr std::uint64_t after_all_invoices = UINT64_MAX;
+    Job& job = want(key, after_all_invoices);
+    job.sale = 0;
+    job.party = book().accounts().holder_named(paid.start.party);
+}
+
 void CardCourier::want_card_checks() {
     if (const std::string month = card_month(unix_us()); month != checked_month_) {
         checked_month_ = month;
@@ -248,6 +256,10 @@ void CardCourier::plan() {
         open_pages_ = 0;
         note_served_buyers();
         for (const auto& [key, checkout] : cards().checkouts) {
+            if (checkout.saves_card_of_payment()) {
+                want_kept_card(key, checkout);
+                continue;
+            }
             want_of_buyer(key, checkout.start.sale_id, checkout.start.party,
                           (is_withdrawn(checkout) ? 1U : 0U) + (is_left_alone(checkout) ? 2U : 0U));
             if (checkout.purpose == Checkout::Purpose::charge) continue;
@@ -373,7 +385,14 @@ void CardCourier::finish(const std::string& key, const Stripe::Report& report, W
     if (page != cards().checkouts.end() && page->second.purpose == Checkout::Purpose::charge) {
         return continue_charge(job, report, waiters);
     }
-    if (report.has_failed && (report.calls.empty() || !report.calls.back().is_refusal())) {
+    // Those who have waited for a payment also wait for one attempt to save its card.
+    const bool keeps_card = page != cards().checkouts.end() && page->second.saves_card_of_payment();
+    if (keeps_card && !report.has_failed && !report.calls.empty()) {
+        job.waiters.insert(job.waiters.end(), waiters.begin(), waiters.end());
+        return urge(job);
+    }
+    if (report.has_failed && !keeps_card &&
+        (report.calls.empty() || !report.calls.back().is_refusal())) {
         std::erase_if(waiters, [](const auto& waiter) { return !waiter->then; });
         job.waiters.insert(job.waiters.end(), waiters.begin(), waiters.end());
         job.is_urgent = job.is_urgent || !job.waiters.empty();

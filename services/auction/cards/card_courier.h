@@ -108,6 +108,7 @@ class CardCourier {
     // The job becomes due when the buyer's invoice changes, or one of the two bits of `flags`.
     void want_of_buyer(const std::string& key, SaleId id, const std::string& party,
                        unsigned flags = 0);
+    void want_kept_card(const std::string& key, const Checkout& paid);
     void want_card_checks();
     void urge(Job& job);
     void urge_about(const std::set<std::string>& ids, const std::set<std::string>& payments);

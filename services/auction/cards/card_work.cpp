@@ -140,7 +140,7 @@ CardCourier::Work CardCourier::work_on_charge(const std::string& key, const Chec
         state.customer = word_in(card, "customer");
         state.method = word_in(card, "method");
         if (card.is_null()) state.obstacle = charge_reason::no_card;
-        if (saved->key == charge.card) state.card_session = saved->session;
+        if (saved->key == charge.card) state.card = *saved;
     }
     if (charge.is_found) state.earlier = Stripe::Earlier::unknown;
     return {[charge, state, only_reads = is_left_alone(charge),

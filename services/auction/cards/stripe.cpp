@@ -19,6 +19,8 @@ using nlohmann::json;
 // The allowance for clock differences. A refund that was made at Stripe up to this long before
 // Gavel's own counts as made after it.
 constexpr std::int64_t clock_skew_us = 60'000'000;
+// How long the card of a payment waits for an API key that may read it.
+constexpr std::int64_t keeping_seconds = 86'400;
 
 std::string page_in(const json& session) {
     const json& value = member_of(session, "url");
@@ -45,7 +47,14 @@ std::string session_form(const Checkout& checkout, const SessionMarks& marks) {
         return "mode=setup&customer_creation=always&" + page + '&' + end;
     }
     const std::string reference = reference_of(checkout);
-    return "mode=payment&" + page + '&' +
+    // A card can be charged again only if the payment has attached it to a customer.
+    const std::string keeping =
+        checkout.keep_card
+            ? form_text({{"customer_creation", "always"},
+                         {"payment_intent_data[setup_future_usage]", "off_session"}}) +
+                  '&'
+            : "";
+    return "mode=payment&" + keeping + page + '&' +
            form_text(
                {{"line_items[0][quantity]", "1"},
                 {"line_items[0][price_data][currency]", currency_code_of(checkout)},
@@ -204,8 +213,11 @@ void Stripe::follow(const Checkout& checkout, const SessionMarks& marks, bool is
         }
         return report_.facts.push_back(std::move(fact));
     }
+    if (checkout.saves_card_of_payment()) {
+        return keep_card(std::move(fact), !only_reads_ && age_seconds >= keeping_seconds);
+    }
     const auto read = [&] {
-        return is_saving ? read_saving(checkout.session) : read_session(checkout.session);
+        return is_saving ? read_saving(checkout.session, false) : read_session(checkout.session);
     };
     json session = read();
     const bool must_end = !only_reads_ && (is_outdated || age_seconds >= seconds_open(checkout));

@@ -57,7 +57,7 @@ class Stripe {
         std::string obstacle;  // "": it may be made; else a charge_reason
         Earlier earlier = Earlier::unknown;
         std::int64_t age_seconds = 0;
-        std::string card_session = {};  // SavedCard::session; "": the card was replaced
+        std::optional<SavedCard> card = {};  // nothing if it was replaced
     };
 
     Stripe(const StripeSettings& settings, std::stop_token cancelled)
@@ -115,13 +115,14 @@ class Stripe {
     void add_refund_fact(const CardCase& refund, CardCase::Status status, std::string reason);
 
     // In stripe_saved_cards.cpp.
-    nlohmann::json read_saving(const std::string& id);
+    nlohmann::json read_saving(const std::string& id, bool is_from_payment);
+    void keep_card(CardFact fact, bool ends_if_refused);
     void add_saved_card(const nlohmann::json& session, CardFact fact);
     void create_payment(const Checkout& checkout, const SessionMarks& marks,
                         const ChargeState& state);
     // Enters the reason into the fact of a charge whose creation the last call has refused.
     // Returns false if the job must be repeated.
-    bool explain_refusal(CardFact& fact, const std::string& card_session);
+    bool explain_refusal(CardFact& fact, const std::optional<SavedCard>& card);
     nlohmann::json read_payment(const std::string& id);
     nlohmann::json cancel_payment(const std::string& id);
     void add_result(const Checkout& checkout, const nlohmann::json& payment, CardFact fact);

@@ -57,8 +57,13 @@ void end_by_refusal(CardFact& fact, const StripeCall& call) {
                                                     : call.code;
 }
 
+const json& intent_in(const json& session) {
+    const json& payment = member_of(session, "payment_intent");
+    return payment.is_object() ? payment : member_of(session, "setup_intent");
+}
+
 const json& method_in(const json& session) {
-    return member_of(member_of(session, "setup_intent"), "payment_method");
+    return member_of(intent_in(session), "payment_method");
 }
 
 // The card was removed from its customer, and can never be charged again.
@@ -83,14 +88,23 @@ CardState state_by_date(const std::string& expiry, const std::string& month) {
 
 // ---- Saving and deleting -----------------------------------------------------------------------
 
-json Stripe::read_saving(const std::string& id) {
+json Stripe::read_saving(const std::string& id, bool is_from_payment) {
+    const std::string intent = is_from_payment ? "payment_intent" : "setup_intent";
     return calls_.send(
-        {"setupIntents.retrieve", "GET",
-         "/v1/checkout/sessions/" + id + "?expand%5B0%5D=setup_intent.payment_method", true});
+        {is_from_payment ? "paymentMethods.retrieve" : "setupIntents.retrieve", "GET",
+         "/v1/checkout/sessions/" + id + "?expand%5B0%5D=" + intent + ".payment_method", true});
+}
+
+// `fact` would end the paid session without a card. An outage is always waited out.
+void Stripe::keep_card(CardFact fact, bool ends_if_refused) {
+    const json session = read_saving(fact.id, true);
+    if (word_in(session, "id") == fact.id) return add_saved_card(session, std::move(fact));
+    report_.has_failed = !ends_if_refused || !calls_.last().is_refusal();
+    if (!report_.has_failed) report_.facts.push_back(std::move(fact));
 }
 
 void Stripe::add_saved_card(const json& session, CardFact fact) {
-    const json& setup = member_of(session, "setup_intent");
+    const std::string status = word_in(intent_in(session), "status");
     const json& method = method_in(session);
     const json& card = member_of(method, "card");
     const json saved{{"customer", word_in(session, "customer")},
@@ -98,11 +112,11 @@ void Stripe::add_saved_card(const json& session, CardFact fact) {
                      {"brand", word_in(card, "brand")},
                      {"last4", word_in(card, "last4")},
                      {"expires", expiry_of(card)}};
-    report_.has_failed = word_in(setup, "status") == "processing";
+    report_.has_failed = status == "processing";
     if (report_.has_failed) return;
     fact.kind = CardFact::Kind::saved;
-    if (word_in(setup, "status") != "succeeded" || word_in(session, "customer").empty() ||
-        word_in(method, "id").empty()) {
+    if (status != "succeeded" || word_in(session, "customer").empty() ||
+        word_in(method, "id").empty() || is_detached(method)) {
         fact.status = CardCase::Status::failed;
     } else {
         report_.card = json_text(saved);
@@ -112,7 +126,7 @@ void Stripe::add_saved_card(const json& session, CardFact fact) {
 
 // Nobody can delete a session, so a key that cannot find it belongs to another Stripe account.
 void Stripe::check_card(AccountNumber account, const SavedCard& card, const std::string& month) {
-    const json session = read_saving(card.session);
+    const json session = read_saving(card.session, card.is_from_payment);
     const bool is_unknown = calls_.last().is_missing();
     report_.has_failed = !is_unknown && word_in(session, "id") != card.session;
     if (report_.has_failed) return;
@@ -170,7 +184,7 @@ void Stripe::create_payment(const Checkout& checkout, const SessionMarks& marks,
         fact.kind = CardFact::Kind::opened;
     } else if (calls_.last().status == 500) {
         fact.text = charge_reason::card_refused;  // it is not the guest's fault
-    } else if (!calls_.last().is_refusal() || !explain_refusal(fact, state.card_session)) {
+    } else if (!calls_.last().is_refusal() || !explain_refusal(fact, state.card)) {
         report_.has_failed = true;
         return;
     }
@@ -179,13 +193,13 @@ void Stripe::create_payment(const Checkout& checkout, const SessionMarks& marks,
 
 // The error does not show whether one card was deleted in Stripe's dashboard, or the key has lost
 // all cards. The session in which the card was saved does.
-bool Stripe::explain_refusal(CardFact& fact, const std::string& card_session) {
+bool Stripe::explain_refusal(CardFact& fact, const std::optional<SavedCard>& card) {
     const StripeCall refusal = calls_.last();
     end_by_refusal(fact, refusal);
     const bool may_be_gone = refusal.is_missing() || refusal.cause == StripeCause::object ||
                              refusal.cause == StripeCause::account;
-    if (!may_be_gone || card_session.empty()) return true;
-    const json session = read_saving(card_session);
+    if (!may_be_gone || !card) return true;
+    const json session = read_saving(card->session, card->is_from_payment);
     if (calls_.last().is_missing()) {
         fact.card_state = CardState::unknown;
     } else if (session.is_null()) {

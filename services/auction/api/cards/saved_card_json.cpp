@@ -7,6 +7,7 @@
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_calls.h"
 #include "services/auction/json/account_fields.h"
+#include "services/auction/json/input_fields.h"
 
 namespace gavel::auction {
 namespace {
@@ -27,8 +28,9 @@ void add_own_consents(JSONMembers& members, const AuctionBook& book, AccountNumb
     if (!entries.empty()) members.begin("card_consents") += '[' + entries + ']';
 }
 
-void add_held_order(JSONMembers& members, const AuctionBook& book, AccountNumber number) {
-    const Checkout* const page = book.billing().cards().held_order_of(number, book.accounts());
+void add_held_order(JSONMembers& members, const AuctionBook& book, const CallingAccount& caller) {
+    const Checkout* const page =
+        book.billing().cards().held_order_of(caller.number, book.accounts());
     const Sale* const sale = page == nullptr ? nullptr : book.sales().find(page->start.sale_id);
     if (sale == nullptr) return;
     const Order& order = sale->ledger.order(page->order);
@@ -39,10 +41,23 @@ void add_held_order(JSONMembers& members, const AuctionBook& book, AccountNumber
     held.number("quantity", order.quantity);
     held.units("amount", page->start.balance_units);
     held.time("lapses_at", page->time_us + limits::held_order_seconds * 1'000'000);
-    held.text_or_null("url", page->url);
+    // The desk can sign in as the guest. If she paid on a page that it had opened, her card would
+    // be saved with the desk's consent.
+    const std::optional<KeepCard>& keep = page->keep_card;
+    const bool may_pay = !keep || keep->credential == caller.credential;
+    held.text_or_null("url", may_pay ? page->url : "");
+    if (keep) SaleObject(held.begin("keep_card"), *sale).units("up_to", keep->units);
 }
 
 }  // namespace
+
+std::optional<KeepCard> read_keep_card(const Fields& purchase, const CallingAccount& caller,
+                                       bool pays_now) {
+    const auto keep = purchase.find("keep_card");
+    if (!keep) return std::nullopt;
+    if (!pays_now) throw keep->refusal("keep_card is allowed only with pay_now: true");
+    return KeepCard{Fields(*keep).at("up_to").money().units, caller.credential, caller.is_proved};
+}
 
 void add_saved_card(JSONMembers& members, const char* name, const AccountTable& accounts,
                     AccountNumber account, const nlohmann::json& person) {
@@ -68,7 +83,7 @@ void add_own_card(JSONMembers& members, const AuctionBook& book, const CallingAc
         members.flag("may_consent", card->trusts(caller.credential, caller.is_proved));
         add_own_consents(members, book, caller.number);
     }
-    add_held_order(members, book, caller.number);
+    add_held_order(members, book, caller);
 }
 
 void add_charge(SaleObject& row, const CardCharge& charge) {

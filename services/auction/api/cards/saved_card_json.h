@@ -2,20 +2,27 @@
 
 #include <array>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 
 #include "services/auction/api/authorization.h"
 #include "services/auction/api/invoices/invoice_context.h"
 #include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/book/actions/card_actions.h"
 
 // Saved cards, consents and charges as JSON. `person` is the record of the account.
 namespace gavel::auction {
 
+class Fields;
 class People;
 
 // Indexed by CardCharge::Status.
 inline constexpr std::array charge_statuses = {"pending", "succeeded", "failed", "skipped",
                                                "given_up"};
+
+// The member `keep_card` of a purchase; nothing if it is absent. Throws HTTPError 400.
+std::optional<KeepCard> read_keep_card(const Fields& purchase, const CallingAccount& caller,
+                                       bool pays_now);
 
 // The member `name` with the brand, last digits and expiry; nothing if the account has no card.
 void add_saved_card(JSONMembers& members, const char* name, const AccountTable& accounts,

@@ -108,6 +108,14 @@ struct SaveCard {
     bool operator==(const SaveCard&) const = default;
 };
 
+// The part of a purchase that saves the card of its payment, with a consent for its sale.
+struct KeepCard {
+    std::int64_t units = 0;  // as in ConsentToCharges; 0: the consent has ended since the purchase
+    std::uint64_t credential = 0;
+    bool is_proved = false;  // Credential::is_proved
+    bool operator==(const KeepCard&) const = default;
+};
+
 // The action that removes an account's saved card. It also ends the account's consents.
 struct RemoveCard {
     AccountNumber account = 0;

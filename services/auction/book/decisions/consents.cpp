@@ -4,6 +4,24 @@
 
 // The part of AuctionBook that removes saved cards, and records consents to charges.
 namespace gavel::auction {
+namespace {
+
+// The consent of a purchase takes effect only when its card is saved. It must not undo what the
+// guest has decided since the purchase. Only the session of the purchase can raise it.
+void revise_waiting_consents(CardTable& cards, const ConsentToCharges& later) {
+    for (auto& [key, page] : cards.checkouts) {
+        if (!page.keep_card || page.start.sale_id != later.sale_id ||
+            account_named(page.start.party) != later.account) {
+            continue;
+        }
+        KeepCard& keep = *page.keep_card;
+        if (later.units < keep.units || later.credential == keep.credential) {
+            keep.units = later.units;
+        }
+    }
+}
+
+}  // namespace
 
 Outcome AuctionBook::decide(const RemoveCard& removal, const Command&) {
     accounts_.cards().retire(removal.account);
@@ -45,10 +63,14 @@ Outcome AuctionBook::decide(const ConsentToCharges& consent, const Command& comm
     } else {
         return outcome(OutcomeCode::desk_session);
     }
+    revise_waiting_consents(billing_.cards(), consent);
     return outcome(OutcomeCode::accepted);
 }
 
 void AuctionBook::end_consents(AccountNumber account) {
+    for (auto& [key, page] : billing_.cards().checkouts) {
+        if (page.keep_card && account_named(page.start.party) == account) page.keep_card->units = 0;
+    }
     for (const auto& [id, sale] : sales_.all()) {
         if (sale.card_consents.contains(account)) {
             sales_.find_mutable(id)->card_consents.erase(account);

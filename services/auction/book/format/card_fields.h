@@ -87,6 +87,12 @@ void fields(Is<SaveCard> auto& save, auto& codec) {
     codec.numbered(field<1, 25>(save.is_live));
 }
 
+void fields(Is<KeepCard> auto& keep, auto& codec) {
+    codec(keep.units, keep.credential);
+    codec.numbered(field<1, 33>(keep.is_proved));
+    require_units(keep.units, 0, codec);
+}
+
 void fields(Is<RemoveCard> auto& removal, auto& codec) {
     codec(removal.account);
 }

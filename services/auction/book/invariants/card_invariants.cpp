@@ -33,6 +33,7 @@ void check_checkouts(const CardTable& cards, const Sale& sale) {
         if (checkout.start.sale_id != sale.id) continue;
         assert(!sale.details.is_rehearsal && checkout.start.balance_units > 0);
         if (checkout.purpose == Checkout::Purpose::charge) continue;
+        if (checkout.saves_card_of_payment()) continue;
         assert(checkout.is_found || checkout.session.empty() == checkout.url.empty());
         if (checkout.purpose == Checkout::Purpose::order) {
             assert(sale.ledger.order(checkout.order).is_held != checkout.is_stopped);

@@ -34,7 +34,8 @@ void fields(Is<Checkout> auto& checkout, auto& codec) {
                    field<8, 25>(checkout.credential),   //
                    field<9, 25>(checkout.card),         //
                    field<10, 25>(checkout.is_stopped),  //
-                   field<11, 29>(checkout.marks));
+                   field<11, 29>(checkout.marks),       //
+                   field<12, 33>(checkout.keep_card));
     codec.require(checkout.purpose <= Checkout::Purpose::charge &&
                       (checkout.purpose == Checkout::Purpose::order) == (checkout.order != 0),
                   "a card page has an unknown purpose, or lacks its order");
@@ -97,7 +98,8 @@ void fields(Is<SavedCard> auto& card, auto& codec) {
     codec.numbered(field<1, 25>(card.is_live),          //
                    field<2, 25>(card.has_new_sign_in),  //
                    field<3, 28>(card.state),            //
-                   field<4, 28>(card.state_since_us));
+                   field<4, 28>(card.state_since_us),   //
+                   field<5, 33>(card.is_from_payment));
     codec.require(card.state <= CardState::blocked, "a card has an unknown state");
 }
 

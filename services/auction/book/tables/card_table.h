@@ -27,7 +27,7 @@ struct Checkout {
     enum class Purpose : std::uint8_t {
         bill,
         order,
-        saving,  // it has no sale and no amount
+        saving,  // it has a sale and an amount only if saves_card_of_payment()
         charge,  // it has no page; `session` is the id of the payment
     };
 
@@ -47,7 +47,10 @@ struct Checkout {
     std::string card = {};                // of a charge: SavedCard::key
     bool is_stopped = false;              // its order was released, or its charge must not be made
     std::optional<BillMarks> marks = {};  // none before format 29, or if it saves a card
+    std::optional<KeepCard> keep_card = {};
 
+    // The page was paid and its money is recorded. Only its card remains to be saved.
+    bool saves_card_of_payment() const { return purpose == Purpose::saving && keep_card; }
     bool is_offered() const { return !is_found && !is_unknown && !is_stopped; }
     bool is_page_of_bill(SaleId sale, const std::string& party) const {
         return purpose == Purpose::bill && start.sale_id == sale && start.party == party;

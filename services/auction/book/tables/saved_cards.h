@@ -23,6 +23,7 @@ struct SavedCard {
     bool has_new_sign_in = false;
     CardState state = CardState::usable;
     std::int64_t state_since_us = 0;  // Unix time; 0: it has always been usable
+    bool is_from_payment = false;     // `session` has paid for a purchase
 
     // The desk can sign in as any guest, so not every session of the account may give consent.
     bool trusts(std::uint64_t other_credential, bool is_proved) const {

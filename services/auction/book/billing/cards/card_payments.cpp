@@ -141,7 +141,9 @@ void end_checkout(Sale* named, const CardFact& fact, const BillingContext& conte
     const bool is_found = context.records_found_money() && fact.kind == CardFact::Kind::paid &&
                           (is_paid || sale == nullptr) && !cards.has_seen(fact.payment);
     BillingContext of_payment = context;
-    if (checkout.purpose == Checkout::Purpose::saving) return end_saving(checkout, fact, context);
+    if (checkout.purpose == Checkout::Purpose::saving) {
+        return end_saving(sale, checkout, fact, context);
+    }
     if (checkout.purpose == Checkout::Purpose::order && sale != nullptr) {
         // The search may have found the same page, and has then brought back its order.
         const bool is_back = checkout.marks && cards.found_with(fact.payment) != nullptr;
@@ -153,6 +155,7 @@ void end_checkout(Sale* named, const CardFact& fact, const BillingContext& conte
     if (is_paid && checkout.purpose == Checkout::Purpose::charge) {
         invoice_charge(*sale, checkout, context);
     }
+    if (checkout.keep_card) begin_keeping(checkout, fact, context);
     if (!is_found) return;
     note_found_payment(named, checkout, fact, time_of(fact, checkout.time_us, context), context);
 }

@@ -1,6 +1,15 @@
 #include "services/auction/book/billing/cards/saving.h"
 
 namespace gavel::auction {
+namespace {
+
+// The provider has stored a card that no account gets, so the courier must delete it there.
+void discard_card(const Checkout& page, const CardFact& fact, const BillingContext& context) {
+    const AccountNumber holder = context.accounts.holder_of(account_named(page.start.party));
+    context.accounts.cards().retired[fact.key] = {holder, fact.id, page.start.is_live};
+}
+
+}  // namespace
 
 bool can_have_card(const AccountTable& accounts, AccountNumber number) {
     const Account* const account = accounts.find(number);
@@ -33,16 +42,44 @@ Outcome decide(const SaveCard& save, const BillingContext& context) {
     return {.code = OutcomeCode::accepted};
 }
 
-void end_saving(const Checkout& checkout, const CardFact& fact, const BillingContext& context) {
-    if (fact.kind != CardFact::Kind::saved) return;
+std::optional<OutcomeCode> refusal_to_keep(const Sale& sale, const KeepCard& keep) {
+    if (!sale.details.currency.can_express({keep.units})) return OutcomeCode::too_fine;
+    return std::nullopt;
+}
+
+void begin_keeping(const Checkout& page, const CardFact& fact, const BillingContext& context) {
+    if (fact.kind == CardFact::Kind::mismatch) discard_card(page, fact, context);
+    if (fact.kind != CardFact::Kind::paid) return;
+    context.cards().checkouts[fact.key] = {.start = page.start,
+                                           .currency = page.currency,
+                                           .title = "",
+                                           .time_us = page.time_us,
+                                           .session = page.session,
+                                           .index = page.index,
+                                           .purpose = Checkout::Purpose::saving,
+                                           .credential = page.keep_card->credential,
+                                           .keep_card = page.keep_card};
+}
+
+void end_saving(Sale* sale, const Checkout& checkout, const CardFact& fact,
+                const BillingContext& context) {
+    const std::optional<KeepCard>& keep = checkout.keep_card;
+    const bool is_saved = fact.kind == CardFact::Kind::saved;
+    if (!is_saved && !keep) return;  // an abandoned page leaves nothing at the provider
     const AccountNumber holder = context.accounts.holder_of(account_named(checkout.start.party));
-    SavedCards& cards = context.accounts.cards();
-    if (fact.status == CardCase::Status::failed || !can_have_card(context.accounts, holder)) {
-        cards.retired[fact.key] = {holder, fact.id, checkout.start.is_live};
-        return;
+    if (!is_saved || fact.status == CardCase::Status::failed ||
+        !can_have_card(context.accounts, holder)) {
+        return discard_card(checkout, fact, context);
     }
-    cards.keep(holder, {fact.key, fact.id, checkout.start.is_live, checkout.credential});
+    context.accounts.cards().keep(holder, {.key = fact.key,
+                                           .session = fact.id,
+                                           .is_live = checkout.start.is_live,
+                                           .credential = checkout.credential,
+                                           .is_from_payment = keep.has_value()});
     note_card_state(checkout.start.party, fact.key, fact, context);
+    if (!keep || keep->units == 0 || sale == nullptr) return;
+    sale->card_consents[holder] = {keep->units, keep->is_proved ? 0 : keep->credential,
+                                   checkout.time_us};
 }
 
 bool note_card_state(const std::string& party, const std::string& key, const CardFact& fact,
