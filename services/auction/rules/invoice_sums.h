@@ -1,8 +1,10 @@
 #pragma once
 
 #include <algorithm>
+#include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -57,13 +59,23 @@ constexpr bool is_of_lot(LineKind kind) {
     return kind <= LineKind::premium || kind == LineKind::commission;
 }
 
+// One person's admission by an order of tickets.
+struct SeatId {
+    std::uint32_t order = 0;
+    std::uint32_t number = 0;  // from 1 in its order
+
+    std::string text() const { return std::to_string(order) + '-' + std::to_string(number); }
+    std::strong_ordering operator<=>(const SeatId&) const = default;
+};
+
 // The line of an invoice that a discount or a refund reduces.
 struct ReducedLine {
     enum class Of : std::uint8_t { whole_bill, free_line, hammer, premium };
 
     Of of = Of::whole_bill;
-    std::uint64_t id = 0;       // as in InvoiceLine
-    std::int64_t quantity = 0;  // of an order's units, which return to the stock
+    std::uint64_t id = 0;         // as in InvoiceLine
+    std::int64_t quantity = 0;    // of an order's units, which return to the stock
+    std::set<SeatId> seats = {};  // of those units; if a command has none, the book chooses them
 
     bool names_line() const { return of != Of::whole_bill; }
     bool operator==(const ReducedLine&) const = default;

@@ -53,8 +53,19 @@ void fields(Is<TaxSum> auto& sum, auto& codec) {
     wide_field(sum.tax, codec);
 }
 
+void fields(Is<SeatId> auto& id, auto& codec) {
+    codec(id.order, id.number);
+}
+
+void fields(Is<SeatMarks> auto& marks, auto& codec) {
+    codec.numbered(field<1, 33>(marks.is_named),     //
+                   field<2, 33>(marks.has_arrived),  //
+                   field<3, 33>(marks.account));
+}
+
 void fields(Is<ReducedLine> auto& reduced, auto& codec) {
     codec(reduced.of, reduced.id, reduced.quantity);
+    codec.numbered(field<1, 33>(reduced.seats));
     codec.require(reduced.of <= ReducedLine::Of::premium && reduced.quantity >= 0 &&
                       reduced.quantity <= limits::max_item_units,
                   "a discount names an unknown kind of line, or too many units");
@@ -211,7 +222,8 @@ void fields(Is<Ledger> auto& ledger, Codec& codec) {
                    field<3, 21>(ledger.last_rehearsal_statement),  //
                    field<4, 21>(ledger.orders),                    //
                    field<5, 22>(ledger.last_rehearsal_receipt),    //
-                   field<6, 22>(ledger.issues_receipts));
+                   field<6, 22>(ledger.issues_receipts),           //
+                   field<7, 33>(ledger.seats));
     if constexpr (Codec::reads) {
         for (const auto& [id, party] : ledger.parties) {
             for (const auto* const lots : {&party.bought, &party.consigned}) {

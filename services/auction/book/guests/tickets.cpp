@@ -1,5 +1,7 @@
 #include "services/auction/book/guests/tickets.h"
 
+#include "services/auction/book/sums/allocation.h"
+#include "services/auction/book/sums/positions.h"
 #include "services/auction/book/tables/account_table.h"
 
 namespace gavel::auction {
@@ -19,6 +21,18 @@ void admit_buyers_of(Sale& sale, const AccountTable& accounts, ItemId ticket) {
             admit_buyer(sale, accounts, order.bidder);
         }
     }
+}
+
+bool is_order_paid(const Sale& sale, const Party& buyer, OrderId id) {
+    const Allocation allocation = allocation_of(sale, buyer);
+    // Discounts on the whole bill leave lines open that nobody has to pay. They cover the oldest.
+    Units forgiven = -balance_of(sale, buyer);
+    for (const Allocation::Line& line : allocation.lines) forgiven += line.open;
+    for (const Allocation::Line& line : allocation.lines) {
+        forgiven -= line.open;
+        if (line.order == id) return line.is_paid() || forgiven + line.tolerance >= 0;
+    }
+    return false;
 }
 
 std::int64_t tickets_of(const Sale& sale, const AccountTable& accounts, AccountNumber holder) {

@@ -249,6 +249,15 @@ struct Party {
     bool operator==(const Party&) const = default;
 };
 
+// What has been entered for a seat. Its name and answer are in the buyer's erasable record, and the
+// rest follows from its order (guests/seating.h).
+struct SeatMarks {
+    bool is_named = false;
+    bool has_arrived = false;
+    AccountNumber account = 0;  // the companion's own; it may have been merged or deleted since
+    bool operator==(const SeatMarks&) const = default;
+};
+
 // The facts from which the invoices and statements of a sale follow (positions.h). All of it is
 // private: no event or journal has any of it. Part of the book.
 struct Ledger {
@@ -264,7 +273,8 @@ struct Ledger {
     std::set<std::pair<std::string, std::string>> spellings = {};
     std::vector<Order> orders = {};
     std::uint64_t last_rehearsal_receipt = 0;
-    bool issues_receipts = false;  // begin_receipts() has seen it
+    bool issues_receipts = false;            // begin_receipts() has seen it
+    std::map<SeatId, SeatMarks> seats = {};  // only those with a mark
 
     const Order& order(OrderId id) const { return orders.at(id - 1); }
     // The name of the party that differs from this one only in case; without one, this name.

@@ -1,0 +1,149 @@
+#include "services/auction/book/guests/seating.h"
+
+#include <algorithm>
+#include <set>
+
+#include "services/auction/book/guests/returned_seats.h"
+#include "services/auction/book/guests/tickets.h"
+#include "services/auction/book/sums/purchases.h"
+#include "services/auction/book/tables/account_table.h"
+
+namespace gavel::auction {
+namespace {
+
+// False for a held order, also after it has lapsed. REQUIRES: the order is on no invoice
+bool was_on_invoice(const Ledger& ledger, OrderId id, const AccountTable& accounts) {
+    const Order& order = ledger.order(id);
+    if (!order.is_void || order.bidder.empty()) return false;
+    if (!order.is_prepaid) return true;
+    const auto has_paid = [&](AccountNumber number) {
+        const auto& payments = ledger.party({number}).payments;
+        return std::ranges::count(payments, purchase_of(ledger, id), &Payment::order) != 0;
+    };
+    return std::ranges::any_of(accounts.numbers_of(account_named(order.bidder)), has_paid);
+}
+
+// 0 if the account was deleted, or merged with the buyer's.
+AccountNumber present_companion(AccountNumber marked, const PartyId& buyer,
+                                const AccountTable& accounts) {
+    if (marked == 0) return 0;
+    const AccountNumber holder = accounts.holder_of(marked);
+    const bool is_deleted = accounts.find(holder)->state == AccountState::deleted;
+    return is_deleted || holder == buyer.account ? 0 : holder;
+}
+
+}  // namespace
+
+const char* to_string(SeatState state) {
+    if (state == SeatState::returned) return "returned";
+    return state == SeatState::paid ? "paid" : "unpaid";
+}
+
+Seating::Seating(const Sale& with_ledger, const GuestList& guests, const AccountTable& accounts)
+    : sale_(with_ledger), guests_(guests) {
+    const Ledger& ledger = sale_.ledger;
+    std::vector<const Party*> invoices(ledger.orders.size() + 1);  // by the id of an order
+    for (const auto& [id, party] : ledger.parties) {
+        for (const InvoiceLine& line : party.free_lines) invoices.at(line.order) = &party;
+    }
+    for (OrderId id = 1; id <= ledger.orders.size(); ++id) {
+        if (seat_count(sale_, id) == 0) continue;
+        if (invoices[id] != nullptr || was_on_invoice(ledger, id, accounts)) {
+            add_order(id, invoices[id], accounts);
+        }
+    }
+    for (Seat& seat : seats_) {
+        SeatList& bought = by_buyer_[seat.buyer];
+        seat.is_own = !seat.is_returned && seat.account == 0 &&
+                      std::ranges::all_of(bought, &Seat::is_returned);
+        bought.push_back(&seat);
+        if (seat.account != 0) by_companion_[seat.account].push_back(&seat);
+    }
+    follow_guest_list();
+}
+
+void Seating::add_order(OrderId id, const Party* invoice, const AccountTable& accounts) {
+    const Ledger& ledger = sale_.ledger;
+    PartyId buyer = PartyId::of(ledger.order(id).bidder);
+    buyer.account = accounts.holder_of(buyer.account);
+    std::set<SeatId> returned;
+    if (invoice != nullptr) returned = returned_seats(sale_, *invoice, id);
+    for (std::uint32_t number = 1, last = seat_count(sale_, id); number <= last; ++number) {
+        Seat& seat = seats_.emplace_back(Seat{{id, number}, buyer, invoice});
+        seat.is_returned = invoice == nullptr || returned.contains(seat.id);
+        const auto marks = ledger.seats.find(seat.id);
+        if (marks == ledger.seats.end()) continue;
+        seat.account = present_companion(marks->second.account, buyer, accounts);
+        seat.is_named = marks->second.is_named;
+        seat.has_arrived = marks->second.has_arrived;
+    }
+}
+
+void Seating::follow_guest_list() {
+    std::set<AccountNumber> with_marks;
+    for (const Seat& seat : seats_) {
+        // If the desk replaces a voided ticket of a guest who is inside, she stays arrived.
+        if (seat.has_arrived && seat.invoice != nullptr) with_marks.insert(seat.guest());
+    }
+    for (Seat& seat : seats_) {
+        if (seat.is_returned) {
+            seat.has_arrived = false;
+        } else if (!seat.has_arrived && !with_marks.contains(seat.guest())) {
+            const Guest* const guest = guests_.find(seat.guest());
+            seat.has_arrived = guest != nullptr && guest->is_checked_in;
+        }
+    }
+}
+
+const SeatList& Seating::bought_by(const PartyId& buyer) const {
+    static const SeatList none;
+    const auto found = by_buyer_.find(buyer);
+    return found == by_buyer_.end() ? none : found->second;
+}
+
+SeatList Seating::used_by(AccountNumber guest) const {
+    SeatList used = bought_by({guest});
+    if (const auto given = by_companion_.find(guest); given != by_companion_.end()) {
+        used.insert(used.end(), given->second.begin(), given->second.end());
+        std::ranges::sort(used, {}, &Seat::id);
+    }
+    std::erase_if(used,
+                  [guest](const Seat* one) { return one->is_returned || one->guest() != guest; });
+    return used;
+}
+
+const Seat* Seating::seat_of_companion(AccountNumber account) const {
+    const auto given = by_companion_.find(account);
+    if (given == by_companion_.end()) return nullptr;
+    const auto standing = std::ranges::find(given->second, false, &Seat::is_returned);
+    return standing == given->second.end() ? nullptr : *standing;
+}
+
+const Seat* Seating::find(SeatId id) const {
+    const auto found = std::ranges::lower_bound(seats_, id, {}, &Seat::id);
+    return found != seats_.end() && found->id == id ? &*found : nullptr;
+}
+
+SeatState Seating::state_of(const Seat& seat) const {
+    if (seat.is_returned) return SeatState::returned;
+    const auto [known, is_new] = is_paid_.try_emplace(seat.id.order);
+    if (is_new) known->second = is_order_paid(sale_, *seat.invoice, seat.id.order);
+    return known->second ? SeatState::paid : SeatState::unpaid;
+}
+
+HeadCount Seating::head_count() const {
+    HeadCount count;
+    for (const Seat& seat : seats_) {
+        if (!seat.is_returned) ++count.expected;
+        if (seat.has_arrived) ++count.arrived;
+    }
+    for (const auto& [number, guest] : guests_.entries()) {
+        const bool had_seat = by_buyer_.contains({number}) || by_companion_.contains(number);
+        if (had_seat && (!guest.is_checked_in || !used_by(number).empty())) continue;
+        ++count.expected;
+        if (guest.is_checked_in) ++count.arrived;
+    }
+    return count;
+}
+
+}  // namespace gavel::auction
