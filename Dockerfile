@@ -15,7 +15,7 @@ RUN apt-get update \
         ca-certificates libarchive13 libcctz2 libicu72 restic tzdata \
         libcpp-httplib0.11 libcurl4 libdeflate0 libpq5 libprometheus-cpp-core1.0 \
         libspdlog1.10 libqrencode4 libsqlite3-0 libssl3 libutf8proc2 libzstd1 zlib1g \
-        libturbojpeg0 libwebp7 \
+        libical3 libpng16-16 libturbojpeg0 libwebp7 \
     && apt-get clean && rm -rf /var/lib/apt/lists/* \
     && useradd --system --uid 10001 --home-dir /data --shell /usr/sbin/nologin gavel \
     && install --directory --owner gavel --group gavel --mode 700 /data /secrets /backups \

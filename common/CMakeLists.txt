@@ -1,5 +1,7 @@
 gavel_library(gavel_base FULL FOLDER base LINKS OpenSSL::Crypto nlohmann_json::nlohmann_json)
 gavel_library(gavel_zones LIGHT FOLDER zones LINKS ${CCTZ_LIBRARY})
+gavel_library(gavel_formats LIGHT FOLDER formats
+  LINKS gavel_base PkgConfig::qrencode ${ICAL_LIBRARY} ${PNG_LIBRARY})
 gavel_library(gavel_runtime NORMAL FOLDER runtime LINKS gavel_base)
 gavel_library(gavel_log NORMAL FOLDER log LINKS gavel_runtime)
 gavel_library(gavel_logging LIGHT FOLDER logging LINKS gavel_base spdlog::spdlog)

@@ -14,7 +14,7 @@ build_packages=("${compiler_packages[@]}" ccache:ccache cmake:cmake ninja:ninja-
     libcpp-httplib-dev nlohmann-json3-dev libspdlog-dev libsqlite3-dev libssl-dev libqrencode-dev
     libcctz-dev tzdata libcurl4-openssl-dev libdeflate-dev libpq-dev libutf8proc-dev libzstd-dev zlib1g-dev
     libicu-dev libarchive-dev esbuild cmark-gfm prometheus-cpp-dev libgoogle-perftools-dev
-    libwebp-dev libturbojpeg0-dev ca-certificates python3:python3)
+    libwebp-dev libturbojpeg0-dev libical-dev libpng-dev ca-certificates python3:python3)
 # Gavel builds without these, so it is no error if apt does not have them.
 optional_packages=(libgoogle-perftools-dev)
 run_packages=(restic:restic)  # for the off-site copy; Gavel runs without it until one is set up
@@ -22,7 +22,7 @@ packaging_packages=(git:git dh:debhelper help2man:help2man)
 test_packages=("${build_packages[@]}" "${packaging_packages[@]}" doctest-dev
     restic  # the package under test depends on Debian's
     ip:iproute2 mount:mount jq:jq python3-jsonschema python3-aiosmtpd curl:curl
-    systemctl:systemd libfaketime openssl:openssl)
+    systemctl:systemd libfaketime openssl:openssl python3-icalendar zbarimg:zbar-tools)
 browser_packages=(node:nodejs npm:npm chromium-headless-shell:chromium-headless-shell)
 clang_packages=("clang-$clang_version" "libclang-rt-$clang_version-dev")
 # Reverse proxies, databases and Prometheus for the tests, and what run_benchmarks compares Gavel

@@ -15,7 +15,8 @@ block()
 endblock()
 gavel_library(gavel_api NORMAL FOLDER contract/api LINKS gavel_http_client gavel_api_document)
 gavel_library(gavel_contract FULL FOLDER contract
-  LINKS gavel_api gavel_http_client gavel_storage gavel_texts gavel_mail_texts PkgConfig::utf8proc)
+  LINKS gavel_api gavel_http_client gavel_storage gavel_texts gavel_mail_texts PkgConfig::utf8proc
+        gavel_formats)
 
 gavel_library(gavel_auction_rules NORMAL FOLDER auction/rules auction/rules/live LINKS gavel_base)
 block()
@@ -37,6 +38,7 @@ gavel_library(gavel_auction_attachments LIGHT FOLDER auction/attachments LINKS g
 gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards auction/cards/restore
   LINKS gavel_auction_attachments gavel_web)
 gavel_library(gavel_auction NORMAL FOLDER auction/api auction/api/invoices auction/api/resources
+  auction/api/mails
   auction/api/guests auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
 
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/release_0_2
@@ -54,8 +56,7 @@ list(TRANSFORM listed_services PREPEND gavel_)
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway docs/*)
 gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/accounts gateway/stream
   gateway/health
-  LINKS gavel_contract gavel_documentation PkgConfig::qrencode PkgConfig::webp
-        PkgConfig::turbojpeg)
+  LINKS gavel_contract gavel_documentation PkgConfig::webp PkgConfig::turbojpeg)
 
 # Only these four libraries put folders together.
 gavel_library(gavel_backup LIGHT FOLDER backup backup/origin backup/release_0_1

@@ -68,6 +68,7 @@ LIBRARY_HOMES = (
     (re.compile(r"curl/.*"), ("common/mail/", "common/web/")),
     (re.compile(r"httplib\.h"), ("common/web/", "tests/http/", "evaluation/bare_http_server.cpp")),
     (re.compile(r"spdlog/.*"), ("common/logging/",)),
+    (re.compile(r"libical/.*|png\.h|qrencode\.h"), ("common/formats/",)),
     (re.compile(r"libpq-fe\.h"), ("common/postgres/",)),
     (re.compile(r"openssl/.*"), ("common/base/crypto.cpp", "common/base/seal.cpp", "common/web/",
                                  "common/base/signature.cpp", "common/http/tls/", "tests/",

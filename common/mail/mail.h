@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/http/headers.h"
 #include "common/mail/access_token.h"
@@ -30,12 +31,14 @@ struct MailServer {
     static MailServer parse(const std::string& text, const std::string& own_host = "");
 };
 
-// A picture inside a mail, so that showing it needs no request.
-struct MailPicture {
-    static constexpr const char* content_id = "logo@gavel.invalid";  // for cid: URLs, RFC 2392
-
+// A file inside a mail.
+struct MailFile {
     std::string type;  // like image/jpeg
     std::string bytes;
+    std::string name;  // in ASCII, without blanks or quotes; unique in its mail
+
+    // For cid: URLs, RFC 2392.
+    std::string content_id() const { return name + "@gavel.invalid"; }
 };
 
 struct Mail {
@@ -48,7 +51,8 @@ struct Mail {
     // Unix time until which somebody waits for it, and after which it is useless; 0: nobody does.
     std::int64_t awaited_until_us = 0;
     std::string html = {};  // the same content as `text`; "": there is only the text
-    std::shared_ptr<const MailPicture> picture = nullptr;  // that `html` shows
+    std::vector<std::shared_ptr<const MailFile>> pictures = {};  // that `html` shows
+    std::optional<MailFile> attachment = {};
 };
 
 enum class MailResult : std::uint8_t {

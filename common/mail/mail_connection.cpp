@@ -56,8 +56,8 @@ Lines headers_of(const MailServer& server, const Mail& mail, std::int64_t unix_s
     lines.add("Date: " + utc_text(unix_seconds, "%a, %d %b %Y %H:%M:%S +0000"));
     lines.add("Message-ID: <" + mail.id + server.from.substr(server.from.find('@')) + ">");
     lines.add("Auto-Submitted: auto-generated");  // RFC 3834: no automatic replies
-    // libcurl adds the boundary.
-    if (!mail.html.empty()) lines.add("Content-Type: multipart/alternative");
+    // libcurl adds the boundary. Its default type is multipart/mixed.
+    if (!mail.html.empty() && !mail.attachment) lines.add("Content-Type: multipart/alternative");
     for (const auto& [name, value] : mail.headers) {
         lines.add(std::string(name).append(": ").append(value));
     }
@@ -82,22 +82,46 @@ void add_text(curl_mime* whole, std::string_view content, const char* type) {
     curl_mime_encoder(part, "quoted-printable");
 }
 
-// If the mail includes a picture, the HTML and the picture form a multipart/related (RFC 2387).
+curl_mimepart* add_file(curl_mime* whole, const MailFile& file) {
+    curl_mimepart* const part = curl_mime_addpart(whole);
+    curl_mime_data(part, file.bytes.data(), file.bytes.size());
+    curl_mime_type(part, file.type.c_str());
+    curl_mime_encoder(part, "base64");
+    return part;
+}
+
+// Adds a part that consists of further parts, and returns their container, which `whole` owns.
+curl_mime* add_multipart(CURL* curl, curl_mime* whole, const char* type) {
+    curl_mimepart* const part = curl_mime_addpart(whole);
+    curl_mime* const inner = curl_mime_init(curl);
+    curl_mime_type(part, type);
+    if (curl_mime_subparts(part, inner) == CURLE_OK) return inner;
+    curl_mime_free(inner);
+    throw std::bad_alloc();
+}
+
+// If the mail includes pictures, they and the HTML form a multipart/related (RFC 2387).
 void add_html(CURL* curl, curl_mime* whole, const Mail& mail) {
     constexpr const char* type = "text/html; charset=utf-8";
-    if (mail.picture == nullptr) return add_text(whole, mail.html, type);
-    curl_mimepart* const both = curl_mime_addpart(whole);
-    curl_mime* const related = curl_mime_init(curl);
+    if (mail.pictures.empty()) return add_text(whole, mail.html, type);
+    curl_mime* const related = add_multipart(curl, whole, R"(multipart/related; type="text/html")");
     add_text(related, mail.html, type);
-    curl_mimepart* const picture = curl_mime_addpart(related);
-    curl_mime_data(picture, mail.picture->bytes.data(), mail.picture->bytes.size());
-    curl_mime_type(picture, mail.picture->type.c_str());
-    curl_mime_encoder(picture, "base64");
-    const std::string id = std::string("Content-ID: <") + MailPicture::content_id + '>';
-    curl_slist* const headers = curl_slist_append(nullptr, "Content-Disposition: inline");
-    curl_mime_headers(picture, curl_slist_append(headers, id.c_str()), 1);
-    if (curl_mime_subparts(both, related) != CURLE_OK) curl_mime_free(related);
-    curl_mime_type(both, R"(multipart/related; type="text/html")");
+    for (const auto& picture : mail.pictures) {
+        const std::string id = "Content-ID: <" + picture->content_id() + '>';
+        curl_slist* const headers = curl_slist_append(nullptr, "Content-Disposition: inline");
+        curl_mime_headers(add_file(related, *picture), curl_slist_append(headers, id.c_str()), 1);
+    }
+}
+
+// An attachment is not an alternative to the text, so the text and the HTML then move one level
+// down, into the first part of a multipart/mixed.
+void add_content(CURL* curl, curl_mime* whole, const Mail& mail) {
+    curl_mime* const words =
+        mail.attachment ? add_multipart(curl, whole, "multipart/alternative") : whole;
+    add_text(words, mail.text, "text/plain; charset=utf-8");
+    if (!mail.html.empty()) add_html(curl, words, mail);
+    if (!mail.attachment) return;
+    curl_mime_filename(add_file(whole, *mail.attachment), mail.attachment->name.c_str());
 }
 
 int stop_if_cancelled(void* cancelled, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
@@ -295,8 +319,7 @@ MailConnection::Dialogue MailConnection::transfer(const Mail& mail, std::int64_t
     recipients.add("<" + mail.to + ">");
     const std::unique_ptr<curl_mime, decltype(&curl_mime_free)> body(curl_mime_init(curl),
                                                                      &curl_mime_free);
-    add_text(body.get(), mail.text, "text/plain; charset=utf-8");
-    if (!mail.html.empty()) add_html(curl, body.get(), mail);
+    add_content(curl, body.get(), mail);
 
     curl_easy_setopt(curl, CURLOPT_URL, server.url.c_str());
     curl_easy_setopt(curl, CURLOPT_USE_SSL, server.needs_tls ? CURLUSESSL_ALL : CURLUSESSL_TRY);

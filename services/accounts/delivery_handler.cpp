@@ -10,6 +10,7 @@
 #include "common/http/invalid_field.h"
 #include "common/http/json_request.h"
 #include "common/http/url.h"
+#include "services/accounts/event_mails.h"
 #include "services/accounts/route_needs.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -65,7 +66,8 @@ MailedLot::Standing standing_in(const json& auction, const Holder& bidder) {
     return Standing::leads;
 }
 
-// A person can turn off news about lots and sales, but not mails about what she owes or has paid.
+// A person can turn off news about lots and sales, but not mails about her tickets, or about what
+// she owes or has paid.
 bool can_be_turned_off(Notice::Kind kind) {
     using Kind = Notice::Kind;
     switch (kind) {
@@ -77,6 +79,7 @@ bool can_be_turned_off(Notice::Kind kind) {
         case Kind::prolonged:
         case Kind::offered:
         case Kind::corrected:
+        case Kind::guest_announcement:
         case Kind::invitation: break;
         case Kind::unpaid:
         case Kind::invoice_issued:
@@ -91,6 +94,9 @@ bool can_be_turned_off(Notice::Kind kind) {
         case Kind::dispute_won:
         case Kind::dispute_lost:
         case Kind::parcel_sent:
+        case Kind::purchase_placed:
+        case Kind::tickets_refunded:
+        case Kind::ticket_announcement:
         case Kind::charge_succeeded:
         case Kind::charge_failed: return false;
     }
@@ -146,9 +152,26 @@ struct DeliveryHandler::Draft {
     LotsBySale lots_in_sales = {};      // lots whose sale is not read yet
     LotsBySale won_in_sales = {};       // lots whose cost is not read yet
     std::vector<MailedLot> debts = {};  // debts that belong to no lot
-    Money card_amount = {};
+    Money sum = {};                     // of a payment or refund
+    json event = nullptr;               // the sale, if the paper has the facts for event_mail()
 
     std::string address() const { return address_for(kind, holder); }
+
+    Mail mail(const Letterhead& head, const std::vector<MailedLot>& all_lots,
+              const std::string& secret, std::int64_t unix_us) const {
+        const std::string key = can_be_turned_off(kind) ? holder.text("key") : "";
+        if (!event.is_null()) {
+            return event_mail(head, {kind, sum, event, papers.front(), holder.account,
+                                     holder.text("name"), secret, key, unix_us});
+        }
+        if (Notice::is_about_card(kind)) return card_mail(head, kind, papers.front(), secret);
+        if (!all_lots.empty()) return lots_mail(head, kind, all_lots, secret, key);
+        const auto papers_mail = kind == Notice::Kind::gift_receipt  ? &gift_receipts_mail
+                                 : kind == Notice::Kind::invitation  ? &invitation_mail
+                                 : kind == Notice::Kind::parcel_sent ? &parcel_mail
+                                                                     : &invoices_mail;
+        return papers_mail(head, papers, secret, key);
+    }
 
     // Adds the lot, unless the notice is outdated.
     void add(std::uint64_t auction_id, const json& auction) {
@@ -265,7 +288,7 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
             if (notice.is_about_invoice()) {
                 draft->sales.insert(notice.sale_id);
                 draft->numbers.insert(notice.number);
-                draft->card_amount = {stored.value("amount_units", std::int64_t{0})};
+                draft->sum = {stored.value("amount_units", std::int64_t{0})};
             } else {
                 draft->amounts[notice.auction_id] = {stored.at("amount_units")};
             }
@@ -290,6 +313,7 @@ void DeliveryHandler::deliver(const JSONRequest& request, const Responder& respo
             if (draft->is_push ? !PushHandler::has_browsers(holder) : draft->address().empty()) {
                 return draft->respond(delivery_answer("skipped", "the account gets no mails"));
             }
+            if (Notice::is_about_event(draft->kind)) return read_event(draft);
             if (Notice::is_about_card(draft->kind)) return read_card_payment(draft);
             if (draft->kind == Notice::Kind::unpaid) return read_debts(draft, "");
             if (draft->kind == Notice::Kind::invoice_issued) return read_invoices(draft);
@@ -403,31 +427,39 @@ void DeliveryHandler::read_card_payment(const std::shared_ptr<Draft>& draft) {
         const json& invoice = answer.at("invoice");
         if (draft->kind != Notice::Kind::charge_failed || invoice.at("balance") > 0) {
             draft->papers.push_back({{"invoice", invoice},
-                                     {"amount_units", draft->card_amount.units},
+                                     {"amount_units", draft->sum.units},
                                      {"order", std::to_string(*draft->numbers.begin())}});
-        }
-        if (draft->kind != Notice::Kind::order_paid) return send(draft);
-        for (const json& line : invoice.at("lines")) {
-            if (text_member(line, "order_id") != std::to_string(*draft->numbers.begin())) continue;
-            return read_event_of_ticket(draft, text_member(line, "item_id"));
         }
         send(draft);
     });
 }
 
-void DeliveryHandler::read_event_of_ticket(const std::shared_ptr<Draft>& draft,
-                                           const std::string& item_id) {
+// There are no facts if the purchase was voided meanwhile, or if a node of an earlier release
+// answers. A payment by card is then confirmed from the invoice alone.
+void DeliveryHandler::read_event(const std::shared_ptr<Draft>& draft) {
+    if (draft->sales.empty()) return send(draft);
     const std::string sale = "/sales/" + std::to_string(*draft->sales.begin());
-    const auto note = [this, draft](const json& answer) {
-        draft->papers.front()["event"] = answer.at("sale");
+    const Responder without_facts(lifetime_.guard([this, draft](Response answer) {
+        if (answer.status == 204) return;
+        if (answer.status != 404) return draft->respond(std::move(answer));
+        draft->kind == Notice::Kind::order_paid ? read_card_payment(draft) : send(draft);
+    }));
+    const auto note_sale = [this, draft](const json& answer) {
+        draft->event = answer.at("sale");
         send(draft);
     };
-    const auto read_sale = [this, draft, sale, note](const json& answer) {
-        if (answer.at("item").value("admits", json()) != true) return send(draft);
-        parts_.directory.ask("GET", sale + "?level=linearizable", nullptr, draft->respond, note);
+    const auto note_facts = [=, this](const json& facts) {
+        without_facts(no_content());  // a responder must be called
+        draft->papers.push_back(facts);
+        parts_.directory.ask("GET", sale + "?level=linearizable", nullptr, draft->respond,
+                             note_sale);
     };
-    parts_.directory.ask("GET", sale + "/items/" + item_id + "?level=linearizable", nullptr,
-                         draft->respond, read_sale);
+    const std::string query = "&kind=" + std::to_string(static_cast<int>(draft->kind)) +
+                              "&account=" + std::to_string(draft->addressed) +
+                              "&number=" + std::to_string(*draft->numbers.begin()) +
+                              "&units=" + std::to_string(draft->sum.units);
+    parts_.directory.ask("GET", sale + "/mail_facts?level=linearizable" + query, nullptr,
+                         without_facts, note_facts);
 }
 
 // A merge may have moved the parcel to the invoice of the buyer's holder.
@@ -520,16 +552,7 @@ void DeliveryHandler::send(const std::shared_ptr<Draft>& draft) {
                               holder.revocations, holder.generation};
         const Letterhead head(parts_.public_url, profile, holder.text("language"),
                               holder.text("region"), house.logo);
-        const std::string secret = link.secret(parts_.links);
-        const std::string key = can_be_turned_off(draft->kind) ? holder.text("key") : "";
-        const auto papers_mail = draft->kind == Notice::Kind::gift_receipt  ? &gift_receipts_mail
-                                 : draft->kind == Notice::Kind::invitation  ? &invitation_mail
-                                 : draft->kind == Notice::Kind::parcel_sent ? &parcel_mail
-                                                                            : &invoices_mail;
-        Mail mail = Notice::is_about_card(draft->kind)
-                        ? card_mail(head, draft->kind, draft->papers.front(), secret)
-                    : lots.empty() ? papers_mail(head, draft->papers, secret, key)
-                                   : lots_mail(head, draft->kind, lots, secret, key);
+        Mail mail = draft->mail(head, lots, link.secret(parts_.links), parts_.host.wall_clock_us());
         mail.to = draft->address();
         mail.id = draft->id;
         parts_.mailer.send(std::move(mail),

@@ -50,8 +50,7 @@ class DeliveryHandler : public JSONRequestHandler {
     void read_invoices(const std::shared_ptr<Draft>& draft);
     void read_gift_receipts(const std::shared_ptr<Draft>& draft);
     void read_card_payment(const std::shared_ptr<Draft>& draft);
-    // Adds the sale to the paper of a paid order, if its item is a ticket.
-    void read_event_of_ticket(const std::shared_ptr<Draft>& draft, const std::string& item_id);
+    void read_event(const std::shared_ptr<Draft>& draft);
     void read_parcel(const std::shared_ptr<Draft>& draft, AccountNumber buyer);
     void read_invitation(const std::shared_ptr<Draft>& draft);
     void read_debts(const std::shared_ptr<Draft>& draft, const std::string& after);

@@ -116,8 +116,8 @@ void Directory::keep_logo(const std::string& hash, const ServiceResult& result) 
     logo_hash_ = hash;
     logo_ = nullptr;
     if (image.status != 200 || image.body.size() > limits::max_mailed_logo_bytes) return;
-    logo_ = std::make_shared<const MailPicture>(
-        MailPicture{std::string(image.headers.find("Content-Type").value_or("")), image.body});
+    logo_ = std::make_shared<const MailFile>(
+        MailFile{std::string(image.headers.find("Content-Type").value_or("")), image.body, "logo"});
 }
 
 void Directory::read(AccountNumber account, const Responder& respond, UseHolder then) {

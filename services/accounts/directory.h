@@ -35,7 +35,7 @@ struct Holder {
 // The auction house, as the sender of mails.
 struct House {
     nlohmann::json profile = nlohmann::json::object();
-    std::shared_ptr<const MailPicture> logo = nullptr;  // null also if it cannot be read now
+    std::shared_ptr<const MailFile> logo = nullptr;  // null also if it cannot be read now
 };
 
 // A client of the auction service, which stores the people and the lots. If a request fails, or
@@ -83,7 +83,7 @@ class Directory {
     ServiceClient& auctions_;
     ServiceClient& people_;
     std::string logo_hash_;
-    std::shared_ptr<const MailPicture> logo_;  // of that hash; null: it is gone or too large
+    std::shared_ptr<const MailFile> logo_;  // of that hash; null: it is gone or too large
     Lifetime lifetime_;
 };
 

@@ -193,11 +193,11 @@ std::string thanks_text(const Letterhead& head, const nlohmann::json& paper, boo
            "\n\n";
 }
 
+}  // namespace
+
 MailButton invoices_button(const Letterhead& head, const std::string& link_secret) {
     return {head.say("link.invoices"), head.say("button.invoices"), "in/purchases/" + link_secret};
 }
-
-}  // namespace
 
 Mail invoices_mail(const Letterhead& head, const std::vector<nlohmann::json>& invoices,
                    const std::string& link_secret, const std::string& unsubscribe_key) {
@@ -248,7 +248,6 @@ Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& 
             }
         }
         text.insert(0, thanks_text(head, invoice, is_gift));
-        if (paper.contains("event")) text += own_line(when_and_where(head, paper.at("event")));
     } else {
         text += charges_text(head, invoice, invoice) +
                 fact_line(head, "fact.balance", sum_text(head, invoice, invoice.at("balance")));

@@ -22,7 +22,8 @@ Mail mail_of(const Letterhead& head, const MailContent& content, const std::stri
     mail.text = plain_text + "\n\n" + head.house + "\n";
     mail.sender_name = head.house;
     mail.html = mail_html(head, content);
-    mail.picture = head.logo;
+    if (head.logo != nullptr) mail.pictures.push_back(head.logo);
+    if (content.qr_code != nullptr) mail.pictures.push_back(content.qr_code);
     return mail;
 }
 
@@ -45,9 +46,10 @@ Mail with_unsubscribe(const Letterhead& head, MailContent content, std::string p
 
 Letterhead::Letterhead(std::string of_public_url, const nlohmann::json& profile,
                        const std::string& of_language, const std::string& region,
-                       std::shared_ptr<const MailPicture> of_logo)
+                       std::shared_ptr<const MailFile> of_logo)
     : public_url(std::move(of_public_url)),
       house(normalize_name(text_member(profile, "name"))),
+      address(text_member(profile, "address")),
       currency(text_member(profile, "currency")),
       time_zone(text_member(profile, "time_zone")),
       language(mail_texts().language_for(of_language)),
@@ -90,9 +92,11 @@ Mail Letterhead::signed_mail(std::string subject, const std::string& text) const
 }
 
 Mail Letterhead::button_mail(std::string subject, const MailButton& button,
-                             const std::string& last_words) const {
+                             const std::string& last_words,
+                             const std::shared_ptr<const MailFile>& qr_code) const {
     const std::string url = public_url + "/#/" + button.place;
-    return mail_of(*this, {std::move(subject), button.about, button.label, url, last_words},
+    return mail_of(*this,
+                   {std::move(subject), button.about, button.label, url, last_words, "", qr_code},
                    button.about + "\n\n" + url + (last_words.empty() ? "" : "\n\n" + last_words));
 }
 

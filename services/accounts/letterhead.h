@@ -25,7 +25,7 @@ struct Letterhead {
     // empty, they default to the house's language and to the country of the house's time zone.
     Letterhead(std::string of_public_url, const nlohmann::json& profile,
                const std::string& of_language, const std::string& region = "",
-               std::shared_ptr<const MailPicture> of_logo = nullptr);
+               std::shared_ptr<const MailFile> of_logo = nullptr);
 
     // The message of this key in mail_texts().
     std::string say(std::string_view key,
@@ -34,8 +34,10 @@ struct Letterhead {
     std::string amount(Money money, const std::string& code) const;
 
     Mail signed_mail(std::string subject, const std::string& text) const;
+    // The HTML shows `qr_code` above the button.
     Mail button_mail(std::string subject, const MailButton& button,
-                     const std::string& last_words = "") const;
+                     const std::string& last_words = "",
+                     const std::shared_ptr<const MailFile>& qr_code = nullptr) const;
     // Ends with the button, and a link and headers to unsubscribe (RFC 8058) unless the key is "".
     Mail linked_mail(std::string subject, const std::string& text, const MailButton& button,
                      const std::string& unsubscribe_key) const;
@@ -49,13 +51,14 @@ struct Letterhead {
 
     std::string public_url;  // of the dashboard
     std::string house;       // its name, or else its host
+    std::string address;     // the house's postal address; perhaps ""
     std::string currency;    // of lots that have none
     std::string time_zone;
-    std::string payment;   // the house's instructions and bank account; perhaps ""
-    std::string language;  // of the texts
-    std::string locale;    // of amounts and dates
-    std::string accent;    // as readable_accent() gives it
-    std::shared_ptr<const MailPicture> logo;  // null: none
+    std::string payment;                   // the house's instructions and bank account; perhaps ""
+    std::string language;                  // of the texts
+    std::string locale;                    // of amounts and dates
+    std::string accent;                    // as readable_accent() gives it
+    std::shared_ptr<const MailFile> logo;  // null: none
 };
 
 }  // namespace gavel::accounts

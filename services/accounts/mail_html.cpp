@@ -19,10 +19,17 @@ std::string table_html(const std::string& attributes, const std::string& cell_at
 std::string masthead_html(const Letterhead& head) {
     std::string html = R"(<p style="margin:0 0 24px;font:20px Georgia,serif">)";
     if (head.logo != nullptr) {
-        html += std::string(R"(<img alt="" height="48" src="cid:)") + MailPicture::content_id +
+        html += std::string(R"(<img alt="" height="48" src="cid:)") + head.logo->content_id() +
                 R"(" style="display:block;height:48px;margin-bottom:8px">)";
     }
     return html + escaped(head.house) + "</p>\n";
+}
+
+std::string qr_code_html(const Letterhead& head, const MailContent& content) {
+    if (content.qr_code == nullptr) return "";
+    return R"(<img width="240" height="240" style="display:block" alt=")" +
+           escaped(head.say("ticket.code")) + R"(" src="cid:)" + content.qr_code->content_id() +
+           "\">\n";
 }
 
 std::string button_html(const MailContent& content, const std::string& accent) {
@@ -50,8 +57,8 @@ std::string mail_html(const Letterhead& head, const MailContent& content) {
     const std::string letter =
         masthead_html(head) + R"(<h1 style="margin:0;font:26px/1.25 Georgia,serif">)" + subject +
         "</h1>\n" + paragraphs_html(content.text, Links::as_text) + '\n' +
-        button_html(content, accent) + paragraphs_html(content.last_words, Links::as_text) +
-        footer_html(head, content);
+        qr_code_html(head, content) + button_html(content, accent) +
+        paragraphs_html(content.last_words, Links::as_text) + footer_html(head, content);
     const std::string sheet = table_html(
         R"(width="100%" style="max-width:600px;table-layout:fixed")",
         R"(align="left" bgcolor="#ffffff" style="padding:24px;border-top:6px solid )" + accent +

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "services/accounts/letterhead.h"
@@ -15,6 +16,7 @@ struct MailContent {
     std::string button_url = {};
     std::string last_words = {};  // below the button
     std::string unsubscribe_url = {};
+    std::shared_ptr<const MailFile> qr_code = nullptr;  // of a ticket
 };
 
 std::string mail_html(const Letterhead& head, const MailContent& content);

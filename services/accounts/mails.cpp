@@ -109,6 +109,10 @@ std::string sentence_about(const Letterhead& head, Kind kind, const MailedLot& l
         case Kind::dispute_won:
         case Kind::dispute_lost:
         case Kind::parcel_sent:
+        case Kind::purchase_placed:
+        case Kind::tickets_refunded:
+        case Kind::ticket_announcement:
+        case Kind::guest_announcement:
         case Kind::lost:
         case Kind::unsold: break;
     }
@@ -144,6 +148,10 @@ std::string subject_about(const Letterhead& head, Kind kind, const std::vector<M
         case Kind::dispute_won:
         case Kind::dispute_lost:
         case Kind::parcel_sent:
+        case Kind::purchase_placed:
+        case Kind::tickets_refunded:
+        case Kind::ticket_announcement:
+        case Kind::guest_announcement:
         case Kind::lost:
         case Kind::unsold: break;
     }

@@ -63,8 +63,7 @@ Mail gift_receipts_mail(const Letterhead& head, const std::vector<nlohmann::json
                         const std::string& link_secret, const std::string& unsubscribe_key);
 
 // About a payment with a card: the charge of a saved one, its failure, or an order that was paid at
-// once. `paper` has the buyer's `invoice`, the `amount_units`, and the id of the `order`. For a
-// ticket, it also has the sale as `event`.
+// once. `paper` has the buyer's `invoice`, the `amount_units`, and the id of the `order`.
 Mail card_mail(const Letterhead& head, Notice::Kind kind, const nlohmann::json& paper,
                const std::string& link_secret);
 
@@ -75,6 +74,9 @@ Mail parcel_mail(const Letterhead& head, const std::vector<nlohmann::json>& parc
 // The same for one entry of a guest list, with its `sale`.
 Mail invitation_mail(const Letterhead& head, const std::vector<nlohmann::json>& guests,
                      const std::string& link_secret, const std::string& unsubscribe_key);
+
+// Signs the reader in, and leads to her bills.
+MailButton invoices_button(const Letterhead& head, const std::string& link_secret);
 
 // The start of a sale in its time zone, and its place, as far as it has them. Each follows a line
 // break.

@@ -484,6 +484,10 @@ inline constexpr std::size_t max_pushed_lots = 3;             // that a notifica
 inline constexpr std::int64_t mail_call_timeout_ms = 28'000;  // then the attempt has failed
 inline constexpr std::size_t max_queued_recipients = 1'000;   // in one entry of the log
 inline constexpr std::size_t max_message_entries = 1'000;     // within message_keep_us; more: 409
+inline constexpr std::size_t max_announcements = 20;          // likewise
+// A longer subject or text of an announcement gets 400.
+inline constexpr std::size_t max_announcement_subject_bytes = 200;
+inline constexpr std::size_t max_announcement_text_bytes = 5'000;
 // Facts in the warning about a deleted account. Further ones become "and more".
 inline constexpr std::size_t max_deletion_warnings = 10;
 

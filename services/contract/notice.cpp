@@ -36,7 +36,11 @@ const char* to_string(Notice::Kind kind) {
                                   "dispute_opened",
                                   "dispute_won",
                                   "dispute_lost",
-                                  "parcel_sent"};
+                                  "parcel_sent",
+                                  "purchase_placed",
+                                  "tickets_refunded",
+                                  "ticket_announcement",
+                                  "guest_announcement"};
     static_assert(names.size() == static_cast<std::size_t>(Notice::last_kind) + 1);
     return names.at(static_cast<std::size_t>(kind));
 }

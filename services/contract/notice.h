@@ -44,8 +44,14 @@ struct Notice {
         dispute_won,
         dispute_lost,
         parcel_sent,  // only for a mail to the buyer; `number` is the id of the parcel
+        // Only for mails, from format 33 on:
+        purchase_placed,  // without a card page; `number` is its first order
+        tickets_refunded,
+        // To the holder of a ticket, and to another guest. `number` is the entry with the text.
+        ticket_announcement,
+        guest_announcement,
     };
-    static constexpr Kind last_kind = Kind::parcel_sent;
+    static constexpr Kind last_kind = Kind::guest_announcement;
     // The public ones.
     static constexpr Kind kinds[] = {Kind::won,      Kind::outbid,  Kind::lost,     Kind::unsold,
                                      Kind::extended, Kind::offered, Kind::corrected};
@@ -98,6 +104,14 @@ struct Notice {
     static constexpr bool is_about_card(Kind of_kind) {
         return of_kind == Kind::charge_succeeded || of_kind == Kind::charge_failed ||
                of_kind == Kind::order_paid;
+    }
+    static constexpr bool is_announcement(Kind of_kind) {
+        return of_kind == Kind::ticket_announcement || of_kind == Kind::guest_announcement;
+    }
+    // A purchase, a refund of tickets, or an announcement.
+    static constexpr bool is_about_event(Kind of_kind) {
+        return of_kind == Kind::order_paid || of_kind == Kind::purchase_placed ||
+               of_kind == Kind::tickets_refunded || is_announcement(of_kind);
     }
     bool is_about_refund_or_dispute() const {
         return kind >= Kind::refund_recorded && kind <= Kind::dispute_lost;

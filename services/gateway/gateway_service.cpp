@@ -50,8 +50,8 @@ GatewayService::GatewayService(Host& host, const Clients& clients, ClusterStatus
       images_(loop_, clients.auctions, writes_, *converter_),
       activity_(host, view_, hub_),
       settlement_(loop_, clients.auctions, accounts_, clients.accounts),
-      relay_(
-          {clients.auctions, clients.history, clients_.listed, view_, writes_, clients.public_url}),
+      relay_({clients.auctions, clients.history, clients_.listed, view_, writes_,
+              clients.public_url, host}),
       auctions_(loop_, view_, writes_, relay_, activity_),
       stream_(view_, hub_, lookup_, clients.access),
       house_({loop_, clients.auctions, view_, writes_, lookup_, health_, status_, activity_,

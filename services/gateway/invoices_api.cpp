@@ -5,6 +5,7 @@
 
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/formats/qr_code.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/url.h"
 #include "services/contract/input.h"

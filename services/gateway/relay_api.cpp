@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "common/base/json.h"
+#include "common/formats/calendar.h"
 #include "common/http/client/forwarding.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
+#include "services/contract/sale_calendar.h"
 #include "services/gateway/routes/answer_links.h"
 #include "services/gateway/routes/request_parts.h"
 
@@ -185,6 +187,25 @@ void RelayAPI::read_outbox(const JSONRequest& request, const Responder& respond)
 
 void RelayAPI::read_page(const JSONRequest& request, const Responder& respond) {
     pass_on(parts_.auctions, "auction service", linearizable(request), noting_next_page(respond));
+}
+
+void RelayAPI::read_calendar(const JSONRequest& request, const Responder& respond) {
+    const auto convert = [respond, url = parts_.public_url,
+                          unix_us = parts_.host.wall_clock_us()](Response answer) {
+        if (answer.status != 200) return respond(std::move(answer));
+        answer.body = sale_calendar(parse_json(answer.body).at("sale"), url, unix_us);
+        if (answer.body.empty())
+            return respond(JSONResponse::error(404, "this sale has no starts_at"));
+        answer.headers.set("Content-Type", calendar_type);
+        answer.headers.set("Content-Disposition",
+                           std::string("attachment; filename=") + calendar_file_name);
+        answer.headers.set("Cache-Control", "no-store");
+        answer.headers.set("X-Robots-Tag", "noindex");  // the sale may be unlisted
+        respond(std::move(answer));
+    };
+    const std::uint64_t id = parse_id(request.path_parameter("sale_id")).value_or(0);
+    const std::string target = "/sales/" + std::to_string(id) + "?level=linearizable";
+    pass_on(parts_.auctions, "auction service", forwarded(request, target, {}), convert);
 }
 
 AfterCheck RelayAPI::write(const JSONRequest& request) {

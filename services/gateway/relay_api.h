@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "common/host/host.h"
 #include "common/http/client/service_client.h"
 #include "common/http/json_request.h"
 #include "services/gateway/accounts/account_lookup.h"
@@ -24,6 +25,7 @@ class RelayAPI {
         const AuctionsView& view;
         WritePath& writes;
         std::string public_url;
+        Host& host;
     };
 
     explicit RelayAPI(const Parts& parts) : parts_(parts) {}
@@ -49,6 +51,8 @@ class RelayAPI {
     void read_outbox(const JSONRequest& request, const Responder& respond);
     // read_linearizable() for a page of a list.
     void read_page(const JSONRequest& request, const Responder& respond);
+    // A sale as a calendar file.
+    void read_calendar(const JSONRequest& request, const Responder& respond);
 
   private:
     // read_secret(), whose body `join` completes with the notifier's response about its outbox.

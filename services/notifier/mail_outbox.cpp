@@ -47,7 +47,9 @@ void MailOutbox::enqueue(std::int64_t first_new_notice) {
     constexpr NoticeKinds mailed =
         pushed | bit_of(Kind::unpaid) | bit_of(Kind::prolonged) | bit_of(Kind::invoice_issued) |
         bit_of(Kind::gift_receipt) | bit_of(Kind::invitation) | bit_of(Kind::charge_succeeded) |
-        bit_of(Kind::charge_failed) | bit_of(Kind::order_paid) | bit_of(Kind::parcel_sent);
+        bit_of(Kind::charge_failed) | bit_of(Kind::order_paid) | bit_of(Kind::parcel_sent) |
+        bit_of(Kind::purchase_placed) | bit_of(Kind::tickets_refunded) |
+        bit_of(Kind::ticket_announcement) | bit_of(Kind::guest_announcement);
     file_.run(
         "INSERT INTO deliveries(webhook_id, notice_id, recipient, due_us)"
         " SELECT webhooks.id, notices.id, notices.recipient, time_us + iif(kind = 0, ?3, ?4)"
@@ -97,10 +99,10 @@ PendingMail MailOutbox::collect(const std::string& recipient, Notice::Kind kind,
     PendingMail mail;
     mail.recipient = recipient;
     mail.kind = kind;
-    const bool is_document = kind == Notice::Kind::invoice_issued ||
-                             kind == Notice::Kind::gift_receipt ||
-                             kind == Notice::Kind::invitation ||
-                             kind == Notice::Kind::parcel_sent || Notice::is_about_card(kind);
+    const bool is_document =
+        kind == Notice::Kind::invoice_issued || kind == Notice::Kind::gift_receipt ||
+        kind == Notice::Kind::invitation || kind == Notice::Kind::parcel_sent ||
+        Notice::is_about_card(kind) || Notice::is_about_event(kind);
     Statement rows = file_.statement(
         std::string("SELECT attempts, answer, ") + notice_columns +
             " FROM deliveries INDEXED BY deliveries_by_recipient JOIN notices ON notices.id = "

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "common/formats/qr_code.h"
 #include "services/contract/limits.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/gateway/accounts/deadline.h"

@@ -325,6 +325,9 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
             return {{{409, "guests_full"}, "the guest list of this sale is full"}};
         case OutcomeCode::too_many_invitations:
             return {{409, "invitations were sent too often in the last days"}};
+        case OutcomeCode::too_many_announcements:
+            return {{{409, "too_many_announcements"},
+                     "too many announcements were sent in the last five days"}};
         case OutcomeCode::needs_price:
             return {{400, "price is required, since this bidder has not bid on the lot", "price"}};
         case OutcomeCode::account_merged:

@@ -5,6 +5,7 @@
 
 #include "services/auction/api/answers.h"
 #include "services/auction/api/house_setup_handler.h"
+#include "services/auction/api/mails/handlers.h"
 #include "services/auction/api/resources/handlers.h"
 #include "services/contract/api/unknown_names.h"
 #include "services/contract/input.h"
@@ -47,6 +48,8 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(settlement_handler(submitter_));
     add(transactions_handler(submitter_));
     add(settings_handler(submitter_));
+    add(announcements_handler(submitter_, people_));
+    add(mail_facts_handler(house_));
     add(requests_handler(submitter_));
     add(house_setup_handler(attachments));
     add(accounts_handler(submitter_, people_));

@@ -130,6 +130,7 @@ class Authorization {
             edit.screen && edit == EditSale{.sale_id = edit.sale_id, .screen = edit.screen};
         check(is_of_screen ? Right::desk : Right::operate, Relation::nobody);
     }
+    void operator()(const SendAnnouncement&) const { check(Right::operate, Relation::nobody); }
     void operator()(const SteerSale&) const { check(Right::operate, Relation::nobody); }
     void operator()(AcceptTerms& accept) const { check_bidder(Right::bid, accept.bidder); }
     void operator()(const SetItem&) const { check(Right::operate, Relation::nobody); }

@@ -134,6 +134,7 @@ GAVEL_ACTION(RequireAccounts,    always,             nullptr,      client,      
 GAVEL_ACTION(ChangeSetup,        always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(ChangePeople,       always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(QueueMessages,      always,             nullptr,      client,      none,      none)
+GAVEL_ACTION(SendAnnouncement,   always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(BeginGeneration,    always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(FinishRestore,      always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(AddReceiptKey,      always,             nullptr,      client,      none,      none)

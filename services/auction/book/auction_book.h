@@ -280,6 +280,7 @@ class AuctionBook {
     Outcome decide(const ChangePeople& people, const Command& command);
     Outcome decide(const MergeAccounts& both, const Command& command);
     Outcome decide(const RequireAccounts&, const Command&);
+    Outcome decide(const SendAnnouncement& wanted, const Command&);
     Outcome decide(const QueueMessages& queued, const Command&);
     Outcome decide(const BeginGeneration& generation, const Command&);
     Outcome decide(const FinishRestore& finish, const Command& command);

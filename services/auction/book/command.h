@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/crypto.h"
+#include "services/auction/book/actions/announcement_action.h"
 #include "services/auction/book/actions/card_actions.h"
 #include "services/auction/book/actions/item_actions.h"
 #include "services/auction/book/actions/ledger_actions.h"
@@ -498,7 +499,7 @@ using ActionVariant = std::variant<
     RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
-    FinishRestore, NoteRequest, ChangeDelivery>;
+    FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -569,6 +570,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_corrected_emails = 31;
     static constexpr std::uint8_t rules_with_ordered_revocations = 32;
     static constexpr std::uint8_t rules_with_codes = 32;
+    static constexpr std::uint8_t rules_with_ticket_mails = 33;
     static constexpr std::uint8_t rules_with_invoiced_charges = 31;
     static constexpr std::uint8_t rules_with_undone_payments = 32;
     static constexpr std::uint8_t rules_with_awaited_postage = 32;  // by a merge or a charge

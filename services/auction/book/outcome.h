@@ -202,8 +202,9 @@ enum class OutcomeCode : std::uint8_t {
 
     signed_out,  // see Command::if_credential
     no_payment_to_undo,
+    too_many_announcements,
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::no_payment_to_undo;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::too_many_announcements;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -234,6 +235,7 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::no_such_guest:
         case OutcomeCode::guests_full:
         case OutcomeCode::too_many_invitations:
+        case OutcomeCode::too_many_announcements:
         case OutcomeCode::consignor_deleted:
         case OutcomeCode::needs_price:
         case OutcomeCode::account_merged:

@@ -1,7 +1,5 @@
 #include "services/gateway/accounts/credentials.h"
 
-#include <qrencode.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <memory>
@@ -11,6 +9,7 @@
 
 #include "common/base/crypto.h"
 #include "common/base/json.h"
+#include "common/formats/qr_code.h"
 #include "common/http/caller.h"
 #include "common/http/piece_stream.h"
 #include "services/contract/limits.h"
@@ -91,19 +90,6 @@ std::string setup_link_with(std::string_view secret, const std::string& dashboar
 bool is_setup_link(std::string_view link, const std::string& cluster_secret) {
     return !cluster_secret.empty() &&
            same_secret(tagged_secret_in(link), with_setup_tag(secret_in(link), cluster_secret));
-}
-
-std::vector<std::string> qr_code(const std::string& text) {
-    // Level M restores 15 % of the code, for cards that get wet.
-    const std::unique_ptr<QRcode, decltype(&QRcode_free)> code(
-        QRcode_encodeString8bit(text.c_str(), 0, QR_ECLEVEL_M), &QRcode_free);
-    if (code == nullptr) throw std::runtime_error("the text does not fit into a QR code");
-    const auto width = static_cast<std::size_t>(code->width);
-    std::vector<std::string> rows(width, std::string(width, '0'));
-    for (std::size_t i = 0; i < width * width; ++i) {
-        if ((code->data[i] & 1) != 0) rows[i / width][i % width] = '1';
-    }
-    return rows;
 }
 
 // Rendered in pieces: 500 codes take 70 ms, and bids must not wait for them.

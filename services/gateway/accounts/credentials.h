@@ -41,8 +41,6 @@ std::string setup_link_with(std::string_view secret, const std::string& dashboar
                             const std::string& cluster_secret);
 bool is_setup_link(std::string_view link, const std::string& cluster_secret);
 
-// The QR code of a text: a string of 0 (white) and 1 (black) for each row.
-std::vector<std::string> qr_code(const std::string& text);
 // {NAME: […]} with the items, each with the QR code of its `link` as `qr`. REQUIRES: there are
 // items
 Response answer_with_qr_codes(Scheduler& loop, const std::string& name,

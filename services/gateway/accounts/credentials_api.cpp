@@ -7,6 +7,7 @@
 #include "common/base/crypto.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/formats/qr_code.h"
 #include "common/http/client/forwarding.h"
 #include "common/http/invalid_field.h"
 #include "common/http/url.h"

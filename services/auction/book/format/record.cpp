@@ -109,7 +109,7 @@ const std::vector<Kind>& kinds() {
         kind(25, ConsentToCharges{}), kind(25, ChargeCards{}), kind(25, GiveUpCharges{}),
         kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}), kind(27, ChangeSetup{}),
         kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
-        kind(31, ChangeDelivery{}));
+        kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}));
     return all;
 }
 
@@ -603,6 +603,16 @@ void fields(Is<ChangePeople> auto& people, auto& codec) {
     });
     codec.require(people.changes.size() <= limits::max_changed_people,
                   "too many people are changed at once");
+}
+
+void fields(Is<SendAnnouncement> auto& mail, auto& codec) {
+    codec(mail.sale_id, mail.to);
+    codec.numbered(field<1, 33>(mail.subject),  //
+                   field<2, 33>(mail.text));
+    codec.require(mail.to <= SendAnnouncement::To::guests, "an announcement has unknown readers");
+    codec.require(mail.subject.size() <= limits::max_announcement_subject_bytes &&
+                      mail.text.size() <= limits::max_announcement_text_bytes,
+                  "a text is too long");
 }
 
 void fields(Is<QueueMessages> auto& messages, auto& codec) {

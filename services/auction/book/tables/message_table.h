@@ -39,12 +39,17 @@ class MessageTable {
         SaleId sale_id = 0;
         std::vector<InvoiceMessage> invoices = {};
         std::string provider_id = {};  // of a refund or dispute, which has a single message
+        // Of an announcement. Only its entry of the kind `ticket_announcement` has them.
+        std::string subject = {};
+        std::string text = {};
         bool operator==(const Messages&) const = default;
         friend void fields(Is<Messages> auto& messages, auto& codec) {
             codec(messages.index, messages.time_us, messages.kind, messages.accounts);
-            codec.numbered(field<1, 19>(messages.sale_id),   //
-                           field<2, 19>(messages.invoices),  //
-                           field<3, 30>(messages.provider_id));
+            codec.numbered(field<1, 19>(messages.sale_id),      //
+                           field<2, 19>(messages.invoices),     //
+                           field<3, 30>(messages.provider_id),  //
+                           field<4, 33>(messages.subject),      //
+                           field<5, 33>(messages.text));
         }
     };
 
@@ -55,11 +60,12 @@ class MessageTable {
         return true;
     }
     // Never refuses. The limits on ledgers already bound the number of these messages, and the book
-    // checks the number of invitations before it calls this.
-    void add(Notice::Kind kind, SaleId sale_id, std::vector<InvoiceMessage> invoices,
-             std::uint64_t index, std::int64_t now_us, std::string provider_id = "") {
+    // checks the number of invitations and announcements before it calls this.
+    Messages& add(Notice::Kind kind, SaleId sale_id, std::vector<InvoiceMessage> invoices,
+                  std::uint64_t index, std::int64_t now_us, std::string provider_id = "") {
         all_.push_back(
             {index, now_us, kind, {}, sale_id, std::move(invoices), std::move(provider_id)});
+        return all_.back();
     }
     void evict(std::int64_t now_us) {
         while (!all_.empty() && all_.front().time_us + limits::message_keep_us <= now_us) {

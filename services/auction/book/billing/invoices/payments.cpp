@@ -10,6 +10,7 @@
 #include "services/auction/book/billing/invoices/documents.h"
 #include "services/auction/book/billing/invoices/lines.h"
 #include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/billing/orders/confirmations.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
 
@@ -200,6 +201,7 @@ Payment& enter_payment(Sale& sale, const RecordPayment& payment, const BillingCo
     if (payment.is_undo) pair_undo(party.payments, entered);
     keep_provider_id(context.cards(), payment);
     announce_if_refund(sale, party, payment.units, payment.provider_id, context);
+    confirm_if_ticket_refund(sale, party, payment, context);
     if (payment.units > 0) {
         if (was_open) note_if_paid(sale, party, context);
         return entered;

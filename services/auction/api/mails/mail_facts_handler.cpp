@@ -1,0 +1,140 @@
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "services/auction/api/answers.h"
+#include "services/auction/api/mails/handlers.h"
+#include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
+#include "services/auction/house/auction_house.h"
+#include "services/contract/input.h"
+
+namespace gavel::auction {
+namespace {
+
+using nlohmann::json;
+
+// The bills of all accounts of one person.
+using MailedBills = std::vector<const Party*>;
+
+std::int64_t seats_on_lines(const Sale& sale, const std::vector<InvoiceLine>& lines) {
+    std::int64_t seats = 0;
+    for (const InvoiceLine& line : lines) {
+        if (line.order == 0) continue;
+        const Order& order = sale.ledger.order(line.order);
+        if (sale.items.at(order.item).details.admits) seats += order.standing_seats();
+    }
+    return seats;
+}
+
+// Null if all of the purchase has been voided or returned.
+json purchase_facts(const Sale& sale, const MailedBills& bills, std::uint64_t order) {
+    if (order == 0 || order > sale.ledger.orders.size()) return nullptr;
+    const OrderId purchase = purchase_of(sale.ledger, static_cast<OrderId>(order));
+    std::vector<InvoiceLine> lines;
+    std::vector<std::string> texts;
+    Units balance = 0;
+    for (const Party* const bill : bills) {
+        balance += balance_of(sale, *bill);
+        const Charges position = position_of(sale, *bill);
+        for (const InvoiceLine& line : position.lines) {
+            if (purchase_of(sale.ledger, line.order) != purchase) continue;
+            if (sale.ledger.order(line.order).standing_quantity() == 0) continue;
+            lines.push_back(line);
+            texts.push_back(line.text);
+        }
+    }
+    if (lines.empty()) return nullptr;
+    const Units total = with_tax(lines, sale.details.currency.smallest_units()).total();
+    const auto is_gift = [](const InvoiceLine& line) { return line.kind == LineKind::gift; };
+    return {{"lines", texts},
+            {"seats", seats_on_lines(sale, lines)},
+            {"total_units", static_cast<std::int64_t>(total)},
+            {"due_units", static_cast<std::int64_t>(std::clamp<Units>(balance, 0, total))},
+            {"is_gift", std::ranges::all_of(lines, is_gift)}};
+}
+
+// Null if the desk has undone the refund.
+json refund_facts(const Sale& sale, const MailedBills& bills, Money amount) {
+    const auto is_refund = [amount](const Payment& one) {
+        return one.stands() && one.units == -amount.units;
+    };
+    bool stands = false;
+    std::int64_t seats = 0;
+    for (const Party* const bill : bills) {
+        stands = stands || std::ranges::any_of(bill->payments, is_refund);
+        seats += seats_on_lines(sale, bill->free_lines);
+    }
+    return stands ? json{{"seats", seats}} : json();
+}
+
+// Null if the book no longer keeps the text. If two recipients were merged while their mails
+// waited, only the first of them gets the mail.
+json announcement_facts(const AuctionBook& book, const Notice& notice) {
+    const auto entries = std::ranges::equal_range(book.messages().all(), notice.number, {},
+                                                  &MessageTable::Messages::index);
+    if (entries.empty()) return nullptr;
+    json facts{{"subject", entries.front().subject}, {"text", entries.front().text}};
+    const Person person = book.accounts().person(account_named(notice.recipient));
+    if (!person.has_several_numbers()) return facts;
+    for (const MessageTable::Messages& entry : entries) {
+        for (const InvoiceMessage& message : entry.invoices) {
+            if (person.is(message.buyer)) return message.buyer == notice.recipient ? facts : json();
+        }
+    }
+    return nullptr;
+}
+
+json facts_for_mail(const AuctionBook& book, const Sale& sale, const Notice& notice) {
+    if (Notice::is_announcement(notice.kind)) return announcement_facts(book, notice);
+    MailedBills bills;
+    for (const AccountNumber number : book.accounts().numbers_of(account_named(notice.recipient))) {
+        bills.push_back(&sale.ledger.party({number}));
+    }
+    return notice.kind == Notice::Kind::tickets_refunded
+               ? refund_facts(sale, bills, notice.amount)
+               : purchase_facts(sale, bills, notice.number);
+}
+
+class MailFactsHandler : public JSONRequestHandler {
+  public:
+    explicit MailFactsHandler(AuctionHouse& house)
+        : JSONRequestHandler("auction_service"), house_(house) {
+        route("GET", "/sales/<sale_id>/mail_facts", internal(AnsweredBy::any_node),
+              &MailFactsHandler::read_facts);
+    }
+
+  private:
+    void read_facts(const JSONRequest& request, const Responder& respond) {
+        require_from_service(request);
+        const auto number = [&request](const char* name, std::uint64_t most) {
+            return request.query_number(name, most).value_or(0);
+        };
+        Notice notice;
+        notice.kind = static_cast<Notice::Kind>(number("kind", UINT8_MAX));
+        notice.sale_id = parse_id(request.path_parameter("sale_id")).value_or(0);
+        notice.recipient = name_of_account(number("account", limits::max_accounts));
+        notice.number = number("number", INT64_MAX);
+        notice.amount.units = static_cast<std::int64_t>(number("units", INT64_MAX));
+        house_.ledgers().read(notice.sale_id, [=, this](const SalesWithLedgers* sales) {
+            if (sales == nullptr) return respond(archive_unavailable());
+            const Sale* const sale = sales->find(notice.sale_id);
+            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
+            const json facts = facts_for_mail(house_.live().book(), *sale, notice);
+            if (facts.is_null()) return respond(JSONResponse::error(404, "no such mail is due"));
+            respond(JSONResponse(200, facts));
+        });
+    }
+
+    AuctionHouse& house_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> mail_facts_handler(AuctionHouse& house) {
+    return std::make_unique<MailFactsHandler>(house);
+}
+
+}  // namespace gavel::auction

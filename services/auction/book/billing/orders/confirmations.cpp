@@ -1,0 +1,64 @@
+#include "services/auction/book/billing/orders/confirmations.h"
+
+#include <algorithm>
+
+#include "services/auction/book/billing/issuing.h"
+#include "services/auction/book/sums/purchases.h"
+#include "services/auction/book/sums/reductions.h"
+
+namespace gavel::auction {
+namespace {
+
+// The item of a void order may have been removed.
+bool was_for_tickets(const Sale& sale, const Order& order) {
+    const auto item = sale.items.find(order.item);
+    return item != sale.items.end() && item->second.details.admits;
+}
+
+bool may_refund_tickets(const Sale& sale, const Party& buyer, const ReducedLine& reduced,
+                        const BillingContext& context) {
+    if (reduced.names_line()) {
+        const InvoiceLine* const line = find_reduced(buyer.free_lines, reduced);
+        return line != nullptr && line->order != 0 &&
+               was_for_tickets(sale, sale.ledger.order(line->order));
+    }
+    const Person person = context.person(buyer.bidder);
+    return std::ranges::any_of(sale.ledger.orders, [&](const Order& order) {
+        return person.is(order.bidder) && was_for_tickets(sale, order);
+    });
+}
+
+bool sends_confirmations(const Party& buyer, const BillingContext& context) {
+    return context.rules_version >= Command::rules_with_ticket_mails &&
+           account_named(buyer.bidder) != 0 && !context.records_found_money();
+}
+
+}  // namespace
+
+void confirm_purchase(const Sale& sale, OrderId first, std::int64_t paid_units,
+                      const BillingContext& context) {
+    const std::string& buyer = sale.ledger.order(first).bidder;
+    if (paid_units != 0) {
+        return queue_messages(Notice::Kind::order_paid, sale, {{buyer, first, paid_units}},
+                              context);
+    }
+    const auto needs_mail = [&sale](OrderId id) {
+        const ItemDetails& item = sale.items.at(sale.ledger.order(id).item).details;
+        return item.admits || (item.is_appeal() && sale.state == SaleState::closed);
+    };
+    if (sends_confirmations(sale.ledger.party(PartyId::of(buyer)), context) &&
+        std::ranges::any_of(orders_of_purchase(sale.ledger, first), needs_mail)) {
+        queue_messages(Notice::Kind::purchase_placed, sale, {{buyer, first}}, context);
+    }
+}
+
+void confirm_if_ticket_refund(const Sale& sale, const Party& buyer, const RecordPayment& payment,
+                              const BillingContext& context) {
+    if (payment.units >= 0 || payment.is_undo || !sends_confirmations(buyer, context)) return;
+    if (is_entry_of_dispute(sale, payment.provider_id, context)) return;
+    if (!may_refund_tickets(sale, buyer, payment.reduces, context)) return;
+    queue_messages(Notice::Kind::tickets_refunded, sale, {{buyer.bidder, 0, -payment.units}},
+                   context);
+}
+
+}  // namespace gavel::auction
