@@ -107,6 +107,7 @@ inline constexpr std::int64_t max_seats_of_buyer = 1'000;   // in a sale; more: 
 inline constexpr std::int64_t max_seats_of_sale = 100'000;  // a higher capacity: 400; more: 409
 // Free, held and unpaid seats of a guest who is not approved, unless they are one unit; more: 409.
 inline constexpr std::int64_t max_unpaid_seats = 10;
+inline constexpr std::size_t max_released_orders = 1'000;    // by one request; the others stay
 inline constexpr std::size_t max_seat_question_bytes = 200;  // longer: 400
 inline constexpr std::size_t max_seat_choices = 20;          // more: 400
 inline constexpr std::size_t max_seat_choice_bytes = 100;    // longer: 400

@@ -311,6 +311,20 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::sold_out: return {{{409, "sold_out"}, "not enough units are left"}};
         case OutcomeCode::duplicate:
             return {{{409, "duplicate"}, "the desk has entered this order already"}};
+        case OutcomeCode::over_capacity:
+            return {{{409, "over_capacity"}, "the event does not have so many seats left"}};
+        case OutcomeCode::too_many_seats:
+            return {{{409, "too_many_seats"},
+                     "until the house has approved you, you can have at most 10 free, held or "
+                     "unpaid seats, or one ticket that admits more"}};
+        case OutcomeCode::seats_full:
+            return {{{409, "items_full"}, "a buyer has at most 1,000 seats, and a sale 100,000"}};
+        case OutcomeCode::free_without_admits:
+            return {{400, "price can be 0 only for a ticket, which has admits: true", "price"}};
+        case OutcomeCode::needs_guest_limit:
+            return {{{409, "needs_guest_limit"},
+                     "tickets_approve needs an amount above 0 as guest_limit",
+                     "guest_limit"}};
         case OutcomeCode::over_max_per_buyer:
             return {{{409, "over_limit"}, "one buyer cannot have so many units of this item"}};
         case OutcomeCode::order_over_limit:

@@ -135,7 +135,9 @@ class Authorization {
     void operator()(AcceptTerms& accept) const { check_bidder(Right::bid, accept.bidder); }
     void operator()(const SetItem&) const { check(Right::operate, Relation::nobody); }
     void operator()(PlaceOrder& order) const {
-        if (!order.paddle.empty() || order.replaces != 0) check(Right::desk, Relation::nobody);
+        if (!order.paddle.empty() || order.replaces != 0 || order.exceeds_capacity) {
+            check(Right::desk, Relation::nobody);
+        }
         if (!order.paddle.empty()) return;
         const bool needs_account = mode_ == AccessMode::accounts || order.is_prepaid();
         if (needs_account && !caller_.role) throw unauthorized(account_needed_message);
@@ -143,7 +145,9 @@ class Authorization {
         if (order.is_prepaid() && relation_to(account_named(order.party)) != Relation::self) {
             throw invalid_field("bidder", "pay_now is only for your own order: leave out bidder");
         }
+        if (order.keep_card) check(Right::credentials, Relation::self);
     }
+    void operator()(const ReleaseTickets&) const { check(Right::desk, Relation::nobody); }
     // A guest releases only her own held order. An order never gets another buyer.
     void operator()(const VoidOrder& voided) const {
         const Sale* const sale = sales_.find(voided.sale_id);

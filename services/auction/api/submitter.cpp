@@ -113,6 +113,9 @@ bool needs_current_book(const Caller& caller, const Action& action) {
 // True if the action grants something that would outlast the revocation of the caller's credential.
 // That revocation may be in the log already, but not yet applied, so the book must check again.
 bool grants_access(const Action& action) {
+    if (const auto* const order = std::get_if<PlaceOrder>(&action)) {
+        return order->keep_card.has_value();
+    }
     return std::holds_alternative<AddCredential>(action) ||
            std::holds_alternative<CreateAccounts>(action) ||
            std::holds_alternative<ConsentToCharges>(action);

@@ -96,6 +96,7 @@ GAVEL_ACTION(AddInvoiceLine,     always,             nullptr,      client,      
 GAVEL_ACTION(RemoveInvoiceLine,  always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(SetItem,            always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(PlaceOrder,         needs_limit,        nullptr,      client,      none,      of_sale)
+GAVEL_ACTION(ReleaseTickets,     always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(VoidOrder,          always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(IssueInvoices,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(RecordPayment,      always,             nullptr,      client,      none,      of_sale)

@@ -15,6 +15,7 @@
 #include "services/auction/book/billing/invoices/payments.h"
 #include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/orders/orders.h"
+#include "services/auction/book/billing/orders/unpaid_tickets.h"
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/own_papers.h"
 #include "services/auction/book/decisions/refusals.h"

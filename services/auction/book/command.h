@@ -499,7 +499,7 @@ using ActionVariant = std::variant<
     RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
-    FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement>;
+    FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement, ReleaseTickets>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -564,6 +564,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_persons = 28;  // see tables/person.h
     static constexpr std::uint8_t rules_with_marked_copies = 28;
     static constexpr std::uint8_t rules_with_bill_marks = 29;
+    static constexpr std::uint8_t rules_with_purchases = 33;  // and with limits on seats
     static constexpr std::uint8_t rules_with_restore_wait = 29;
     static constexpr std::uint8_t rules_with_request_notes = 30;
     static constexpr std::uint8_t rules_with_refund_messages = 30;  // and those about disputes

@@ -203,8 +203,15 @@ enum class OutcomeCode : std::uint8_t {
     signed_out,  // see Command::if_credential
     no_payment_to_undo,
     too_many_announcements,
+
+    // Of tickets.
+    over_capacity,
+    too_many_seats,  // free, held and unpaid ones of a guest who is not approved
+    seats_full,      // of one buyer, or of the sale
+    free_without_admits,
+    needs_guest_limit,
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::too_many_announcements;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::needs_guest_limit;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -310,6 +317,11 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::unfit_order:
         case OutcomeCode::price_changed:
         case OutcomeCode::sold_out:
+        case OutcomeCode::over_capacity:
+        case OutcomeCode::too_many_seats:
+        case OutcomeCode::seats_full:
+        case OutcomeCode::free_without_admits:
+        case OutcomeCode::needs_guest_limit:
         case OutcomeCode::duplicate:
         case OutcomeCode::over_max_per_buyer:
         case OutcomeCode::order_over_limit:

@@ -117,8 +117,10 @@ std::optional<Outcome> refusal_without_limit(const T& action, const AuctionBook&
             sale == nullptr
                 ? OutcomeCode::no_such_sale
                 : refusal_of_order(
-                      *sale, action, *caller, book.accounts(), book.billing().cards(),
-                      book.public_clock().at(std::max(book.time_us(), command.time_us)));
+                      *sale, action,
+                      {*caller, book.accounts(), book.billing().cards(),
+                       book.public_clock().at(std::max(book.time_us(), command.time_us)),
+                       command.rules_version});
         if (!code) return std::nullopt;
         refused.code = *code;
         refused.sale_id = action.sale_id;

@@ -49,6 +49,34 @@ std::int64_t read_sale_interval(const Field& field) {
                         std::to_string(limits::max_interval_seconds));
 }
 
+std::int64_t read_capacity(const Field& field) {
+    const std::int64_t seats = field.whole_number();
+    if (seats >= 1 && seats <= limits::max_seats_of_sale) return seats;
+    throw field.refusal("capacity must be from 1 to " + std::to_string(limits::max_seats_of_sale));
+}
+
+SeatQuestion read_seat_question(const Field& field) {
+    const Fields fields(field);
+    SeatQuestion question{read_line(fields.at("text"), limits::max_seat_question_bytes)};
+    if (question.text.empty()) throw fields.refusal("text", "text of seat_question is required");
+    const auto choices = fields.find("choices");
+    if (!choices) return question;
+    if (!choices->value.is_array() || choices->value.size() > limits::max_seat_choices) {
+        throw choices->refusal(choices->name + " must be a list of at most " +
+                               std::to_string(limits::max_seat_choices) + " texts");
+    }
+    for (std::size_t i = 0; i < choices->value.size(); ++i) {
+        const Field entry = choices->entry(i, "a choice of seat_question");
+        std::string choice = read_line(entry, limits::max_seat_choice_bytes);
+        if (choice.empty()) throw entry.refusal(entry.name + " is empty");
+        if (std::ranges::count(question.choices, choice) != 0) {
+            throw entry.refusal(entry.name + " occurs twice");
+        }
+        question.choices.push_back(std::move(choice));
+    }
+    return question;
+}
+
 // The dashboard shows this URL as a link, so only http and https are allowed.
 std::string read_video_url(const Field& field) {
     const std::string& url = field.text(limits::max_video_url_bytes);
@@ -137,6 +165,15 @@ class SaleWriter : public JSONObject {
     void money_if_set(const char* name, std::int64_t units) {
         if (units != 0) money(name, {units});
     }
+    void number_if_set(const char* name, std::int64_t value) {
+        if (value != 0) number(name, value);
+    }
+    void question_if_set(const char* name, const SeatQuestion& question) {
+        if (question.text.empty()) return;
+        json object{{"text", question.text}};
+        if (!question.choices.empty()) object["choices"] = question.choices;
+        begin(name) += json_text(object);
+    }
     void flag_if_set(const char* name, bool value) {
         if (value) flag(name, true);
     }
@@ -150,8 +187,10 @@ class SaleWriter : public JSONObject {
     void fees(const char* name, const Fees& value) {
         append_fees(begin(name), value, sale.details.currency, view.is_for_staff);
     }
-    void limit_for_staff(const char* name, const std::optional<std::int64_t>& units) {
-        if (view.is_for_staff && units) append_limit(*this, *units, name);
+    void guest_limit(const char* name, const std::optional<std::int64_t>& units) {
+        // Guests need to know the limit that a ticket gives.
+        const bool is_shown = view.is_for_staff || sale.details.tickets_approve;
+        if (is_shown && units) append_limit(*this, *units, name);
     }
     void sponsors(const char* name, const std::vector<Sponsor>& all) {
         append_sponsors(begin(name), all);
@@ -197,7 +236,23 @@ void write_item_sums(SaleWriter& out, const char*) {
     append_units(out.begin("items_total"), total, out.sale.details.currency);
     out.number("appeal_count", appeals);
     out.number("ticket_count", tickets);
+    if (tickets != 0) out.number("seats_taken", out.sale.seats_taken());
     if (has_late_appeal) out.flag("takes_gifts_after_close", true);
+}
+
+void write_sells_tickets(SaleWriter& out, const char* name) {
+    const auto can_be_ordered = [&sale = out.sale](const auto& entry) {
+        const ItemDetails& item = entry.second.details;
+        return item.admits && sale.offers(item) && (!item.stock || entry.second.units_left() > 0) &&
+               sale.has_room_for(item.seats_per_unit());
+    };
+    out.flag_if_set(name, std::ranges::any_of(out.sale.items, can_be_ordered));
+}
+
+void write_seats_left(SaleWriter& out, const char* name) {
+    const std::int64_t capacity = out.sale.details.capacity;
+    if (capacity == 0) return;
+    out.number(name, std::max<std::int64_t>(capacity - out.sale.seats_taken(), 0));
 }
 
 void write_has_description(SaleWriter& out, const char* name) {
@@ -274,12 +329,22 @@ constexpr std::array all_sale_fields{
     SaleField{"", write_progress},
     resettable<&SaleDetails::video_url, &EditSale::video_url, read_video_url,
                &SaleWriter::text_or_null>("video_url"),
-    sale_field<&SaleDetails::guest_limit_units, &SaleWriter::limit_for_staff>("guest_limit",
-                                                                              take_guest_limit),
+    sale_field<&SaleDetails::guest_limit_units, &SaleWriter::guest_limit>("guest_limit",
+                                                                          take_guest_limit),
     resettable<&SaleDetails::card_limit_units, &EditSale::card_limit_units, read_units_or_zero,
                &SaleWriter::money_if_set>("card_limit"),
     resettable<&SaleDetails::offers_delivery, &EditSale::offers_delivery, &Field::flag,
                &SaleWriter::flag_if_set>("delivery"),
+    resettable<&SaleDetails::capacity, &EditSale::capacity, read_capacity,
+               &SaleWriter::number_if_set>("capacity"),
+    SaleField{"seats_left", write_seats_left},
+    SaleField{"sells_tickets", write_sells_tickets},
+    resettable<&SaleDetails::seat_question, &EditSale::seat_question, read_seat_question,
+               &SaleWriter::question_if_set>("seat_question"),
+    resettable<&SaleDetails::tickets_approve, &EditSale::tickets_approve, &Field::flag,
+               &SaleWriter::flag_if_set>("tickets_approve"),
+    resettable<&SaleDetails::pay_at_door, &EditSale::pay_at_door, &Field::flag,
+               &SaleWriter::flag_if_set>("pay_at_door"),
     SaleField{"", write_admission},
     SaleField{"", write_item_sums},
     resettable<&Announcement::cover, &EditSale::cover, read_image_hash, &SaleWriter::image_or_null>(

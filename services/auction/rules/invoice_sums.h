@@ -176,7 +176,11 @@ inline Charges with_tax(std::vector<InvoiceLine> lines, std::int64_t step) {
 // The next document: the position minus all earlier documents. So the documents add up to the
 // position, without a difference from rounding. It has no lines if there is nothing to issue.
 inline Charges not_issued(const Charges& position, const std::vector<const Charges*>& earlier) {
-    if (earlier.empty()) return position;
+    // Free tickets alone need no invoice.
+    const auto& lines = position.lines;
+    const bool is_free = std::ranges::count(lines, LineKind::item, &InvoiceLine::kind) != 0 &&
+                         std::ranges::count(lines, 0, &InvoiceLine::units) == std::ssize(lines);
+    if (earlier.empty() && !is_free) return position;
     Charges next{{}, position.taxes};
     std::map<std::tuple<LineKind, std::uint64_t, Percent>, std::size_t> places;
     const auto add = [&](const InvoiceLine& line, int sign) {

@@ -145,10 +145,10 @@ constexpr std::string_view of_lot =
     "hammer_tax_percent value";
 constexpr std::string_view of_item =
     "price levels stock max_per_buyer goal value tax_percent available_in_preview admits "
-    "available_after_close";
+    "available_after_close seats";
 constexpr std::string_view of_sale =
     "currency time_zone opens_at closes_at interval_seconds listed defaults rehearsal fees "
-    "guest_limit card_limit delivery starts_at goal";
+    "guest_limit card_limit delivery starts_at goal capacity tickets_approve pay_at_door";
 constexpr std::string_view of_house =
     "currency time_zone bidder_names staff_sign_in iban bic account_holder payment_link tax_number";
 
@@ -210,8 +210,14 @@ std::vector<Route> rest_routes() {
         {"GET", "/api/sales/<sale_id>/items/<item_id>/orders", by_log(staff), unaudited,
          &RelayAPI::read_secret},
         {"POST", "/api/sales/<sale_id>/items/<item_id>/orders", by_log(bidders),
-         audited_with_credential("bidder paddle quantity amount replaces once show_name pay_now"),
+         audited_with_credential(
+             "bidder paddle quantity amount replaces once show_name pay_now over_capacity"),
          &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/purchases", by_log(bidders),
+         audited_with_credential("bidder lines show_name pay_now keep_card over_capacity"),
+         &RelayAPI::write},
+        {"POST", "/api/sales/<sale_id>/tickets/release", by_log(desk),
+         audited("kinds buyers preview"), &RelayAPI::write},
         {"POST", "/api/sales/<sale_id>/items/<item_id>/orders/<order_id>/release",
          by_log(any_account), audited(), &RelayAPI::write},
         {"DELETE", "/api/sales/<sale_id>/items/<item_id>/orders/<order_id>", by_log(desk),

@@ -4,6 +4,7 @@
 #include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
 #include "services/auction/cards/stripe_amounts.h"
 #include "services/auction/cards/stripe_calls.h"
 #include "services/auction/json/account_fields.h"
@@ -47,6 +48,16 @@ void add_held_order(JSONMembers& members, const AuctionBook& book, const Calling
     const bool may_pay = !keep || keep->credential == caller.credential;
     held.text_or_null("url", may_pay ? page->url : "");
     if (keep) SaleObject(held.begin("keep_card"), *sale).units("up_to", keep->units);
+    std::string& lines = held.begin("lines") += '[';
+    for (const OrderId id : orders_of_purchase(sale->ledger, page->order)) {
+        const Order& one = sale->ledger.order(id);
+        SaleObject line(lines, *sale);
+        line.text("item_id", std::to_string(one.item));
+        line.text("name", sale->items.at(one.item).details.name);
+        line.number("quantity", one.quantity);
+        line.units("amount", one.amount);
+    }
+    lines += ']';
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "services/auction/api/invoices/item_json.h"
 
+#include <algorithm>
 #include <array>
 #include <functional>
 #include <string_view>
@@ -16,12 +17,12 @@ namespace {
 
 // ---- Reading a value ---------------------------------------------------------------------------
 
-template <std::int64_t Least>
+template <std::int64_t Least, std::int64_t Most = limits::max_item_units>
 std::int64_t read_unit_count(const Field& field) {
     const std::int64_t count = field.whole_number();
-    if (count >= Least && count <= limits::max_item_units) return count;
+    if (count >= Least && count <= Most) return count;
     throw field.refusal(field.name + " must be from " + std::to_string(Least) + " to " +
-                        std::to_string(limits::max_item_units));
+                        std::to_string(Most));
 }
 
 std::string read_one_line(const Field& field, std::size_t max_bytes) {
@@ -62,6 +63,29 @@ std::vector<std::string> read_level_texts(const Field& field) {
     return texts;
 }
 
+OrderLine read_order_line(const Field& entry) {
+    const Fields fields(entry);
+    const Field id = fields.at("item_id");
+    OrderLine line{parse_number<ItemId>(id.text()).value_or(0)};
+    if (line.item == 0) throw id.refusal("item_id must be the id of an item");
+    if (const auto field = fields.find("quantity")) line.quantity = read_unit_count<1>(*field);
+    if (const auto field = fields.find("amount")) line.amount = read_units_or_zero(*field);
+    return line;
+}
+
+// The entries of a list that must not be empty.
+std::vector<Field> entries_up_to(const Field& list, std::size_t most) {
+    if (!list.value.is_array() || list.value.empty() || list.value.size() > most) {
+        throw list.refusal(list.name + " must be a list with 1 to " + std::to_string(most) +
+                           " entries");
+    }
+    std::vector<Field> entries;
+    for (std::size_t i = 0; i < list.value.size(); ++i) {
+        entries.push_back(list.entry(i, "an entry of " + list.name));
+    }
+    return entries;
+}
+
 // ---- Writing a value ---------------------------------------------------------------------------
 
 // The JSON object of an item.
@@ -77,6 +101,9 @@ class ItemWriter : public SaleObject {
             append_units(out_, amount, currency_);
         }
         out_ += ']';
+    }
+    void units_with_tax(std::string_view name, std::int64_t net, Percent tax) {
+        units(name, net + tax_on(net, tax, currency_.smallest_units()));
     }
     void texts(std::string_view name, const std::vector<std::string>& all) {
         begin(name) += json_text(nlohmann::json(all));
@@ -96,6 +123,17 @@ void write_item_member(ItemWriter& out, const char* name, const Item& item) {
     } else if (value != std::remove_cvref_t<decltype(value)>()) {
         std::invoke(Write, out, name, value);
     }
+}
+
+void write_item_price(ItemWriter& out, const char* name, const Item& item) {
+    const ItemDetails& details = item.details;
+    if (details.is_appeal()) return;
+    out.units(name, details.price);
+    if (details.tax != 0) out.units_with_tax("price_with_tax", details.price, details.tax);
+}
+
+void write_item_seats(ItemWriter& out, const char* name, const Item& item) {
+    if (item.details.admits) out.number(name, item.details.seats_per_unit());
 }
 
 void write_units_left(ItemWriter& out, const char* name, const Item& item) {
@@ -120,6 +158,13 @@ void take_item_name(const Fields& fields, const char* name, SetItem& change) {
     change.name = read_one_line(fields.at(name), limits::max_item_name_bytes);
 }
 
+// Null makes the item an appeal, and 0 a free ticket.
+void take_item_price(const Fields& fields, const char* name, SetItem& change) {
+    const auto field = fields.find(name);
+    change.is_free = field && field->value == 0;
+    change.price = field && !change.is_free ? read_item_amount(*field) : 0;
+}
+
 template <auto Changed, auto Read>
 void take_or_clear(const Fields& fields, const char* name, SetItem& change) {
     fields.take(name, change.*Changed, [](const Field& field) { return std::invoke(Read, field); });
@@ -134,7 +179,7 @@ constexpr ItemField clearable(const char* name) {
 // In the order of responses, and of the checks of a request.
 constexpr std::array all_item_fields{
     ItemField{"name", write_item_member<&ItemDetails::name, &ItemWriter::text>, take_item_name},
-    clearable<&ItemDetails::price, &SetItem::price, read_item_amount, &ItemWriter::units>("price"),
+    ItemField{"price", write_item_price, take_item_price},
     clearable<&ItemDetails::levels, &SetItem::levels, read_levels, &ItemWriter::amounts>("levels"),
     clearable<&ItemDetails::stock, &SetItem::stock, read_unit_count<0>, &ItemWriter::number>(
         "stock"),
@@ -156,13 +201,15 @@ constexpr std::array all_item_fields{
     clearable<&ItemDetails::admits, &SetItem::admits, &Field::flag, &ItemWriter::flag>("admits"),
     clearable<&ItemDetails::is_available_after_close, &SetItem::is_available_after_close,
               &Field::flag, &ItemWriter::flag>("available_after_close"),
+    ItemField{"seats", write_item_seats,
+              take_or_clear<&SetItem::seats, read_unit_count<1, limits::max_seats_of_unit>>},
 };
 
 // Anybody with an account can make a prepaid gift, under a name of her choice. The name of such a
 // giver is therefore shown only if it is public anyway, or if the house has approved the account.
 bool may_name_giver(const Sale& sale, OrderId id, const std::string& giver,
                     const AccountTable* accounts) {
-    if (!sale.has_archived_ledger() && !sale.ledger.order(id).is_prepaid) return true;
+    if (!sale.has_archived_ledger() && !sale.ledger.order(id).needs_no_limit()) return true;
     if (accounts == nullptr) return false;
     const AccountNumber number = account_named(giver);
     const Account* const account = accounts->find(number);
@@ -188,6 +235,7 @@ PlaceOrder read_order(const nlohmann::json& object) {
     if (const auto field = fields.find("quantity")) order.quantity = read_unit_count<1>(*field);
     if (const auto field = fields.find("amount")) order.amount = field->money().units;
     if (const auto field = fields.find("show_name")) order.shows_name = field->flag();
+    if (const auto field = fields.find("over_capacity")) order.exceeds_capacity = field->flag();
     if (const auto field = fields.find("once")) order.is_once = field->flag();
     if (const auto field = fields.find("paddle")) {
         if (!order.party.empty()) throw field->refusal("give bidder or paddle, not both");
@@ -198,6 +246,40 @@ PlaceOrder read_order(const nlohmann::json& object) {
         if (order.replaces == 0) throw field->refusal("replaces must be the id of an order");
     }
     return order;
+}
+
+PlaceOrder read_purchase(const nlohmann::json& object) {
+    const Fields fields(object);
+    std::vector<OrderLine> lines;
+    for (const Field& entry : entries_up_to(fields.at("lines"), limits::max_purchase_lines)) {
+        const OrderLine line = read_order_line(entry);
+        if (std::ranges::count(lines, line.item, &OrderLine::item) != 0) {
+            throw entry.refusal("two lines have the same item_id: add their quantities");
+        }
+        lines.push_back(line);
+    }
+    PlaceOrder purchase = read_order(object);
+    purchase.item = lines.front().item;
+    purchase.quantity = lines.front().quantity;
+    purchase.amount = lines.front().amount;
+    purchase.further_lines.assign(lines.begin() + 1, lines.end());
+    return purchase;
+}
+
+ReleaseTickets read_ticket_release(const nlohmann::json& object) {
+    const Fields fields(object);
+    ReleaseTickets release;
+    constexpr std::array kinds{"held", "unpaid", "free"};
+    const std::array flags{&release.held, &release.unpaid, &release.free};
+    for (const Field& entry : entries_up_to(fields.at("kinds"), kinds.size())) {
+        *flags.at(read_code<std::size_t>(entry, kinds)) = true;
+    }
+    if (const auto field = fields.find("buyers")) {
+        for (const Field& entry : entries_up_to(*field, limits::max_changed_guests)) {
+            release.buyers.push_back(entry.person());
+        }
+    }
+    return release;
 }
 
 void append_item(std::string& out, const Sale& sale, ItemId id, const AccountTable* accounts) {
@@ -235,6 +317,10 @@ void append_order(std::string& out, const Sale& sale, OrderId id) {
     if (!order.paddle.empty()) members.text("paddle", order.paddle);
     members.number("quantity", order.standing_quantity());
     members.units("amount", order.standing_amount());
+    const auto item = sale.items.find(order.item);
+    if (item != sale.items.end() && item->second.details.admits) {
+        members.number("seats", order.standing_seats());
+    }
     if (order.returned != 0) members.number("returned", order.returned);
     if (order.reduced != 0) members.units("reduced", order.reduced);
     members.time("time", order.time_us);

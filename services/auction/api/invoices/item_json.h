@@ -14,6 +14,8 @@ namespace gavel::auction {
 // Null clears a field.
 SetItem read_item_fields(const nlohmann::json& object);
 PlaceOrder read_order(const nlohmann::json& object);
+PlaceOrder read_purchase(const nlohmann::json& object);
+ReleaseTickets read_ticket_release(const nlohmann::json& object);
 
 // "null" for an item that was removed.
 // A giver who has paid at once is shown by name only if the house has approved her account, which

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -6,9 +7,13 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/answers.h"
 #include "services/auction/api/cards/card_requests.h"
+#include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/invoices/item_json.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/book/billing/orders/unpaid_tickets.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/sums/purchases.h"
+#include "services/auction/json/fees_json.h"
 #include "services/auction/json/input_fields.h"
 #include "services/contract/input.h"
 #include "services/contract/list_page.h"
@@ -36,11 +41,17 @@ class ItemsHandler : public JSONRequestHandler {
               &ItemsHandler::void_order<false>);
         route("POST", one + "/orders/<order_id>/release", internal(AnsweredBy::leader),
               &ItemsHandler::void_order<true>);
+        route("POST", "/sales/<sale_id>/purchases", internal(AnsweredBy::leader),
+              &ItemsHandler::place_purchase);
+        route("POST", "/sales/<sale_id>/tickets/release", internal(AnsweredBy::leader),
+              &ItemsHandler::release_tickets);
     }
 
   private:
     // Adds the members of an accepted write's response.
     using Show = std::function<void(JSONMembers&, const Sale&, const Outcome&)>;
+    // The same for a purchase, given its first order and its total with tax.
+    using ShowPurchase = std::function<void(JSONMembers&, const Sale&, OrderId, Units)>;
 
     const AuctionBook& book() const { return house_.live().book(); }
     CallingAccount caller_of(const JSONRequest& request) const {
@@ -166,32 +177,74 @@ class ItemsHandler : public JSONRequestHandler {
 
     void place_order(const JSONRequest& request, const Responder& respond) {
         PlaceOrder wanted = read_order(request.object());
-        wanted.sale_id = sale_named(request);
         wanted.item = id_named(request, "item_id");
+        const auto show = [this](JSONMembers& members, const Sale& sale, OrderId id, Units) {
+            append_order(members.begin("order"), sale, id);
+            append_item(members.begin("item"), sale, sale.ledger.order(id).item,
+                        &book().accounts());
+        };
+        place(request, std::move(wanted), show, respond);
+    }
+
+    void place_purchase(const JSONRequest& request, const Responder& respond) {
+        const auto show = [this](JSONMembers& members, const Sale& sale, OrderId first,
+                                 Units total) {
+            std::string orders = "[";
+            std::string items = "[";
+            for (const OrderId id : orders_of_purchase(sale.ledger, first)) {
+                append_order(orders, sale, id);
+                const ItemId item = sale.ledger.order(id).item;
+                if (sale.items.contains(item)) append_item(items, sale, item, &book().accounts());
+            }
+            members.begin("orders") += orders + ']';
+            members.begin("items") += items + ']';
+            append_units(members.begin("total"), total, sale.details.currency);
+        };
+        place(request, read_purchase(request.object()), show, respond);
+    }
+
+    void place(const JSONRequest& request, PlaceOrder wanted, const ShowPurchase& show,
+               const Responder& respond) {
+        wanted.sale_id = sale_named(request);
         const Fields fields(request.object());
-        if (const auto pay_now = fields.find("pay_now"); pay_now && pay_now->flag()) {
-            return hold_order(request, std::move(wanted), respond);
-        }
-        if (fields.find("return_to"))
+        const auto pay_now = fields.find("pay_now");
+        const bool pays_now = pay_now && pay_now->flag();
+        if (!pays_now && fields.find("return_to")) {
             throw invalid_field("return_to", "return_to needs pay_now: true");
-        const auto show = [this](JSONMembers& members, const Sale& sale, const Outcome& outcome) {
+        }
+        wanted.keep_card = read_keep_card(fields, caller_of(request), pays_now);
+        if (pays_now && !is_free(wanted)) return hold(request, std::move(wanted), show, respond);
+        wanted.keep_card.reset();  // without a payment there is no card
+        const auto add_members = [this, show](JSONMembers& members, const Sale& sale,
+                                              const Outcome& outcome) {
             if (sale.has_archived_ledger()) return;  // a retry, days after the first request
+            show(members, sale, outcome.affected, total_of_purchase(sale, outcome.affected));
             const Order& order = sale.ledger.order(outcome.affected);
-            append_order(members.begin("order"), sale, outcome.affected);
-            append_item(members.begin("item"), sale, order.item, &book().accounts());
             if (!order.by.empty() && is_over_limit(account_named(order.bidder), sale.id)) {
                 members.text("warning", "over_limit");
             }
         };
-        submit(request, std::move(wanted), 201, show, respond);
+        submit(request, std::move(wanted), 201, add_members, respond);
+    }
+
+    bool is_free(const PlaceOrder& wanted) const {
+        const Sale* const sale = book().sales().find(wanted.sale_id);
+        return sale != nullptr &&
+               std::ranges::all_of(wanted.lines(), [sale](const OrderLine& line) {
+                   return sale->items.contains(line.item) &&
+                          sale->items.at(line.item).details.is_free;
+               });
     }
 
     // The response waits until Stripe has created the card page. A repeated request returns the
-    // same order and page.
-    void hold_order(const JSONRequest& request, PlaceOrder wanted, const Responder& respond) {
-        if (wanted.quantity > limits::max_held_units) {
-            throw invalid_field("quantity", "with pay_now, quantity must be at most " +
-                                                std::to_string(limits::max_held_units));
+    // same orders and page.
+    void hold(const JSONRequest& request, PlaceOrder wanted, const ShowPurchase& show,
+              const Responder& respond) {
+        for (const OrderLine& line : wanted.lines()) {
+            if (line.quantity <= limits::max_held_units) continue;
+            throw invalid_field(
+                request.object().contains("lines") ? "lines" : "quantity",
+                "with pay_now, quantity must be at most " + std::to_string(limits::max_held_units));
         }
         if (!wanted.paddle.empty() || wanted.replaces != 0) {
             throw invalid_field(
@@ -206,13 +259,11 @@ class ItemsHandler : public JSONRequestHandler {
             }
             return nullptr;
         };
-        const auto show = [this](JSONMembers& members, const Checkout& page) {
-            const Sale& sale = *book().sales().find(page.start.sale_id);
-            append_order(members.begin("order"), sale, page.order);
-            append_item(members.begin("item"), sale, sale.ledger.order(page.order).item,
-                        &book().accounts());
+        const auto add_members = [this, show](JSONMembers& members, const Checkout& page) {
+            show(members, *book().sales().find(page.start.sale_id), page.order,
+                 page.start.balance_units);
         };
-        cards_.open_page(request, wanted, {wanted.sale_id, caller.name(), 201, find, show},
+        cards_.open_page(request, wanted, {wanted.sale_id, caller.name(), 201, find, add_members},
                          respond);
     }
 
@@ -235,6 +286,30 @@ class ItemsHandler : public JSONRequestHandler {
         submit(request,
                VoidOrder{sale_named(request), "", item, id_named(request, "order_id"), OnlyIfHeld},
                200, show, respond);
+    }
+
+    void release_tickets(const JSONRequest& request, const Responder& respond) {
+        const CallingAccount caller = caller_of(request);
+        require(AccessMode::accounts, Right::desk, caller, Relation::nobody);
+        ReleaseTickets release = read_ticket_release(request.object());
+        release.sale_id = sale_named(request);
+        const auto preview = Fields(request.object()).find("preview");
+        if (preview && preview->flag()) return preview_release(release, caller.name(), respond);
+        const auto show = [](JSONMembers& members, const Sale&, const Outcome& outcome) {
+            members.number("seats", outcome.affected);
+        };
+        submit(request, std::move(release), 200, show, respond);
+    }
+
+    void preview_release(const ReleaseTickets& release, const std::string& caller,
+                         const Responder& respond) {
+        house_.ledgers().read(release.sale_id, [=, this](const SalesWithLedgers* sales) {
+            if (sales == nullptr) return respond(archive_unavailable());
+            const Sale* const sale = sales->find(release.sale_id);
+            if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
+            const auto released = tickets_to_release(*sale, release, book().accounts(), caller);
+            respond(JSONResponse(200, {{"seats", released.seats}}));
+        });
     }
 
     AuctionHouse& house_;

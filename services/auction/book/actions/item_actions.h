@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "services/auction/book/actions/card_actions.h"
 #include "services/auction/book/sale/item.h"
 
 // The actions on items and their orders.
@@ -61,9 +62,7 @@ struct PlaceOrder {
     bool is_live = false;                       // the provider is not in test mode
     std::vector<OrderLine> further_lines = {};  // no item occurs in two lines
     bool exceeds_capacity = false;  // only from the desk: the sale's capacity does not apply
-    // If not 0, the payment saves its card, with a consent to this amount.
-    std::int64_t keep_card_units = 0;
-    std::uint64_t credential = 0;  // that has asked to keep the card
+    std::optional<KeepCard> keep_card = {};  // only with a `return_url`
 
     std::vector<OrderLine> lines() const {
         std::vector<OrderLine> all{{item, quantity, amount}};
@@ -81,6 +80,18 @@ struct VoidOrder {
     OrderId order = 0;
     bool only_if_held = false;
     bool operator==(const VoidOrder&) const = default;
+};
+
+// Voids the tickets that tickets_to_release() selects. The outcome has the number of their seats.
+struct ReleaseTickets {
+    SaleId sale_id = 0;
+    std::string party = {};  // always "", as it concerns several buyers
+    // The kinds of tickets.
+    bool held = false;
+    bool unpaid = false;
+    bool free = false;
+    std::vector<std::string> buyers = {};  // none: all guests who are not approved
+    bool operator==(const ReleaseTickets&) const = default;
 };
 
 }  // namespace gavel::auction

@@ -6,6 +6,7 @@
 
 #include "services/auction/book/billing/discounts.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
 #include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
@@ -38,7 +39,8 @@ void mark_void_orders(std::vector<LineMark>& marks, const Sale& sale, const Part
         const Order& order = sale.ledger.order(id);
         if (!order.is_void || !person.is(order.bidder)) continue;
         const bool has_lapsed =
-            order.is_prepaid && std::ranges::count(buyer.payments, id, &Payment::order) == 0;
+            order.is_prepaid &&
+            std::ranges::count(buyer.payments, purchase_of(sale.ledger, id), &Payment::order) == 0;
         if (!has_lapsed) marks.push_back(mark_of_order(sale, id));
     }
 }
@@ -84,7 +86,8 @@ LineMark mark_of_order(const Sale& sale, OrderId id) {
                   .is_void = order.is_void,
                   .is_prepaid = order.is_prepaid,
                   .shows_name = order.shows_name,
-                  .is_by_desk = !order.by.empty()};
+                  .is_by_desk = !order.by.empty(),
+                  .seats = order.amount == 0 ? order.seats_per_unit() : order.seats};
     const auto item = sale.items.find(order.item);
     if (item == sale.items.end()) return mark;  // it was removed after the order was voided
     if (item->second.details.is_appeal()) mark.kind = LineKind::gift;
@@ -106,10 +109,14 @@ LineMark mark_of_line(const Sale& sale, const Party& buyer, const InvoiceLine& l
     return mark;
 }
 
-std::optional<BillMarks> marks_of_order(const Sale& sale, OrderId id,
-                                        const BillingContext& context) {
+std::optional<BillMarks> marks_of_purchase(const Sale& sale, OrderId id,
+                                           const BillingContext& context) {
     if (!context.has_bill_marks()) return std::nullopt;
-    return BillMarks{fitting_marks({mark_of_order(sale, id)})};
+    std::vector<LineMark> marks;
+    for (const OrderId one : orders_of_purchase(sale.ledger, id)) {
+        marks.push_back(mark_of_order(sale, one));
+    }
+    return BillMarks{fitting_marks(std::move(marks))};
 }
 
 std::optional<BillMarks> marks_of_bill(const Sale& sale, const Party& buyer,

@@ -13,8 +13,8 @@ LineMark mark_of_order(const Sale& sale, OrderId id);
 LineMark mark_of_line(const Sale& sale, const Party& buyer, const InvoiceLine& line);
 
 // For an order that is paid at once.
-std::optional<BillMarks> marks_of_order(const Sale& sale, OrderId id,
-                                        const BillingContext& context);
+std::optional<BillMarks> marks_of_purchase(const Sale& sale, OrderId id,
+                                           const BillingContext& context);
 // For a payment of the whole balance.
 std::optional<BillMarks> marks_of_bill(const Sale& sale, const Party& buyer,
                                        const BillingContext& context);

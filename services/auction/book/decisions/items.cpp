@@ -29,6 +29,8 @@ ItemDetails item_after(const SetItem& change, ItemDetails details) {
     }
     take(details.name, change.name);
     take(details.price, change.price);
+    if (change.price) details.is_free = change.is_free && details.price == 0;
+    take(details.seats, change.seats);
     take(details.levels, change.levels);
     take(details.stock, change.stock);
     take(details.max_per_buyer, change.max_per_buyer);
@@ -64,6 +66,17 @@ void change_payers_of(Ledger& ledger, ItemId id, std::uint64_t index) {
     }
 }
 
+// Gives the earlier orders of an item that becomes a ticket its number of seats. An order with
+// returned units keeps its number, because a return refers to particular seats.
+void give_seats_to_orders(Sale& sale, ItemId id, const ItemDetails& ticket) {
+    for (Order& order : sale.ledger.orders) {
+        if (order.item != id || order.is_void || order.bidder.empty()) continue;
+        if (order.seats != 0 || order.returned != 0) continue;
+        order.seats = ticket.seats;
+        sale.items.at(id).further_seats += order.all_seats() - order.quantity;
+    }
+}
+
 OutcomeCode check_item(const Sale& sale, const Item& item, const ItemDetails& after,
                        const SetItem& change) {
     std::vector<std::int64_t> amounts = after.levels;
@@ -71,6 +84,7 @@ OutcomeCode check_item(const Sale& sale, const Item& item, const ItemDetails& af
     for (const std::int64_t amount : amounts) {
         if (!sale.details.currency.can_express({amount})) return OutcomeCode::too_fine;
     }
+    if (after.is_free && !after.admits) return OutcomeCode::free_without_admits;
     if (!after.is_appeal() && !after.levels.empty()) return OutcomeCode::levels_with_price;
     if (!after.level_texts.empty() && after.level_texts.size() != after.levels.size()) {
         return OutcomeCode::unfit_level_texts;
@@ -96,12 +110,21 @@ Outcome AuctionBook::decide(const SetItem& change, const Command& command) {
     ItemDetails after = item_after(change, before.details);
     const OutcomeCode code = check_item(*sale, before, after, change);
     if (code != OutcomeCode::accepted) return outcome(code);
+    const bool becomes_ticket = after.admits && !before.details.admits;
+    const std::int64_t seats = (before.count + before.held) * after.seats_per_unit();
+    if (becomes_ticket && command.rules_version >= Command::rules_with_purchases &&
+        sale->seats_taken() + seats > limits::max_seats_of_sale) {
+        return outcome(OutcomeCode::seats_full);
+    }
 
     const ItemId id = is_new ? ++sale->last_item : change.item;
     if (after.value != before.details.value && sale->ledger.issues_receipts) {
         change_payers_of(sale->ledger, id, last_index_);
     }
-    if (after.admits && !before.details.admits) admit_buyers_of(*sale, accounts_, id);
+    if (becomes_ticket) {
+        give_seats_to_orders(*sale, id, after);
+        admit_buyers_of(*sale, accounts_, id);
+    }
     sale->items[id].details = std::move(after);
     if (is_new && command.rules_version >= Command::rules_with_bill_marks) {
         sale->items[id].created_us = time_us_;

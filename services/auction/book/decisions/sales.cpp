@@ -42,6 +42,10 @@ std::optional<OutcomeCode> refusal_of(const AuctionBook& book, const SaleDetails
          {details.announcement.goal_units, details.screen.level_units, details.card_limit_units}) {
         if (!details.currency.can_express({units})) return OutcomeCode::too_fine;
     }
+    const std::int64_t guest_limit = details.guest_limit_units.value_or(0);
+    if (details.tickets_approve && (guest_limit == 0 || guest_limit == any_amount)) {
+        return OutcomeCode::needs_guest_limit;
+    }
     if (details.closes_at_us == 0) return std::nullopt;
     const std::int64_t end_us = book.public_clock().to_log_us(details.closes_at_us);
     if (details.closes_at_us <= details.opens_at_us || (has_new_end && end_us <= book.time_us())) {

@@ -35,7 +35,8 @@ void fields(Is<LineMark> auto& mark, auto& codec) {
                    field<8, 29>(mark.is_void),          //
                    field<9, 29>(mark.is_prepaid),       //
                    field<10, 29>(mark.shows_name),      //
-                   field<11, 29>(mark.is_by_desk));
+                   field<11, 29>(mark.is_by_desk),      //
+                   field<12, 33>(mark.seats));
     codec.require(mark.is_valid(), "the mark of a line is out of range");
 }
 

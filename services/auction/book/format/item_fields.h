@@ -1,6 +1,7 @@
 #pragma once
 
 #include "services/auction/book/actions/item_actions.h"
+#include "services/auction/book/format/card_fields.h"
 #include "services/auction/book/format/ledger_fields.h"
 #include "services/auction/book/sale/item.h"
 
@@ -51,17 +52,18 @@ void fields(Is<Item> auto& item, auto& codec) {
 
 void fields(Is<Order> auto& order, auto& codec) {
     codec(order.item, order.bidder, order.quantity, order.amount, order.time_us);
-    codec.numbered(field<1, 21>(order.paddle),      //
-                   field<2, 21>(order.by),          //
-                   field<3, 21>(order.is_void),     //
-                   field<4, 22>(order.shows_name),  //
-                   field<5, 22>(order.returned),    //
-                   field<6, 22>(order.reduced),     //
-                   field<7, 25>(order.is_prepaid),  //
-                   field<8, 25>(order.is_held),     //
-                   field<9, 29>(order.first_id),    //
-                   field<10, 33>(order.seats),      //
-                   field<11, 33>(order.placed_with));
+    codec.numbered(field<1, 21>(order.paddle),        //
+                   field<2, 21>(order.by),            //
+                   field<3, 21>(order.is_void),       //
+                   field<4, 22>(order.shows_name),    //
+                   field<5, 22>(order.returned),      //
+                   field<6, 22>(order.reduced),       //
+                   field<7, 25>(order.is_prepaid),    //
+                   field<8, 25>(order.is_held),       //
+                   field<9, 29>(order.first_id),      //
+                   field<10, 33>(order.seats),        //
+                   field<11, 33>(order.placed_with),  //
+                   field<12, 33>(order.is_due_at_door));
     require_seats(order.seats, codec);
     require_quantity(order.quantity, codec);
     require_units(order.amount, 0, codec);
@@ -107,9 +109,7 @@ void fields(Is<PlaceOrder> auto& order, auto& codec) {
                    field<6, 25>(order.is_live),           //
                    field<7, 33>(order.further_lines),     //
                    field<8, 33>(order.exceeds_capacity),  //
-                   field<9, 33>(order.keep_card_units),   //
-                   field<10, 33>(order.credential));
-    require_units(order.keep_card_units, 0, codec);
+                   field<9, 33>(order.keep_card));
     require_quantity(order.quantity, codec);
     require_units(order.amount, 0, codec);
 }
@@ -117,6 +117,14 @@ void fields(Is<PlaceOrder> auto& order, auto& codec) {
 void fields(Is<VoidOrder> auto& voided, auto& codec) {
     codec(voided.sale_id, voided.item, voided.order);
     codec.numbered(field<1, 25>(voided.only_if_held));
+}
+
+void fields(Is<ReleaseTickets> auto& release, auto& codec) {
+    codec(release.sale_id);
+    codec.numbered(field<1, 33>(release.held),    //
+                   field<2, 33>(release.unpaid),  //
+                   field<3, 33>(release.free),    //
+                   field<4, 33>(release.buyers));
 }
 
 }  // namespace gavel::auction

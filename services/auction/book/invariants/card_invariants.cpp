@@ -5,6 +5,7 @@
 #include <string>
 
 #include "services/auction/book/sale/sale.h"
+#include "services/auction/book/sums/purchases.h"
 
 namespace gavel::auction {
 namespace {
@@ -55,7 +56,7 @@ void check_undecided(const CardTable& cards, const Sale& sale) {
         orders.insert(checkout.order);
     }
     for (OrderId id = 1; id <= sale.ledger.orders.size(); ++id) {
-        assert(!sale.ledger.order(id).is_held || orders.count(id) == 1);
+        assert(!sale.ledger.order(id).is_held || orders.count(purchase_of(sale.ledger, id)) == 1);
     }
     for (const auto& [id, buyer] : sale.ledger.parties) {
         [[maybe_unused]] std::size_t undecided = 0;

@@ -11,6 +11,7 @@
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/gifts.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
 #include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
@@ -83,7 +84,9 @@ void check_orders(const Sale& sale, const AccountTable& accounts, const CardTabl
     std::map<ItemId, Item> counted;
     for (const FoundMoney& found : cards.found) {
         if (found.sale_id != sale.id) continue;
-        for (const FoundLine& line : found.lines) counted[line.mark.item].held += line.held;
+        for (const FoundLine& line : found.lines) {
+            counted[line.mark.item].add_to_held(line.held, line.mark.seats_per_unit());
+        }
     }
     std::set<OrderId> charged;
     for (const auto& [id, buyer] : sale.ledger.parties) {
@@ -95,14 +98,15 @@ void check_orders(const Sale& sale, const AccountTable& accounts, const CardTabl
                    accounts.is_one_person(order.bidder, buyer.bidder));
             assert(order.amount == line.units && order.reduced == reduction_of(buyer, line));
             assert(order.standing_quantity() >= 0);
-            counted[order.item].count += order.standing_quantity();
+            counted[order.item].add_to_count(order.standing_quantity(), order.seats_per_unit());
             counted[order.item].total += order.standing_amount();
         }
     }
     for (OrderId id = 1; id <= sale.ledger.orders.size(); ++id) {
         const Order& order = sale.ledger.order(id);
         assert(!order.is_held || (order.is_prepaid && !order.is_void && !charged.contains(id)));
-        if (order.is_held) counted[order.item].held += order.quantity;
+        if (order.is_held) counted[order.item].add_to_held(order.quantity, order.seats_per_unit());
+        assert(order.is_held == sale.ledger.order(purchase_of(sale.ledger, id)).is_held);
         if (order.is_void || order.is_held) continue;
         assert(sale.items.contains(order.item) && charged.contains(id) != order.bidder.empty());
         if (order.bidder.empty()) ++counted[order.item].kept_orders;
@@ -111,6 +115,8 @@ void check_orders(const Sale& sale, const AccountTable& accounts, const CardTabl
         const Item& sums = counted[id];
         assert(item.count == sums.count && item.total == sums.total &&
                item.kept_orders == sums.kept_orders && item.held == sums.held);
+        assert(item.further_seats == sums.further_seats);
+        assert(!item.details.is_free || (item.details.admits && item.details.price == 0));
         assert(!item.details.stock || item.units_left() >= 0);
         assert(item.givers.size() <= limits::shown_givers);
         for (const auto& giver : item.givers) assert(charged.contains(giver.first));

@@ -13,8 +13,10 @@ bool LineMark::is_same_line(const LineMark& other) const {
 
 bool LineMark::is_valid() const {
     const bool has_kind = kind <= LineKind::charge || (is_order() && id <= limits::max_orders);
-    const bool has_amounts = units > 0 && units <= limits::max_money_units && reduced >= 0 &&
-                             reduced <= units && tax <= hundred_percent;
+    if (seats < 0 || seats > limits::max_seats_of_unit) return false;
+    const std::int64_t least_units = kind == LineKind::item && seats != 0 ? 0 : 1;
+    const bool has_amounts = units >= least_units && units <= limits::max_money_units &&
+                             reduced >= 0 && reduced <= units && tax <= hundred_percent;
     const bool has_quantities = quantity > 0 && returned >= 0 && returned <= quantity &&
                                 quantity <= (kind == LineKind::item ? limits::max_item_units : 1);
     const bool is_returned_for_free = kind != LineKind::item && returned != 0 && reduced != units;

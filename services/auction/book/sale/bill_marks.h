@@ -32,7 +32,9 @@ struct LineMark {
     bool is_prepaid = false;
     bool shows_name = false;
     bool is_by_desk = false;
+    std::int64_t seats = 0;  // never 0 for a free ticket, which is the only line without `units`
 
+    std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
     bool is_order() const { return kind == LineKind::item || kind == LineKind::gift; }
     bool is_same_line(const LineMark& other) const;
     // The provider's dashboard can edit metadata, so a mark that was read there may be anything.

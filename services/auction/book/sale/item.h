@@ -56,6 +56,15 @@ struct Item {
     // REQUIRES: it has a stock
     std::int64_t units_left() const { return details.stock.value_or(0) - count - held; }
     std::int64_t seats_taken() const { return details.admits ? count + held + further_seats : 0; }
+    // `units` may be negative.
+    void add_to_count(std::int64_t units, std::int64_t seats_per_unit) {
+        count += units;
+        further_seats += units * (seats_per_unit - 1);
+    }
+    void add_to_held(std::int64_t units, std::int64_t seats_per_unit) {
+        held += units;
+        further_seats += units * (seats_per_unit - 1);
+    }
     bool operator==(const Item&) const = default;
 };
 
@@ -82,8 +91,12 @@ struct Order {
     // while its item admits.
     std::int64_t seats = 0;
     OrderId placed_with = 0;  // the first order of its purchase; 0: it is the first
+    // A ticket of a sale with `pay_at_door`. Like a prepaid one, it counts against no limit.
+    bool is_due_at_door = false;
 
     std::int64_t seats_per_unit() const { return seats == 0 ? 1 : seats; }
+    // A guest can place such an order without any limit.
+    bool needs_no_limit() const { return is_prepaid || is_due_at_door || amount == 0; }
     std::int64_t all_seats() const { return quantity * seats_per_unit(); }
     std::int64_t standing_seats() const { return standing_quantity() * seats_per_unit(); }
     std::int64_t standing_quantity() const { return quantity - returned; }

@@ -157,6 +157,25 @@ struct Sale {
     std::map<AccountNumber, CardConsent> card_consents = {};  // see agreed_units()
 
     bool has_archived_ledger() const { return archived_ledger.left_at != 0; }
+    // True if the sale's state lets guests order this item themselves.
+    bool offers(const ItemDetails& item) const {
+        if (state == SaleState::preview) return item.is_available_in_preview;
+        if (state == SaleState::closed) return item.is_available_after_close;
+        return state == SaleState::open;
+    }
+    // The seats of all standing and held tickets. The desk can take more than the capacity.
+    std::int64_t seats_taken() const {
+        std::int64_t seats = 0;
+        for (const auto& entry : items) seats += entry.second.seats_taken();
+        return seats;
+    }
+    bool has_room_for(std::int64_t seats) const {
+        return seats == 0 || details.capacity == 0 || seats_taken() + seats <= details.capacity;
+    }
+    // True if an order of this item that is not paid at once is due at the door.
+    bool sells_at_door(const ItemDetails& item) const {
+        return details.pay_at_door && item.admits && !item.is_appeal();
+    }
     // The account is a buyer or consignor, wherever the ledger is.
     bool has_party(AccountNumber account) const;
     // The position in `lots` that a lot with this number has, or would have.

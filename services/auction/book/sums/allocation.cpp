@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
 #include "services/auction/book/sums/reductions.h"
 
 namespace gavel::auction {
@@ -65,6 +66,16 @@ class PaymentAllocator {
         return certified_time_of(wanted, buyer_.receipts, buyer_.waiting_receipts).value_or(0);
     }
 
+    // The other taxed lines of the order's purchase. One payment covers them all, so the line that
+    // is paid last bears the rounding of each.
+    std::int64_t taxed_lines_beside(OrderId order) const {
+        const OrderId purchase = purchase_of(sale_.ledger, order);
+        return std::ranges::count_if(buyer_.free_lines, [&](const InvoiceLine& other) {
+            return other.tax != 0 && other.order != order &&
+                   purchase_of(sale_.ledger, other.order) == purchase;
+        });
+    }
+
     // In a position, a premium directly follows the hammer price of its lot.
     void add_line(const InvoiceLine& charged) {
         if (charged.kind == LineKind::discount) return;
@@ -77,6 +88,7 @@ class PaymentAllocator {
         Line& line = result_.lines.back();
         line.open += gross(charged.units - reduction_of(buyer_, charged));
         if (charged.tax != 0) line.tolerance += step;
+        if (line.order != 0) line.tolerance += step * taxed_lines_beside(line.order);
         if (line.order != 0 && sale_.ledger.order(line.order).is_prepaid) {
             match_older_payment(line, gross(charged.units));
         }
@@ -85,15 +97,15 @@ class PaymentAllocator {
     // Before format 28, a payment did not store its order. It is recognised as the provider's first
     // payment of the order's price since the order was placed.
     void match_older_payment(const Line& line, Units price) {
-        const auto is_known = [&line](const Payment& payment) {
-            return payment.units > 0 && payment.order == line.order;
+        const auto is_known = [&](const Payment& payment) {
+            return payment.units > 0 && payment.order == purchase_of(sale_.ledger, line.order);
         };
         if (std::any_of(payments_.begin(), payments_.end(), is_known)) return;
         for (std::size_t i = 0; i < payments_.size(); ++i) {
             const Payment& payment = payments_[i];
             if (result_.uses[i].order == 0 && !payment.provider_id.empty() &&
                 payment.time_us >= line.added_us && is_near(payment.units, price, line.tolerance)) {
-                result_.uses[i].order = line.order;
+                result_.uses[i].order = purchase_of(sale_.ledger, line.order);
                 return;
             }
         }
@@ -123,9 +135,10 @@ class PaymentAllocator {
         const Payment& refund = payments_[position];
         const auto fit = [&](std::size_t i) {
             const Allocation::Use& use = result_.uses[i];
-            const bool is_source = refund.source.empty()
-                                       ? refund.order != 0 && refund.order == use.order
-                                       : refund.source == payments_[i].provider_id;
+            const bool is_source =
+                refund.source.empty()
+                    ? refund.order != 0 && purchase_of(sale_.ledger, refund.order) == use.order
+                    : refund.source == payments_[i].provider_id;
             return std::tuple(use.left > 0, is_source, i < position, use.order == 0,
                               use.left == -refund.units, payments_[i].method == refund.method, i);
         };
@@ -156,8 +169,8 @@ class PaymentAllocator {
     void pay_own_lines(std::size_t payment) {
         Allocation::Use& use = result_.uses[payment];
         for (Line& line : result_.lines) {
-            if (use.order != 0 && line.order == use.order) {
-                use.for_order = spend(payment, line);
+            if (use.order != 0 && purchase_of(sale_.ledger, line.order) == use.order) {
+                use.for_order += spend(payment, line);
             } else if (is_of_lot(line.kind) &&
                        sale_.ledger.lots.at(line.id).marked_us == payments_[payment].time_us) {
                 spend(payment, line);

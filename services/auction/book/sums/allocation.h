@@ -28,8 +28,8 @@ struct Allocation {
     };
     // What has become of a payment.
     struct Use {
-        OrderId order = 0;    // for which it was made
-        Units for_order = 0;  // the part that this order still costs
+        OrderId order = 0;    // the first one of the purchase for which it was made
+        Units for_order = 0;  // the part that this purchase still costs
         Units left = 0;       // the part that is neither returned nor spent
     };
 
@@ -47,7 +47,7 @@ std::optional<std::int64_t> certified_time_of(const GiftLine& gift,
                                               const std::vector<Gifts>& waiting);
 
 // Money that went back is deducted first. Then a payment pays for
-// 1. the order or the marked lots for which it was made,
+// 1. the orders or the marked lots for which it was made,
 // 2. otherwise the gifts that are certified for the time of its arrival, or for a later one,
 // 3. otherwise a line that was already on the bill and lacks exactly this amount,
 // 4. otherwise the oldest open lines.

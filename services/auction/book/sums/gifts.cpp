@@ -57,6 +57,7 @@ Gifts gifts_in(const Sale& sale, const Party& buyer, bool leaves_out_consignors)
             if (leaves_out_consignors) not_kept = passed_on(sale, lot);
         } else if (charged.order != 0) {
             const Order& order = sale.ledger.order(charged.order);
+            if (order.amount == 0) continue;  // a free ticket
             if (order.standing_quantity() == 0 &&
                 (buyer.has_separate_receipts || order.standing_amount() == 0)) {
                 continue;

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "services/auction/book/sale/ledger.h"
+#include "services/auction/book/sale/sale.h"
 
 // A purchase is the orders that one request has placed. Its card page, its payment and its mail
 // refer to it by the id of its first order.
@@ -23,5 +23,9 @@ inline std::vector<OrderId> orders_of_purchase(const Ledger& ledger, OrderId id)
     }
     return ids;
 }
+
+// What the standing orders of this order's purchase add to their buyer's invoice, with tax and
+// before discounts.
+Units total_of_purchase(const Sale& sale, OrderId id);
 
 }  // namespace gavel::auction

@@ -18,6 +18,7 @@ using nlohmann::json;
 
 // A line takes two keys. SessionMarks take eight, and the bill itself one.
 static_assert(2 * limits::max_marked_lines + 9 <= 50);
+static_assert(limits::max_purchase_lines <= limits::max_marked_lines);
 
 void each_marked_value(Is<LineMark> auto& line, const auto& visit) {
     visit("id", line.id);
@@ -34,6 +35,7 @@ void each_marked_value(Is<LineMark> auto& line, const auto& visit) {
     visit("prepaid", line.is_prepaid);
     visit("shows_name", line.shows_name);
     visit("by_desk", line.is_by_desk);
+    visit("seats", line.seats);
 }
 
 void each_marked_value(Is<BillMarks> auto& bill, const auto& visit) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "services/auction/book/sums/allocation.h"
+#include "services/auction/book/sums/purchases.h"
 
 namespace gavel::auction {
 namespace {
@@ -20,13 +21,13 @@ enum class SourceRank : std::uint8_t {
 };
 
 // `line` is null if the refund names none. `rest` would stay refundable after the refund.
-SourceRank rank_as_source(std::size_t payment, Units rest, const Allocation& allocation,
-                          const Allocation::Line* line) {
+SourceRank rank_as_source(const Ledger& ledger, std::size_t payment, Units rest,
+                          const Allocation& allocation, const Allocation::Line* line) {
     const Allocation::Use& use = allocation.uses[payment];
     const bool spares_order = rest >= use.for_order;
     if (line != nullptr) {
-        const auto is_for_line = [line](const Allocation::Use& one) {
-            return one.for_order != 0 && one.order == line->order;
+        const auto is_for_line = [&](const Allocation::Use& one) {
+            return one.for_order != 0 && one.order == purchase_of(ledger, line->order);
         };
         const bool has_paid = std::ranges::count(line->paid_by, payment) != 0;
         if (is_for_line(use) || (has_paid && spares_order)) return SourceRank::paid_for_line;
@@ -59,7 +60,7 @@ const Payment* source_of_refund(const Sale& sale, const Party& buyer, const Refu
         const Units rest = context.cards().refundable_units(payment.provider_id) - refund.units;
         if (rest < 0) continue;
         if (!ranks) return &payment;
-        const std::pair rank(rank_as_source(i, rest, allocation, line),
+        const std::pair rank(rank_as_source(sale.ledger, i, rest, allocation, line),
                              rest == 0 && allocation.uses[i].order != 0);
         if (rank <= best) continue;
         best = rank;

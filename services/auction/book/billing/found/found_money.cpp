@@ -7,6 +7,7 @@
 #include "services/auction/book/billing/marking.h"
 #include "services/auction/book/billing/orders/held_orders.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
 
 namespace gavel::auction {
 namespace {
@@ -104,6 +105,25 @@ bool repeat_reductions(Sale& sale, const std::string& name, CardCase& refund, co
                                : is_of_credit || !marks.is_of_credit;
 }
 
+// The standing orders of a purchase that the backup had.
+std::vector<FoundLine> lines_in_ledger(const Sale& sale, OrderId first) {
+    std::vector<FoundLine> lines;
+    for (const OrderId id : orders_of_purchase(sale.ledger, first)) {
+        const LineMark mark = mark_of_order(sale, id);
+        if (!mark.is_void && mark.is_valid()) lines.push_back({mark, FoundLine::State::restored});
+    }
+    return lines;
+}
+
+// The orders that return with one payment form a purchase again, whose first order is the one that
+// has returned first.
+void link_to_payment(Ledger& ledger, OrderId id, Payment& payment, const BillingContext& context) {
+    if (payment.order == 0 || context.rules_version < Command::rules_with_purchases) {
+        payment.order = id;
+    }
+    if (payment.order != id) ledger.orders[id - 1].placed_with = payment.order;
+}
+
 }  // namespace
 
 void note_found_payment(Sale* sale, const Checkout& checkout, const CardFact& paid,
@@ -118,10 +138,8 @@ void note_found_payment(Sale* sale, const Checkout& checkout, const CardFact& pa
                      .title = sale == nullptr ? checkout.title : "",
                      .is_live = checkout.start.is_live};
     cards.note_payment(checkout.time_us, context.unix_us);
-    if (sale != nullptr && checkout.order != 0 && !sale->ledger.order(checkout.order).is_void) {
-        const LineMark mark = mark_of_order(*sale, checkout.order);
-        if (mark.is_valid()) found.lines.push_back({mark, FoundLine::State::restored});
-    }
+    if (sale != nullptr && checkout.order != 0)
+        found.lines = lines_in_ledger(*sale, checkout.order);
     // The marks of a checkout that the backup has are older than the backup.
     const BillMarks marks = checkout.is_found ? checkout.marks.value_or(BillMarks()) : BillMarks();
     const std::string buyer = sale == nullptr ? "" : buyer_of_found(*sale, found, context);
@@ -191,7 +209,7 @@ void restore_lines(Sale& sale, FoundMoney& found, bool is_by_desk, const Billing
         buyer.was_open = true;  // as it was before the payment
         const auto payment = std::ranges::find(buyer.payments, found.id, &Payment::provider_id);
         if (line.mark.is_prepaid && payment != buyer.payments.end()) {
-            payment->order = order_marked(sale, line.mark);
+            link_to_payment(sale.ledger, order_marked(sale, line.mark), *payment, context);
         }
     }
 }

@@ -58,6 +58,7 @@ void restore_order(Sale& sale, const std::string& buyer, const LineMark& mark,
         sale.ledger.orders.emplace_back();
         id = static_cast<OrderId>(sale.ledger.orders.size());
     }
+    const ItemDetails& item = sale.items.at(mark.item).details;
     sale.ledger.orders[id - 1] = {.item = mark.item,
                                   .bidder = buyer,
                                   .paddle = "",
@@ -67,7 +68,9 @@ void restore_order(Sale& sale, const std::string& buyer, const LineMark& mark,
                                   .by = mark.is_by_desk ? name_of_account(house_account) : "",
                                   .shows_name = mark.shows_name,
                                   .is_prepaid = mark.is_prepaid,
-                                  .first_id = static_cast<OrderId>(mark.id)};
+                                  .first_id = static_cast<OrderId>(mark.id),
+                                  .seats = mark.seats,
+                                  .is_due_at_door = !mark.is_prepaid && sale.sells_at_door(item)};
     charge_order(sale, id, mark.shows_name, context);
     sale.ledger.change(buyer, context.index).free_lines.back().tax = mark.tax;
 }
@@ -138,17 +141,19 @@ void reserve_units(Sale& sale, FoundLine& line) {
     if (item == sale.items.end() || item->second.created_us != mark.item_created_us ||
         item->second.details.is_appeal() != (mark.kind == LineKind::gift)) {
         line.state = FoundLine::State::no_item;
-    } else if (item->second.details.stock && wanted > item->second.units_left()) {
+    } else if ((item->second.details.stock && wanted > item->second.units_left()) ||
+               (item->second.details.admits &&
+                !sale.has_room_for(wanted * mark.seats_per_unit()))) {
         line.state = FoundLine::State::sold_out;
     } else {
         line.held = wanted;
-        item->second.held += wanted;
+        item->second.add_to_held(wanted, mark.seats_per_unit());
     }
 }
 
 void release_units(Sale& sale, FoundLine& line) {
     const auto item = sale.items.find(line.mark.item);
-    if (item != sale.items.end()) item->second.held -= line.held;
+    if (item != sale.items.end()) item->second.add_to_held(-line.held, line.mark.seats_per_unit());
     line.held = 0;
 }
 

@@ -3,33 +3,60 @@
 #include <algorithm>
 
 #include "common/base/mutant.h"
-#include "services/auction/book/billing/issuing.h"
 #include "services/auction/book/billing/marking.h"
+#include "services/auction/book/billing/orders/confirmations.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/sums/purchases.h"
 
 namespace gavel::auction {
 namespace {
 
-// Returns how much the order would add to the invoice, including tax. The two totals are compared
-// because tax is rounded once for the whole invoice.
-Units added_to_bill(const Sale& sale, const Order& order) {
-    const Party& buyer = sale.ledger.party(PartyId::of(order.bidder));
-    Party with_order = buyer;
-    with_order.free_lines.push_back(line_of_order(sale.items.at(order.item), order, 0));
-    return position_of(sale, with_order).total() - position_of(sale, buyer).total();
+std::vector<Order> copies_of_purchase(const Ledger& ledger, OrderId id) {
+    std::vector<Order> orders;
+    for (const OrderId one : orders_of_purchase(ledger, id)) orders.push_back(ledger.order(one));
+    return orders;
 }
 
-// True if an order that was released before its payment arrived can still be fulfilled. Meanwhile
-// the price may have changed, or other guests may have taken its units.
-bool can_revive(const Sale& sale, const Order& order) {
-    const auto item = sale.items.find(order.item);
-    if (item == sale.items.end()) return false;
-    const ItemDetails& details = item->second.details;
-    const bool has_same_price =
-        details.is_appeal() ? order.quantity == 1 : details.price * order.quantity == order.amount;
-    return has_same_price && (mutated("late_orders_are_oversold") ||
-                              !refusal_of_units(sale.ledger, item->second, order, false));
+// Returns how much the orders would add to the invoice, including tax. The two totals are compared
+// because tax is rounded once for the whole invoice.
+Units added_to_bill(const Sale& sale, const std::vector<Order>& orders) {
+    const Party& buyer = sale.ledger.party(PartyId::of(orders.front().bidder));
+    Party with_orders = buyer;
+    for (const Order& order : orders) {
+        with_orders.free_lines.push_back(line_of_order(sale.items.at(order.item), order, 0));
+    }
+    return position_of(sale, with_orders).total() - position_of(sale, buyer).total();
+}
+
+// Like "Gala: 2 × Adult, Child". The provider limits its length, so it may lack the last lines.
+std::string title_of_purchase(const Sale& sale, const std::vector<Order>& orders) {
+    std::string lines;
+    for (const Order& order : orders) {
+        const std::string text = line_of_order(sale.items.at(order.item), order, 0).text;
+        if (!lines.empty() && lines.size() + text.size() > limits::max_item_name_bytes) {
+            lines += ", …";
+            break;
+        }
+        lines += lines.empty() ? text : ", " + text;
+    }
+    return sale.details.name + ": " + lines;
+}
+
+// True if orders that were released before their payment arrived can still be fulfilled. Meanwhile
+// a price may have changed, or other guests may have taken their units or seats.
+bool can_revive(const Sale& sale, const std::vector<Order>& orders) {
+    const auto has_same_price = [&sale](const Order& order) {
+        const auto item = sale.items.find(order.item);
+        if (item == sale.items.end()) return false;
+        const ItemDetails& details = item->second.details;
+        return details.is_appeal() ? order.quantity == 1 && order.amount != 0
+                                   : details.price * order.quantity == order.amount;
+    };
+    if (!std::ranges::all_of(orders, has_same_price)) return false;
+    return mutated("late_orders_are_oversold") ||
+           (!refusal_of_units(sale, orders, false) &&
+            sale.has_room_for(seats_of_orders(sale, orders)));
 }
 
 }  // namespace
@@ -40,79 +67,96 @@ OrderId held_like(const Sale& sale, const PlaceOrder& wanted, const AccountTable
     const Checkout* const page =
         cards.held_order_of(accounts.holder_of(account_named(wanted.party)), accounts);
     if (page == nullptr || page->start.sale_id != sale.id) return 0;
-    const Order& order = sale.ledger.order(page->order);
-    const bool has_amount = wanted.amount == order.amount ||
-                            (wanted.amount == 0 && !sale.items.at(order.item).details.is_appeal());
-    return order.item == wanted.item && order.quantity == wanted.quantity && has_amount &&
-                   order.shows_name == wanted.shows_name
-               ? page->order
-               : 0;
+    if (page->keep_card != wanted.keep_card) return 0;
+    const auto is_same = [&](const Order& order, const OrderLine& line) {
+        const bool has_amount =
+            line.amount == order.amount ||
+            (line.amount == 0 && !sale.items.at(order.item).details.is_appeal());
+        return order.item == line.item && order.quantity == line.quantity && has_amount &&
+               order.shows_name == wanted.shows_name;
+    };
+    const std::vector<Order> held = copies_of_purchase(sale.ledger, page->order);
+    return std::ranges::equal(held, wanted.lines(), is_same) ? page->order : 0;
 }
 
-std::optional<OutcomeCode> refusal_to_hold(const Sale& sale, const Order& order,
+std::optional<OutcomeCode> refusal_to_hold(const Sale& sale, const std::vector<Order>& orders,
                                            const AccountTable& accounts, const CardTable& cards,
                                            std::int64_t unix_us) {
-    const AccountNumber account = account_named(order.bidder);
+    const AccountNumber account = account_named(orders.front().bidder);
     if (sale.details.is_rehearsal) return OutcomeCode::rehearsal;
     if (account == 0) return OutcomeCode::no_such_guest;
     if (cards.held_order_of(account, accounts) != nullptr) return OutcomeCode::order_held;
-    if (added_to_bill(sale, order) > limits::max_money_units) return OutcomeCode::too_high;
+    const Units due = added_to_bill(sale, orders);
+    if (due > limits::max_money_units) return OutcomeCode::too_high;
+    if (due == 0) return OutcomeCode::price_changed;  // the tickets have just become free
     return cards.refusal_of_page(CardAttempt::Kind::order, account, unix_us);
 }
 
-void hold_order(Sale& sale, OrderId id, const PlaceOrder& wanted, const BillingContext& context) {
-    Order& order = sale.ledger.orders[id - 1];
-    Item& item = sale.items.at(order.item);
-    order.is_held = true;
-    item.held += order.quantity;
-    context.cards().note_attempt(CardAttempt::Kind::order, account_named(order.bidder),
-                                 context.unix_us);
+void hold_purchase(Sale& sale, OrderId first, const PlaceOrder& wanted,
+                   const BillingContext& context) {
+    for (const OrderId id : orders_of_purchase(sale.ledger, first)) {
+        Order& order = sale.ledger.orders[id - 1];
+        order.is_held = true;
+        sale.items.at(order.item).add_to_held(order.quantity, order.seats_per_unit());
+    }
+    const std::vector<Order> orders = copies_of_purchase(sale.ledger, first);
+    const std::string& buyer = orders.front().bidder;
+    context.cards().note_attempt(CardAttempt::Kind::order, account_named(buyer), context.unix_us);
     context.cards().checkouts[context.intention_key()] = {
-        .start = {sale.id, order.bidder, static_cast<std::int64_t>(added_to_bill(sale, order)),
+        .start = {sale.id, buyer, static_cast<std::int64_t>(added_to_bill(sale, orders)),
                   wanted.return_url, wanted.is_live},
         .currency = sale.details.currency,
-        .title = sale.details.name + ": " + line_of_order(item, order, id).text,
+        .title = title_of_purchase(sale, orders),
         .time_us = context.unix_us,
         .index = context.index,
         .purpose = Checkout::Purpose::order,
-        .order = id,
-        .marks = marks_of_order(sale, id, context)};
+        .order = first,
+        .marks = marks_of_purchase(sale, first, context),
+        .keep_card = wanted.keep_card};
 }
 
 void release_order(Sale& sale, OrderId id, bool counts_as_lapse, const BillingContext& context) {
-    Order& order = sale.ledger.orders[id - 1];
-    order.is_held = false;
-    order.is_void = true;
-    sale.items.at(order.item).held -= order.quantity;
+    const OrderId first = purchase_of(sale.ledger, id);
+    for (const OrderId one : orders_of_purchase(sale.ledger, first)) {
+        Order& order = sale.ledger.orders[one - 1];
+        order.is_held = false;
+        order.is_void = true;
+        sale.items.at(order.item).add_to_held(-order.quantity, order.seats_per_unit());
+    }
     if (counts_as_lapse) {
-        context.cards().note_attempt(CardAttempt::Kind::lapse, account_named(order.bidder),
-                                     context.unix_us);
+        context.cards().note_attempt(CardAttempt::Kind::lapse,
+                                     account_named(sale.ledger.order(id).bidder), context.unix_us);
     }
     for (auto& [key, checkout] : context.cards().checkouts) {
-        if (checkout.start.sale_id == sale.id && checkout.order == id) checkout.is_stopped = true;
+        if (checkout.start.sale_id == sale.id && checkout.order == first)
+            checkout.is_stopped = true;
     }
 }
 
 void end_hold(Sale& sale, const Checkout& checkout, bool is_paid, const BillingContext& context) {
-    Order& order = sale.ledger.orders.at(checkout.order - 1);
-    const bool was_held = order.is_held;
+    Ledger& ledger = sale.ledger;
+    const bool was_held = ledger.order(checkout.order).is_held;
     if (was_held) {
         release_order(sale, checkout.order, !is_paid && !checkout.session.empty(), context);
     }
-    if (!is_paid || !order.is_void) return;
-    order.bidder = context.accounts.holder_named(order.bidder);
-    const Party& buyer = sale.ledger.party(PartyId::of(order.bidder));
+    const std::vector<OrderId> ids = orders_of_purchase(ledger, checkout.order);
+    const auto is_void = [&ledger](OrderId id) { return ledger.order(id).is_void; };
+    if (!is_paid || !std::ranges::all_of(ids, is_void)) return;
+    const std::string buyer = context.accounts.holder_named(ledger.order(checkout.order).bidder);
+    for (const OrderId id : ids) ledger.orders[id - 1].bidder = buyer;
+    const std::vector<Order> orders = copies_of_purchase(ledger, checkout.order);
     const bool is_deleted =
-        context.accounts.find(account_named(order.bidder))->state == AccountState::deleted;
-    if (is_deleted || buyer.free_lines.size() >= limits::max_free_lines) return;
-    if (!was_held && !can_revive(sale, order)) return;
-    order.is_void = false;
-    charge_order(sale, checkout.order, order.shows_name, context);
+        context.accounts.find(account_named(buyer))->state == AccountState::deleted;
+    if (is_deleted || !fits_on_invoice(ledger, orders)) return;
+    if (!was_held && !can_revive(sale, orders)) return;
+    for (const OrderId id : ids) {
+        ledger.orders[id - 1].is_void = false;
+        charge_order(sale, id, ledger.order(id).shows_name, context);
+    }
     // Treat the invoice as open until the caller records the payment, so that this payment settles
     // it like any other.
-    sale.ledger.change(order.bidder, context.index).was_open = true;
-    queue_messages(Notice::Kind::order_paid, sale,
-                   {{order.bidder, checkout.order, checkout.start.balance_units}}, context);
+    ledger.change(buyer, context.index).was_open = true;
+    confirm_purchase(sale, checkout.order, checkout.start.balance_units, context);
 }
 
 }  // namespace gavel::auction

@@ -1,47 +1,97 @@
 #include "services/auction/book/billing/orders/orders.h"
 
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "services/auction/book/billing/orders/confirmations.h"
 #include "services/auction/book/billing/orders/held_orders.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
+#include "services/auction/book/billing/orders/unpaid_tickets.h"
 #include "services/auction/book/guests/in_sale.h"
 
 namespace gavel::auction {
 namespace {
 
-std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const Item& item,
-                                             const PlaceOrder& wanted, Units amount) {
+Units amount_of_order(const ItemDetails& details, const OrderLine& line) {
+    return details.is_appeal() ? line.amount : Units{details.price} * line.quantity;
+}
+
+std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const PlaceOrder& wanted,
+                                             const OrderLine& line) {
+    const Item& item = sale.items.at(line.item);
+    const Units amount = amount_of_order(item.details, line);
     const bool is_appeal = item.details.is_appeal();
-    if (is_appeal ? wanted.amount == 0 || wanted.quantity != 1 : wanted.party.empty()) {
+    if (is_appeal ? line.amount == 0 || line.quantity != 1 : wanted.party.empty()) {
         return OutcomeCode::unfit_order;
     }
-    if (wanted.amount != 0 && wanted.amount != amount) return OutcomeCode::price_changed;
-    if (!sale.details.currency.can_express({wanted.amount})) return OutcomeCode::too_fine;
+    if (line.amount != 0 && line.amount != amount) return OutcomeCode::price_changed;
+    if (!sale.details.currency.can_express({line.amount})) return OutcomeCode::too_fine;
     if (amount > limits::max_money_units) return OutcomeCode::too_high;
-    const bool is_full = sale.ledger.orders.size() >= limits::max_orders ||
-                         item.total + amount > limits::max_committed_units;
+    const bool is_full =
+        sale.ledger.orders.size() + wanted.further_lines.size() >= limits::max_orders ||
+        item.total + amount > limits::max_committed_units;
     return is_full ? std::optional(OutcomeCode::items_full) : std::nullopt;
 }
 
-bool is_available(const ItemDetails& item, SaleState state) {
-    if (state == SaleState::preview) return item.is_available_in_preview;
-    if (state == SaleState::closed) return item.is_available_after_close;
-    return state == SaleState::open;
+// A limit that comes from a ticket does not extend to further tickets.
+bool exceeds_own_limit(const Sale& sale, const std::vector<Order>& orders, std::int64_t left,
+                       const AccountTable& accounts) {
+    Units on_credit = 0;
+    bool has_ticket = false;
+    for (const Order& order : orders) {
+        if (order.needs_no_limit()) continue;
+        on_credit += order.amount;
+        has_ticket = has_ticket || sale.items.at(order.item).details.admits;
+    }
+    const std::string& buyer = orders.front().bidder;
+    if (has_ticket && is_unapproved_buyer(sale, accounts, buyer) &&
+        !has_card_limit(sale, accounts, account_named(buyer))) {
+        return true;
+    }
+    return on_credit > std::max<std::int64_t>(left, 0);
 }
 
 // An order that the desk enters is accepted even if the sale is not open, and is not subject to the
 // buyer's limit.
-std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const Order& order,
+std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const std::vector<Order>& orders,
                                               const AccountTable& accounts) {
-    const bool is_own = order.by.empty();
-    if (is_own && !is_available(sale.items.at(order.item).details, sale.state)) {
+    const bool is_own = orders.front().by.empty();
+    const auto is_offered = [&sale](const Order& order) {
+        return sale.offers(sale.items.at(order.item).details);
+    };
+    if (is_own && !std::ranges::all_of(orders, is_offered)) {
         return sale.state == SaleState::paused ? OutcomeCode::sale_paused : OutcomeCode::sale_state;
     }
-    const AccountNumber account = account_named(order.bidder);
+    const AccountNumber account = account_named(orders.front().bidder);
     if (account == 0) return std::nullopt;
     const auto left =
         left_of_limit(&sale, accounts, account, accounts.commitments(account).in(sale.id));
     if (!left) return OutcomeCode::suspended;
-    const bool is_over = is_own && !order.is_prepaid && order.amount > *left;
+    const bool is_over = is_own && exceeds_own_limit(sale, orders, *left, accounts);
     return is_over ? std::optional(OutcomeCode::order_over_limit) : std::nullopt;
+}
+
+std::optional<OutcomeCode> refusal_of_further_seats(const Sale& sale, const PlaceOrder& wanted,
+                                                    const std::vector<Order>& orders,
+                                                    const OrderContext& context) {
+    const std::int64_t seats = seats_of_orders(sale, orders);
+    if (seats == 0 || wanted.party.empty() ||
+        context.rules_version < Command::rules_with_purchases) {
+        return std::nullopt;
+    }
+    if (!wanted.exceeds_capacity && !sale.has_room_for(seats)) return OutcomeCode::over_capacity;
+    if (has_too_many_unpaid_seats(sale, orders, context.accounts, context.cards)) {
+        return OutcomeCode::too_many_seats;
+    }
+    std::vector<Order> of_buyer = orders;
+    for (const InvoiceLine& line :
+         sale.ledger.party(PartyId::of(orders.front().bidder)).free_lines) {
+        if (line.order != 0) of_buyer.push_back(sale.ledger.order(line.order));
+    }
+    const bool is_full = seats_of_orders(sale, of_buyer) > limits::max_seats_of_buyer ||
+                         sale.seats_taken() + seats > limits::max_seats_of_sale;
+    return is_full ? std::optional(OutcomeCode::seats_full) : std::nullopt;
 }
 
 bool is_standing(const Ledger& ledger, ItemId item, OrderId id) {
@@ -49,72 +99,92 @@ bool is_standing(const Ledger& ledger, ItemId item, OrderId id) {
            ledger.order(id).item == item;
 }
 
-Units amount_of_order(const ItemDetails& details, const PlaceOrder& wanted) {
-    return details.is_appeal() ? wanted.amount : Units{details.price} * wanted.quantity;
+std::optional<OutcomeCode> refusal_of_order_lines(const Sale& sale, const PlaceOrder& wanted) {
+    const std::vector<OrderLine> lines = wanted.lines();
+    for (const OrderLine& line : lines) {
+        if (!sale.items.contains(line.item)) return OutcomeCode::no_such_item;
+        if (std::ranges::count(lines, line.item, &OrderLine::item) > 1)
+            return OutcomeCode::unfit_order;
+    }
+    if (wanted.replaces != 0 && (!is_standing(sale.ledger, wanted.item, wanted.replaces) ||
+                                 !sale.ledger.order(wanted.replaces).bidder.empty())) {
+        return OutcomeCode::no_such_order;
+    }
+    for (const OrderLine& line : lines) {
+        if (const auto refusal = refusal_of_amount(sale, wanted, line)) return refusal;
+    }
+    return std::nullopt;
 }
 
-// REQUIRES: refusal_of_amount() has accepted the order.
-Order new_order(const Sale& sale, const PlaceOrder& wanted, const std::string& caller,
-                const AccountTable& accounts) {
-    const std::string buyer = accounts.holder_named(wanted.party);
-    const bool is_desk = caller != buyer && accounts.bids_for_others(caller);
-    const Units amount = amount_of_order(sale.items.at(wanted.item).details, wanted);
-    return {.item = wanted.item,
-            .bidder = sale.ledger.spelling_of(buyer),
-            .paddle = wanted.paddle,
-            .quantity = wanted.quantity,
-            .amount = static_cast<std::int64_t>(amount),
-            .by = is_desk ? caller : "",
-            .shows_name = wanted.shows_name && sale.ledger.issues_receipts,
-            .is_prepaid = wanted.is_prepaid()};
+// REQUIRES: there is no refusal_of_order_lines()
+std::vector<Order> new_orders(const Sale& sale, const PlaceOrder& wanted,
+                              const OrderContext& context) {
+    const std::string buyer = context.accounts.holder_named(wanted.party);
+    const bool is_desk =
+        context.caller != buyer && context.accounts.bids_for_others(context.caller);
+    const auto first = static_cast<OrderId>(sale.ledger.orders.size() + 1);
+    std::vector<Order> orders;
+    for (const OrderLine& line : wanted.lines()) {
+        const ItemDetails& item = sale.items.at(line.item).details;
+        orders.push_back({.item = line.item,
+                          .bidder = sale.ledger.spelling_of(buyer),
+                          .paddle = wanted.paddle,
+                          .quantity = line.quantity,
+                          .amount = static_cast<std::int64_t>(amount_of_order(item, line)),
+                          .time_us = context.unix_us,
+                          .by = is_desk ? context.caller : "",
+                          .shows_name = wanted.shows_name && sale.ledger.issues_receipts,
+                          .is_prepaid = wanted.is_prepaid(),
+                          .seats = item.admits ? item.seats : 0,
+                          .placed_with = orders.empty() ? 0 : first,
+                          .is_due_at_door = !wanted.is_prepaid() && sale.sells_at_door(item)});
+    }
+    return orders;
 }
 
 }  // namespace
 
 std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& wanted,
-                                            const std::string& caller, const AccountTable& accounts,
-                                            const CardTable& cards, std::int64_t unix_us) {
-    const Ledger& ledger = sale.ledger;
-    if (held_like(sale, wanted, accounts, cards) != 0) return std::nullopt;
-    if (!sale.items.contains(wanted.item)) return OutcomeCode::no_such_item;
-    if (wanted.replaces != 0 && (!is_standing(ledger, wanted.item, wanted.replaces) ||
-                                 !ledger.order(wanted.replaces).bidder.empty())) {
-        return OutcomeCode::no_such_order;
-    }
-    const Item& item = sale.items.at(wanted.item);
-    auto refusal = refusal_of_amount(sale, item, wanted, amount_of_order(item.details, wanted));
+                                            const OrderContext& context) {
+    if (held_like(sale, wanted, context.accounts, context.cards) != 0) return std::nullopt;
+    auto refusal = refusal_of_order_lines(sale, wanted);
     if (refusal) return refusal;
-    const Order order = new_order(sale, wanted, caller, accounts);
-    refusal = refusal_of_orderer(sale, order, accounts);
-    if (!refusal && order.is_prepaid)
-        refusal = refusal_to_hold(sale, order, accounts, cards, unix_us);
-    return refusal ? refusal : refusal_of_units(ledger, item, order, wanted.is_once);
+    if (wanted.keep_card && !sale.details.currency.can_express({wanted.keep_card->units})) {
+        return OutcomeCode::too_fine;
+    }
+    const std::vector<Order> orders = new_orders(sale, wanted, context);
+    refusal = refusal_of_orderer(sale, orders, context.accounts);
+    if (!refusal && wanted.is_prepaid()) {
+        refusal = refusal_to_hold(sale, orders, context.accounts, context.cards, context.unix_us);
+    }
+    if (!refusal) refusal = refusal_of_units(sale, orders, wanted.is_once);
+    if (!refusal && !fits_on_invoice(sale.ledger, orders)) refusal = OutcomeCode::invoice_full;
+    return refusal ? refusal : refusal_of_further_seats(sale, wanted, orders, context);
 }
 
 Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& context) {
-    if (const auto refusal = refusal_of_order(sale, wanted, context.caller, context.accounts,
-                                              context.cards(), context.unix_us)) {
-        return {.code = *refusal};
-    }
+    const OrderContext of_order{context.caller, context.accounts, context.cards(), context.unix_us,
+                                context.rules_version};
+    if (const auto refusal = refusal_of_order(sale, wanted, of_order)) return {.code = *refusal};
     if (const OrderId held = held_like(sale, wanted, context.accounts, context.cards())) {
         return {.code = OutcomeCode::accepted, .affected = held};
     }
-    Ledger& ledger = sale.ledger;
-    Item& item = sale.items.at(wanted.item);
-    Order order = new_order(sale, wanted, context.caller, context.accounts);
-    order.time_us = context.unix_us;
     if (wanted.replaces != 0)
         decide(sale, VoidOrder{sale.id, "", wanted.item, wanted.replaces}, context);
-    ledger.orders.push_back(order);
-    const auto id = static_cast<OrderId>(ledger.orders.size());
-    if (order.bidder.empty()) {
-        ++item.kept_orders;
-    } else if (order.is_prepaid) {
-        hold_order(sale, id, wanted, context);
+    std::vector<Order>& orders = sale.ledger.orders;
+    const auto first = static_cast<OrderId>(orders.size() + 1);
+    for (Order& order : new_orders(sale, wanted, of_order)) orders.push_back(std::move(order));
+    if (orders.back().bidder.empty()) {
+        for (const OrderLine& line : wanted.lines()) ++sale.items.at(line.item).kept_orders;
+    } else if (wanted.is_prepaid()) {
+        hold_purchase(sale, first, wanted, context);
     } else {
-        charge_order(sale, id, wanted.shows_name, context);
+        for (OrderId id = first; id <= orders.size(); ++id) {
+            charge_order(sale, id, wanted.shows_name, context);
+        }
+        confirm_purchase(sale, first, 0, context);
     }
-    return {.code = OutcomeCode::accepted, .affected = id};
+    return {.code = OutcomeCode::accepted, .affected = first};
 }
 
 Outcome decide(Sale& sale, const VoidOrder& voided, const BillingContext& context) {

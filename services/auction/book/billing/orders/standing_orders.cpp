@@ -14,7 +14,8 @@ namespace gavel::auction {
 namespace {
 
 Cost cost_of_order(const Sale& sale, const Order& order) {
-    return {order.is_prepaid ? 0 : account_named(order.bidder), order.standing_amount(), sale.id};
+    return {order.needs_no_limit() ? 0 : account_named(order.bidder), order.standing_amount(),
+            sale.id};
 }
 
 // The standing orders of this item by the same buyer, or with the same unknown paddle.
@@ -58,10 +59,8 @@ OrderId order_reduced_by(const Party& buyer, const InvoiceLine& discount) {
     return line == nullptr ? 0 : line->order;
 }
 
-}  // namespace
-
-std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& item,
-                                            const Order& order, bool is_once) {
+std::optional<OutcomeCode> refusal_by_item(const Ledger& ledger, const Item& item,
+                                           const Order& order, bool is_once) {
     std::int64_t own_units = order.quantity;
     for (const Order* const other : orders_like(ledger, order)) {
         const bool is_same = !other->by.empty() && other->standing_amount() == order.amount;
@@ -82,9 +81,32 @@ std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& it
     if (details.max_per_buyer != 0 && own_units > details.max_per_buyer) {
         return OutcomeCode::over_max_per_buyer;
     }
-    const bool is_full =
-        ledger.party(PartyId::of(order.bidder)).free_lines.size() >= limits::max_free_lines;
-    return is_full ? std::optional(OutcomeCode::invoice_full) : std::nullopt;
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<OutcomeCode> refusal_of_units(const Sale& sale, const std::vector<Order>& orders,
+                                            bool is_once) {
+    for (const Order& order : orders) {
+        const auto refusal =
+            refusal_by_item(sale.ledger, sale.items.at(order.item), order, is_once);
+        if (refusal) return refusal;
+    }
+    return std::nullopt;
+}
+
+bool fits_on_invoice(const Ledger& ledger, const std::vector<Order>& orders) {
+    const Party& buyer = ledger.party(PartyId::of(orders.front().bidder));
+    return buyer.free_lines.size() + orders.size() <= limits::max_free_lines;
+}
+
+std::int64_t seats_of_orders(const Sale& sale, const std::vector<Order>& orders) {
+    std::int64_t seats = 0;
+    for (const Order& order : orders) {
+        if (sale.items.at(order.item).details.admits) seats += order.standing_seats();
+    }
+    return seats;
 }
 
 InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id) {
@@ -99,10 +121,10 @@ InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id) {
 void charge_order(Sale& sale, OrderId id, bool shows_name, const BillingContext& context) {
     const Order& order = sale.ledger.order(id);
     Item& item = sale.items.at(order.item);
-    item.count += order.quantity;
+    item.add_to_count(order.quantity, order.seats_per_unit());
     item.total += order.amount;
     if (shows_name) {
-        context.accounts.make_public(order.bidder, order.is_prepaid);
+        context.accounts.make_public(order.bidder, order.needs_no_limit());
         std::erase_if(item.givers, [&](const auto& giver) {
             return order.shows_name && context.accounts.is_one_person(giver.second, order.bidder);
         });
@@ -126,7 +148,7 @@ void void_standing_order(Sale& sale, const VoidOrder& voided, const BillingConte
         --item.kept_orders;
         return;
     }
-    item.count -= order.standing_quantity();
+    item.add_to_count(-order.standing_quantity(), order.seats_per_unit());
     item.total -= order.standing_amount();
     if (item.givers.erase(voided.order) != 0 && sale.ledger.issues_receipts) {
         choose_givers(sale, order.item, context.accounts);
@@ -157,7 +179,8 @@ void count_reduction(Sale& sale, const Party& buyer, const InvoiceLine& discount
     order.reduced -= sign * discount.units;
     order.returned += sign * discount.reduces.quantity;
     if (item.details.is_appeal()) order.returned = order.standing_amount() == 0 ? 1 : 0;
-    item.count += order.standing_quantity() - before.standing_quantity();
+    item.add_to_count(order.standing_quantity() - before.standing_quantity(),
+                      order.seats_per_unit());
     item.total += order.standing_amount() - before.standing_amount();
     context.accounts.remove_archived_cost(cost_of_order(sale, before));
     context.accounts.add_archived_cost(cost_of_order(sale, order), 0);
@@ -173,9 +196,10 @@ std::optional<OutcomeCode> refusal_to_restore(const Sale& sale, const Party& buy
     const Order again{.item = sale.ledger.order(id).item,
                       .bidder = buyer.bidder,
                       .paddle = "",
-                      .quantity = discount.reduces.quantity};
-    const auto refusal = refusal_of_units(sale.ledger, sale.items.at(again.item), again, false);
-    return refusal == OutcomeCode::invoice_full ? std::nullopt : refusal;  // no new line is needed
+                      .quantity = discount.reduces.quantity,
+                      .seats = sale.ledger.order(id).seats};
+    if (!sale.has_room_for(seats_of_orders(sale, {again}))) return OutcomeCode::over_capacity;
+    return refusal_of_units(sale, {again}, false);
 }
 
 void release_orders(const Sale& sale, AccountTable& accounts) {

@@ -1,16 +1,22 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "services/auction/book/billing/context.h"
 
 // How an order counts on its buyer's invoice, in its item's sums, and against the buyer's limit.
 namespace gavel::auction {
 
-// Why the item's stock or its limit for each buyer excludes this further order. `is_once` is as in
-// PlaceOrder.
-std::optional<OutcomeCode> refusal_of_units(const Ledger& ledger, const Item& item,
-                                            const Order& order, bool is_once);
+// Why an item's stock or its limit for each buyer excludes these further orders. `is_once` is as in
+// PlaceOrder. REQUIRES: no two of them have the same item
+std::optional<OutcomeCode> refusal_of_units(const Sale& sale, const std::vector<Order>& orders,
+                                            bool is_once);
+// REQUIRES: there is at least one order, and all have the same buyer
+bool fits_on_invoice(const Ledger& ledger, const std::vector<Order>& orders);
+// The seats of those orders whose item is a ticket.
+std::int64_t seats_of_orders(const Sale& sale, const std::vector<Order>& orders);
 // The order's line on an invoice, without the line's id.
 InvoiceLine line_of_order(const Item& item, const Order& order, OrderId id);
 
