@@ -29,8 +29,9 @@ std::optional<CallerAccount> parse_caller(const json& answer) {
     caller.details = members(answer, {"commitments", "paddle", "merged", "guest_of", "card",
                                       "may_consent", "card_consents", "held_order", "from_code"});
     for (const auto& entry : answer.value("guest_of", nlohmann::json::array())) {
-        if (entry.at("limit") != 0 && !entry.contains("limit_by_card"))
-            caller.has_limit_in_sale = true;
+        const bool is_automatic =
+            entry.contains("limit_by_card") || entry.contains("limit_by_ticket");
+        if (entry.at("limit") != 0 && !is_automatic) caller.has_limit_in_sale = true;
     }
     return caller;
 }

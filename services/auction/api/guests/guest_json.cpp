@@ -44,8 +44,10 @@ void add_entry(SaleObject& out, const Sale& sale, const AccountTable& accounts,
                AccountNumber number) {
     const Guest* const guest = sale.guests.find(number);
     out.text_or_null("paddle", paddle_in(&sale, accounts, number));
-    append_limit(out, limit_in(&sale, accounts, number));
-    if (has_card_limit(sale, accounts, number)) out.flag("limit_by_card", true);
+    const SaleLimit limit = sale_limit_of(sale, accounts, number);
+    append_limit(out, limit.units);
+    if (limit.source == SaleLimit::Source::card) out.flag("limit_by_card", true);
+    if (limit.source == SaleLimit::Source::ticket) out.flag("limit_by_ticket", true);
     out.text_or_null("table", guest == nullptr ? "" : guest->table);
 }
 
@@ -108,7 +110,7 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
 void append_own_entries(std::string& out, const AuctionBook& book, AccountNumber number) {
     std::string entries;
     for (const auto& [id, sale] : book.sales().all()) {
-        if (sale.guests.find(number) == nullptr) continue;
+        if (sale.guests.find(number) == nullptr && !sale.ticket_holders.contains(number)) continue;
         SaleObject entry(entries, sale);
         entry.text("sale_id", std::to_string(id));
         add_entry(entry, sale, book.accounts(), number);

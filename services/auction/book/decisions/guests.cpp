@@ -5,6 +5,7 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/guests/ticket_holders.h"
 
 // The part of AuctionBook that keeps the guest lists of sales.
 namespace gavel::auction {
@@ -47,8 +48,10 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
 // In each sale, the higher of the two limits is kept, as it is for the accounts' own limits.
 void AuctionBook::join_guests(const MergeAccounts& both) {
     for (const auto& [id, sale] : sales_.all()) {
-        const std::int64_t limit_units = std::max(limit_in(&sale, accounts_, both.account),
-                                                  limit_in(&sale, accounts_, both.into));
+        // The limit of a ticket must still end with the ticket, so it does not enter the entry.
+        join_ticket_holders(*sales_.find_mutable(id), both);
+        const std::int64_t limit_units = std::max(assigned_limit(sale, accounts_, both.account),
+                                                  assigned_limit(sale, accounts_, both.into));
         sales_.find_mutable(id)->guests.join(both.account, both.into, limit_units);
     }
 }

@@ -13,6 +13,7 @@
 #include "services/auction/book/decisions/outcomes.h"
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/decisions/spending.h"
+#include "services/auction/book/guests/ticket_holders.h"
 #include "services/auction/book/persons/next_bidder.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sale/folded_name.h"
@@ -75,6 +76,10 @@ void AuctionBook::follow_ledgers(const Command& command) {
                               std::holds_alternative<SkipInvoiceNumbers>(command.action);
     for (const auto& [id, sale] : sales_.all()) {
         if (sale.has_archived_ledger()) continue;
+        if (sale.details.tickets_approve || !sale.ticket_holders.empty()) {
+            follow_ticket_holders(*sales_.find_mutable(id), command.action,
+                                  billing_context(command));
+        }
         if (sets_numbers) release_held_receipts(*sales_.find_mutable(id), billing_context(command));
         for (const AccountNumber account : renamed) {
             end_wait_for_name(*sales_.find_mutable(id), account, billing_context(command));

@@ -4,6 +4,21 @@
 #include "services/auction/book/tables/account_table.h"
 
 namespace gavel::auction {
+namespace {
+
+bool has_approving_card(const Sale& sale, const AccountTable& accounts, AccountNumber holder) {
+    return agreed_units(sale, accounts, holder) > 0 &&
+           accounts.cards().by_account.at(holder).state == CardState::usable;
+}
+
+// Anybody can order a free ticket, so it counts only once the door has seen its holder.
+bool has_approving_ticket(const Sale& sale, AccountNumber holder, const Guest* entry) {
+    const auto ticket = sale.ticket_holders.find(holder);
+    if (ticket == sale.ticket_holders.end()) return false;
+    return ticket->second == TicketStanding::paid || (entry != nullptr && entry->is_checked_in);
+}
+
+}  // namespace
 
 std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, AccountNumber holder) {
     const auto consent = sale.card_consents.find(holder);
@@ -13,25 +28,34 @@ std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, Accoun
     return credential == 0 || credential == card->credential ? consent->second.units : 0;
 }
 
-bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
-    const Account* const account = accounts.find(number);
-    if (account == nullptr || sale.details.card_limit_units <= account->rights.limit_units) {
-        return false;
-    }
+SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
     const AccountNumber holder = accounts.holder_of(number);
     const Guest* const guest = sale.guests.find(holder);
-    return (guest == nullptr || !guest->limit_units) && agreed_units(sale, accounts, holder) > 0 &&
-           accounts.cards().by_account.at(holder).state == CardState::usable;
+    if (guest != nullptr && guest->limit_units)
+        return {*guest->limit_units, SaleLimit::Source::entry};
+    const SaleDetails& details = sale.details;
+    SaleLimit best{accounts.find(number)->rights.limit_units};
+    if (details.card_limit_units > best.units && has_approving_card(sale, accounts, holder)) {
+        best = {details.card_limit_units, SaleLimit::Source::card};
+    }
+    if (details.tickets_approve && details.guest_limit_units > best.units &&
+        has_approving_ticket(sale, holder, guest)) {
+        best = {*details.guest_limit_units, SaleLimit::Source::ticket};
+    }
+    return best;
+}
+
+std::int64_t assigned_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
+    const SaleLimit limit = sale_limit_of(sale, accounts, number);
+    return limit.source == SaleLimit::Source::entry ? limit.units
+                                                    : accounts.find(number)->rights.limit_units;
 }
 
 std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {
     const Account* const account = accounts.find(number);
     if (account == nullptr) return any_amount;
     if (sale == nullptr) return account->rights.limit_units;
-    if (has_card_limit(*sale, accounts, number)) return sale->details.card_limit_units;
-    const Guest* const guest = sale->guests.find(accounts.holder_of(number));
-    return guest != nullptr && guest->limit_units ? *guest->limit_units
-                                                  : account->rights.limit_units;
+    return sale_limit_of(*sale, accounts, number).units;
 }
 
 bool is_approved(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
@@ -55,11 +79,10 @@ bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumb
     const Account& account = *accounts.find(number);
     if (account.rights.limit_units != 0 || account.rights.role != Role::bidder ||
         account.state != AccountState::active || !account.has_record() ||
-        accounts.is_merged(number) || has_card_limit(sale, accounts, number)) {
+        accounts.is_merged(number)) {
         return false;
     }
-    const Guest* const guest = sale.guests.find(number);
-    return guest == nullptr || !guest->limit_units;
+    return sale_limit_of(sale, accounts, number).source == SaleLimit::Source::account;
 }
 
 std::string paddle_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {

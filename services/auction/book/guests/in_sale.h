@@ -17,9 +17,22 @@ class AccountTable;
 // The total that the holder has agreed to in this sale; 0 without a saved card or a consent to it.
 std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, AccountNumber holder);
 
-// True if the sale's `card_limit` applies to the account. That requires a usable card and a
-// consent, a lower limit of the account's own, and no limit in its entry on the guest list.
-bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number);
+struct SaleLimit {
+    enum class Source : std::uint8_t { account, entry, card, ticket };
+    std::int64_t units = 0;
+    Source source = Source::account;
+};
+
+// The limit of the account's entry on the guest list. Without one, the highest of these, and the
+// first if they are equal:
+// - the account's own limit;
+// - the sale's `card_limit`, with a usable card and a consent;
+// - its `guest_limit`, with `tickets_approve` and a paid ticket, or a free one and the check-in.
+// REQUIRES: the account exists
+SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountNumber number);
+
+// The limit that the account would have without a card or a ticket. REQUIRES: the account exists
+std::int64_t assigned_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
 // The house has given the account a limit or a role. A saved card or a ticket is no approval.
 // REQUIRES: the account exists
@@ -33,8 +46,8 @@ std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNum
 std::optional<std::int64_t> left_of_limit(const Sale* sale, const AccountTable& accounts,
                                           AccountNumber number, std::int64_t other_units);
 
-// True for a guest who has created her own account, and whose limit is still 0. The desk or a saved
-// card can raise it. False for the account of a sign-in slip that nobody has used yet.
+// True for a guest who has created her own account, and whose limit is still 0. The desk, a saved
+// card or a ticket can raise it. False for the account of a sign-in slip that nobody has used yet.
 bool awaits_approval(const Sale& sale, const AccountTable& accounts, AccountNumber number);
 
 // The account's paddle in the sale; "" if it has none. Once the guest list has any paddles, an

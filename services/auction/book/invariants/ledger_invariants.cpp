@@ -6,6 +6,7 @@
 
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/billing/invoices/moved_debts.h"
+#include "services/auction/book/guests/ticket_holders.h"
 #include "services/auction/book/invariants/invariants.h"
 #include "services/auction/book/rules_engine.h"
 #include "services/auction/book/sums/delivery.h"
@@ -219,12 +220,26 @@ void check_merged(const Sale& sale, const Party& party, const AccountTable& acco
     assert(balance_of(sale, party) == 0);
 }
 
+// The stored standing of each buyer is the one that her bills show.
+void check_ticket_holders(const AuctionBook& book, const Sale& sale) {
+    if (!sale.details.tickets_approve || sale.has_archived_ledger()) return;
+    std::map<AccountNumber, TicketStanding> shown;
+    for (const auto& [id, party] : sale.ledger.parties) {
+        if (id.account == 0) continue;
+        const AccountNumber holder = book.accounts().holder_of(id.account);
+        const auto now = ticket_standing_of(sale, book.accounts(), book.billing().cards(), holder);
+        if (now != TicketStanding::none) shown[holder] = now;
+    }
+    assert(shown == sale.ticket_holders);
+}
+
 }  // namespace
 
 void check_ledger(const AuctionBook& book, const Sale& sale) {
     check_unsold_copies(book, sale.ledger);
     check_lot_links(sale.ledger);
     check_report_sums(sale);
+    check_ticket_holders(book, sale);
     check_orders(sale, book.accounts(), book.billing().cards());
     for (const auto& [id, party] : sale.ledger.parties) {
         check_free_lines(sale, party);

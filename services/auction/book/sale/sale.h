@@ -107,6 +107,9 @@ struct CardConsent {
     bool operator==(const CardConsent&) const = default;
 };
 
+// The best ticket that a person has. An unpaid one counts as none.
+enum class TicketStanding : std::uint8_t { none, free, paid };
+
 // An event with a catalogue. Part of the book.
 struct Sale {
     struct Lot {
@@ -155,6 +158,8 @@ struct Sale {
     ItemId last_item = 0;
     GuestList guests = {};
     std::map<AccountNumber, CardConsent> card_consents = {};  // see agreed_units()
+    // By holder, and only with `tickets_approve` (guests/ticket_holders.h). No entry is `none`.
+    std::map<AccountNumber, TicketStanding> ticket_holders = {};
 
     bool has_archived_ledger() const { return archived_ledger.left_at != 0; }
     // True if the sale's state lets guests order this item themselves.

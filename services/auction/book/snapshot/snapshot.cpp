@@ -265,7 +265,8 @@ void fields(Is<Sale> auto& sale, auto& codec) {
                    field<12, 21>(sale.items),              //
                    field<13, 21>(sale.last_item),          //
                    field<14, 23>(sale.guests),             //
-                   field<15, 25>(sale.card_consents));
+                   field<15, 25>(sale.card_consents),      //
+                   field<20, 33>(sale.ticket_holders));
     require_time(sale.burst.ends_at_us, codec);
     codec.require(sale.state <= SaleState::closed, "a sale has an unknown state");
     require_time(sale.paused_us, codec);
