@@ -63,9 +63,7 @@ struct ChargedBatch : SaleBook {
     const CardCharge& charge(AccountNumber account) const {
         return sale_at(id).ledger.party({account}).charges.back();
     }
-    bool first_has_limit() const {
-        return sale_limit_of(sale_at(id), book.accounts(), 1).source == SaleLimit::Source::card;
-    }
+    bool first_has_limit() const { return has_card_limit(sale_at(id), book.accounts(), 1); }
 
     SaleId id = 0;
     std::int64_t agreed_us = 0;

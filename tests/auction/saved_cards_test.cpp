@@ -438,5 +438,221 @@ TEST_CASE("saved cards: all of it waits until every node knows it") {
     CHECK(first_rules_version(VoidOrder{1, "", 1, 1}) == 21);
 }
 
+// Account 1 is on the card page for one ticket. It keeps the card, with a consent to 300.
+struct KeepingSale : OnlineSale {
+    explicit KeepingSale(bool is_proved = false) {
+        PlaceOrder purchase = tickets("#1", 1);
+        purchase.keep_card = KeepCard{money(300).units, her_phone, is_proved};
+        accept(purchase, "#1");
+        page = open_newest();
+    }
+    void pay() { end(page, CardFact::Kind::paid); }
+    void save() { end(page, CardFact::Kind::saved); }
+    bool ignores(CardFact::Kind kind) {
+        page.kind = kind;
+        return send(page) == OutcomeCode::ignored;
+    }
+    const SavedCards& saved() const { return book.accounts().cards(); }
+
+    CardFact page;
+};
+
+TEST_CASE("keep_card: the money is recorded first and the card afterwards, each once") {
+    KeepingSale b;
+    SUBCASE("in time") {}
+    SUBCASE("after the order was released") {
+        b.accept(VoidOrder{b.id, "", 1, 1});
+    }
+    CHECK(b.ignores(CardFact::Kind::saved));
+    b.pay();
+    CHECK(b.ticket().count == 1);
+    CHECK(b.agreed() == 0);
+    CHECK(b.cards().held_order_of(1, b.book.accounts()) == nullptr);
+    CHECK(b.ignores(CardFact::Kind::paid));
+    b.save();
+    CHECK(b.agreed() == 300);
+    CHECK(b.ignores(CardFact::Kind::saved));
+    CHECK(b.guest().payments.size() == 1);
+    CHECK(b.cards().checkouts.empty());
+    CHECK(b.saved().retired.empty());
+}
+
+TEST_CASE("keep_card: only a payment replaces the older card and its consent") {
+    KeepingSale b;
+    b.save_card(1, other_session);
+    b.consent(400, other_session);
+    SUBCASE("abandoned") {
+        b.end(b.page, CardFact::Kind::ended);
+        CHECK(b.agreed() == 400);
+        CHECK(b.saved().retired.empty());
+    }
+    SUBCASE("paid") {
+        b.pay();
+        b.save();
+        CHECK(b.agreed() == 300);
+        CHECK(b.saved().retired.size() == 1);
+    }
+}
+
+TEST_CASE("keep_card: the consent covers another session's card only after a proved sign-in") {
+    for (const bool is_proved : {false, true}) {
+        KeepingSale b(is_proved);
+        b.pay();
+        b.save();
+        b.save_card(1, other_session);
+        CHECK(b.agreed() == (is_proved ? 300 : 0));
+    }
+}
+
+TEST_CASE("keep_card: a consent that has ended before the card is saved does not return") {
+    KeepingSale b;
+    SUBCASE("withdrawn") {
+        b.consent(0, other_session);
+    }
+    SUBCASE("merged into another account") {
+        b.send(MergeAccounts{1, 2});
+    }
+    SUBCASE("another account is merged into it") {
+        b.send(MergeAccounts{2, 1});
+    }
+    b.pay();
+    b.save();
+    CHECK(b.saved().find(b.book.accounts().holder_of(1)) != nullptr);
+    CHECK(b.gala().card_consents.empty());
+}
+
+TEST_CASE("keep_card: a card that no account gets is deleted at the provider") {
+    KeepingSale b;
+    SUBCASE("the payment differs") {
+        b.end(b.page, CardFact::Kind::mismatch);
+    }
+    SUBCASE("the card cannot be read") {
+        b.pay();
+        b.end(b.page, CardFact::Kind::ended);
+        CHECK(b.ticket().count == 1);
+    }
+    SUBCASE("the account is deleted") {
+        b.pay();
+        b.send(SetAccount{.account = 1, .state = AccountState::deleted});
+        b.save();
+    }
+    CHECK(b.saved().by_account.empty());
+    CHECK(b.saved().retired.contains(b.page.key));
+    CHECK(b.gala().card_consents.empty());
+    CHECK(b.cards().checkouts.empty());
+}
+
+// A ticket gives the limit 400.
+struct ApprovingSale : OnlineSale {
+    ApprovingSale() { approve(true); }
+    void approve(bool is_on) {
+        accept(EditSale{
+            .sale_id = id, .guest_limit_units = money(400).units, .tickets_approve = is_on});
+    }
+    CardFact buy(const std::string& buyer = "#1") {
+        CardFact page = hold(buyer, 1);
+        end(page, CardFact::Kind::paid);
+        return page;
+    }
+    void check_in(bool is_here) {
+        accept(ChangeGuests{id, {{.account = 1, .is_checked_in = is_here}}});
+    }
+};
+
+TEST_CASE("ticket limit: it yields to higher limits, to an entry's limit and to a suspension") {
+    ApprovingSale b;
+    b.approve(false);
+    b.buy();
+    CHECK(b.limit() == 0);
+    b.approve(true);
+    CHECK(b.limit() == 400);
+    CHECK_FALSE(is_approved(b.gala(), b.book.accounts(), 1));
+    b.save_card(1);
+    b.consent(300);
+    CHECK(b.limit() == 500);
+    b.send(SetAccount{.account = 1, .limit_units = money(900).units});
+    CHECK(b.limit() == 900);
+    b.accept(ChangeGuests{b.id, {{.account = 1, .limit_units = money(20).units}}});
+    CHECK(b.limit() == 20);
+    b.send(SetAccount{.account = 1, .state = AccountState::suspended});
+    CHECK_FALSE(left_of_limit(&b.gala(), b.book.accounts(), 1, 0));
+}
+
+TEST_CASE("ticket limit: it lasts only while the ticket is paid, even after the check-in") {
+    ApprovingSale b;
+    b.accept(PlaceOrder{b.id, "#1", 1});
+    b.check_in(true);
+    CHECK(b.limit() == 0);
+    b.accept(b.cash(50));
+    b.give(100);
+    CHECK(b.limit() == 400);
+    RecordPayment back = b.cash(-50);
+    SUBCASE("refunded") {
+        b.accept(back);
+    }
+    SUBCASE("refunded with a discount") {
+        back.reduces_price = true;
+        back.reduces = {ReducedLine::Of::free_line, 1};
+        b.accept(back);
+    }
+    SUBCASE("undone") {
+        back.is_undo = true;
+        b.accept(back);
+    }
+    SUBCASE("voided") {
+        b.accept(VoidOrder{b.id, "", 1, 1});
+    }
+    SUBCASE("the setting is turned off") {
+        b.approve(false);
+    }
+    CHECK(b.limit() == 0);
+}
+
+TEST_CASE("ticket limit: a chargeback ends it until the house wins, and an inquiry does not") {
+    ApprovingSale b;
+    CardFact dispute{b.id, CardFact::Kind::dispute, "", "dp", b.buy().payment, money(50).units};
+    dispute.is_inquiry = true;
+    b.accept(dispute);
+    CHECK(b.limit() == 400);
+    dispute.is_inquiry = false;
+    b.accept(dispute);
+    CHECK(b.limit() == 0);
+    dispute.status = CardCase::Status::failed;
+    b.accept(dispute);
+    CHECK(b.limit() == 400);
+}
+
+TEST_CASE("ticket limit: a free ticket gives it only during the check-in") {
+    ApprovingSale b;
+    b.accept(
+        SetItem{.sale_id = b.id, .name = "Child", .price = 0, .admits = true, .is_free = true});
+    b.accept(PlaceOrder{b.id, "#1", 2}, "#1");
+    CHECK(b.limit() == 0);
+    b.check_in(true);
+    CHECK(b.limit() == 400);
+    b.check_in(false);
+    CHECK(b.limit() == 0);
+}
+
+TEST_CASE("ticket limit: a merge passes it on, but not into an entry's limit") {
+    ApprovingSale b;
+    b.buy("#2");
+    std::int64_t expected = 400;
+    SUBCASE("in the book") {}
+    SUBCASE("with an entry's limit") {
+        expected = 20;
+        b.accept(ChangeGuests{b.id, {{.account = 1, .limit_units = money(20).units}}});
+    }
+    SUBCASE("in the archive") {
+        b.done(steer(b.id, SaleStep::close));
+        b.now_us += 86'400 * second_us * 60;
+        b.apply({.action = RequireAccounts{}});
+        REQUIRE(b.gala().has_archived_ledger());
+    }
+    CHECK(b.code({.action = MergeAccounts{2, 1}}) == OutcomeCode::accounts_changed);
+    CHECK(b.limit() == expected);
+    check_snapshot(b.book);
+}
+
 }  // namespace
 }  // namespace gavel::auction

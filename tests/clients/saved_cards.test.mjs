@@ -83,6 +83,8 @@ async function debtor(sale, number, guest) {
   return { ...who, bill: `${sale}/invoices/${who.number}` };
 }
 
+const KEEPING = { lines: [{ item_id: '1', amount: 40 }], pay_now: true, keep_card: { up_to: 300 } };
+
 const chargeOf = (...guests) => (
   { charges: guests.map(({ number }) => ({ account: number, amount: 100 })) });
 const work = async (sale) => Object.fromEntries(
@@ -309,6 +311,77 @@ describe('saved cards', () => {
     assert.deepEqual(guests.map((one) => [one.card?.last4, one.card_consent, one.limit]),
       [['4242', 600, 500], [undefined, undefined, 50]]);
     assert.equal((await api('DELETE', '/me/card', undefined, ann)).code, 'account_bound');
+  });
+
+  it('a paid ticket admits a stranger, who sees no names, until she disputes it', async () => {
+    const sale = await newSale({ guest_limit: 400, tickets_approve: true });
+    await done('POST', `${sale}/items`, { name: 'Seat', price: 20, admits: true });
+    const { auction } = await done('POST', '/auctions',
+      { sale_id: sale.split('/').at(-1), name: 'Vase', starting_bid: 10 });
+    const [ann, known] = [await newGuest(), await newGuest({ limit: 50 }, 'Bea')];
+    const bid = (amount, who) => api('POST', `/auctions/${auction.id}/bid`, { amount }, who);
+    const waiting = async () => (await work(sale)).waiting_guest ?? 0;
+    await bid(20, known);
+    const withAnn = await waiting();
+    const { url } = await done('POST', `${sale}/items/2/orders`, { pay_now: true }, ann);
+    assert.equal((await bid(30, ann)).code, 'over_limit');
+    const payment = fake.pay(url);
+    await done('POST', '/me/card/check', {}, ann);
+    const [entry] = await eventually(async () => [...(await me(ann)).guest_of]);
+    assert.deepEqual([entry.limit, entry.limit_by_ticket], [400, true]);
+    assert.equal(await waiting(), withAnn - 1);
+    assert.equal((await bid(401, ann)).code, 'over_limit');
+    assert.equal((await bid(300, ann)).status, 200);
+    assert.deepEqual((await get(`/accounts?numbers=${known.number}`, ann)).accounts, []);
+    fake.dispute(payment);
+    await eventually(async () => assert.equal(await waiting(), withAnn), SLOW_MS);
+    assert.equal((await api('POST', `${sale}/items/1/orders`, { amount: 5 }, ann)).status, 409);
+    assert.equal((await get(`/auctions/${auction.id}`)).auction.current_bid, 300);
+  });
+
+  it('a purchase keeps its card, which is charged, and deleted once it is replaced', async () => {
+    const [sale, ann] = [await newSale(), await newGuest()];
+    const buy = (fields) => api('POST', `${sale}/purchases`, { ...KEEPING, ...fields }, ann);
+    assert.equal((await buy({ pay_now: false })).param, 'keep_card');
+    assert.equal((await buy({ keep_card: { up_to: 0 } })).param, 'keep_card.up_to');
+    const { url } = await buy();
+    const device = await join((await done('POST', '/me/device_link', {}, ann)).link);
+    assert.equal((await me(ann)).held_order.url, url);
+    assert.equal((await me(device)).held_order.url, null);
+    fake.pay(url);
+    const { card, card_consents: consents } = await done('POST', '/me/card/check', {}, ann);
+    assert.deepEqual([card.last4, consents[0].up_to, consents[0].limit], ['4242', 300, 500]);
+    await done('POST', `${sale}/items/1/orders`, { amount: 100 }, ann);
+    await done('POST', `${sale}/charges`, chargeOf(ann));
+    await results(sale, ['succeeded']);
+
+    // This time she does not return from Stripe's page, and its webhook reports the payment.
+    const object = fake.session((await buy()).url);
+    fake.pay(object.id, undefined, CARDS.declined);
+    const event = { type: 'checkout.session.completed', data: { object } };
+    const signature = Stripe.webhooks.generateTestHeaderString(
+      { payload: JSON.stringify(event), secret: fake.env.STRIPE_WEBHOOK_SECRET });
+    await done('POST', '/stripe/webhook', event, { headers: { 'Stripe-Signature': signature } });
+    const { customer } = fake.session(url);
+    await eventually(() => assert.ok(fake.customers.every(({ id }) => id !== customer)), SLOW_MS);
+    assert.equal((await me(ann)).card.last4, '0341');
+    fake.expiryYears = { [CARDS.declined]: 2020 };
+    await done('POST', '/cards/test', {});
+    await cardIs(ann, 'expired', 0);
+  });
+
+  it('a card that cannot be read delays no payment, and is kept after a restart', async () => {
+    const [sale, ann] = [await newSale(), await newGuest()];
+    const paid = async () => (await get(`${sale}/invoices/${ann.number}`)).invoice.paid;
+    fake.lacks = ['payment_method_read'];
+    fake.pay((await done('POST', `${sale}/purchases`, KEEPING, ann)).url);
+    await eventually(async () => assert.equal(await paid(), 40), SLOW_MS);
+    const own = await done('POST', '/me/card/check', {}, ann);
+    assert.deepEqual([own.card, own.held_order], [undefined, undefined]);
+    await cardsFail(true);
+    await restart(() => { fake.lacks = []; });
+    await cardIs(ann, undefined, 500);
+    assert.equal(await paid(), 40);
   });
 
   it('no session that follows from a link of the desk can agree to more', async () => {

@@ -76,10 +76,8 @@ void AuctionBook::follow_ledgers(const Command& command) {
                               std::holds_alternative<SkipInvoiceNumbers>(command.action);
     for (const auto& [id, sale] : sales_.all()) {
         if (sale.has_archived_ledger()) continue;
-        if (sale.details.tickets_approve || !sale.ticket_holders.empty()) {
-            follow_ticket_holders(*sales_.find_mutable(id), command.action,
-                                  billing_context(command));
-        }
+        follow_ticket_holders(*sales_.find_mutable(id), command.action, last_index_, accounts_,
+                              billing_.cards());
         if (sets_numbers) release_held_receipts(*sales_.find_mutable(id), billing_context(command));
         for (const AccountNumber account : renamed) {
             end_wait_for_name(*sales_.find_mutable(id), account, billing_context(command));

@@ -6,11 +6,6 @@
 namespace gavel::auction {
 namespace {
 
-bool has_approving_card(const Sale& sale, const AccountTable& accounts, AccountNumber holder) {
-    return agreed_units(sale, accounts, holder) > 0 &&
-           accounts.cards().by_account.at(holder).state == CardState::usable;
-}
-
 // Anybody can order a free ticket, so it counts only once the door has seen its holder.
 bool has_approving_ticket(const Sale& sale, AccountNumber holder, const Guest* entry) {
     const auto ticket = sale.ticket_holders.find(holder);
@@ -28,6 +23,11 @@ std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, Accoun
     return credential == 0 || credential == card->credential ? consent->second.units : 0;
 }
 
+bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber holder) {
+    return sale.details.card_limit_units > 0 && agreed_units(sale, accounts, holder) > 0 &&
+           accounts.cards().by_account.at(holder).state == CardState::usable;
+}
+
 SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
     const AccountNumber holder = accounts.holder_of(number);
     const Guest* const guest = sale.guests.find(holder);
@@ -35,7 +35,7 @@ SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountN
         return {*guest->limit_units, SaleLimit::Source::entry};
     const SaleDetails& details = sale.details;
     SaleLimit best{accounts.find(number)->rights.limit_units};
-    if (details.card_limit_units > best.units && has_approving_card(sale, accounts, holder)) {
+    if (details.card_limit_units > best.units && has_card_limit(sale, accounts, holder)) {
         best = {details.card_limit_units, SaleLimit::Source::card};
     }
     if (details.tickets_approve && details.guest_limit_units > best.units &&

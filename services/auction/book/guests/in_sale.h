@@ -17,6 +17,10 @@ class AccountTable;
 // The total that the holder has agreed to in this sale; 0 without a saved card or a consent to it.
 std::int64_t agreed_units(const Sale& sale, const AccountTable& accounts, AccountNumber holder);
 
+// The sale has a `card_limit`, and the holder a usable card with a consent. Another limit may
+// still take precedence.
+bool has_card_limit(const Sale& sale, const AccountTable& accounts, AccountNumber holder);
+
 struct SaleLimit {
     enum class Source : std::uint8_t { account, entry, card, ticket };
     std::int64_t units = 0;
@@ -26,7 +30,7 @@ struct SaleLimit {
 // The limit of the account's entry on the guest list. Without one, the highest of these, and the
 // first if they are equal:
 // - the account's own limit;
-// - the sale's `card_limit`, with a usable card and a consent;
+// - the sale's `card_limit`, if has_card_limit();
 // - its `guest_limit`, with `tickets_approve` and a paid ticket, or a free one and the check-in.
 // REQUIRES: the account exists
 SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountNumber number);

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <variant>
 
-#include "services/auction/book/billing/cards/charges.h"
 #include "services/auction/book/guests/tickets.h"
 #include "services/auction/book/sums/positions.h"
+#include "services/auction/book/tables/account_table.h"
 
 namespace gavel::auction {
 namespace {
@@ -39,9 +39,10 @@ bool concerns_all_holders(const Sale& sale, const Action& action) {
     return recall != nullptr && recall->sale_id == sale.id;
 }
 
-void update_holder(Sale& sale, AccountNumber account, const BillingContext& context) {
-    const AccountNumber holder = context.accounts.holder_of(account);
-    const TicketStanding now = ticket_standing_of(sale, context.accounts, context.cards(), holder);
+void update_holder(Sale& sale, AccountNumber account, const AccountTable& accounts,
+                   const CardTable& cards) {
+    const AccountNumber holder = accounts.holder_of(account);
+    const TicketStanding now = ticket_standing_of(sale, accounts, cards, holder);
     if (now == TicketStanding::none) {
         sale.ticket_holders.erase(holder);
     } else {
@@ -56,24 +57,24 @@ TicketStanding ticket_standing_of(const Sale& sale, const AccountTable& accounts
     TicketStanding best = TicketStanding::none;
     for (const AccountNumber number : accounts.numbers_of(holder)) {
         const Party& buyer = sale.ledger.party({number});
-        if (has_chargeback(sale, cards, buyer)) return TicketStanding::none;
+        if (cards.has_chargeback(sale.id, buyer)) return TicketStanding::none;
         best = std::max(best, standing_on_bill(sale, buyer));
     }
     return best;
 }
 
-void follow_ticket_holders(Sale& sale, const Action& action, const BillingContext& context) {
+void follow_ticket_holders(Sale& sale, const Action& action, std::uint64_t index,
+                           const AccountTable& accounts, const CardTable& cards) {
     if (!sale.details.tickets_approve) return sale.ticket_holders.clear();
     if (const auto* const merge = std::get_if<MergeAccounts>(&action)) {
-        if (context.accounts.is_merged(merge->account))
-            update_holder(sale, merge->account, context);
+        if (accounts.is_merged(merge->account))
+            update_holder(sale, merge->account, accounts, cards);
     }
-    const bool concerns_all =
-        sale.ledger.fees_index == context.index || concerns_all_holders(sale, action);
-    if (!concerns_all && !sale.ledger.is_changed_by(context.index)) return;
+    const bool concerns_all = sale.ledger.fees_index == index || concerns_all_holders(sale, action);
+    if (!concerns_all && !sale.ledger.is_changed_by(index)) return;
     for (const auto& [id, party] : sale.ledger.parties) {
-        if (id.account != 0 && (concerns_all || party.changed_index == context.index)) {
-            update_holder(sale, id.account, context);
+        if (id.account != 0 && (concerns_all || party.changed_index == index)) {
+            update_holder(sale, id.account, accounts, cards);
         }
     }
 }

@@ -84,6 +84,15 @@ bool CardTable::has_mismatch(SaleId sale, const Person& buyer) const {
     });
 }
 
+bool CardTable::has_chargeback(SaleId sale, const Party& buyer) const {
+    const std::vector<CardCase>& all = cases_of(sale);
+    return std::any_of(all.begin(), all.end(), [&buyer](const CardCase& one) {
+        return one.kind == CardCase::Kind::dispute && !one.is_inquiry &&
+               one.status != CardCase::Status::failed &&
+               buyer.payment_of_provider(one.payment) != nullptr;
+    });
+}
+
 bool CardTable::is_test(const std::string& id) const {
     const auto entry = payments.find(id);
     return entry != payments.end() && entry->second.is_test;

@@ -158,6 +158,8 @@ struct CardTable {
     const CardCase* unassigned(const std::string& payment) const;
     // True if a card payment of this buyer could not be recorded, and the desk must resolve it.
     bool has_mismatch(SaleId sale, const Person& buyer) const;
+    // The cardholder disputes a payment of this bill, or has won such a dispute.
+    bool has_chargeback(SaleId sale, const Party& buyer) const;
     // The payment, refund or dispute has moved no real money.
     bool is_test(const std::string& id) const;
     std::int64_t refundable_units(const std::string& payment) const;

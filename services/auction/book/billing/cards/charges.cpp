@@ -75,15 +75,6 @@ void stop_batch(Sale& sale, std::uint64_t batch, const BillingContext& context) 
 
 }  // namespace
 
-bool has_chargeback(const Sale& sale, const CardTable& cards, const Party& buyer) {
-    const std::vector<CardCase>& cases = cards.cases_of(sale.id);
-    return std::any_of(cases.begin(), cases.end(), [&buyer](const CardCase& one) {
-        return one.kind == CardCase::Kind::dispute && !one.is_inquiry &&
-               one.status != CardCase::Status::failed &&
-               buyer.payment_of_provider(one.payment) != nullptr;
-    });
-}
-
 Units charged_units(const Party& buyer) {
     Units sum = 0;
     for (const CardCharge& charge : buyer.charges) {
@@ -114,7 +105,7 @@ std::string obstacle_to_charge(const Sale& sale, const AccountTable& accounts,
     }
     // After a lost chargeback the debt is open again, but it must not be charged, because the
     // cardholder has just refused to pay it.
-    if (has_chargeback(sale, cards, buyer)) return charge_reason::disputed;
+    if (cards.has_chargeback(sale.id, buyer)) return charge_reason::disputed;
     const auto is_tried = [](const CardCharge& one) { return one.status != ChargeStatus::skipped; };
     if (std::cmp_greater_equal(std::count_if(buyer.charges.begin(), buyer.charges.end(), is_tried),
                                limits::max_charges_of_guest)) {

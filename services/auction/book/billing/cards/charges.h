@@ -37,9 +37,6 @@ inline constexpr const char* given_up = "given_up";
 inline constexpr const char* restored = "restored";
 }  // namespace charge_reason
 
-// The cardholder disputes a payment of this bill, or has won such a dispute.
-bool has_chargeback(const Sale& sale, const CardTable& cards, const Party& buyer);
-
 // The sum of the buyer's charges that have taken money, or still may. Refunds do not lower it.
 Units charged_units(const Party& buyer);
 

@@ -42,11 +42,6 @@ Outcome decide(const SaveCard& save, const BillingContext& context) {
     return {.code = OutcomeCode::accepted};
 }
 
-std::optional<OutcomeCode> refusal_to_keep(const Sale& sale, const KeepCard& keep) {
-    if (!sale.details.currency.can_express({keep.units})) return OutcomeCode::too_fine;
-    return std::nullopt;
-}
-
 void begin_keeping(const Checkout& page, const CardFact& fact, const BillingContext& context) {
     if (fact.kind == CardFact::Kind::mismatch) discard_card(page, fact, context);
     if (fact.kind != CardFact::Kind::paid) return;

@@ -15,8 +15,6 @@ bool can_have_card(const AccountTable& accounts, AccountNumber number);
 // Nothing if the account can get a page to save a card.
 std::optional<OutcomeCode> refusal_to_save(const SaveCard& save, const AccountTable& accounts,
                                            const CardTable& cards, std::int64_t unix_us);
-// Nothing if a purchase that gets a card page may keep its card.
-std::optional<OutcomeCode> refusal_to_keep(const Sale& sale, const KeepCard& keep);
 // Called when the page of a purchase with `keep_card` has ended. If it was paid, it goes on under
 // the same key as a page that saves a card, so that the money never waits for the card.
 void begin_keeping(const Checkout& page, const CardFact& fact, const BillingContext& context);
