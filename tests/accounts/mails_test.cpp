@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/json.h"
+#include "services/accounts/event_mails.h"
 
 namespace gavel::accounts {
 namespace {
@@ -41,6 +42,25 @@ TEST_CASE("the mail for a paid order begins with thanks") {
     CHECK(first_line(mail()) == "Thank you for supporting Gala.");
     paper["invoice"]["lines"][0]["kind"] = "item";
     CHECK(first_line(mail()) == "Thank you for taking part in Gala.");
+}
+
+TEST_CASE("a paid ticket thanks first and says when and where, in each language") {
+    const nlohmann::json sale = parse_json(R"({"id": "7", "name": "Gala", "currency": "EUR",
+        "starts_at": 1799028000, "time_zone": "America/Chicago", "place": "<b>Gym"})");
+    const nlohmann::json facts = parse_json(R"({"lines": ["Dinner"], "seats": 2,
+        "total_units": 800000, "due_units": 800000, "is_gift": false})");
+    const EventLetter letter{
+        Notice::Kind::order_paid, {800'000}, sale, facts, 3, "", "LINK", "", 0};
+    const Mail ticket = event_mail(head_for("en"), letter);
+    CHECK(ticket.text.substr(0, ticket.text.find("At the door")) ==
+          "Thank you for taking part in Gala.\n\nYou have paid €80.00 by card:\n\nDinner\n\n"
+          "Gala\nIt begins on 3 Jan 2027 at 20:00 CST.\nPlace: <b>Gym\nSeats: 2\n\n");
+    CHECK(ticket.html.find("<b>") == std::string::npos);
+    for (const char* const language : {"de", "fr", "es", "it", "nl"}) {
+        const Mail translated = event_mail(head_for(language), letter);
+        CHECK(translated.subject != ticket.subject);
+        CHECK(translated.text.find('{') == std::string::npos);
+    }
 }
 
 TEST_CASE("a winner is thanked once for each sale") {

@@ -168,7 +168,7 @@ describe('saved cards', () => {
     fake.pay((await done('POST', `${sale}/items/2/orders`, { quantity: 2, pay_now: true }, byCode)).url);
     await done('POST', '/me/card/check', {}, byCode);
     await eventually(() => assert.match(mails.texts(email).join(),
-      /Thank you for taking part in Gala.*2 × Dinner.*Jan 3, 2027 at 8:00.PM CST.*Place: Gym.*This link/s), SLOW_MS);
+      /Thank you for taking part in Gala.*2 × Dinner.*Jan 3, 2027 at 8:00.PM CST.*Place: Gym.*Seats: 2/s), SLOW_MS);
   });
 
   it('the key of another account blames no guest, and her card works again with its own', async () => {

@@ -30,6 +30,9 @@ const KINDS = new Map([
   ['won', texts.mails.won], ['outbid', texts.mails.outbid], ['lost', texts.mails.withdrawn],
   ['offered', texts.mails.offered], ['unpaid', texts.mails.unpaid],
   ['prolonged', texts.mails.prolonged], ['invoice_issued', texts.mails.invoice],
+  ['order_paid', texts.mails.purchase], ['purchase_placed', texts.mails.purchase],
+  ['tickets_refunded', texts.mails.refund], ['ticket_announcement', texts.mails.announcement],
+  ['guest_announcement', texts.mails.announcement],
 ]);
 
 export class MailsPage {
