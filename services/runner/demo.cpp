@@ -50,15 +50,27 @@ class Filler {
         return id;
     }
 
+    // The buyers get accounts even in open mode, since the names on seats are stored with one.
+    void create_ticket(const std::string& sale, const json& ticket, const json& choices,
+                       const std::string& key) {
+        const json& orders = ticket.at("orders");
+        const std::string path = add_item(sale, ticket, key) + "/orders";
+        for (std::size_t i = 0; i < orders.size(); ++i) {
+            const json& order = orders[i];
+            const std::string order_key = key + '-' + std::to_string(i);
+            const std::string buyer = account(order.at("buyer"));
+            const json fields{{"bidder", '#' + buyer}, {"quantity", order.at("quantity")}};
+            const json placed = gateway_.call("POST", path, json_text(fields), order_key);
+            name_seats(sale, placed.at("order").at("id"), order.at("seats"), choices);
+            if (order.contains("paid")) pay(sale, buyer, order.at("paid"), order_key + "-paid");
+        }
+    }
+
     // The bidders of `lot` place the item's orders.
-    void create_item(const std::string& sale, json item, const json& lot, const std::string& key) {
-        const json orders = item.at("orders");
-        item.erase("orders");
-        item["image"] = picture(item.at("image")).at("large");
-        const std::string items = "/api/sales/" + sale + "/items";
-        const std::string id =
-            gateway_.call("POST", items, json_text(item), key).at("item").at("id");
-        const std::string path = items + '/' + id + "/orders";
+    void create_item(const std::string& sale, const json& item, const json& lot,
+                     const std::string& key) {
+        const json& orders = item.at("orders");
+        const std::string path = add_item(sale, item, key) + "/orders";
         for (std::size_t i = 0; i < orders.size(); ++i) {
             json order = orders[i];
             order["bidder"] = bidder(lot.at("bids").at(i).at(0));
@@ -92,11 +104,36 @@ class Filler {
 
     std::string summary() const {
         return std::to_string(pictures_.size()) + " pictures and " + std::to_string(bids_) +
-               " bids" +
-               (has_accounts_ ? " of " + std::to_string(accounts_.size()) + " new accounts" : "");
+               " bids, and " + std::to_string(accounts_.size()) + " new accounts";
     }
 
   private:
+    // Returns the path of the new item.
+    std::string add_item(const std::string& sale, json item, const std::string& key) {
+        item.erase("orders");
+        item["image"] = picture(item.at("image")).at("large");
+        const std::string items = "/api/sales/" + sale + "/items";
+        const std::string id =
+            gateway_.call("POST", items, json_text(item), key).at("item").at("id");
+        return items + '/' + id;
+    }
+
+    // A sample's `answer` is an index into `choices`, so that it fits each language.
+    void name_seats(const std::string& sale, const std::string& order, json seats,
+                    const json& choices) {
+        for (std::size_t i = 0; i < seats.size(); ++i) {
+            seats[i]["id"] = order + '-' + std::to_string(i + 1);
+            seats[i]["answer"] = choices.at(seats[i].at("answer").get<std::size_t>());
+        }
+        gateway_.call("PATCH", "/api/sales/" + sale + "/seats", json_text(json{{"seats", seats}}));
+    }
+
+    void pay(const std::string& sale, const std::string& buyer, const json& amount,
+             const std::string& key) {
+        gateway_.call("POST", "/api/sales/" + sale + "/invoices/" + buyer + "/payments",
+                      json_text(json{{"amount", amount}, {"method", "transfer"}}), key);
+    }
+
     json picture(const std::string& name) {
         json& hashes = pictures_[name];
         if (hashes.is_null()) {
@@ -112,14 +149,18 @@ class Filler {
     // Returns the name itself in open mode, and otherwise the account created for it, such as
     // "#42".
     std::string bidder(const std::string& name) {
-        if (!has_accounts_) return name;
+        return has_accounts_ ? '#' + account(name) : name;
+    }
+
+    // Returns the number of the account with this name.
+    std::string account(const std::string& name) {
         std::string& number = accounts_[name];
         if (number.empty()) {
             const json created = gateway_.call("POST", "/api/accounts", R"({"count":1})");
             number = json_text(created.at("accounts").at(0).at("number"));
             gateway_.call("PATCH", "/api/accounts/" + number, json_text(json{{"name", name}}));
         }
-        return '#' + number;
+        return number;
     }
 
     const GatewayClient& gateway_;
@@ -155,6 +196,11 @@ std::string fill(const GatewayClient& gateway, const Options& options) {
         json lot = in_language(lots.at(position % lots.size()), options);
         lot["sale_id"] = sale;
         filler.create(std::move(lot), "demo-" + std::to_string(position));
+    }
+    for (std::size_t i = 0; i < event.at("tickets").size(); ++i) {
+        filler.create_ticket(sale, in_language(event["tickets"][i], options),
+                             announcement.at("seat_question").at("choices"),
+                             "demo-ticket-" + std::to_string(i));
     }
     for (std::size_t i = 0; i < event.at("items").size(); ++i) {
         filler.create_item(sale, in_language(event["items"][i], options), lots.front(),

@@ -16,7 +16,8 @@ struct Options {
 };
 
 // Creates the sample event (evaluation/catalogue): its page, items, lots, pictures and bids.
-// With ACCESS=accounts each bidder gets an account. Returns a sentence about the result. Blocks.
+// Each buyer of tickets gets an account, and with ACCESS=accounts each bidder too. Returns a
+// sentence about the result. Blocks.
 // Throws std::runtime_error, and has changed nothing, if the installation has a lot.
 std::string fill(const GatewayClient& gateway, const Options& options);
 

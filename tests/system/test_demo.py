@@ -24,6 +24,11 @@ class Demo(SystemTest):
         self.assertEqual(len((ended.stdout + ended.stderr).splitlines()), 1, ended)
         return ended.stdout + ended.stderr
 
+    def seats(self, gavel):
+        [sale] = gavel.call("GET", "/api/sales").json["sales"]
+        seats = gavel.call("GET", f"/api/sales/{sale['id']}/seats", None, OPERATOR).json["seats"]
+        return [(seat["name"], seat["answer"], seat["state"]) for seat in seats]
+
     def assert_catalogue(self, gavel, name_of=lambda bidder: bidder):
         auctions = gavel.auctions()
         [sale] = gavel.call("GET", "/api/sales").json["sales"]
@@ -41,7 +46,13 @@ class Demo(SystemTest):
                          (CATALOGUE / "lights.webp").read_bytes())
         items = gavel.call("GET", f"/api/sales/{sale['id']}/items").json["items"]
         self.assertEqual([(item.get("admits", False), "levels" in item, item["count"] > 0)
-                          for item in items], [(True, False, True), (False, True, True)])
+                          for item in items], [(True, False, True)] * 3 + [(False, True, True)])
+        self.assertEqual([(item["price"], item["seats"]) for item in items[:3]],
+                         [(75, 1), (560, 8), (0, 1)])
+        seats = self.seats(gavel)
+        self.assertEqual((len(seats), sale["seats_left"]), (14, 106))
+        self.assertIn(("Priya Nair", "Vegetarian", "paid"), seats)
+        self.assertIn(("Grace Okafor", "Vegetarian", "unpaid"), seats)
         self.assertTrue(auctions[0].get("images"), "the first lot has a picture")
         for auction, lot in zip(auctions, LOTS):
             self.assertEqual(
@@ -82,6 +93,7 @@ class Demo(SystemTest):
         self.demo(gavel, "--count", "32", "--language", "de")
         self.assertEqual([one["name"] for one in gavel.auctions()],
                          [lot["german"]["name"] for lot in LOTS + LOTS[:2]])
+        self.assertIn(("Ella Lindqvist", "Vegetarisch", "paid"), self.seats(gavel))
 
     def test_slips_are_explained(self):
         gavel = self.unstarted_platform(environment=ACCOUNTS)
