@@ -31,7 +31,7 @@ gavel_unit_test(sale_test
   LINKS gavel_auction_house)
 
 gavel_unit_test(cards_test SOURCES cards_test.cpp saved_cards_test.cpp card_refusals_test.cpp
-  found_money_test.cpp
+  found_money_test.cpp purchases_test.cpp
   LINKS gavel_auction_cards)
 
 # scripts/test --label book

@@ -35,7 +35,7 @@ endif()
 foreach(name ${concurrent_tests} access access_control accounts backup bad_clients benchmark command_line
         compatibility demo ${release_tests} ${later_date_tests}
         contract conventions crowd documents drill expiry full_disk growth harness health images internet
-        items large_sales live lots monitoring notices postgres_restore trace
+        items large_sales live lots monitoring notices postgres_restore trace purchases
         openapi api_properties
         package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
         postgres_settings corrected_email receipts recovery restore people mails sales replacement_drill
