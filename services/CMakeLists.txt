@@ -39,7 +39,8 @@ gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards auction/cards/resto
   LINKS gavel_auction_attachments gavel_web)
 gavel_library(gavel_auction NORMAL FOLDER auction/api auction/api/invoices auction/api/resources
   auction/api/mails
-  auction/api/guests auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
+  auction/api/guests auction/api/seats
+  auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
 
 gavel_library(gavel_accounts LIGHT FOLDER accounts accounts/release_0_2
   LINKS gavel_contract gavel_mail gavel_web gavel_zones)

@@ -406,6 +406,13 @@ inline constexpr std::int64_t image_cache_us = 10 * 1'000'000;  // then it asks 
 inline constexpr int preview_image_pixels = 1'200;        // on each side; a larger one is scaled
 inline constexpr std::size_t max_image_conversions = 16;  // waiting in a gateway; more: 503
 
+// ---- Seats ----------------------------------------------------------------------------------
+inline constexpr std::size_t max_changed_seats = 1'000;    // in one request; more: 400
+inline constexpr std::size_t max_seat_name_bytes = 100;    // longer: 400
+inline constexpr std::size_t max_seat_answer_bytes = 200;  // longer: 400
+// Of a buyer's record, so that it keeps room for her passkeys and cards; more: 409.
+inline constexpr std::size_t max_seat_texts_bytes = 48 * 1024;
+
 // ---- People's records -----------------------------------------------------------------------
 inline constexpr std::size_t max_record_of_person_bytes = 64 * 1024;  // a longer one: 409
 // In one entry of the log, and in one request between nodes. Others go into the next one.

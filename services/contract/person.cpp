@@ -171,6 +171,14 @@ nlohmann::json joined_person(nlohmann::json person, const nlohmann::json& merged
         const nlohmann::json entries = merged.value(list, nlohmann::json::object());
         for (const auto& entry : entries.items()) add({{list, {{entry.key(), entry.value()}}}});
     }
+    // The newest sale comes first, in case the record has no room for all.
+    const nlohmann::json sales = merged.value("seats", nlohmann::json());
+    for (auto sale = sales.rbegin(); sales.is_object() && sale != sales.rend(); ++sale) {
+        nlohmann::json patch{{"seats", {{sale.key(), sale.value()}}}};
+        // The holder may have renamed a seat while the merge was interrupted.
+        if (person.contains("seats")) patch["seats"].merge_patch(person["seats"]);
+        add(patch);
+    }
     return person;
 }
 

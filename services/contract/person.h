@@ -23,6 +23,8 @@
 //     push       {ID: {"endpoint", "p256dh", "auth", "language", "created_us"}}, browsers
 //     cards      {KEY: {"customer", "method", "brand", "last4", "expires"}}, saved at Stripe; the
 //                book says which one is in use
+//     seats      {SALE: {SEAT: {"n": name, "a": answer}}}, of the tickets that the person has
+//     bought
 //
 // A change is a JSON merge patch (RFC 7386), so members that a version does not know survive it.
 namespace gavel {

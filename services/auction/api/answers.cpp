@@ -335,6 +335,20 @@ std::optional<Refusal> refusal_of(OutcomeCode code, AuctionStatus status) {
         case OutcomeCode::no_such_guest:
             return {{{404, "no_such_guest"},
                      "the account does not exist, or is not on the guest list"}};
+        case OutcomeCode::no_such_seat:
+            return {{{404, "no_such_seat"}, "the party has no such seat in this sale"}};
+        case OutcomeCode::seat_returned:
+            return {{{409, "seat_returned"}, "the ticket for this seat was returned"}};
+        case OutcomeCode::seat_taken:
+            return {{{409, "seat_taken"},
+                     "the seat has another account, or the account has another seat"}};
+        case OutcomeCode::already_arrived:
+            return {{{409, "already_arrived"}, "this guest or ticket is already checked in"}};
+        case OutcomeCode::unfit_seats:
+            return {{{409, "unfit_seats"},
+                     "seats must list one standing seat of the line's order for each person whom "
+                     "the returned units admit",
+                     "seats"}};
         case OutcomeCode::guests_full:
             return {{{409, "guests_full"}, "the guest list of this sale is full"}};
         case OutcomeCode::too_many_invitations:

@@ -43,6 +43,8 @@ AuctionHandler::AuctionHandler(Attachments& attachments, AccessMode mode,
     add(sales_handler(submitter_, courier_));
     add(items_handler(submitter_, courier_));
     add(guests_handler(submitter_, people_));
+    add(seats_handler(submitter_, people_));
+    add(door_handler(submitter_, people_));
     add(open_work_handler(submitter_.house()));
     add(reserves_handler(submitter_.house()));
     add(settlement_handler(submitter_));

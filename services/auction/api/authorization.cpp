@@ -124,6 +124,15 @@ class Authorization {
         check(Right::desk, Relation::nobody);
         for (const auto& change : guests.changes) check_desk(change.account);
     }
+    // The handler checks that a guest's seats are her own, since their ledger may be archived.
+    void operator()(const ChangeSeats& seats) const {
+        check(Right::bid, Relation::self);
+        for (const auto& [id, change] : seats.changes) {
+            if (change.needs_desk()) check(Right::desk, Relation::nobody);
+        }
+    }
+    // A clerk also admits the staff, whose limits no arrival changes.
+    void operator()(const RecordArrival&) const { check(Right::desk, Relation::nobody); }
     void operator()(const CreateSale&) const { check(Right::operate, Relation::nobody); }
     void operator()(const EditSale& edit) const {
         const bool is_of_screen =

@@ -42,7 +42,7 @@ class Submitter {
     }
 
     // Finds the outcome that the request's idempotency key has, and appends nothing. `done` gets
-    // null if the key is new. REQUIRES: the request has a key
+    // null if the key is new, or if the request has none.
     void find_outcome(const JSONRequest& request, const CallingAccount& caller, Action action,
                       const Done& done);
 

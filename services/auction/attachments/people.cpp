@@ -195,6 +195,7 @@ bool People::add_to(Batch& batch, Waiting& waiting) {
         batch.others.push_back(std::move(waiting));
         return true;
     }
+    if (!change.edits.empty()) return add_edits(batch, waiting);
     if (change.is_merge) return add_merge(batch, waiting);
     const bool is_new = change.account == house_account;
     if (const auto owner = is_new ? owner_of(change.identity) : std::nullopt) {
@@ -246,6 +247,30 @@ bool People::add_merge(Batch& batch, Waiting& waiting) {
     keep_addressee(person, of(holder), accounts.find(holder)->invoiced_version);
     add_record(batch, holder, person, false);
     batch.callers.push_back(std::move(waiting));
+    return true;
+}
+
+bool People::add_edits(Batch& batch, Waiting& waiting) {
+    std::map<AccountNumber, json> changed;
+    std::size_t bytes = 0;
+    for (const auto& [account, edit] : waiting.change.edits) {
+        if (batch.touched.contains(name_of_account(account))) return false;
+        json person = edit(changed_person({.account = account, .patch = json::object()}));
+        if (person == stored(account)) continue;
+        bytes += json_text(person).size();
+        changed.emplace(account, std::move(person));
+        if (batch.command.changes.size() + changed.size() > limits::max_changed_people ||
+            batch.bytes + bytes > limits::record_batch_bytes) {
+            if (!batch.command.changes.empty()) return false;
+            throw HTTPError(413, "this request changes too many accounts: send it in parts");
+        }
+    }
+    if (changed.empty()) {
+        waiting.done(std::nullopt, house_account);
+        return true;
+    }
+    for (const auto& [account, person] : changed) add_record(batch, account, person, false);
+    batch.others.push_back(std::move(waiting));
     return true;
 }
 

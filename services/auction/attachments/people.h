@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -47,6 +48,9 @@ class People {
         bool is_merge = false;
         // Takes the place of `patch`. See ChangePeople::Change::ends_access.
         std::optional<EmailCorrection> correction = {};
+        // Changes these accounts' people, all or none; the other members do not count. A function
+        // may run several times and throw HTTPError. It must change no identity and no addressee.
+        std::map<AccountNumber, std::function<nlohmann::json(nlohmann::json)>> edits = {};
     };
     using Done =
         std::function<void(const std::optional<HTTPError>& refusal, AccountNumber account)>;
@@ -79,7 +83,7 @@ class People {
         ChangePeople command;
         std::vector<Attachment> records = {};
         std::vector<Waiting> callers = {};   // in the order of the command's changes
-        std::vector<Waiting> others = {};    // callers with Change::ends_upgrade
+        std::vector<Waiting> others = {};    // callers with Change::ends_upgrade or edits
         std::set<std::string> touched = {};  // accounts ("#42") and identities
         std::size_t bytes = 0;
     };
@@ -95,6 +99,7 @@ class People {
     // False if the change must wait for the next batch. Throws HTTPError.
     bool add_to(Batch& batch, Waiting& waiting);
     bool add_merge(Batch& batch, Waiting& waiting);
+    bool add_edits(Batch& batch, Waiting& waiting);
     void add_record(Batch& batch, AccountNumber account, const nlohmann::json& person,
                     bool has_new_address);
     nlohmann::json changed_person(const Change& change);

@@ -91,6 +91,8 @@ GAVEL_ACTION(EditSale,           always,             nullptr,      client,      
 GAVEL_ACTION(SteerSale,          always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(AcceptTerms,        always,             nullptr,      bidder,      none,      none)
 GAVEL_ACTION(ChangeGuests,       always,             nullptr,      client,      none,      none)
+GAVEL_ACTION(ChangeSeats,        always,             nullptr,      client,      none,      of_sale)
+GAVEL_ACTION(RecordArrival,      always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(CopyLot,            always,             nullptr,      client,      none,      none)
 GAVEL_ACTION(AddInvoiceLine,     always,             nullptr,      client,      none,      of_sale)
 GAVEL_ACTION(RemoveInvoiceLine,  always,             nullptr,      client,      none,      of_sale)

@@ -15,6 +15,7 @@
 #include "services/auction/book/actions/card_actions.h"
 #include "services/auction/book/actions/item_actions.h"
 #include "services/auction/book/actions/ledger_actions.h"
+#include "services/auction/book/actions/seat_actions.h"
 #include "services/auction/book/auction.h"
 #include "services/auction/book/format/version.h"
 #include "services/auction/book/outcome.h"
@@ -499,7 +500,8 @@ using ActionVariant = std::variant<
     RecallLedger, ActLive, SetItem, PlaceOrder, VoidOrder, MergeAccounts, StartCheckout, RefundCard,
     CardFact, GiveUpRefund, ChangeGuests, CopyLot, SaveCard, RemoveCard, ConsentToCharges,
     ChargeCards, GiveUpCharges, AssignPayment, ConfirmRestore, AddReceiptKey, ChangeSetup,
-    FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement, ReleaseTickets>;
+    FinishRestore, NoteRequest, ChangeDelivery, SendAnnouncement, ReleaseTickets, ChangeSeats,
+    RecordArrival>;
 
 // Only command.cpp compiles these members, which have a branch for each alternative.
 struct Action : ActionVariant {
@@ -571,6 +573,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_corrected_emails = 31;
     static constexpr std::uint8_t rules_with_ordered_revocations = 32;
     static constexpr std::uint8_t rules_with_codes = 32;
+    static constexpr std::uint8_t rules_with_seats = 33;
     static constexpr std::uint8_t rules_with_ticket_mails = 33;
     static constexpr std::uint8_t rules_with_invoiced_charges = 31;
     static constexpr std::uint8_t rules_with_undone_payments = 32;

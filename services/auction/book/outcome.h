@@ -210,8 +210,15 @@ enum class OutcomeCode : std::uint8_t {
     seats_full,      // of one buyer, or of the sale
     free_without_admits,
     needs_guest_limit,
+
+    // Of seats and arrivals.
+    no_such_seat,
+    seat_returned,
+    seat_taken,
+    already_arrived,
+    unfit_seats,
 };
-inline constexpr OutcomeCode last_outcome_code = OutcomeCode::needs_guest_limit;
+inline constexpr OutcomeCode last_outcome_code = OutcomeCode::unfit_seats;
 
 enum class Permanence : std::uint8_t { lasting, temporary, no_such_code };
 
@@ -327,6 +334,11 @@ constexpr Permanence permanence_of(OutcomeCode code) {
         case OutcomeCode::order_over_limit:
         case OutcomeCode::no_such_line:
         case OutcomeCode::above_line:
+        case OutcomeCode::no_such_seat:
+        case OutcomeCode::seat_returned:
+        case OutcomeCode::seat_taken:
+        case OutcomeCode::already_arrived:
+        case OutcomeCode::unfit_seats:
         case OutcomeCode::above_quantity:
         case OutcomeCode::invoice_full:
         case OutcomeCode::donation_over_limit:

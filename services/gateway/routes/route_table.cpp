@@ -226,6 +226,13 @@ std::vector<Route> rest_routes() {
         {"PATCH", "/api/sales/<sale_id>/guests", by_log(desk), audited("guests"), &RelayAPI::write},
         {"DELETE", "/api/sales/<sale_id>/guests/<account>", by_log(desk), audited(),
          &RelayAPI::write},
+        {"GET", "/api/sales/<sale_id>/seats", by_log(any_account), unaudited,
+         &RelayAPI::read_secret},
+        // The list has names, which must stay erasable.
+        {"PATCH", "/api/sales/<sale_id>/seats", by_log(donors), audited(), &RelayAPI::write},
+        {"GET", "/api/sales/<sale_id>/door", by_log(desk), unaudited, &RelayAPI::read_secret},
+        {"POST", "/api/sales/<sale_id>/arrivals", by_log(desk),
+         audited("account seats limit again undo"), &RelayAPI::write},
         {"GET", "/api/sales/<sale_id>/paddles", anybody, unaudited, &RelayAPI::read_secret},
         {"GET", "/api/sales/<sale_id>/open_work", by_log(staff), unaudited,
          &RelayAPI::read_open_work},
@@ -244,11 +251,13 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/invoices/<account>/replace", by_log(desk), audited(),
          &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/lines", by_log(donors),
-         audited("kind amount tax_percent line quantity auction_id premium"), &InvoicesAPI::write},
+         audited("kind amount tax_percent line quantity seats auction_id premium"),
+         &InvoicesAPI::write},
         {"DELETE", "/api/sales/<sale_id>/invoices/<account>/lines/<line_id>", by_log(desk),
          audited(), &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/payments", by_log(desk),
-         audited("amount method reduce_price credit provider_id currency line quantity auction_id "
+         audited("amount method reduce_price credit provider_id currency line quantity seats "
+                 "auction_id "
                  "premium received_on donation other_invoices undo"),
          &InvoicesAPI::write},
         {"PUT", "/api/sales/<sale_id>/invoices/<account>/delivery", by_log(any_account),
@@ -262,7 +271,7 @@ std::vector<Route> rest_routes() {
         {"POST", "/api/sales/<sale_id>/invoices/<account>/checkout/check", any_account, audited(),
          &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/refunds", desk,
-         audited("amount payment reduce_price line quantity auction_id premium"),
+         audited("amount payment reduce_price line quantity seats auction_id premium"),
          &InvoicesAPI::write},
         {"POST", "/api/sales/<sale_id>/invoices/<account>/refunds/give_up", operators,
          audited("refund force"), &InvoicesAPI::write},

@@ -150,7 +150,9 @@ TEST_CASE("audit: a route shows each number and choice of its request, unless th
             const bool is_text =
                 !schema.contains("enum") &&
                 json_text(schema.value("type", json())).find("string") != std::string::npos;
-            if (secret.contains(name) || (name == "amount" && audit.when == When::for_others)) {
+            const bool has_names = route.pattern == "/api/sales/<sale_id>/seats";
+            if (secret.contains(name) || has_names ||
+                (name == "amount" && audit.when == When::for_others)) {
                 CHECK_FALSE(shown.contains(name));
             } else if (!is_text && !without_effect_on_money.contains(name)) {
                 CHECK(shown.contains(name));

@@ -7,6 +7,7 @@
 #include "common/http/invalid_field.h"
 #include "services/auction/api/cards/saved_card_json.h"
 #include "services/auction/api/invoices/sale_object.h"
+#include "services/auction/api/seats/seat_view.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/json/account_fields.h"
 #include "services/auction/json/input_fields.h"
@@ -77,7 +78,8 @@ std::vector<GuestChange> read_guest_changes(const json& object) {
 }
 
 void append_guest(std::string& out, const Sale& sale, const AccountTable& accounts,
-                  AccountNumber number, const json& person, bool has_bid, std::int64_t tickets) {
+                  AccountNumber number, const json& person, bool has_bid, std::int64_t tickets,
+                  const Seating& seating) {
     const Account& account = *accounts.find(number);
     const Guest* const guest = sale.guests.find(number);
     SaleObject row(out, sale);
@@ -101,6 +103,9 @@ void append_guest(std::string& out, const Sale& sale, const AccountTable& accoun
     row.flag("listed", guest != nullptr);
     row.flag("has_bid", has_bid);
     if (tickets != 0) row.number("tickets", tickets);
+    if (const SeatList& seats = seating.bought_by({number}); !seats.empty()) {
+        row.begin("seats") += seat_counts_json(seating, seats);
+    }
     add_saved_card(row, "card", accounts, number, person);
     if (const std::int64_t agreed = agreed_units(sale, accounts, number)) {
         row.units("card_consent", agreed);

@@ -14,6 +14,7 @@
 #include "services/auction/api/guests/people_search.h"
 #include "services/auction/api/guests/sale_bidders.h"
 #include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/seats/seat_view.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/tickets.h"
 #include "services/contract/input.h"
@@ -138,12 +139,7 @@ class GuestsHandler : public JSONRequestHandler {
                   .last = request.query_number("after", limits::max_accounts).value_or(0),
                   .has_only_waiting = request.query_number("waiting", 1) == 1U};
         page.has_all_accounts = page.has_only_waiting || request.query_number("all", 1) == 1U;
-        const std::string typed = normalize_name(std::string(request.query("q").value_or("")));
-        if (typed.size() > limits::max_guest_query_bytes) {
-            throw invalid_field("q", "q is longer than " +
-                                         std::to_string(limits::max_guest_query_bytes) + " bytes");
-        }
-        if (!typed.empty()) page.query.emplace(typed);
+        page.query = read_guest_query(request);
         if (const auto paddle = request.query("paddle")) {
             page.paddle = normalize_name(std::string(*paddle));
         }
@@ -186,18 +182,7 @@ class GuestsHandler : public JSONRequestHandler {
             account.state == AccountState::deleted && !page.bidders.contains(number);
         if (is_gone || accounts().is_merged(number)) return false;
         if (page.has_only_waiting && !awaits_approval(sale, accounts(), number)) return false;
-        if (!page.query) return true;
-        const GuestQuery& query = *page.query;
-        if (query.account() != 0) return accounts().person(query.account()).is(number);
-        if (query.asks_for_person() && query.is_in(texts_.text_of(number, account, reads))) {
-            return true;
-        }
-        const Guest* const guest = sale.guests.find(number);
-        if (guest == nullptr || guest->paddles.empty()) {
-            return query.begins_paddle(paddle_in(&sale, accounts(), number));
-        }
-        return std::any_of(guest->paddles.begin(), guest->paddles.end(),
-                           [&query](const std::string& one) { return query.begins_paddle(one); });
+        return !page.query || texts_.matches(*page.query, sale, accounts(), number, reads);
     }
 
     void search(const std::shared_ptr<Page>& page, const Responder& respond) {
@@ -218,7 +203,8 @@ class GuestsHandler : public JSONRequestHandler {
         house_.scheduler().post(lifetime_.guard([this, page, respond] { search(page, respond); }));
     }
 
-    std::string guests_json(const Sale& with_parties, const std::vector<AccountNumber>& numbers,
+    std::string guests_json(const Sale& with_parties, const Seating& seating,
+                            const std::vector<AccountNumber>& numbers,
                             const std::set<AccountNumber>& bidders) const {
         const Sale& sale = *book().sales().find(with_parties.id);
         std::string list;
@@ -226,7 +212,8 @@ class GuestsHandler : public JSONRequestHandler {
             const bool is_deleted = accounts().find(number)->state == AccountState::deleted;
             append_guest(list, sale, accounts(), number,
                          is_deleted ? nlohmann::json::object() : people_.of(number),
-                         bidders.contains(number), tickets_of(with_parties, accounts(), number));
+                         bidders.contains(number), tickets_of(with_parties, accounts(), number),
+                         seating);
         }
         return list;
     }
@@ -239,17 +226,21 @@ class GuestsHandler : public JSONRequestHandler {
             guests += page.bidders.contains(number) ? 0 : 1;
             checked_in += guest.is_checked_in ? 1 : 0;
         }
-        const nlohmann::json counts{
+        nlohmann::json counts{
             {"guests", guests}, {"checked_in", checked_in}, {"with_bids", page.bidders.size()}};
+        const Seating seating(with_parties, sale.guests, accounts());
+        if (!seating.all().empty()) counts.update(head_count_json(seating));
         std::string body = "{";
         JSONMembers members(body);
-        members.begin("guests") += '[' + guests_json(with_parties, page.found, page.bidders) + ']';
+        members.begin("guests") +=
+            '[' + guests_json(with_parties, seating, page.found, page.bidders) + ']';
         const std::string next = has_more ? std::to_string(page.found.back()) : "null";
         members.begin("next") += next;
         members.begin("counts") += json_text(counts);
         if (page.is_by_paddle) members.flag("by_paddle", true);
         if (page.off_list != house_account) {
-            members.begin("off_list") += guests_json(with_parties, {page.off_list}, page.bidders);
+            members.begin("off_list") +=
+                guests_json(with_parties, seating, {page.off_list}, page.bidders);
         }
         Response response = JSONResponse::rendered(200, body + '}');
         if (has_more) response.headers.set(next_header, next);
@@ -327,8 +318,9 @@ class GuestsHandler : public JSONRequestHandler {
         std::vector<AccountNumber> numbers;
         for (const auto& change : made.changes) numbers.push_back(change.account);
         const auto send = [=, this](const Sale& sale) {
-            accepted->body =
-                R"({"guests":[)" + guests_json(sale, numbers, bidders_.all(book(), sale)) + "]}";
+            const Seating seating(sale, book().sales().find(sale.id)->guests, accounts());
+            accepted->body = R"({"guests":[)" +
+                             guests_json(sale, seating, numbers, bidders_.all(book(), sale)) + "]}";
             respond(std::move(*accepted));
         };
         const auto send_from_book = [this, id = made.sale_id, send, respond](Response failure) {

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <sstream>
 
+#include "common/http/invalid_field.h"
+#include "services/auction/api/seats/seat_texts.h"
+#include "services/auction/book/guests/in_sale.h"
 #include "services/contract/input.h"
 #include "services/contract/names.h"
 
@@ -42,17 +45,58 @@ bool GuestQuery::is_in(std::string_view text) const {
     });
 }
 
-std::string_view PeopleSearch::text_of(AccountNumber number, const Account& account,
-                                       std::size_t& reads) {
-    if (!account.has_record() || account.state == AccountState::deleted) return "";
-    Text& text = texts_[number];
-    if (text.record != account.record) {
-        const nlohmann::json person = people_.of(number);
-        text = {account.record,
-                searchable_name(text_member(person, "name") + ' ' + text_member(person, "email"))};
-        ++reads;
+bool GuestQuery::is_in_name(const std::string& name) const {
+    return asks_for_person() ? is_in(searchable_name(name)) : begins_paddle(name);
+}
+
+std::optional<GuestQuery> read_guest_query(const JSONRequest& request) {
+    const std::string typed = normalize_name(request.query("q").value_or(""));
+    if (typed.size() > limits::max_guest_query_bytes) {
+        throw invalid_field(
+            "q", "q is longer than " + std::to_string(limits::max_guest_query_bytes) + " bytes");
     }
-    return text.searchable;
+    return typed.empty() ? std::nullopt : std::optional(GuestQuery(typed));
+}
+
+bool PeopleSearch::matches(const GuestQuery& query, const Sale& sale, const AccountTable& accounts,
+                           AccountNumber number, std::size_t& reads) {
+    if (query.account() != 0) return accounts.person(query.account()).is(number);
+    if (query.asks_for_person() &&
+        query.is_in(text_of(number, *accounts.find(number), reads).searchable)) {
+        return true;
+    }
+    const Guest* const guest = sale.guests.find(number);
+    if (guest == nullptr || guest->paddles.empty()) {
+        return query.begins_paddle(paddle_in(&sale, accounts, number));
+    }
+    return std::any_of(guest->paddles.begin(), guest->paddles.end(),
+                       [&query](const std::string& one) { return query.begins_paddle(one); });
+}
+
+bool PeopleSearch::matches_companion(const GuestQuery& query, SaleId sale,
+                                     const AccountTable& accounts, AccountNumber number,
+                                     std::size_t& reads) {
+    const auto is_found = [&](const auto& one) {
+        return one.first == sale && query.is_in(one.second);
+    };
+    return query.asks_for_person() &&
+           std::ranges::any_of(text_of(number, *accounts.find(number), reads).companions, is_found);
+}
+
+const PeopleSearch::Text& PeopleSearch::text_of(AccountNumber number, const Account& account,
+                                                std::size_t& reads) {
+    static const Text none;
+    if (!account.has_record() || account.state == AccountState::deleted) return none;
+    Text& text = texts_[number];
+    if (text.record == account.record) return text;
+    const nlohmann::json person = people_.of(number);
+    text = {account.record,
+            searchable_name(text_member(person, "name") + ' ' + text_member(person, "email"))};
+    for (const auto& [sale, name] : names_on_seats(person)) {
+        text.companions.emplace_back(sale, searchable_name(name));
+    }
+    ++reads;
+    return text;
 }
 
 void PeopleSearch::forget_deleted(const AccountTable& accounts) {

@@ -1,11 +1,14 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
+#include "common/http/json_request.h"
 #include "services/auction/attachments/people.h"
 #include "services/auction/book/tables/account_table.h"
 
@@ -20,15 +23,21 @@ class GuestQuery {
     AccountNumber account() const { return account_; }
     // False for a query of digits alone: it is compared with paddles, not with names or addresses.
     bool asks_for_person() const { return !words_.empty(); }
+    const std::string& paddle() const { return paddle_; }
     bool begins_paddle(std::string_view paddle) const;
     // Each word is a part of the text, which comes from PeopleSearch.
     bool is_in(std::string_view text) const;
+    // The same for the name of a buyer without an account.
+    bool is_in_name(const std::string& name) const;
 
   private:
     AccountNumber account_;
     std::string paddle_;  // paddle_key()
     std::vector<std::string> words_;
 };
+
+// Reads `?q=`; nothing if it is missing or blank. Throws HTTPError 400.
+std::optional<GuestQuery> read_guest_query(const JSONRequest& request);
 
 // Caches the names and e-mail addresses of accounts in the form that a search compares, because
 // reading a record takes a hundred times as long as comparing its text. An account is added when a
@@ -37,8 +46,13 @@ class PeopleSearch {
   public:
     explicit PeopleSearch(const People& people) : people_(people) {}
 
-    // `reads` counts the records that had to be read. REQUIRES: this node knows all people
-    std::string_view text_of(AccountNumber number, const Account& account, std::size_t& reads);
+    // Compares the account's number, name, address and paddles. `reads` counts the records that had
+    // to be read. REQUIRES: this node knows all people
+    bool matches(const GuestQuery& query, const Sale& sale, const AccountTable& accounts,
+                 AccountNumber number, std::size_t& reads);
+    // Likewise for the names on the seats that the account has bought.
+    bool matches_companion(const GuestQuery& query, SaleId sale, const AccountTable& accounts,
+                           AccountNumber number, std::size_t& reads);
     // Erases the texts of deleted accounts, if anybody's record has changed since the last call.
     void forget_deleted(const AccountTable& accounts);
 
@@ -46,7 +60,10 @@ class PeopleSearch {
     struct Text {
         Digest record{};
         std::string searchable;
+        std::vector<std::pair<SaleId, std::string>> companions = {};
     };
+
+    const Text& text_of(AccountNumber number, const Account& account, std::size_t& reads);
 
     const People& people_;
     std::unordered_map<AccountNumber, Text> texts_;

@@ -3,6 +3,7 @@
 #include "common/base/json.h"
 #include "common/base/json_writer.h"
 #include "common/http/invalid_field.h"
+#include "services/auction/api/seats/seat_input.h"
 #include "services/auction/json/input_fields.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -23,6 +24,8 @@ ReducedLine read_reduced_line(const Fields& fields) {
     const auto lot = fields.find("auction_id");
     const auto quantity = fields.find("quantity");
     const auto premium = fields.find("premium");
+    const auto seats = fields.find("seats");
+    if (seats && !quantity) throw invalid_field("seats", "seats needs line and quantity");
     if (line && lot) throw invalid_field("auction_id", "give line or auction_id, not both");
     if (quantity && !line)
         throw invalid_field(
@@ -39,7 +42,8 @@ ReducedLine read_reduced_line(const Fields& fields) {
         throw invalid_field("quantity",
                             "quantity must be from 1 to " + std::to_string(limits::max_item_units));
     }
-    return {ReducedLine::Of::free_line, read_line_id(*line, "a line of the invoice"), count};
+    return {ReducedLine::Of::free_line, read_line_id(*line, "a line of the invoice"), count,
+            seats ? read_seat_ids(*seats) : std::set<SeatId>()};
 }
 
 bool read_reduce_price(const Fields& fields, const ReducedLine& reduced) {

@@ -9,12 +9,12 @@ namespace gavel::auction {
 
 class Fields;
 
-// Reads `line` with `quantity`, or `auction_id` with `premium`. Throws HTTPError 400.
+// Reads `line` with `quantity` and `seats`, or `auction_id` with `premium`. Throws HTTPError 400.
 ReducedLine read_reduced_line(const Fields& fields);
 // Reads `reduce_price`. If the refund names a line, the field defaults to true and must not be
 // false. Throws HTTPError 400.
 bool read_reduce_price(const Fields& fields, const ReducedLine& reduced);
-// Appends an object with the members that read_reduced_line() reads.
+// Appends an object with the members that read_reduced_line() reads, except `seats`.
 // REQUIRES: reduced.names_line()
 void append_reduced_line(std::string& out, const ReducedLine& reduced);
 

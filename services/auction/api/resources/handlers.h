@@ -42,6 +42,12 @@ std::unique_ptr<JSONRequestHandler> items_handler(Submitter& submitter, CardCour
 // The guest list of a sale, and the paddles of its bidders.
 std::unique_ptr<JSONRequestHandler> guests_handler(Submitter& submitter, People& people);
 
+// The seats of tickets, with their names and answers.
+std::unique_ptr<JSONRequestHandler> seats_handler(Submitter& submitter, People& people);
+
+// The search at the door, and arrivals.
+std::unique_ptr<JSONRequestHandler> door_handler(Submitter& submitter, People& people);
+
 // What the staff must still do in a sale.
 std::unique_ptr<JSONRequestHandler> open_work_handler(AuctionHouse& house);
 

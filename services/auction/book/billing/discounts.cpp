@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "services/auction/book/guests/returned_seats.h"
 #include "services/auction/book/sums/positions.h"
 #include "services/auction/book/sums/reductions.h"
 #include "services/auction/book/tables/card_table.h"
@@ -54,6 +55,8 @@ Discounts discount_in_full(const Sale& sale, const Party& buyer, ReducedLine red
     if (reduced.quantity > returnable) {
         discounts.code = OutcomeCode::above_quantity;
         reduced.quantity = returnable;
+    } else if (!can_return_seats(sale, buyer, line->order, reduced)) {
+        discounts.code = OutcomeCode::unfit_seats;
     }
     if (order != nullptr && reduced.quantity != 0) {
         most = std::min(most, order->amount / order->quantity * reduced.quantity);

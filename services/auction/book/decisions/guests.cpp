@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "services/auction/book/auction_book.h"
+#include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/ticket_holders.h"
 
@@ -41,7 +42,7 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
         messages_.add(Notice::Kind::invitation, sale->id, std::move(invitations), last_index_,
                       time_us_);
     }
-    sale->guests.apply(wanted.changes);
+    change_guests_and_seats(*sale, accounts_, wanted.changes);
     return outcome(OutcomeCode::accepted);
 }
 

@@ -2,10 +2,12 @@
 
 #include <set>
 
+#include "services/auction/book/actions/seat_actions.h"
 #include "services/auction/book/format/encoding.h"
+#include "services/auction/book/format/ledger_fields.h"
 #include "services/auction/book/sale/guest_list.h"
 
-// The guest list and its changes as bytes (codec.h).
+// The guest list, its changes and those of seats as bytes (codec.h).
 namespace gavel::auction {
 
 void fields(Is<Guest> auto& guest, auto& codec) {
@@ -51,6 +53,26 @@ void fields(Is<ChangeGuests> auto& guests, Codec& codec) {
                           accounts.size() <= limits::max_changed_guests,
                       "too many guests are changed at once, or one of them twice");
     }
+}
+
+void fields(Is<SeatChange> auto& change, auto& codec) {
+    codec.numbered(field<1, 33>(change.is_named),     //
+                   field<2, 33>(change.has_arrived),  //
+                   field<3, 33>(change.account));
+}
+
+void fields(Is<ChangeSeats> auto& seats, auto& codec) {
+    codec(seats.sale_id, seats.changes);
+    codec.require(seats.changes.size() <= limits::max_changed_seats, "too many seats are changed");
+}
+
+void fields(Is<RecordArrival> auto& arrival, auto& codec) {
+    codec(arrival.sale_id, arrival.account, arrival.seats);
+    codec.numbered(field<1, 33>(arrival.limit_units),  //
+                   field<2, 33>(arrival.may_repeat),   //
+                   field<3, 33>(arrival.is_undo));
+    require_limit(arrival.limit_units.value_or(0), codec);
+    codec.require(arrival.seats.size() <= limits::max_changed_seats, "too many people arrive");
 }
 
 }  // namespace gavel::auction

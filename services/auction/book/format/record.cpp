@@ -109,7 +109,8 @@ const std::vector<Kind>& kinds() {
         kind(25, ConsentToCharges{}), kind(25, ChargeCards{}), kind(25, GiveUpCharges{}),
         kind(25, ConfirmRestore{}), kind(26, AddReceiptKey{}), kind(27, ChangeSetup{}),
         kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
-        kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}), kind(33, ReleaseTickets{}));
+        kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}), kind(33, ReleaseTickets{}),
+        kind(33, ChangeSeats{}), kind(33, RecordArrival{}));
     return all;
 }
 

@@ -33,6 +33,7 @@ void check_invariants(const AuctionBook& book, const Applied& applied) {
         if (book.last_index() % (entries_of(sale) / entries_of_small_sale + 1) != 0) continue;
         check_ledger(book, sale);
         check_cards(book.billing().cards(), sale);
+        check_seats(book, sale);
         check_live_lots(book, sale);
     }
 }

@@ -15,4 +15,7 @@ void check_invariants(const AuctionBook& book, const Applied& applied);
 // In ledger_invariants.cpp.
 void check_ledger(const AuctionBook& book, const Sale& sale);
 
+// In seat_invariants.cpp.
+void check_seats(const AuctionBook& book, const Sale& sale);
+
 }  // namespace gavel::auction

@@ -7,6 +7,7 @@
 #include "services/auction/book/billing/orders/orders.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/guests/returned_seats.h"
 #include "services/auction/book/sums/delivery.h"
 #include "services/auction/book/sums/reductions.h"
 
@@ -78,6 +79,9 @@ void add_lines(Sale& sale, Party& buyer, std::vector<InvoiceLine> lines,
             line.added_us = context.unix_us;
         }
         has_discount = has_discount || line.kind == LineKind::discount;
+        if (context.rules_version >= Command::rules_with_seats) {
+            line.reduces.seats = seats_to_return(sale, context.accounts, buyer, line.reduces);
+        }
         count_reduction(sale, buyer, line, 1, context);
         buyer.free_lines.push_back(std::move(line));
     }

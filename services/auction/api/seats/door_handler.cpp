@@ -1,0 +1,145 @@
+#include <memory>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "common/base/json.h"
+#include "services/auction/api/guests/people_search.h"
+#include "services/auction/api/resources/handlers.h"
+#include "services/auction/api/seats/seat_input.h"
+#include "services/auction/api/seats/seat_routes.h"
+#include "services/auction/book/guests/arrivals.h"
+#include "services/auction/book/guests/in_sale.h"
+#include "services/contract/list_page.h"
+
+namespace gavel::auction {
+namespace {
+
+// The most records that the door's search reads in one turn of the event loop. It then begins
+// again, and finds them in the cache.
+constexpr std::size_t door_reads_in_turn = 500;
+
+// The buyers of tickets, their companions with accounts, and the listed guests.
+std::set<PartyId> people_at_door(const SeatView& view) {
+    std::set<PartyId> all;
+    for (const auto& [number, guest] : view.sale().guests.entries())
+        all.insert(all.end(), {number});
+    for (const Seat& seat : view.seating().all()) {
+        if (seat.id.number == 1) all.insert(seat.buyer);
+        if (seat.account != 0) all.insert({seat.account});
+    }
+    return all;
+}
+
+// A companion who has also bought tickets is in two parties.
+void add_parties_of(const SeatView& view, const PartyId& guest, std::set<PartyId>& parties) {
+    parties.insert(parties.end(), view.party_of(guest));
+    const Seat* const given = view.seating().seat_of_companion(guest.account);
+    if (given != nullptr) parties.insert(given->buyer);
+}
+
+class DoorHandler : public SeatRoutes {
+  public:
+    DoorHandler(Submitter& submitter, People& people)
+        : SeatRoutes(submitter, people), texts_(people) {
+        route("GET", "/sales/<sale_id>/door", internal(AnsweredBy::any_node), &DoorHandler::list);
+        route("POST", "/sales/<sale_id>/arrivals", internal(AnsweredBy::leader),
+              &DoorHandler::arrive);
+    }
+
+  private:
+    struct Search {
+        SaleId sale_id = 0;
+        std::optional<AccountNumber> party;
+        std::optional<GuestQuery> query;
+        ListPage page;
+    };
+
+    void list(const JSONRequest& request, const Responder& respond) {
+        require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
+        search({sale_in(request), account_in(request, "party"), read_guest_query(request),
+                ListPage(request)},
+               respond);
+    }
+
+    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
+    void search(const Search& wanted, const Responder& respond) {
+        with_seats(wanted.sale_id, respond, [=, this](const SeatView& view) {
+            if (const auto found = find_parties(view, wanted)) {
+                return respond(page_of_parties(view, *found, wanted.page));
+            }
+            house_.scheduler().post(lifetime_.guard([=, this] { search(wanted, respond); }));
+        });
+    }
+    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
+
+    // 0 unless the search is for an account or a whole paddle.
+    static AccountNumber exact_account(const SeatView& view, const Search& wanted) {
+        if (wanted.party || !wanted.query) return wanted.party.value_or(0);
+        if (wanted.query->account() != 0) return wanted.query->account();
+        return holder_of_paddle(view.sale(), view.accounts(), wanted.query->paddle());
+    }
+
+    // Nothing if it needs another turn.
+    std::optional<std::set<PartyId>> find_parties(const SeatView& view, const Search& wanted) {
+        std::set<PartyId> found;
+        if (const AccountNumber exact = view.accounts().holder_of(exact_account(view, wanted))) {
+            const Account* const account = view.accounts().find(exact);
+            const bool exists = account != nullptr && account->state != AccountState::deleted;
+            if (exists || !view.seating().bought_by({exact}).empty())
+                found.insert(view.party_of({exact}));
+            return found;
+        }
+        texts_.forget_deleted(view.accounts());
+        std::size_t reads = 0;
+        for (const PartyId& guest : people_at_door(view)) {
+            if (reads >= door_reads_in_turn) return std::nullopt;
+            if (!wanted.query || is_found(view, *wanted.query, guest, reads))
+                add_parties_of(view, guest, found);
+        }
+        return found;
+    }
+
+    bool is_found(const SeatView& view, const GuestQuery& query, const PartyId& guest,
+                  std::size_t& reads) {
+        if (guest.account == 0) return query.is_in_name(guest.name);
+        return texts_.matches(query, view.sale(), view.accounts(), guest.account, reads) ||
+               texts_.matches_companion(query, view.sale().id, view.accounts(), guest.account,
+                                        reads);
+    }
+
+    static Response page_of_parties(const SeatView& view, const std::set<PartyId>& all,
+                                    ListPage page) {
+        const auto key_of = [](const PartyId& party) {
+            return list_key(party.account, party.name);
+        };
+        std::string body = R"({"parties":[)";
+        for (const PartyId& party : page.select(std::vector(all.begin(), all.end()), key_of)) {
+            view.append_party(body, party);
+        }
+        return page.answer(body + R"(],"counts":)" + json_text(head_count_json(view.seating())) +
+                           '}');
+    }
+
+    void arrive(const JSONRequest& request, const Responder& respond) {
+        require(AccessMode::accounts, Right::desk, caller_of(request), Relation::nobody);
+        const RecordArrival arrival = read_arrival(sale_in(request), request.object());
+        const auto body = [arrival](const SeatView& view) {
+            const PartyId guest = arriving_party(view.seating(), view.accounts(), arrival);
+            std::string out = R"({"party":)";
+            view.append_party(out, view.party_of(guest));
+            return out + R"(,"counts":)" + json_text(head_count_json(view.seating())) + '}';
+        };
+        submit(request.caller(), request, arrival.sale_id, arrival, body, respond);
+    }
+
+    PeopleSearch texts_;
+};
+
+}  // namespace
+
+std::unique_ptr<JSONRequestHandler> door_handler(Submitter& submitter, People& people) {
+    return std::make_unique<DoorHandler>(submitter, people);
+}
+
+}  // namespace gavel::auction

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "services/auction/book/actions/seat_actions.h"
+#include "services/auction/book/outcome.h"
+#include "services/auction/book/sale/sale.h"
+
+// Decides the commands on seats. They keep the guest list in step: a guest is checked in while
+// somebody has arrived on a seat that uses her entry.
+namespace gavel::auction {
+
+class AccountTable;
+class Seating;
+struct BillingContext;
+
+struct RefusedSeat {
+    OutcomeCode code;
+    SeatId seat;
+};
+std::optional<RefusedSeat> refused_seat(const Seating& seating, const GuestList& guests,
+                                        const AccountTable& accounts, const ChangeSeats& wanted);
+
+// The party's buyer or guest, as a holder. Nobody if the arrival has no account and no known seat.
+PartyId arriving_party(const Seating& seating, const AccountTable& accounts,
+                       const RecordArrival& arrival);
+
+Outcome decide(Sale* sale, const ChangeSeats& wanted, const BillingContext& context);
+Outcome decide(Sale* sale, const RecordArrival& arrival, const BillingContext& context);
+
+// Applies the changes to the guest list. If one of them takes a check-in back or removes a guest,
+// her seats lose their arrivals, unless the ledger is in the archive.
+// REQUIRES: there is no GuestList::first_clash()
+void change_guests_and_seats(Sale& sale, const AccountTable& accounts,
+                             const std::vector<GuestChange>& changes);
+
+}  // namespace gavel::auction
