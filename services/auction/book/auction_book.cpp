@@ -21,7 +21,6 @@
 #include "services/auction/book/decisions/refusals.h"
 #include "services/auction/book/decisions/restores.h"
 #include "services/auction/book/decisions/spending.h"
-#include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/invariants/invariants.h"
 #include "services/auction/book/live_engine.h"
 #include "services/auction/book/persons/key_forms.h"

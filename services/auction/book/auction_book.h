@@ -264,6 +264,8 @@ class AuctionBook {
     Outcome decide(const SteerSale& change, const Command& command);
     Outcome decide(const SetItem& change, const Command&);
     Outcome decide(const ChangeGuests& wanted, const Command&);
+    Outcome decide(const ChangeSeats& wanted, const Command&);
+    Outcome decide(const RecordArrival& arrival, const Command&);
     Outcome decide(const AcceptTerms& accept, const Command&);
     Outcome decide(const PrepareTransaction& prepare, const Command& command);
     Outcome decide(const CommitTransaction& commit, const Command&);

@@ -6,9 +6,10 @@
 #include "services/auction/book/auction_book.h"
 #include "services/auction/book/guests/arrivals.h"
 #include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/guests/seating.h"
 #include "services/auction/book/guests/ticket_holders.h"
 
-// The part of AuctionBook that keeps the guest lists of sales.
+// The part of AuctionBook that keeps the guest lists and seats of sales.
 namespace gavel::auction {
 
 // The guest list can still be changed after the sale has closed, since invoices show its paddles.
@@ -44,6 +45,19 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
     }
     change_guests_and_seats(*sale, accounts_, wanted.changes);
     return outcome(OutcomeCode::accepted);
+}
+
+Outcome AuctionBook::decide(const ChangeSeats& wanted, const Command&) {
+    Sale* const sale = sales_.find_mutable(wanted.sale_id);
+    if (sale == nullptr) return {.code = OutcomeCode::no_such_sale, .sale_id = wanted.sale_id};
+    const Seating seating(*sale, accounts_);
+    return {.code = change_seats(*sale, seating, accounts_, wanted), .sale_id = sale->id};
+}
+
+Outcome AuctionBook::decide(const RecordArrival& arrival, const Command&) {
+    Sale* const sale = sales_.find_mutable(arrival.sale_id);
+    if (sale == nullptr) return {.code = OutcomeCode::no_such_sale, .sale_id = arrival.sale_id};
+    return {.code = record_arrival(*sale, accounts_, arrival), .sale_id = sale->id};
 }
 
 // In each sale, the higher of the two limits is kept, as it is for the accounts' own limits.

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "common/base/text.h"
-#include "services/auction/book/billing/context.h"
 #include "services/auction/book/guests/in_sale.h"
 #include "services/auction/book/guests/seating.h"
+#include "services/auction/book/tables/account_table.h"
 
 namespace gavel::auction {
 namespace {
@@ -78,32 +78,6 @@ ChangeSeats with_explicit_arrivals(const Seating& seating, const GuestList& gues
     return wanted;
 }
 
-OutcomeCode change_seats(Sale& sale, const Seating& seating, const AccountTable& accounts,
-                         const ChangeSeats& wanted) {
-    if (const auto refused = refused_seat(seating, sale.guests, accounts, wanted)) {
-        return refused->code;
-    }
-    const ChangeSeats all = with_explicit_arrivals(seating, sale.guests, accounts, wanted);
-    std::map<AccountNumber, bool> checked_in;
-    for (const auto& [id, change] : all.changes) {
-        mark_seat(sale.ledger, id, change);
-        const Seat& seat = *seating.find(id);
-        if (!change.has_arrived || seat.is_returned) continue;
-        if (sale.guests.find(seat.guest()) != nullptr) checked_in.try_emplace(seat.guest(), false);
-        const AccountNumber guest = guest_after(seat, change, accounts);
-        const auto asked = wanted.changes.find(id);
-        const bool joins = asked != wanted.changes.end() && asked->second.needs_desk();
-        if (joins || sale.guests.find(guest) != nullptr) checked_in[guest] |= *change.has_arrived;
-    }
-    std::vector<GuestChange> entries;
-    for (const auto& [guest, has_come] : checked_in) {
-        if (!can_be_listed(accounts, guest)) continue;
-        entries.push_back({.account = guest, .is_checked_in = has_come});
-    }
-    change_guests_and_seats(sale, accounts, entries);
-    return OutcomeCode::accepted;
-}
-
 // The number after the highest one on the list. It skips those that the house has chosen for
 // accounts, whose owners would lose them in this sale.
 std::string next_free_paddle(const GuestList& guests, const AccountTable& accounts) {
@@ -159,31 +133,6 @@ OutcomeCode arrive_on_seats(Sale& sale, const Seating& seating, const AccountTab
     return change_seats(sale, seating, accounts, wanted);
 }
 
-OutcomeCode record_arrival(Sale& sale, const AccountTable& accounts, const RecordArrival& arrival) {
-    const Seating seating(sale, accounts);
-    const PartyId party = arriving_party(seating, accounts, arrival);
-    const AccountNumber guest = party.account;
-    SeatList seats = arrival.seats.empty() ? seating.used_by(guest) : SeatList();
-    for (const SeatId id : arrival.seats) {
-        const Seat* const seat = seats.emplace_back(seating.find(id));
-        if (seat == nullptr || (seat->buyer != party && PartyId{seat->account} != party)) {
-            return OutcomeCode::no_such_seat;
-        }
-    }
-    const bool was_waiting =
-        can_be_listed(accounts, guest) && awaits_approval(sale, accounts, guest);
-    const OutcomeCode code = seats.empty()
-                                 ? arrive_without_seat(sale, accounts, guest, arrival)
-                                 : arrive_on_seats(sale, seating, accounts, seats, arrival);
-    if (code != OutcomeCode::accepted || arrival.is_undo) return code;
-    if (seats.empty()) give_paddle(sale, accounts, guest);
-    for (const Seat* const seat : seats) give_paddle(sale, accounts, seat->guest());
-    if (was_waiting && arrival.limit_units && is_inside(sale.guests, guest)) {
-        sale.guests.apply({{.account = guest, .limit_units = arrival.limit_units}});
-    }
-    return code;
-}
-
 }  // namespace
 
 std::optional<RefusedSeat> refused_seat(const Seating& seating, const GuestList& guests,
@@ -215,15 +164,55 @@ PartyId arriving_party(const Seating& seating, const AccountTable& accounts,
     return first == nullptr ? PartyId() : first->buyer;
 }
 
-Outcome decide(Sale* sale, const ChangeSeats& wanted, const BillingContext& context) {
-    if (sale == nullptr) return {.code = OutcomeCode::no_such_sale, .sale_id = wanted.sale_id};
-    const Seating seating(*sale, context.accounts);
-    return {.code = change_seats(*sale, seating, context.accounts, wanted), .sale_id = sale->id};
+OutcomeCode change_seats(Sale& sale, const Seating& seating, const AccountTable& accounts,
+                         const ChangeSeats& wanted) {
+    if (const auto refused = refused_seat(seating, sale.guests, accounts, wanted)) {
+        return refused->code;
+    }
+    const ChangeSeats all = with_explicit_arrivals(seating, sale.guests, accounts, wanted);
+    std::map<AccountNumber, bool> checked_in;
+    for (const auto& [id, change] : all.changes) {
+        mark_seat(sale.ledger, id, change);
+        const Seat& seat = *seating.find(id);
+        if (!change.has_arrived || seat.is_returned) continue;
+        if (sale.guests.find(seat.guest()) != nullptr) checked_in.try_emplace(seat.guest(), false);
+        const AccountNumber guest = guest_after(seat, change, accounts);
+        const auto asked = wanted.changes.find(id);
+        const bool joins = asked != wanted.changes.end() && asked->second.needs_desk();
+        if (joins || sale.guests.find(guest) != nullptr) checked_in[guest] |= *change.has_arrived;
+    }
+    std::vector<GuestChange> entries;
+    for (const auto& [guest, has_come] : checked_in) {
+        if (!can_be_listed(accounts, guest)) continue;
+        entries.push_back({.account = guest, .is_checked_in = has_come});
+    }
+    change_guests_and_seats(sale, accounts, entries);
+    return OutcomeCode::accepted;
 }
 
-Outcome decide(Sale* sale, const RecordArrival& arrival, const BillingContext& context) {
-    if (sale == nullptr) return {.code = OutcomeCode::no_such_sale, .sale_id = arrival.sale_id};
-    return {.code = record_arrival(*sale, context.accounts, arrival), .sale_id = sale->id};
+OutcomeCode record_arrival(Sale& sale, const AccountTable& accounts, const RecordArrival& arrival) {
+    const Seating seating(sale, accounts);
+    const PartyId party = arriving_party(seating, accounts, arrival);
+    const AccountNumber guest = party.account;
+    SeatList seats = arrival.seats.empty() ? seating.used_by(guest) : SeatList();
+    for (const SeatId id : arrival.seats) {
+        const Seat* const seat = seats.emplace_back(seating.find(id));
+        if (seat == nullptr || (seat->buyer != party && PartyId{seat->account} != party)) {
+            return OutcomeCode::no_such_seat;
+        }
+    }
+    const bool was_waiting =
+        can_be_listed(accounts, guest) && awaits_approval(sale, accounts, guest);
+    const OutcomeCode code = seats.empty()
+                                 ? arrive_without_seat(sale, accounts, guest, arrival)
+                                 : arrive_on_seats(sale, seating, accounts, seats, arrival);
+    if (code != OutcomeCode::accepted || arrival.is_undo) return code;
+    if (seats.empty()) give_paddle(sale, accounts, guest);
+    for (const Seat* const seat : seats) give_paddle(sale, accounts, seat->guest());
+    if (was_waiting && arrival.limit_units && is_inside(sale.guests, guest)) {
+        sale.guests.apply({{.account = guest, .limit_units = arrival.limit_units}});
+    }
+    return code;
 }
 
 void change_guests_and_seats(Sale& sale, const AccountTable& accounts,

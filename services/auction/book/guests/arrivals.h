@@ -13,7 +13,6 @@ namespace gavel::auction {
 
 class AccountTable;
 class Seating;
-struct BillingContext;
 
 struct RefusedSeat {
     OutcomeCode code;
@@ -26,8 +25,10 @@ std::optional<RefusedSeat> refused_seat(const Seating& seating, const GuestList&
 PartyId arriving_party(const Seating& seating, const AccountTable& accounts,
                        const RecordArrival& arrival);
 
-Outcome decide(Sale* sale, const ChangeSeats& wanted, const BillingContext& context);
-Outcome decide(Sale* sale, const RecordArrival& arrival, const BillingContext& context);
+// Both change nothing unless they return `accepted`.
+OutcomeCode change_seats(Sale& sale, const Seating& seating, const AccountTable& accounts,
+                         const ChangeSeats& wanted);
+OutcomeCode record_arrival(Sale& sale, const AccountTable& accounts, const RecordArrival& arrival);
 
 // Applies the changes to the guest list. If one of them takes a check-in back or removes a guest,
 // her seats lose their arrivals, unless the ledger is in the archive.

@@ -1,0 +1,181 @@
+#include <doctest/doctest.h>
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "services/auction/book/guests/in_sale.h"
+#include "services/auction/book/guests/seating.h"
+#include "tests/auction/gala_book.h"
+
+namespace gavel::auction {
+namespace {
+
+// The seats are tickets, and #1 has ordered four.
+struct DoorBook : GalaBook {
+    explicit DoorBook(std::uint8_t format = format_version) : GalaBook(format) {
+        done({.action = SetItem{.sale_id = id, .item = seat, .stock = 20, .admits = true}});
+        line = book_seats(4);
+    }
+
+    OutcomeCode send(Action action) {
+        const OutcomeCode result = code(decode(encode({.action = std::move(action)})));
+        check_snapshot(book);
+        return result;
+    }
+    void accept(Action action) { REQUIRE(send(std::move(action)) == OutcomeCode::accepted); }
+    ChangeSeats change(std::uint32_t number, SeatChange wanted) const {
+        ChangeSeats action{id};
+        action.changes[{1, number}] = wanted;
+        return action;
+    }
+    Action give_back(std::int64_t quantity, std::set<SeatId> chosen = {}) const {
+        return discount(0, {line.of, line.id, 0, std::move(chosen)}, quantity).action;
+    }
+    // The first letter of each seat's state, in upper case if its guest has arrived.
+    std::string states() const {
+        const Seating seating(sale_at(id), book.accounts());
+        std::string text;
+        for (const Seat& one : seating.all()) {
+            text += (one.has_arrived ? "PUR" : "pur")[static_cast<int>(seating.state_of(one))];
+        }
+        return text;
+    }
+    std::string count() const {
+        const HeadCount people = Seating(sale_at(id), book.accounts()).head_count();
+        return std::to_string(people.arrived) + " of " + std::to_string(people.expected);
+    }
+    std::string paddle(AccountNumber number) const {
+        return paddle_in(&sale_at(id), book.accounts(), number);
+    }
+    const Guest& guest(AccountNumber number) const {
+        return sale_at(id).guests.entries().at(number);
+    }
+
+    ReducedLine line;
+};
+
+TEST_CASE("seats: a paid ticket stays paid when its buyer wins a lot or orders more") {
+    DoorBook g;
+    g.done(g.payment(399));
+    CHECK(g.states() == "uuuu");
+    SUBCASE("paid in full") {
+        g.done(g.payment(1));
+    }
+    SUBCASE("with a discount on the whole bill") {
+        g.accept(AddInvoiceLine{g.id, "#1", LineKind::discount, {GalaBook::pound}});
+    }
+    g.now_us += second_us;
+    g.sell_lot(400, 10);
+    g.book_seats(1);
+    CHECK(g.states() == "ppppu");
+}
+
+TEST_CASE("seats: a return frees those without a name first, and the buyer's own last") {
+    DoorBook g;
+    g.accept(g.change(4, {.is_named = true}));
+    g.accept(g.give_back(2));
+    CHECK(g.states() == "urru");
+    CHECK(g.send(g.change(2, {.is_named = true})) == OutcomeCode::seat_returned);
+    g.accept(g.give_back(1));
+    CHECK(g.states() == "urrr");
+    g.accept(RemoveInvoiceLine{g.id, "#1", 2});
+    CHECK(g.states() == "uuur");
+    g.accept(VoidOrder{g.id, "", GalaBook::seat, 1});
+    CHECK(g.states() == "rrrr");
+    CHECK(g.count() == "0 of 0");
+    g.accept(RecordArrival{g.id, 1});
+    CHECK(g.count() == "1 of 1");
+}
+
+TEST_CASE("seats: the desk chooses standing seats of the order, one for each returned person") {
+    DoorBook g;
+    g.book_seats(1, "#2");
+    g.accept(g.give_back(1, {SeatId{1, 2}}));
+    for (const SeatId wrong : {SeatId{1, 2}, {1, 5}, {2, 1}}) {
+        CHECK(g.send(g.give_back(1, {wrong})) == OutcomeCode::unfit_seats);
+    }
+    CHECK(g.send(g.give_back(2, {SeatId{1, 3}})) == OutcomeCode::unfit_seats);
+    CHECK(g.states() == "uruuu");
+}
+
+TEST_CASE("seats: those of an earlier format follow its returns and its check-in") {
+    DoorBook g(32);
+    g.done(g.discount(0, g.line, 1));
+    g.done({.action = ChangeGuests{g.id, {{.account = 1, .is_checked_in = true}}}});
+    check_snapshot(g.book);
+    CHECK(g.states() == "UUUr");
+    g.rules_version = format_version;
+    g.accept(g.change(2, {.has_arrived = false}));
+    CHECK(g.states() == "UuUr");
+    g.accept(g.give_back(1));
+    CHECK(g.states() == "UrUr");
+    CHECK(first_rules_version(g.give_back(1)) < 33);
+    CHECK(first_rules_version(g.give_back(1, {SeatId{1, 1}})) == 33);
+}
+
+TEST_CASE("arrivals: a seat admits once, and the guest list stays in step") {
+    DoorBook g;
+    const RecordArrival second{g.id, 1, {SeatId{1, 2}}};
+    g.accept(second);
+    CHECK((g.states() == "uUuu" && g.guest(1).is_checked_in));
+    CHECK(g.send(second) == OutcomeCode::already_arrived);
+    CHECK(g.send(RecordArrival{g.id, 2, {SeatId{1, 3}}}) == OutcomeCode::no_such_seat);
+    g.accept(RecordArrival{g.id, 1});
+    CHECK(g.count() == "4 of 4");
+    CHECK(g.send(RecordArrival{g.id, 1}) == OutcomeCode::already_arrived);
+    SUBCASE("undone at the door") {
+        g.accept(RecordArrival{.sale_id = g.id, .account = 1, .is_undo = true});
+    }
+    SUBCASE("undone on the list") {
+        g.accept(ChangeGuests{g.id, {{.account = 1, .is_checked_in = false}}});
+    }
+    CHECK((g.states() == "uuuu" && !g.guest(1).is_checked_in));
+}
+
+TEST_CASE("arrivals: the next free paddle takes nobody's permanent one") {
+    DoorBook g;
+    g.accept(RecordArrival{g.id, 1});
+    CHECK((g.paddle(1) == "1" && g.paddle(2) == "2"));
+    g.accept(ChangeGuests{g.id, {{.account = 1, .paddle = "101"}}});
+    g.apply({.action = SetAccount{.account = 3, .paddle = "102"}});
+    g.accept(RecordArrival{g.id, 2});
+    g.accept(RecordArrival{g.id, 3});
+    CHECK((g.paddle(2) == "103" && g.paddle(3) == "102"));
+}
+
+TEST_CASE("arrivals: only an explicit limit approves, and only a waiting guest") {
+    DoorBook g;
+    g.apply({.action = SetAccount{.account = 2, .limit_units = 0}});
+    g.accept(RecordArrival{g.id, 1, {}, 500});
+    g.accept(RecordArrival{g.id, 2});
+    CHECK((!g.guest(1).limit_units && !g.guest(2).limit_units));
+    g.accept(RecordArrival{g.id, 2, {}, 500, true});
+    g.accept(RecordArrival{g.id, 2, {}, 900, true});
+    CHECK(g.guest(2).limit_units == 500);
+}
+
+TEST_CASE("seats: a companion with an account is counted once") {
+    DoorBook g;
+    g.accept(RecordArrival{g.id, 2});
+    CHECK(g.count() == "1 of 5");
+    g.accept(g.change(2, {.account = 2}));
+    CHECK((g.count() == "1 of 4" && !g.guest(1).is_checked_in));
+    CHECK(g.send(g.change(2, {.account = 3})) == OutcomeCode::seat_taken);
+    CHECK(g.send(g.change(3, {.account = 2})) == OutcomeCode::seat_taken);
+    CHECK(g.send(g.change(3, {.account = 9})) == OutcomeCode::no_such_guest);
+    Action later = SetAccount{.account = 2, .state = AccountState::deleted};
+    SUBCASE("deleted") {}
+    SUBCASE("merged with another account") {
+        later = MergeAccounts{2, 3};
+    }
+    SUBCASE("merged with the buyer") {
+        later = MergeAccounts{1, 2};
+    }
+    REQUIRE(g.send(later) == OutcomeCode::accounts_changed);
+    CHECK((g.count() == "1 of 4" && g.states() == "uUuu"));
+}
+
+}  // namespace
+}  // namespace gavel::auction
