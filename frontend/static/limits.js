@@ -313,6 +313,11 @@ export const PADDLES_AT_ONCE = 1_000;
 
 // Saved cards.
 export const HELD_UNITS = 10; // of an order that is paid at once
+export const PURCHASE_LINES = 10;
+export const UNAPPROVED_SEATS = 10; // free, held or unpaid, unless they are one unit
+export const SEAT_NAME_BYTES = 100;
+export const SEAT_ANSWER_BYTES = 200;
+export const SIGN_IN_PAGE_BYTES = 500; // of the address to which a mailed link leads
 export const CHARGES_AT_ONCE = 1_000; // in a request
 export const CHARGES_SHOWN = 300;
 export const CARD_CHECKS = 20; // after a return from the provider, while the result is unknown

@@ -127,13 +127,13 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
 
   await t.test('a guest buys tickets during the preview, and joins the list', async () => {
     ann = await room.visit('Ann', 'bidder', '', 2_000);
-    await ann.follow('Buy tickets');
-    await ann.shows('.item-cards', 'A seat at dinner', 'Buy', 'A new library', 'fills a shelf',
-      'Available once the sale opens');
+    await ann.part('.nav [data-section="give"]').click();
+    await ann.shows('.item-cards', 'A new library', 'fills a shelf',
+      'Available once the sale opens', 'A seat at dinner', 'Buy');
     await ann.press('Buy');
     await ann.fill({ quantity: '2' });
-    await ann.confirm('Buy for €150');
-    await ann.shows('.item-cards', 'You have bought 2 for €150.', 'You are on the guest list.');
+    await ann.press('Buy 2 tickets for €150');
+    await ann.shows('.ticket-card', 'Total: €150', '2 seats, payment due');
     await olga.go(staffPage('guests'));
     await olga.shows('.guest-table', 'Ann', '2 tickets');
   });
@@ -212,7 +212,7 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
     await ann.follow('Give');
     await ann.press('€250');
     await ann.dialog.getByLabel(/Show my name/).check();
-    await ann.confirm('Give €250');
+    await ann.press('Give €250');
     await ann.shows('.item-cards', 'Thank you!', '€250 – fills a shelf with books');
     await inspect(ann, 'give');
     await ann.go('#/mine');

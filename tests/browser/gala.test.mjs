@@ -84,27 +84,26 @@ async function giveAndBuy(room, { ann }) {
   await ann.inspect('list');
   await ann.follow(words.give);
   await ann.press(room.money(100, 0));
-  await ann.dialog.getByLabel(words.showName).check();
+  await ann.page.getByLabel(words.showName).check();
   await ann.inspect('gift');
-  await ann.confirm(words.giveSum({ amount: room.money(100, 0) }));
+  await ann.press(words.giveSum({ amount: room.money(100, 0) }));
   await ann.press(words.otherAmount);
   await ann.fill({ amount: '2500' });
-  await ann.type('\n');
-  await ann.shows('dialog', room.texts.card.overLimit);
+  await ann.shows('.order-view', room.texts.tickets.thenCard({ amount: room.money(2_500, 0) }));
   await ann.fill({ amount: '25' });
-  await ann.confirm(words.giveSum({ amount: room.money(25, 0) }));
+  await ann.press(words.giveSum({ amount: room.money(25, 0) }));
 
   await ann.press(words.buy, card('Tombola'));
   await ann.fill({ quantity: '3' });
-  await ann.confirm(words.buyFor({ amount: room.money(3.3) }));
+  await ann.press(words.buyFor({ amount: room.money(3.3) }));
   await ann.press(words.buy, card('Dinner'));
   await ann.fill({ quantity: '5' });
   await room.api('POST', 'items/2/orders', { bidder: `#${room.cy.number}` });
   await ann.type('\n');
-  await ann.shows('dialog', words.tooFew);
+  await ann.shows('.order-view', words.tooFew);
   await ann.fill({ quantity: '2' });
   await ann.inspect('seats');
-  await ann.confirm(words.buyFor({ amount: room.money(200, 0) }));
+  await ann.press(words.buyFor({ amount: room.money(200, 0) }));
   await ann.shows('.item-cards', room.money(125, 0), words.thanksTo({ names: 'Ann' }),
     words.left({ count: 2 }));
   await ann.inspect('give');

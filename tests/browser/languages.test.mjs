@@ -266,14 +266,23 @@ scenario('a language that is added as files has no untranslated or cut text', as
   const { auctions } = await operator.request('GET', '/api/auctions');
   const categories = new Set(auctions.map(({ category }) => category)); // the house's own words
   const problems = [];
-  for (const place of [...PAGES, 'sell/import', 'sell/bids', ...lots.map((id) => `auctions/${id}`)]) {
+  const visit = async (place) => {
     await dashboard.go(`#/${place}`);
     await answered();
     const untranslated = (await page.evaluate(textsOnPage)).filter((text) => !categories.has(text)
       && wordsIn(text.replace(NOT_TRANSLATED, '')).some((word) => /^[a-z]{3,}$/.test(word)));
     problems.push(...[...untranslated, ...await page.evaluate(faultsOfLayout)]
       .map((fault) => `${place}: ${fault}`));
-  }
+  };
+  for (const place of [...PAGES, 'sell/import', 'sell/bids']) await visit(place);
+  for (const id of lots) await visit(`auctions/${id}`);
+  const { sale } = await operator.request('POST', '/api/sales', { name: '№ 1', currency: 'USD' });
+  await operator.request('POST', `/api/sales/${sale.id}/items`,
+    { name: '№ 2', price: 45, admits: true, seats: 2, available_in_preview: true });
+  await visit(`sales/${sale.id}/tickets`);
+  await page.locator('.order-view form .button-primary').click();
+  await page.locator('.ticket-card').waitFor();
+  await visit(`sales/${sale.id}/ticket`);
   assert.deepEqual(problems, []);
 }, {
   live: false, viewport: { width: 390, height: 844 }, media: { reducedMotion: 'reduce' },

@@ -59,8 +59,11 @@ async function makeSale(gavel, user) {
   }
   await post(`auctions/${ids[1]}/close`);
   await post(`auctions/${ids[4]}/live`, { act: 'open' });
+  await post(`sales/${sale.id}/items`, { name: 'Dinner', price: 45, admits: true, seats: 2 });
+  await post(`sales/${sale.id}/items/1/orders`, { bidder: `#${user}` });
   return [
     ...ids.map((id) => `auctions/${id}`), `sales/${sale.id}/live`,
+    `sales/${sale.id}/tickets`, `sales/${sale.id}/ticket`,
     ...Object.keys(STAFF_PAGES).filter((key) => STAFF_PAGES[key].group !== 'house')
       .map((key) => `operators/sales/${sale.id}/${key}`),
     `operators/checkout?party=${user}`, `operators/consignors?party=${consignor.number}`,

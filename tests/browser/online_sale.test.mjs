@@ -71,25 +71,29 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   });
 
   await t.test('a stranger buys tickets and gives at once', async () => {
-    const dee = await signUp('Dee', `#/sales/${id}/give`, 'Sign in to continue');
+    const dee = await room.visit(null, null, `#/sales/${id}/give`);
+    guests.Dee = dee;
     await dee.press('Buy');
-    await dee.fill({ quantity: '2' });
-    await expectText(dee.dialog, /You pay by card on the next page/);
-    await dee.press('Buy for €30', dee.dialog);
+    await dee.fill({ quantity: '2', name: 'Dee', email: 'dee@example.org' });
+    await dee.shows('.order-view', 'you pay €30 by card');
+    await dee.press('Buy 2 tickets for €30');
+    await dee.fill({ code: await mails.code('dee@example.org') });
     await dee.follow('Back');
     await dee.shows('.held-order', 'Your order of €30 is not paid yet');
+    await dee.follow('Give');
     await dee.shows('.item-cards', '18 left');
     await inspect(dee, 'held-order');
     await dee.follow('Pay €30 by card');
     await dee.press('Pay');
-    await dee.shows('.items-view', 'You have paid for: 2 × Closing party', 'on the guest list');
+    await dee.shows('.ticket-view', 'You have paid for: 2 × Closing party', '2 seats, paid');
+    await dee.follow('Give');
     await dee.press('€100');
-    await dee.press('Give €100', dee.dialog);
+    await dee.press('Give €100');
     await dee.follow('Back');
     await dee.press('Cancel the order');
     await dee.shows('.items-view', 'The order is cancelled');
     await dee.press('€25');
-    await dee.press('Give €25', dee.dialog);
+    await dee.press('Give €25');
     await dee.press('Pay');
     await dee.shows('.items-view', 'You have paid for: A new library', '€25', '1 gift');
   });

@@ -107,11 +107,11 @@ test('a guest', async (t) => {
 
   await t.test('sees the total with tax before she buys', async () => {
     await ann.press('Buy');
-    await ann.shows('dialog', '€75 plus tax of 19% is €89.25', 'Buy for €89.25');
+    await ann.shows('.order-view', '€89.25', 'includes €14.25 of tax', 'Buy for €89.25');
     await ann.inspect('buy-with-tax');
     await ann.fill({ quantity: '2' });
-    await ann.confirm('Buy for €178.50');
-    await ann.shows('.item-card', '€89.25 with tax', 'bought 2 for €178.50');
+    await ann.press('Buy for €178.50');
+    await ann.shows('.item-card', '€89.25 including tax', 'bought 2 for €178.50');
     assert.equal((await room.invoiceOf(ann)).total, 178.5);
   });
 
@@ -140,8 +140,8 @@ test('a guest', async (t) => {
   await t.test('is not asked to pay an order again while its result is unknown', async () => {
     await ann.go(`#/sales/${id}/give`);
     await ann.press('Buy');
-    await ann.dialog.getByLabel('Pay now by card').check();
-    await ann.part('dialog [type="submit"]').click();
+    await ann.page.getByLabel('Pay now by card').check();
+    await ann.press('Buy for €89.25');
     await ann.page.route('**/card/check', (route) => route.abort());
     await ann.press('Pay');
     await ann.shows('.items-view', 'do not pay again');

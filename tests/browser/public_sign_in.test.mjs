@@ -123,18 +123,17 @@ scenario('a stranger signs up for a ticket, returns, and buys once approved', as
   await operator.request('POST', `/api/sales/${sale.id}/items`,
     { name: 'Seat', price: 75, admits: true, available_in_preview: true });
   await guest.go(`#/sales/${sale.id}/give`);
-  await page.getByRole('link', { name: 'Sign in to continue' }).click();
-  await page.getByRole('textbox', { name: 'E-mail address' }).fill('fay@example.org');
-  await button(page, 'Send me a link').click();
-  await guest.go(await mails.link('fay@example.org'));
-  await button(page, 'Join').click();
+  await button(page, 'Buy').click();
+  await expectText(page.locator('.order-view'), /If you are new here, the house must approve you/);
   await page.getByRole('textbox', { name: 'Your name' }).fill('Fay');
-  await button(page, 'Save').click();
-  await expectText(page.locator('.items-view > .lead'), /^The house must approve you/);
-  await expectCount(button(page, 'Buy'), 0);
+  await page.getByRole('textbox', { name: 'E-mail address' }).fill('fay@example.org');
+  await button(page, 'Continue').click();
+  await page.getByLabel('Code of eight digits').fill(await mails.code('fay@example.org'));
+  await expectText(page.locator('.order-view'), /The house must approve you/);
+  await expectCount(button(page, 'Buy 1 ticket for £75'), 0);
 
   await operator.request('PATCH', `/api/accounts/${operator.number + 1}`, { limit: 500 });
-  await button(page, 'Buy').waitFor({ timeout: 15_000 * SLOWNESS });
+  await button(page, 'Buy 1 ticket for £75').waitFor({ timeout: 15_000 * SLOWNESS });
 }, SITE);
 
 scenario('the link in a message about a lot signs in and leads to it', async (dashboard, gavel) => {

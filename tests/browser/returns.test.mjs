@@ -147,7 +147,8 @@ testOnce('an appeal stays open after the sale has closed', { timeout }, async (t
   const ann = await room.visit('Ann', 'bidder', `#/sales/${sale.id}/event`, 500);
   await ann.part('.event-side a[href$="give"]').click();
   await ann.press(room.money(100, 0));
-  await ann.confirm(texts.items.giveSum({ amount: room.money(100, 0) }));
+  await ann.press(texts.items.giveSum({ amount: room.money(100, 0) }));
+  await ann.shows('.items-view', texts.items.stillOpen, 'Thank you!', 'Dinner');
   await expectCount(ann.page.getByRole('button', { name: texts.items.buy, exact: true }), 0);
   assert.equal((await room.api('GET', `invoices/${ann.number}`)).invoice.balance, 100);
 });

@@ -73,6 +73,8 @@ async function makeSale(rival) {
   await post(`auctions/${live}/live`, { act: 'open' });
   await post(`sales/${sale.id}/invoices/${guest.number}/issue`);
   await post(`sales/${sale.id}/items`, { name: 'Tombola', price: 25, stock: 100 });
+  await post(`sales/${sale.id}/items`, { name: 'Table', price: 0, admits: true, seats: 2 });
+  await guest.request('POST', `/api/sales/${sale.id}/items/2/orders`, {});
   return { sale: sale.id, open, won };
 }
 
@@ -111,6 +113,8 @@ for (const [locale, premiumLine] of chosenLanguages(Object.entries(PREMIUM_LINES
     await visit(`auctions/${ids.open}`, texts.rules.proxy);
     await visit(`sales/${ids.sale}/live`, texts.live.ask);
     await visit(`sales/${ids.sale}/give`, 'Tombola');
+    await visit(`sales/${ids.sale}/tickets`, texts.tickets.getFree({ count: 1 }));
+    await visit(`sales/${ids.sale}/ticket`, texts.tickets.whoComes);
     await visit('mine', texts.mine.seeAndPay);
     await visit('account', texts.account.otherDeviceHint);
     await visit('mine/purchases', premiumLine);

@@ -19,3 +19,5 @@ export { MinePage } from '../views/mine/mine_page.js';
 export { VerifyPage } from '../views/receipts/verify_page.js';
 export { AboutPage } from '../views/room/about_page.js';
 export { HelloPage } from '../views/room/hello_page.js';
+export { OrderPage } from '../views/tickets/order_page.js';
+export { TicketPage } from '../views/tickets/ticket_page.js';

@@ -1,9 +1,11 @@
 // Saved payment cards in words, and the link that leads a guest to save one.
 
 import { formatMoneyBriefly } from '../format/locale.js';
+import { costOf } from '../state/fees.js';
 import { texts } from '../texts/texts.js';
 import { element, setText } from './element.js';
 import { hashOf } from './router.js';
+import { saleNameOf } from './sale_words.js';
 
 /** @type {Record<string, string>} by the provider's names */
 const BRANDS = {
@@ -32,6 +34,28 @@ export function admitsByCard(sale) {
 export function admissionWords(sale) {
   if (!sale?.card_limit || !admitsByCard(sale)) return '';
   return texts.card.admission({ limit: formatMoneyBriefly(sale.card_limit, sale.currency) });
+}
+
+/**
+ * What the guest's whole limit would cost with premium and tax; 0 if she will have no limit.
+ * @param {Api.Sale} sale
+ * @param {Model['identity']} identity
+ */
+export function proposedConsent(sale, identity) {
+  const limit = Math.max(sale.card_limit ?? 0, identity.limitIn(sale.id) || sale.guest_limit || 0);
+  return Math.ceil(costOf(limit, sale.fees ?? {}, sale.currency).total);
+}
+
+/**
+ * @param {Model['house']} house
+ * @param {Api.Sale} sale
+ * @param {number} upTo
+ */
+export function consentWords(house, sale, upTo) {
+  return texts.card.promise({
+    house: house.name || texts.card.theHouse, sale: saleNameOf(sale),
+    amount: formatMoneyBriefly(upTo, sale.currency),
+  });
 }
 
 /** Shown in a sale that admits by card, to a guest who lacks a consent or a usable card. */

@@ -13,7 +13,7 @@ export function listHashOf(chosen) {
 
 /**
  * @param {Sale} sale
- * @param {'event' | 'give'} page
+ * @param {'event' | 'give' | 'tickets' | 'ticket'} page
  */
 export function saleHashOf({ id }, page) {
   return hashOf(['sales', id, page]);

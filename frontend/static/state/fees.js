@@ -62,3 +62,18 @@ export function costOf(price, fees, currency) {
     premium: amountOf(premium), tax: amountOf(tax), total: amountOf(hammer + premium + tax),
   };
 }
+
+/**
+ * The sums of an invoice with these lines. Tax is rounded once for each rate.
+ * @param {{amount: number, tax_percent?: number}[]} lines
+ * @param {string} currency
+ */
+export function sumOfLines(lines, currency) {
+  const sum = (/** @type {number[]} */ amounts) => (
+    Number(amounts.reduce((units, amount) => units + unitsOf(amount), 0n)) / UNITS_IN_ONE);
+  const rates = [...new Set(lines.map((line) => line.tax_percent))];
+  const nets = rates.map((rate) => (
+    sum(lines.filter((line) => line.tax_percent === rate).map(({ amount }) => amount))));
+  const taxes = rates.map((rate, i) => costOf(nets[i], { hammer_tax_percent: rate }, currency).tax);
+  return { net: sum(nets), tax: sum(taxes), total: sum([...nets, ...taxes]) };
+}

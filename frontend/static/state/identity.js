@@ -118,6 +118,10 @@ export class Identity {
     return this.account?.role === 'bidder' && this.limitIn(saleId) === 0;
   }
 
+  hasLimitByTicket(saleId) {
+    return this.#entryIn(saleId)?.limit_by_ticket === true;
+  }
+
   #entryIn(saleId) {
     return this.account?.guest_of.find(({ sale_id: id }) => id === saleId);
   }

@@ -90,6 +90,8 @@ declare module '*/server_clock.js' {
 }
 
 declare module '*/session.js' {
+  function signIn(identity: Model['identity'], proof: Api.SignIn, onRetry: OnRetry): Promise<void>;
+  function rename(identity: Model['identity'], name: string, onRetry: OnRetry): Promise<void>;
   function updateIdentitySoon(identity: Model['identity']): void;
   function updateIdentity(identity: Model['identity']): Promise<boolean>;
 }

@@ -27,6 +27,7 @@ declare module '*/house.js' {
     readonly profile: Profile;
     readonly name: string;
     readonly currency: string | null;
+    has(name: keyof Profile): boolean;
     listen(listener: () => void): void;
   }
 }
@@ -40,6 +41,12 @@ declare module '*/identity.js' {
     consentIn(saleId: string): Api.CardConsent | undefined;
     limitIn(saleId: string | null): number | null;
     readonly name: string;
+    readonly chosenName: string;
+    choose(name: string): string | null;
+    leftFor(where: { sale_id: string | null; currency: string | null }): number | null;
+    hasLimitByTicket(saleId: string): boolean;
+    readonly saleIds: string[];
+    readonly mayRegister: boolean;
     readonly isOpenMode: boolean;
     readonly isOperator: boolean;
     readonly isAtDesk: boolean;

@@ -5,12 +5,13 @@ import { formatForField } from '../../format/amounts.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { button } from '../../parts/button.js';
-import { admissionWords, cardWords } from '../../parts/card_words.js';
+import {
+  admissionWords, cardWords, consentWords, proposedConsent,
+} from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { hashOf } from '../../parts/router.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
-import { costOf } from '../../state/fees.js';
 import { texts } from '../../texts/texts.js';
 import { SavedCardPanel } from './saved_card.js';
 
@@ -87,8 +88,7 @@ export class CardPage {
     const typed = this.#amount.peek({ currency: sale.currency });
     const amount = formatMoneyBriefly(typed, sale.currency);
     this.#promise.hidden = typed === 0;
-    setText(this.#promise, texts.card.promise(
-      { house: house.name || texts.card.theHouse, sale: saleNameOf(sale), amount }));
+    setText(this.#promise, consentWords(house, sale, typed));
     const agree = typed === 0 ? texts.card.agree : texts.card.agreeTo({ amount });
     setText(this.#submit, this.#needsNewCard(typed) ? texts.card.agreeAndSave : agree);
     const isDone = typed === consent?.up_to && !account.card?.problem;
@@ -97,15 +97,12 @@ export class CardPage {
     this.#end.hidden = consent === undefined;
   }
 
-  /**
-   * Proposes what her whole limit would cost with premium and tax.
-   * @param {Api.Sale} sale
-   */
-  #fill({ id, currency, fees = {}, card_limit: cardLimit = 0 }) {
+  /** @param {Api.Sale} sale */
+  #fill(sale) {
+    const { id, currency } = sale;
     const { identity } = this.#model;
-    const limit = Math.max(cardLimit, identity.limitIn(id) ?? 0);
     const amount = Number(this.#query.get('up_to')) || identity.consentIn(id)?.up_to
-      || Math.ceil(costOf(limit, fees, currency).total);
+      || proposedConsent(sale, identity);
     this.#amount.control.value = amount > 0 ? formatForField(amount, currency) : '';
     this.#isFilled = true;
   }

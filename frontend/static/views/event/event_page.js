@@ -6,6 +6,7 @@ import { EVENT_LOTS_SHOWN, EVENT_POLL_MS, REORDER_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { listHashOf, saleNameOf } from '../../parts/sale_words.js';
 import { ShareLink } from '../../parts/share_link.js';
+import { TicketLink } from '../../parts/ticket_link.js';
 import { byCatalogue } from '../../state/list_order.js';
 import { raisedBy } from '../../state/raised.js';
 import { texts } from '../../texts/texts.js';
@@ -16,6 +17,7 @@ export class EventPage {
   #model;
   #whole;
   #intro;
+  #ticket;
   #cards;
   #sponsors = new SponsorList();
   #state = element('h3');
@@ -27,6 +29,7 @@ export class EventPage {
   #shown = [];
   #countedAt = -Infinity;
   #isOutdated = false;
+  #listedState = '';
 
   /**
    * @param {Model} model
@@ -35,7 +38,8 @@ export class EventPage {
   constructor(model, drawEverything) {
     this.#model = model;
     this.#whole = new SaleWatch(drawEverything, EVENT_POLL_MS);
-    this.#intro = new EventIntro(model.house, 'h2');
+    this.#ticket = new TicketLink(model.identity);
+    this.#intro = new EventIntro(model.house, 'h2', this.#ticket.root);
     this.#cards = new CardList(model, 'tiles');
     this.#content = element('div', { className: 'event' }, this.#intro.root,
       element('section', { className: 'event-lots' },
@@ -70,6 +74,7 @@ export class EventPage {
 
   close() {
     this.#whole.follow(null);
+    this.#ticket.draw(null);
     this.#cards.draw([]);
   }
 
@@ -78,6 +83,10 @@ export class EventPage {
     const { sales, store } = this.#model;
     const listed = sales.current;
     this.#whole.follow(listed?.id ?? null);
+    this.#ticket.draw(listed);
+    // Whether tickets are on sale depends on the state, which the list of sales learns first.
+    if (this.#listedState && listed?.state !== this.#listedState) this.#whole.refresh();
+    this.#listedState = listed?.state ?? '';
     this.#content.hidden = listed === null;
     this.#missing.hidden = listed !== null;
     setText(this.#missing, sales.loaded ? texts.sales.missing : texts.list.waiting);

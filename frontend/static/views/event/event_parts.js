@@ -23,6 +23,7 @@ export class EventIntro {
   #tickets = element('a', { textContent: texts.event.buyTickets });
   #give = element('a', { textContent: texts.items.give });
   #actions = element('div', { className: 'event-actions' }, this.#tickets, this.#give);
+  #offerNote = element('p');
   #story = new Story();
   #more = button(texts.event.more, () => this.#unfold(), 'text-button');
   #words = element('div', { className: 'event-story' }, this.#story.root, this.#more);
@@ -30,14 +31,16 @@ export class EventIntro {
   /**
    * @param {Model['house']} house
    * @param {'h2' | 'h3'} heading
+   * @param {HTMLElement[]} ownLinks are shown above the buttons
    */
-  constructor(house, heading) {
+  constructor(house, heading, ...ownLinks) {
     this.#house = house;
     this.#name = element(heading, { className: 'data' });
     this.root = element('div', { className: 'event-intro' },
       element('header', { className: 'event-hero' }, this.#cover.root,
         element('div', {}, this.#name, this.#facts)),
-      element('div', { className: 'event-side' }, this.#progress, this.#actions), this.#words);
+      element('div', { className: 'event-side' },
+        this.#progress, ...ownLinks, this.#offerNote, this.#actions), this.#words);
   }
 
   /**
@@ -50,13 +53,15 @@ export class EventIntro {
     setText(this.#facts, whenAndWhere(sale, this.#house));
     this.#drawProgress(sale, total);
     const isOver = sale.state === 'CLOSED';
-    this.#tickets.hidden = isOver || !sale.ticket_count;
+    this.#tickets.hidden = !sale.sells_tickets;
     this.#give.hidden = isOver ? !sale.takes_gifts_after_close : !sale.appeal_count;
     this.#actions.hidden = this.#tickets.hidden && this.#give.hidden;
     this.#tickets.className = 'button button-primary';
     this.#give.className = this.#tickets.hidden ? 'button button-primary' : 'button';
-    this.#tickets.href = `${saleHashOf(sale, 'give')}?first=tickets`;
+    this.#tickets.href = saleHashOf(sale, 'tickets');
     this.#give.href = saleHashOf(sale, 'give');
+    setText(this.#offerNote, offerWords(sale));
+    this.#offerNote.hidden = this.#offerNote.textContent === '';
     this.#words.hidden = !sale.has_description;
     this.#story.draw(sale.description ?? '');
     this.#more.hidden = this.#story.root.childElementCount < 2;
@@ -85,6 +90,12 @@ export class EventIntro {
     next?.setAttribute('tabindex', '-1');
     if (next instanceof HTMLElement) next.focus({ preventScroll: true });
   }
+}
+
+/** @param {Api.Sale} sale */
+function offerWords(sale) {
+  if (sale.state === 'CLOSED') return sale.takes_gifts_after_close ? texts.items.stillOpen : '';
+  return sale.ticket_count && !sale.sells_tickets ? texts.tickets.notOnSale : '';
 }
 
 export class SponsorList {

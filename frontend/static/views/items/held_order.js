@@ -4,23 +4,29 @@
 import { readList } from '../../connection/lists.js';
 import { RequestError } from '../../connection/requests.js';
 import { checkOwnPages, releaseOrder } from '../../connection/saved_card.js';
+import { updateIdentity } from '../../connection/session.js';
 import { formatMoneyBriefly, formatMinute } from '../../format/locale.js';
+import { APPROVAL_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { replaceHash } from '../../parts/router.js';
 import { loadText, saveText } from '../../state/storage.js';
 import { texts } from '../../texts/texts.js';
 
-// Storage key of the sale's and the order's ids, kept until the page has shown the result.
+// Storage key of the sale's and the orders' ids, kept until the page has shown the result.
 const AWAITED = 'gavel.awaited_order';
 
 /**
  * Leaves the dashboard for the provider's payment page.
  * @param {string} saleId
- * @param {Api.PlacedOrder} placed
+ * @param {string[]} orderIds
+ * @param {string} url
+ * @param {string} backHash the page to which the browser's Back button leads from there
  */
-export function goToPayOrder(saleId, { order, url = '' }) {
-  saveText(AWAITED, `${saleId} ${order.id}`);
+export function goToPayOrder(saleId, orderIds, url, backHash) {
+  saveText(AWAITED, [saleId, ...orderIds].join(' '));
+  replaceHash(backHash);
   location.assign(url);
 }
 
@@ -35,16 +41,29 @@ export class HeldOrder {
       button(texts.card.cancelOrder, () => this.#release())));
   root = element('div', {}, this.#held, statusLine());
   #status = new FormStatus(this.root);
-  /** @type {Api.Item[]} */
-  #items = [];
+  #accountReadAt = 0;
 
   /**
    * @param {Model} model
-   * @param {() => void} onChange the items may have changed
+   * @param {() => unknown} onChange the items may have changed
    */
   constructor(model, onChange) {
     this.#model = model;
     this.#onChange = onChange;
+  }
+
+  get isPending() { return this.#isChecking || !this.#held.hidden; }
+
+  /**
+   * Polls the account while an order is held, since no event announces a payment or an approval.
+   * @param {boolean} awaitsApproval it then polls without an order, too
+   */
+  tick(awaitsApproval = false) {
+    const { identity } = this.#model;
+    if (identity.account === null || !(awaitsApproval || identity.account.held_order)
+      || performance.now() - this.#accountReadAt < APPROVAL_POLL_MS) return;
+    this.#accountReadAt = performance.now();
+    updateIdentity(identity);
   }
 
   async open() {
@@ -58,16 +77,14 @@ export class HeldOrder {
     this.#isChecking = false;
     if (isKnown) this.#status.show('');
     this.#onChange();
-    this.draw(this.#items);
+    this.draw();
   }
 
-  /** @param {Api.Item[]} items of the page's sale */
-  draw(items) {
+  draw() {
     const { identity, sales } = this.#model;
     const held = identity.account?.held_order ?? null;
-    this.#items = items;
     this.#held.hidden = held === null || this.#isChecking;
-    if (held === null && !this.#isChecking && items.length > 0) this.#showResult();
+    if (held === null && !this.#isChecking && identity.account !== null) this.#showResult();
     if (held === null) return;
     const amount = formatMoneyBriefly(held.amount, sales.find(held.sale_id)?.currency ?? null);
     setText(this.#words, texts.card.held({ amount, time: formatMinute(held.lapses_at) }));
@@ -77,22 +94,21 @@ export class HeldOrder {
   }
 
   async #showResult() {
-    const [saleId, orderId] = (loadText(AWAITED) ?? '').split(' ');
-    if (orderId === undefined) return;
+    const [saleId, ...orderIds] = (loadText(AWAITED) ?? '').split(' ');
+    if (orderIds.length === 0) return;
     saveText(AWAITED, '');
     try {
       /** @type {{invoices: Invoice[]}} */
       const { invoices } = await readList('api/me/invoices', ['invoices', 'statements']);
       const bill = invoices.find(({ sale_id: id }) => id === saleId);
-      const line = bill?.lines.find(({ order_id: id }) => id === orderId);
-      if (bill === undefined || line === undefined) {
+      const lines = bill?.lines.filter(({ order_id: id = '' }) => orderIds.includes(id)) ?? [];
+      if (lines.length === 0) {
         const isCredit = bill !== undefined && bill.balance < 0;
         this.#status.show(isCredit ? texts.card.paidLate : texts.card.lapsed, 'refused');
         return;
       }
-      const isTicket = this.#items.some(({ id, admits }) => admits && id === line.item_id);
-      this.#status.show([texts.card.orderPaid({ what: line.text ?? '' }),
-        isTicket ? texts.items.admitted : ''].join(' ').trim(), 'done');
+      const what = lines.map(({ text }) => text).join(', ');
+      this.#status.show(texts.card.orderPaid({ what }), 'done');
     } catch (error) {
       if (!(error instanceof RequestError)) throw error; // the mail has the result, too
     }

@@ -14,6 +14,32 @@ export function isAppeal({ price }) {
   return price === undefined;
 }
 
+/** @param {Api.Item} item */
+export function isTicket(item) {
+  return item.admits === true && !isAppeal(item);
+}
+
+/**
+ * True if the sale's state lets guests order the item.
+ * @param {Api.Sale} sale
+ * @param {Api.Item} item
+ */
+export function isAvailable({ state }, item) {
+  if (state === 'PREVIEW') return item.available_in_preview === true;
+  if (state === 'CLOSED') return item.available_after_close === true;
+  return state === 'OPEN';
+}
+
+/**
+ * What the item's stock and the sale's capacity leave; Infinity without either.
+ * @param {Api.Sale} sale
+ * @param {Api.Item} item
+ */
+export function unitsLeft({ seats_left: free = Infinity }, item) {
+  const { left = Infinity, seats = 1 } = item;
+  return isTicket(item) ? Math.min(left, Math.floor(free / seats)) : left;
+}
+
 /**
  * Rounds away the floating-point error of the product, since the server compares it with its own.
  * @param {Api.Item} item
@@ -32,6 +58,15 @@ export function costOf({ price = 0 }, quantity) {
 export function totalWords({ tax_percent: rate }, amount, currency) {
   const { total } = costWithFees(amount, { hammer_tax_percent: rate }, currency);
   return formatMoneyBriefly(total, currency);
+}
+
+/**
+ * The price of one unit, with tax.
+ * @param {Api.Item} item
+ * @param {string} currency
+ */
+export function priceWords(item, currency) {
+  return item.price ? totalWords(item, item.price, currency) : texts.tickets.free;
 }
 
 /**
@@ -75,11 +110,10 @@ export class ItemProgress {
     const { price, total, goal, count } = item;
     const money = (/** @type {number} */ amount) => formatMoneyBriefly(amount, currency);
     const ofGoal = goal && texts.items.ofGoal({ amount: money(goal) });
-    const withTax = price && item.tax_percent
-      && texts.items.withTax({ amount: totalWords(item, price, currency) });
+    const withTax = price && item.tax_percent && texts.items.taxIncluded;
     const facts = isAppeal(item) ? [ofGoal, texts.items.gifts({ count })]
       : [withTax, ofGoal && `${money(total)} ${ofGoal}`];
-    setText(this.#sum, money(price ?? total));
+    setText(this.#sum, isAppeal(item) ? money(total) : priceWords(item, currency));
     setText(this.#facts, [...facts, stockWords(item)].filter(Boolean).join(' · '));
     this.#bar.hidden = goal === undefined;
     this.#bar.style.setProperty('--part', String(goal ? Math.min(1, total / goal) : 0));

@@ -1,26 +1,27 @@
 // The appeals and fixed prices of a sale, for guests.
 
 import { ItemWatch } from '../../connection/items.js';
-import { updateIdentity, updateIdentitySoon } from '../../connection/session.js';
 import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
-import { APPROVAL_POLL_MS, ITEMS_POLL_MS } from '../../limits.js';
+import { ITEMS_POLL_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { CardLink } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
 import { showStatus, statusLine } from '../../parts/form_status.js';
 import { Story } from '../../parts/paragraphs.js';
 import { Picture } from '../../parts/picture.js';
+import { hashOf } from '../../parts/router.js';
 import { itemsTabOf, saleNameOf } from '../../parts/sale_words.js';
 import { texts } from '../../texts/texts.js';
-import { goToPayOrder, HeldOrder } from './held_order.js';
-import { isAppeal, ItemProgress, levelTextOf, thanksWords, totalWords } from './item_progress.js';
-import { askToOrder } from './order_dialog.js';
+import { HeldOrder } from './held_order.js';
+import {
+  isAppeal, isAvailable, isTicket, ItemProgress, levelTextOf, thanksWords, totalWords, unitsLeft,
+} from './item_progress.js';
+import { takeThanks } from './thanks.js';
 
 export class ItemsPage {
   #model;
   #saleId = '';
   #saleReadAt = 0;
-  #accountReadAt = 0;
   #items = new ItemWatch(() => this.draw());
   /** @type {Map<string, ItemCard>} */
   #cards = new Map();
@@ -28,7 +29,6 @@ export class ItemsPage {
   #sale = element('p', { className: 'label data' });
   #heading = element('h2', { className: 'page-title' });
   #note = element('p', { className: 'lead', role: 'status' });
-  #signIn = element('a', { className: 'button button-primary', textContent: texts.items.signIn });
   #list = element('div', { className: 'item-cards' });
   #bill = element('a', { href: '#/mine/purchases', textContent: texts.items.seeBill });
   #held;
@@ -40,7 +40,7 @@ export class ItemsPage {
     this.#held = new HeldOrder(model, () => this.#items.refresh());
     this.#cardLink = new CardLink(model.identity);
     this.root = element('div', { className: 'view sheet items-view' }, this.#sale, this.#heading,
-      this.#note, this.#signIn, this.#held.root, this.#list, this.#bill, this.#cardLink.root);
+      this.#note, this.#held.root, this.#list, this.#bill, this.#cardLink.root);
   }
 
   get title() {
@@ -53,7 +53,6 @@ export class ItemsPage {
   /** @param {{path: string[], query: URLSearchParams}} address */
   open({ path: [, id], query }) {
     this.#saleId = id;
-    this.#signIn.href = `#/in?items=${encodeURIComponent(id)}`;
     this.#areTicketsFirst = query.get('first') === 'tickets';
     this.#cards.clear();
     this.#list.replaceChildren();
@@ -68,17 +67,9 @@ export class ItemsPage {
     this.#items.follow(null);
   }
 
-  /**
-   * Polls, since no event announces an approval, a payment, or the opening of a sale without open
-   * lots.
-   */
+  /** Polls, since no event announces the opening of a sale without open lots. */
   tick() {
-    const { identity } = this.#model;
-    if ((identity.awaitsApproval(this.#saleId) || identity.account?.held_order)
-      && performance.now() - this.#accountReadAt > APPROVAL_POLL_MS) {
-      this.#accountReadAt = performance.now();
-      updateIdentity(identity);
-    }
+    this.#held.tick();
     const state = this.#model.sales.find(this.#saleId)?.state;
     const isDue = !document.hidden && performance.now() - this.#saleReadAt > ITEMS_POLL_MS;
     if (isDue && (state === 'PREVIEW' || state === 'PAUSED')) this.#readSale();
@@ -90,9 +81,8 @@ export class ItemsPage {
     setText(this.#sale, sale ? saleNameOf(sale) : '');
     setText(this.#heading, this.title);
     setText(this.#note, this.#noteOn(sale));
-    this.#signIn.hidden = identity.mayBid || identity.account !== null;
     this.#bill.hidden = !identity.mayBid || identity.account === null;
-    this.#held.draw(this.#items.all);
+    this.#held.draw();
     this.#cardLink.draw(sale?.lot_count ? sale : null, { onlyIfNeeded: true });
     this.#cardLink.root.classList.remove('button-primary');
     for (const [id, card] of this.#cards) {
@@ -104,7 +94,7 @@ export class ItemsPage {
     const isFirst = (/** @type {Api.Item} */ item) => (
       Number(this.#areTicketsFirst ? item.admits === true : isAppeal(item)));
     for (const item of [...this.#items.all].sort((a, b) => isFirst(b) - isFirst(a))) {
-      const card = this.#cards.get(item.id) ?? new ItemCard(identity, () => this.#items.refresh());
+      const card = this.#cards.get(item.id) ?? new ItemCard();
       if (!this.#cards.has(item.id)) this.#list.append(card.root);
       this.#cards.set(item.id, card);
       card.draw(sale, item, sales.isRestoreWaiting);
@@ -124,34 +114,21 @@ export class ItemsPage {
     if (sale === undefined) return texts.sales.missing;
     if (all.length === 0) return texts.items.none;
     if (!all.some((item) => isAvailable(sale, item))) return texts.items.notOpen;
-    return mustWait(this.#model.identity, sale) ? texts.items.awaitsApproval : '';
+    return sale.state === 'CLOSED' ? texts.items.stillOpen : '';
   }
 }
 
 /**
  * @param {Api.Sale} sale
  * @param {Api.Item} item
+ * @param {number} [level]
  */
-function isAvailable({ state }, item) {
-  if (state === 'PREVIEW') return item.available_in_preview === true;
-  if (state === 'CLOSED') return item.available_after_close === true;
-  return state === 'OPEN';
-}
-
-/**
- * A guest who is not yet approved can order only if she can pay by card at once.
- * @param {Model['identity']} identity
- * @param {Api.Sale} sale
- */
-function mustWait(identity, sale) {
-  return identity.awaitsApproval(sale.id) && !sale.takes_cards;
+function openForm({ id }, item, level) {
+  location.hash = isTicket(item) ? hashOf(['sales', id, 'tickets'], { [`q${item.id}`]: '1' })
+    : hashOf(['sales', id, 'order', item.id], { amount: level ? String(level) : null });
 }
 
 class ItemCard {
-  #identity;
-  #onOrder;
-  /** @type {{sale: Api.Sale, item: Api.Item} | null} */
-  #shown = null;
   #offer = '';
   #name = element('h3', { className: 'data' });
   #picture = new Picture('item-picture');
@@ -165,38 +142,44 @@ class ItemCard {
     this.#buttons, this.#facts);
 
   /**
-   * @param {Model['identity']} identity
-   * @param {() => void} onOrder
-   */
-  constructor(identity, onOrder) {
-    this.#identity = identity;
-    this.#onOrder = onOrder;
-  }
-
-  /**
    * @param {Api.Sale} sale
    * @param {Api.Item} item
    * @param {boolean} isRestoreWaiting
    */
   draw(sale, item, isRestoreWaiting) {
-    this.#shown = { sale, item };
-    const { levels = [], value, max_per_buyer: most } = item;
+    const { value, max_per_buyer: most } = item;
     const money = (/** @type {number} */ amount) => formatMoneyBriefly(amount, sale.currency);
     setText(this.#name, item.name);
     this.#picture.draw(item.image);
     this.#story.draw(item.description ?? '');
-    this.#progress.draw(item, sale.currency);
+    const isSoldOut = unitsLeft(sale, item) === 0;
+    this.#progress.draw(isSoldOut ? { ...item, left: 0 } : item, sale.currency);
     setText(this.#facts, [
       value && texts.lot.value({ amount: money(value) }),
       most && texts.items.most({ count: formatWhole(most) }),
       thanksWords(item, sale.id),
       sale.state === 'PREVIEW' && !isAvailable(sale, item) && texts.items.later,
     ].filter(Boolean).join(' · '));
-    const canOrder = isAvailable(sale, item) && item.left !== 0 && this.#identity.mayBid
-      && !mustWait(this.#identity, sale) && !isRestoreWaiting;
+    this.#drawOffer(sale, item, isAvailable(sale, item) && !isSoldOut && !isRestoreWaiting);
+    const thanks = takeThanks(item.id);
+    if (thanks === '') return;
+    showStatus(this.#status, thanks, 'done');
+    this.#status.scrollIntoView({ block: 'nearest' });
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Api.Item} item
+   * @param {boolean} canOrder
+   */
+  #drawOffer(sale, item, canOrder) {
+    const { levels = [] } = item;
+    const money = (/** @type {number} */ amount) => totalWords(item, amount, sale.currency);
+    const order = (/** @type {number} */ level = 0) => openForm(sale, item, level);
     // Redraw the buttons only if they change: other guests' gifts arrive all the time, and a button
     // must not be replaced during a tap.
-    const offer = JSON.stringify([canOrder, isAppeal(item), levels.map(money), item.level_texts]);
+    const offer = JSON.stringify(
+      [canOrder, isAppeal(item), item.admits, levels.map(money), item.level_texts]);
     if (offer === this.#offer) return;
     this.#offer = offer;
     const hasTexts = Boolean(item.level_texts?.some(Boolean));
@@ -205,38 +188,13 @@ class ItemCard {
     this.#buttons.hidden = !canOrder && !hasTexts;
     const primary = 'button button-primary';
     const rows = levels.map((level) => {
-      const amount = canOrder ? button(money(level), () => this.#order(level), primary)
+      const amount = canOrder ? button(money(level), () => order(level), primary)
         : element('b', { textContent: money(level) });
       return hasTexts ? element('p', {}, amount,
         element('span', { className: 'data', textContent: levelTextOf(item, level) })) : amount;
     });
-    const other = levels.length > 0 ? button(texts.items.otherAmount, () => this.#order())
-      : button(isAppeal(item) ? texts.items.give : texts.items.buy, () => this.#order(), primary);
+    const other = levels.length > 0 ? button(texts.items.otherAmount, () => order())
+      : button(isAppeal(item) ? texts.items.give : texts.items.buy, () => order(), primary);
     this.#buttons.replaceChildren(...rows, canOrder ? other : '');
-  }
-
-  /** @param {number} [level] */
-  async #order(level) {
-    if (this.#shown === null) return;
-    const { sale, item } = this.#shown;
-    showStatus(this.#status, '', 'none');
-    const placed = await askToOrder(this.#identity, sale, item, level);
-    this.#onOrder();
-    if (placed === null) return;
-    if (this.#identity.account !== null) updateIdentitySoon(this.#identity);
-    if (placed.answer.order.held) {
-      goToPayOrder(sale.id, placed.answer);
-      return;
-    }
-    const { amount, quantity } = placed.answer.order;
-    const sum = totalWords(item, amount, sale.currency);
-    const effect = levelTextOf(item, amount);
-    showStatus(this.#status, [
-      isAppeal(item) ? texts.items.given({ amount: sum })
-        : texts.items.bought({ count: formatWhole(quantity), amount: sum }),
-      effect && `${sum} – ${effect}`,
-      item.admits && this.#identity.account !== null && texts.items.admitted,
-    ].filter(Boolean).join('\n'), 'done');
-    this.#status.scrollIntoView({ block: 'nearest' });
   }
 }

@@ -6,6 +6,7 @@ import { OWN_LOTS_SHOWN } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { CardLink } from '../../parts/card_words.js';
 import { element, setText } from '../../parts/element.js';
+import { TicketLink } from '../../parts/ticket_link.js';
 import { voidedAt } from '../../state/auction.js';
 import { inOrder } from '../../state/list_order.js';
 import { highestOffer } from '../../state/receipts.js';
@@ -28,6 +29,7 @@ export class MinePage {
   #purchases;
   #bids;
   #cardLink;
+  #ticket;
   /** @type {Map<string, Group>} by kind */
   #groups = new Map();
   #orders = element('ol', { className: 'own-orders' });
@@ -44,6 +46,7 @@ export class MinePage {
     this.#purchases = new Purchases(model, drawEverything);
     this.#bids = new BidReceipts(model, requestDraw);
     this.#cardLink = new CardLink(model.identity);
+    this.#ticket = new TicketLink(model.identity);
     for (const kind of /** @type {Kind[]} */ (Object.keys(HEADINGS))) {
       this.#groups.set(kind, new Group(model, kind, drawEverything));
     }
@@ -52,8 +55,8 @@ export class MinePage {
     notify.hidden = false;
     /** @type {HTMLElement} */
     this.root = element('div', { className: 'view mine' },
-      element('h2', { textContent: this.title }), this.#purchases.root, this.#cardLink.root,
-      this.#empty, ...[...this.#groups.values()].map(({ root }) => root),
+      element('h2', { textContent: this.title }), this.#ticket.root, this.#purchases.root,
+      this.#cardLink.root, this.#empty, ...[...this.#groups.values()].map(({ root }) => root),
       this.#purchases.otherPapers, this.#bids.root, notify);
   }
 
@@ -70,6 +73,7 @@ export class MinePage {
   close() {
     this.#purchases.close();
     this.#bids.close();
+    this.#ticket.draw(null);
     for (const group of this.#groups.values()) group.draw([], { all: true });
   }
 
@@ -81,6 +85,7 @@ export class MinePage {
   draw(changes) {
     const { store, identity, standings, watchList } = this.#model;
     this.#cardLink.draw(this.#model.sales.current);
+    this.#ticket.draw(this.#saleOfTicket());
     const marked = watchList.auctions;
     const sold = identity.maySell
       ? [...store.auctions.values()].filter((lot) => identity.sells(lot)) : [];
@@ -96,6 +101,13 @@ export class MinePage {
     const words = store.loaded ? reason : texts.list.waiting;
     setText(this.#empty, isEmpty ? words : '');
     this.#bids.draw();
+  }
+
+  // Her next event may be another sale than the one that is running.
+  #saleOfTicket() {
+    const { sales, identity } = this.#model;
+    return [sales.current, ...sales.all].find((sale) => sale?.ticket_count
+      && sale.state !== 'CLOSED' && identity.saleIds.includes(sale.id)) ?? sales.current;
   }
 
   // Lists gifts, tickets and other orders, except those of a closed sale whose bill is paid.

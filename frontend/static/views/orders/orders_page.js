@@ -17,7 +17,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { GuestField } from '../guest_fields/guest_field.js';
 import { isAppeal, ItemProgress } from '../items/item_progress.js';
-import { QuantityField } from '../items/order_dialog.js';
+import { QuantityField } from '../items/quantity_field.js';
 import { CalledLevel } from './called_level.js';
 import { doubtAbout } from './level_doubt.js';
 import { OrderList, sumWords } from './order_list.js';

@@ -1,0 +1,146 @@
+// Mails a code to a visitor's address, and signs her in when she has typed it. The link in the same
+// mail leads back to the page that shows this screen.
+
+import { RequestError } from '../../connection/requests.js';
+import { signIn } from '../../connection/session.js';
+import { write } from '../../connection/writes.js';
+import { button } from '../../parts/button.js';
+import { element, setText } from '../../parts/element.js';
+import { Field } from '../../parts/field.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { language, texts } from '../../texts/texts.js';
+
+const DIGITS = 8;
+
+/**
+ * @typedef {object} Question
+ * @property {string} email
+ * @property {string} page the address to which the mailed link leads
+ * @property {string} [name] for an account that has none
+ * @property {string} [outlook] says what follows the code
+ * @property {() => void} [onCode] is called after the right code, but never after the link
+ */
+
+export class CodeScreen {
+  #identity;
+  #onChange;
+  /** @type {Question | null} */
+  #question = null;
+  /** @type {string | undefined} */
+  #challenge;
+  #heading = element('h2', { tabIndex: -1 });
+  #sentTo = element('span', { className: 'data' });
+  #code = new Field(texts.tickets.code, element('input', {
+    name: 'code', inputMode: 'numeric', autocomplete: 'one-time-code', placeholder: '········',
+  }), texts.tickets.codeHint);
+  #outlook = element('span');
+  root = element('form', { className: 'ticket-stack code-screen', hidden: true }, this.#heading,
+    element('p', {}, this.#sentTo, ' ',
+      button(texts.tickets.change, () => this.#goBack(), 'text-button')),
+    this.#code.root, statusLine(),
+    element('p', { className: 'label' }, this.#outlook, ' ',
+      button(texts.tickets.sendAgain, () => this.#sendAgain(), 'text-button')));
+  #status = new FormStatus(this.root);
+  #emailControl;
+
+  /**
+   * @param {Model['identity']} identity
+   * @param {HTMLElement} emailControl gets the focus if she wants to change the address
+   * @param {() => void} onChange of isOpen
+   */
+  constructor(identity, emailControl, onChange) {
+    this.#identity = identity;
+    this.#emailControl = emailControl;
+    this.#onChange = onChange;
+    this.#code.control.addEventListener('input', () => this.#readCode());
+    this.root.addEventListener('submit', (event) => {
+      event.preventDefault();
+      this.#readCode();
+    });
+    // She has opened the link in another tab.
+    identity.listen(() => { if (identity.account !== null && !this.#status.busy) this.close(); });
+  }
+
+  get isOpen() { return !this.root.hidden; }
+
+  /**
+   * Sends the mail, and opens the screen. Throws a RequestError.
+   * @param {Question} question
+   * @param {OnRetry} onRetry
+   */
+  async ask(question, onRetry) {
+    const { email, page } = question;
+    this.#question = question;
+    /** @type {{answer: Api.SignInMail}} */
+    const { answer } = await write(
+      'POST', 'api/sign_in', { email, page, language, with_code: true }, onRetry);
+    if (question !== this.#question) return;
+    setText(this.#sentTo, texts.tickets.sentTo({ email }));
+    this.#status.show('');
+    this.root.hidden = false;
+    this.#onChange();
+    scrollTo({ top: 0 });
+    this.#show(answer.challenge);
+  }
+
+  close() {
+    this.#question = null;
+    if (!this.isOpen) return;
+    this.root.hidden = true;
+    this.#onChange();
+  }
+
+  /** @param {string | undefined} challenge undefined if only the link works */
+  #show(challenge) {
+    this.#challenge = challenge;
+    this.#code.root.hidden = !challenge;
+    this.#code.control.value = '';
+    this.#code.clear();
+    setText(this.#heading, challenge ? texts.tickets.enterCode : texts.tickets.openLink);
+    setText(this.#outlook, challenge ? this.#question?.outlook ?? '' : texts.tickets.linkOnly);
+    (challenge ? this.#code.control : this.#heading).focus();
+  }
+
+  #goBack() {
+    this.close();
+    this.#emailControl.focus();
+  }
+
+  #sendAgain() {
+    const question = this.#question;
+    if (question === null) return;
+    this.#status.follow((onRetry) => this.ask(question, onRetry), () => texts.tickets.sentAgain);
+  }
+
+  #readCode() {
+    const question = this.#question;
+    // A pasted code may come with blanks, or with words of the mail.
+    const code = this.#code.value.normalize('NFKC').replace(/\D/g, '').slice(0, DIGITS);
+    if (code !== this.#code.value) this.#code.control.value = code;
+    if (code.length < DIGITS || question === null) return;
+    this.#status.follow((onRetry) => this.#send(code, question, onRetry), () => '');
+  }
+
+  /**
+   * @param {string} code
+   * @param {Question} question
+   * @param {OnRetry} onRetry
+   */
+  async #send(code, question, onRetry) {
+    const proof = { challenge: this.#challenge, code, name: question.name, keep_name: true };
+    try {
+      await signIn(this.#identity, proof, onRetry);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (error.code === 'link_only') this.#show(undefined);
+      else if (error.code === 'link_used') this.#code.showProblem(texts.tickets.mailUsed);
+      else if (error.code === 'wrong_code') this.#code.showProblem(texts.tickets.wrongCode);
+      else throw error;
+      this.#code.control.select();
+      return;
+    }
+    if (question !== this.#question) return; // she has left meanwhile
+    this.close();
+    question.onCode?.();
+  }
+}

@@ -1,0 +1,41 @@
+// Reads what a guest's ticket shows.
+
+import { readList } from '../../connection/lists.js';
+import { readCodes, readSale } from '../../connection/reads.js';
+import { salePath } from '../../connection/writes.js';
+import { hashOf } from '../../parts/router.js';
+import { sumOfLines } from '../../state/fees.js';
+
+/**
+ * @typedef {object} Ticket
+ * @property {Api.Sale} sale
+ * @property {Api.Seat[]} seats without the returned ones
+ * @property {boolean} hasReturns
+ * @property {number} total with tax, less discounts and returns
+ * @property {Api.QrCode} qr the address of her party at the door
+ */
+
+/**
+ * Throws a RequestError.
+ * @param {string} saleId
+ * @param {number} account
+ * @returns {Promise<Ticket>}
+ */
+export async function readTicket(saleId, account) {
+  const door = hashOf(['operators', 'sales', saleId, 'door'], { party: String(account) });
+  const [sale, [{ qr }], { seats }, { invoices }] = await Promise.all([
+    readSale(saleId), readCodes([`/${door}`]),
+    /** @type {Promise<Api.Seats>} */ (
+      readList(`${salePath(saleId)}/seats?buyer=${account}`, ['seats'])),
+    /** @type {Promise<{invoices: Invoice[]}>} */ (
+      readList('api/me/invoices', ['invoices', 'statements'])),
+  ]);
+  const lines = invoices.find(({ sale_id: id }) => id === saleId)?.lines ?? [];
+  const ordered = lines.filter((line) => seats.some((seat) => seat.order_id === line.order_id));
+  const reductions = lines.filter(({ reduces }) => ordered.some(({ id }) => id === reduces?.line));
+  const valid = seats.filter(({ state }) => state !== 'returned');
+  return {
+    sale, qr, seats: valid, hasReturns: valid.length < seats.length,
+    total: sumOfLines([...ordered, ...reductions], sale.currency).total,
+  };
+}

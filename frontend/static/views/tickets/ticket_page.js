@@ -1,0 +1,182 @@
+// A guest's ticket for one sale. The card page returns here, whether she has paid or not.
+
+import { Refresh } from '../../connection/refresh.js';
+import { salePath } from '../../connection/writes.js';
+import { formatMoneyBriefly } from '../../format/locale.js';
+import { EVENT_POLL_MS } from '../../limits.js';
+import { element, setText } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { qrCode } from '../../parts/qr_code.js';
+import { hashOf } from '../../parts/router.js';
+import { listHashOf, saleHashOf, saleNameOf, whenAndWhere } from '../../parts/sale_words.js';
+import { texts } from '../../texts/texts.js';
+import { HeldOrder } from '../items/held_order.js';
+import { BuyerFields } from './buyer_fields.js';
+import { CodeScreen } from './code_screen.js';
+import { readTicket } from './own_ticket.js';
+import { SeatList } from './seat_list.js';
+
+/** @typedef {import('./own_ticket.js').Ticket} Ticket */
+
+export class TicketPage {
+  title = texts.tickets.yours;
+  #model;
+  #saleId = '';
+  /** @type {Ticket | null} it stays on the screen when the connection is lost */
+  #ticket = null;
+  #error = '';
+  #readAt = 0;
+  #refresh = new Refresh(() => this.#read(), ({ message }) => {
+    this.#error = message;
+    this.draw();
+  });
+  #heading = element('h2', { className: 'data' });
+  #note = element('p', { role: 'status' });
+  #buy = element('a', { className: 'button button-primary', textContent: texts.event.buyTickets });
+  #submit = element('button',
+    { className: 'button button-primary', textContent: texts.account.goOn });
+  #sheet = new TicketSheet(() => this.#refresh.now());
+  #held;
+  #buyer;
+  #code;
+  #signIn;
+  #content;
+
+  /** @param {Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#held = new HeldOrder(model, () => this.#refresh.now());
+    this.#buyer = new BuyerFields(model.identity);
+    this.#code = new CodeScreen(model.identity, this.#buyer.email.control, () => this.draw());
+    this.#signIn = this.#signInForm();
+    this.#content = element('div', { className: 'ticket-stack' },
+      element('header', {}, this.#heading, this.#held.root), this.#note, this.#signIn, this.#buy,
+      this.#sheet.root);
+    this.root = element('div', { className: 'view ticket-view' }, this.#content, this.#code.root);
+    // A payment and a check-in change her account, too.
+    model.identity.listen((isOtherUser) => {
+      if (isOtherUser) this.#ticket = null;
+      this.#refresh.now();
+    });
+  }
+
+  /** @param {{path: string[]}} address */
+  open({ path: [, id] }) {
+    if (id !== this.#saleId || !this.#ticket?.seats.length) this.#ticket = null;
+    this.#saleId = id;
+    this.#error = '';
+    this.#model.sales.choose(id);
+    this.#held.open();
+    this.#refresh.open();
+    this.draw();
+  }
+
+  close() {
+    this.#refresh.close();
+    this.#code.close();
+  }
+
+  tick() {
+    this.#held.tick(this.#model.identity.awaitsApproval(this.#saleId));
+    if (performance.now() - this.#readAt > EVENT_POLL_MS) this.#refresh.now();
+  }
+
+  draw() {
+    const { account } = this.#model.identity;
+    const hasSeats = Boolean(this.#ticket?.seats.length);
+    this.#content.hidden = this.#code.isOpen;
+    this.#signIn.hidden = account !== null;
+    this.#buyer.draw({ needsAccount: true, needsName: false });
+    this.#submit.hidden = this.#buyer.mustLeave;
+    this.#held.draw();
+    setText(this.#heading,
+      hasSeats && account?.name ? texts.tickets.seeYou({ name: account.name }) : this.title);
+    const explains = !hasSeats && !this.#held.isPending;
+    setText(this.#note, explains ? this.#whyNoTicket() : '');
+    this.#buy.hidden = !explains || !this.#ticket?.sale.sells_tickets;
+    this.#sheet.root.hidden = !hasSeats;
+  }
+
+  #whyNoTicket() {
+    if (this.#model.identity.account === null) {
+      return this.#buyer.needsCode ? texts.tickets.whichAddress : '';
+    }
+    if (this.#ticket === null) return this.#error || texts.shell.loading;
+    return this.#ticket.hasReturns ? texts.tickets.returned : texts.tickets.none;
+  }
+
+  async #read() {
+    const { identity, house } = this.#model;
+    const [saleId, number] = [this.#saleId, identity.account?.number];
+    this.#readAt = performance.now();
+    if (number === undefined) return;
+    const ticket = await readTicket(saleId, number);
+    if (saleId !== this.#saleId || number !== identity.account?.number) return;
+    this.#ticket = ticket;
+    this.#buy.href = saleHashOf(ticket.sale, 'tickets');
+    this.#sheet.draw(ticket, house);
+    this.draw();
+  }
+
+  #signInForm() {
+    const form = element('form', { className: 'ticket-stack', noValidate: true },
+      ...this.#buyer.nodes, statusLine(), this.#submit);
+    const status = new FormStatus(form);
+    form.addEventListener('submit', (event) => {
+      event.preventDefault();
+      if (!this.#buyer.check()) return;
+      const page = hashOf(['sales', this.#saleId, 'ticket']);
+      const email = this.#buyer.email.value;
+      status.follow((onRetry) => this.#code.ask({ email, page }, onRetry), () => '');
+    });
+    return form;
+  }
+}
+
+class TicketSheet {
+  #card = element('section', { className: 'ticket-card' });
+  #atDoor = element('span', { textContent: texts.tickets.payAtDoor });
+  #due = element('p', {}, this.#atDoor, ' ',
+    element('a', { href: '#/mine/purchases', textContent: texts.items.seeBill }));
+  #calendar = element('a', { className: 'button', textContent: texts.tickets.calendar });
+  #lots = element('a', { className: 'button button-primary', textContent: texts.tickets.seeLots });
+  #seller = element('p', { className: 'label data' });
+  #seats;
+
+  /** @param {() => Promise<void>} onSaved */
+  constructor(onSaved) {
+    this.#seats = new SeatList(onSaved);
+    this.root = element('div', { className: 'ticket-stack' }, this.#card, this.#due,
+      this.#seats.root, element('div', { className: 'event-actions' }, this.#calendar, this.#lots),
+      this.#seller);
+  }
+
+  /**
+   * @param {Ticket} ticket
+   * @param {Model['house']} house
+   */
+  draw({ sale, seats, total, qr }, house) {
+    const count = seats.length;
+    const isDue = seats.some(({ state }) => state === 'unpaid');
+    const counted = texts.tickets.seats({ count });
+    const settled = total > 0 ? texts.tickets.paid({ count }) : counted;
+    const amount = formatMoneyBriefly(total, sale.currency);
+    this.#card.replaceChildren(
+      element('div', { className: 'data' }, element('h3', {}, saleNameOf(sale)),
+        element('p', {}, whenAndWhere({ ...sale, place: undefined }, house)),
+        element('p', {}, sale.place ?? '')),
+      element('div', {}, element('p', {}, total > 0 ? texts.tickets.total({ amount }) : ''),
+        element('strong', {}, isDue ? texts.tickets.unpaid({ seats: counted }) : settled)),
+      qrCode(qr, texts.tickets.qrCode));
+    this.#due.hidden = !isDue;
+    this.#atDoor.hidden = !sale.pay_at_door;
+    this.#seats.draw(sale, seats);
+    this.#calendar.hidden = !sale.starts_at;
+    this.#calendar.href = `${salePath(sale.id)}/calendar.ics`;
+    this.#lots.hidden = sale.lot_count === 0;
+    this.#lots.href = listHashOf(sale.id);
+    const { name, address } = house.profile;
+    const seller = [...new Set([name, ...address.split('\n')])].filter(Boolean).join(', ');
+    setText(this.#seller, seller && texts.tickets.soldBy({ seller }));
+  }
+}
