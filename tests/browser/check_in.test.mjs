@@ -36,7 +36,7 @@ test('the guest list', async (t) => {
     await desk.fill({ limit: '300' });
     await desk.confirm('Check in');
     await expectEntry('Ann', { limit: 300, checked_in: true });
-    await desk.shows('.guests-page', room.texts.guests.saved({ name: 'Ann' }));
+    await desk.shows('.guests-page', 'Checked in: Ann.');
   });
 
   await t.test('a check-in gives a waiting guest the limit of the sale', async () => {

@@ -1,4 +1,4 @@
-// Takes the pictures of docs/running-a-sale.md and docs/live-sale.md from sales with accounts.
+// Takes the pictures of running-a-sale.md, door.md and live-sale.md from sales with accounts.
 // `npm run pictures` also takes the README's picture, and shrinks all of them with pngquant.
 
 import assert from 'node:assert/strict';
@@ -91,6 +91,27 @@ try {
   await desk.page.keyboard.press('Enter');
   await expectText(desk.page.getByRole('main'), /To pay/);
   await save(desk, 'payment');
+
+  const api = (method, path, body) => (
+    operator.request(method, `/api/sales/${sale.id}/${path}`, body));
+  const { item } = await api('POST', 'items', { name: 'Dinner', price: 50, admits: true });
+  for (const [name, companion, quantity, paddle] of [
+    ['Rita Shah', 'Tom Reed', 8, '131'], ['Sam Nair', 'Priya Nair', 3, '104'],
+  ]) {
+    const { number: account } = await operator.invite(name, 500);
+    const { order } = await api('POST', `items/${item.id}/orders`,
+      { bidder: `#${account}`, quantity });
+    await api('POST', `invoices/${account}/payments`, { amount: 50 * quantity, method: 'cash' });
+    await api('PATCH', 'guests', { guests: [{ account, paddle, table: '6' }] });
+    await api('PATCH', 'seats', { seats: [{ id: `${order.id}-2`, name: companion }] });
+  }
+  await desk.openPage('Door');
+  await expectText(desk.page.locator('.door-count'), /people/);
+  await desk.page.keyboard.type('rita\n');
+  await expectText(desk.page.locator('.door-search'), /Rita/);
+  await desk.page.keyboard.type('priya');
+  await expectText(desk.page.locator('.door-party'), /Sam Nair/);
+  await save(desk, 'door');
 
   // The clerk types a room bid and a warning, but an online bid reaches the server first.
   const closesWithBrowser = { after() {} };

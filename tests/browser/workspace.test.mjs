@@ -102,12 +102,12 @@ test('the sidebar has only the pages of the role and of the sale', OPTIONS, asyn
     { name: 'Fine art', fees: { premium: [{ percent: 20 }], commission: [{ percent: 10 }] } });
   const otto = await room.visit('Otto', 'operator', pathOf(room));
   await expectText(sidebar(otto), 'Overview\nEdit the sale\nPublic page\nLots\nGuests\nPrint\n'
-    + 'Bid entry\nScreens\nCheckout\nCollection\nConsignors\nReport');
+    + 'Door\nBid entry\nScreens\nCheckout\nCollection\nConsignors\nReport');
   await expectText(otto.page.locator('.figure').first(), /^Sold so far\s+£0$/);
   assert.doesNotMatch(await otto.page.locator('body').innerText(), /gift|raised/i);
 
   const cleo = await room.visit('Cleo', 'clerk', pathOf(room));
-  await expectText(sidebar(cleo), 'Overview\nGuests\nPrint\nBid entry\nScreens\nCheckout\n'
+  await expectText(sidebar(cleo), 'Overview\nGuests\nPrint\nDoor\nBid entry\nScreens\nCheckout\n'
     + 'Collection\nConsignors\nReport\nPeople\nCredits');
   await expectText(shown(cleo.page.locator('.page-actions')), 'Enter bids');
   await cleo.go(pathOf(room, 'lots'));
@@ -325,6 +325,7 @@ const IN_SIGHT = {
   labels: ['.button-primary'],
   cards: ['.button-primary'],
   poster: ['.button-primary'],
+  door: ['[name="search"]', '.door-count'],
   desk: ['.button-primary'],
   results: ['input[type="file"]'],
   live: ['.live-stage', '.live-entry'],

@@ -1,9 +1,11 @@
 // The guest list of a sale.
 
 import { GUESTS_A_REQUEST, GUESTS_SEARCHED } from '../limits.js';
+import { setAccountName } from '../state/account_names.js';
 import { findPeople } from '../state/people.js';
+import { texts } from '../texts/staff_texts.js';
 import { readAccounts } from './reads.js';
-import { read } from './requests.js';
+import { read, RequestError } from './requests.js';
 import { salePath, write } from './writes.js';
 
 /**
@@ -61,6 +63,16 @@ export async function readGuests(saleId, parameters = {}) {
 }
 
 /**
+ * @param {string} saleId
+ * @param {number} account need not be on the list
+ */
+export async function readGuest(saleId, account) {
+  const { guests: [guest] } = await readGuestPage(saleId, { q: `#${account}`, all: 1 });
+  if (guest === undefined) throw new RequestError(texts.desk.noGuest, 404);
+  return guest;
+}
+
+/**
  * Reads all accounts, each with its paddle and its limit in this sale.
  * @param {string | null} saleId
  * @param {Promise<Account[]>} reading the accounts; the result has their order
@@ -97,6 +109,26 @@ export async function findGuests(saleId, typed) {
   const guests = listed.length > 0 && page.next === null ? listed : fitting;
   const offList = guests.length === 0 && page.off_list ? guestOf(page.off_list) : null;
   return { guests, offList };
+}
+
+/**
+ * @param {number | null} limit
+ * @param {OnRetry} onRetry
+ */
+export async function createAccount(limit, onRetry) {
+  /** @type {{answer: Api.Cards}} */
+  const { answer } = await write('POST', 'api/accounts', { count: 1, limit }, onRetry);
+  return answer.accounts[0];
+}
+
+/**
+ * @param {number} account
+ * @param {string} name
+ * @param {OnRetry} onRetry
+ */
+export async function nameAccount(account, name, onRetry) {
+  await write('PATCH', `api/accounts/${account}`, { name }, onRetry);
+  setAccountName(account, name);
 }
 
 /**

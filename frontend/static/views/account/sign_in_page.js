@@ -10,7 +10,9 @@ import { takeOver } from '../../state/device_state.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/texts.js';
 import { SignInWays } from './sign_in_ways.js';
-import { pageOfLink, returnToPage, wantedPage, wantPage } from './wanted_page.js';
+import {
+  pageOfLink, returnToDoor, returnToPage, wantDoor, wantedPage, wantPage,
+} from './wanted_page.js';
 
 // The secrets of mailed links begin with this. Their accounts have a name, or ask for it later.
 const MAILED = 'mail_';
@@ -98,6 +100,7 @@ export class SignInPage {
       if (query.has('items')) wantPage(['sales', query.get('items'), 'give']);
       if (query.has('card')) wantPage(['sales', query.get('card'), 'card']);
     }
+    if (this.#isForStaff && rest[2] === 'door') wantDoor([first, ...rest], query.get('party'));
     this.#page = query.get('page') ?? '';
     const secret = rest.at(-1) ?? null;
     this.#lot = first === 'in' && rest.length > 1 ? rest[0] : null;
@@ -194,6 +197,7 @@ export class SignInPage {
 
   // Removes this page from the browser's history.
   #leave() {
+    if (this.#identity.isAtDesk && this.#lot === null && returnToDoor()) return;
     const { account } = this.#identity;
     const path = this.#lot === null ? wantedPage() : pageOfLink(this.#lot, this.#model.sales);
     if (this.#lot === 'purchases') location.replace('#/mine/purchases');

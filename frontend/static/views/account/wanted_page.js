@@ -7,6 +7,7 @@ import { addressIn, hashOf } from '../../parts/router.js';
 import { loadText, saveText } from '../../state/storage.js';
 
 const KEY = 'gavel.wanted_page';
+const DOOR_KEY = 'gavel.wanted_door';
 
 /** @param {string[]} path */
 export function wantPage(path) {
@@ -15,8 +16,32 @@ export function wantPage(path) {
 
 /** @returns {string[] | null} its path */
 export function wantedPage() {
-  const [hash, time] = (loadText(KEY) ?? '').split(' ');
-  return Date.now() - Number(time) < WANTED_LOT_MS ? addressIn(hash).path : null;
+  const hash = storedHash(KEY);
+  return hash === null ? null : addressIn(hash).path;
+}
+
+/** @param {string} key */
+function storedHash(key) {
+  const [hash, time] = (loadText(key) ?? '').split(' ');
+  return Date.now() - Number(time) < WANTED_LOT_MS ? hash : null;
+}
+
+/**
+ * Stores the address in a ticket's QR code. It has its own key, since only the desk returns to it.
+ * @param {string[]} path
+ * @param {string | null} party
+ */
+export function wantDoor(path, party) {
+  saveText(DOOR_KEY, `${hashOf(path, { party })} ${Date.now()}`);
+}
+
+/** Goes back to the stored address of the door. Returns false if there is none. */
+export function returnToDoor() {
+  const hash = storedHash(DOOR_KEY);
+  if (hash === null) return false;
+  saveText(DOOR_KEY, '');
+  location.replace(hash);
+  return true;
 }
 
 /** A mailed link can name a lot or a sale, so that it leads there on another device, too. */

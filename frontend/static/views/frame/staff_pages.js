@@ -159,7 +159,17 @@ export const STAFF_PAGES = {
     name: texts.operators.poster, view: 'PosterPage', styles: ['cards'], may: desk,
     group: 'prepare', help: OF_GUESTS, under: 'print', states: CLOSED_LAST,
   },
+  guest_sheet: {
+    name: texts.door.sheet, view: 'GuestSheetPage', styles: ['cards', 'guests'], may: desk,
+    group: 'prepare', help: `${OF_GUESTS}#printing-and-exporting-the-list`, under: 'print',
+    states: CLOSED_LAST, applies: isSale, withoutSale: 'print',
+  },
 
+  door: {
+    name: texts.door.title, view: 'DoorPage', styles: ['tables', 'cards', 'guests', 'door'],
+    may: desk, group: 'run', help: 'door.html', applies: isSale, withoutSale: 'desk',
+    states: CLOSED_LAST, isWide: true,
+  },
   desk: {
     name: texts.desk.title, view: 'DeskPage', styles: LISTS, may: desk, group: 'run', help: OF_BIDS,
   },

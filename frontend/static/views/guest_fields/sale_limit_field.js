@@ -47,8 +47,8 @@ export class SaleLimitField extends LimitField {
     if (isOther) this.#isTyped = false;
     if (hasOtherItems) this.#readItems();
     if (!this.#isTyped && document.activeElement !== this.control) {
-      const limit = sale?.guest_limit === undefined ? proposedLimit(this.#highest)
-        : sale.guest_limit;
+      const limit = sale?.guest_limit === undefined
+        ? sale?.card_limit ?? proposedLimit(this.#highest) : sale.guest_limit;
       this.control.value = textOf(this.#present === undefined ? limit : this.#present);
     }
     this.#warn();

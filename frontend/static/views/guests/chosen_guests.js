@@ -1,7 +1,6 @@
 // What the desk can do with many guests at once.
 
 import { changeGuests, lacksLimit, readGuests, removeGuest } from '../../connection/guests.js';
-import { editSale } from '../../connection/staff_requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { select, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -129,24 +128,6 @@ export function askToRemove(_, sale, guests) {
         await removeGuest(sale.id, listed[done].number, onRetry);
       }
       return texts.guests.wereRemoved({ count: listed.length });
-    },
-  });
-}
-
-/** @type {Job} */
-export function askForUsualLimit(model, sale) {
-  const limit = new SaleLimitField(model);
-  limit.follow(sale);
-  return askAndSend({
-    title: texts.guests.usualLimit, action: texts.account.save,
-    content: [texts.guests.usualLimitHint, limit.root],
-    read: () => {
-      const amount = limit.read();
-      return amount === undefined ? null : { guest_limit: amount };
-    },
-    send: async (fields, onRetry) => {
-      await editSale(sale.id, fields, onRetry);
-      return texts.account.saved;
     },
   });
 }

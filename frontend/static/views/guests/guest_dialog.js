@@ -2,24 +2,23 @@
 // has decided: a limit on the list overrides a saved card, and another desk may change the entry
 // while the dialog is open.
 
-import { changeGuests, findGuests, lacksLimit, readGuestPage } from '../../connection/guests.js';
-import { write } from '../../connection/writes.js';
+import {
+  changeGuests, createAccount, lacksLimit, nameAccount, readGuestPage,
+} from '../../connection/guests.js';
 import { bytesOf } from '../../format/text.js';
 import { BIDDER_BYTES, TABLE_BYTES } from '../../limits.js';
-import { confirm } from '../../parts/confirmation.js';
 import { check, textInput } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
-import { setAccountName } from '../../state/account_names.js';
 import { nameProblem } from '../../state/identity.js';
 import { paddleKey, paddleProblem } from '../../state/people.js';
 import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
+import { askForKnownAccount } from '../door/known_account.js';
+import { askAnyway as ask } from '../door/questions.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
 import { SaleLimitField } from '../guest_fields/sale_limit_field.js';
 import { guestWords } from '../guest_fields/guest_field.js';
-import { nameKey } from '../sheets/people.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 /** @typedef {import('../../state/sales.js').Sale} Sale */
@@ -52,34 +51,28 @@ export function checkTable(field) {
  * @param {Model} model
  * @param {Sale} sale
  * @param {Guest | null} guest null for one who walks in
- * @param {boolean} checksIn
  * @returns {Promise<{name: string, card?: GuestCard, isSignedOut: boolean} | null>}
  */
-export function askForGuest(model, sale, guest, checksIn) {
+export function askForGuest(model, sale, guest) {
   const listedPaddle = sale.has_paddles ? guest?.paddle ?? '' : '';
   const name = new Field(texts.operators.name,
     textInput('name', { maxLength: BIDDER_BYTES, value: guest?.name ?? '' }));
   const email = new EmailFields(model.identity, guest);
-  email.root.hidden = checksIn && Boolean(guest?.email);
   const paddle = new Field(texts.invoice.paddle, textInput('paddle', { value: listedPaddle }),
     sale.has_paddles ? '' : texts.guests.firstPaddleHint).sentAs('guests[0].paddle');
   const limit = new SaleLimitField(model).sentAs('limit', 'guests[0].limit');
   limit.follow(sale);
   const table = tableField(guest?.table ?? '');
-  const here = check('checked_in', texts.guests.checkedIn, checksIn || (guest?.checked_in ?? true));
-  here.root.hidden = checksIn;
+  const here = check('checked_in', texts.guests.checkedIn, guest?.checked_in ?? true);
   const proposesLimit = () => guest === null || getsUsualLimit(sale, guest, here.control.checked);
   const drawLimit = () => limit.showPresent(proposesLimit() ? undefined : guest?.limit);
   here.control.addEventListener('change', drawLimit);
   drawLimit();
-  const question = !checksIn || guest?.limit !== 0 ? []
-    : [lacksLimit(guest) ? texts.guests.whichLimit : texts.desk.limitWanted];
-  const action = guest ? texts.account.save : texts.guests.add;
   const saver = new Saver(sale, guest, email);
   return askAndSend({
     title: guest ? guestWords(guest) : texts.guests.add,
-    action: checksIn ? texts.guests.checkIn : action,
-    content: [name.root, email.root, paddle.root, ...question, limit.root, table.root, here.root],
+    action: guest ? texts.account.save : texts.guests.add,
+    content: [name.root, email.root, paddle.root, limit.root, table.root, here.root],
     read: () => {
       const amount = limit.read();
       const needsName = guest === null || Boolean(guest.name) || name.value.trim() !== '';
@@ -117,16 +110,6 @@ function getsUsualLimit({ guest_limit: usual = 0 }, guest, isHere) {
   if (lacksLimit(guest)) return !guest.listed || (isHere && !guest.checked_in);
   return !guest.listed && !guest.has_bid && !guest.limit_by_card
     && (guest.limit ?? Infinity) < (usual ?? Infinity);
-}
-
-/**
- * @param {string} title
- * @param {string} textContent
- * @param {string} action
- */
-function ask(title, textContent, action) {
-  const body = element('p', { className: 'data', textContent });
-  return confirm({ title, action, danger: true, body });
 }
 
 // Saving a guest takes several requests. After a refusal, the next attempt continues with the same
@@ -177,10 +160,8 @@ class Saver {
     const others = isOtherPaddle ? await this.#makeRoom(paddle, paddleBefore) : [];
     if (others === null) return null;
     const guest = this.#guest ?? await this.#create(limit, onRetry);
-    const path = `api/accounts/${guest.number}`;
-    if (name !== (guest.name ?? '')) await write('PATCH', path, { name }, onRetry);
+    if (name !== (guest.name ?? '')) await nameAccount(guest.number, name, onRetry);
     guest.name = name;
-    setAccountName(guest.number, name);
     const setsLimit = this.#setsLimit(entries);
     await changeGuests(this.#sale.id, [...others, {
       account: guest.number,
@@ -211,23 +192,11 @@ class Saver {
     return limit !== guest.limit && (isLimitTyped || getsUsualLimit(this.#sale, guest, isHere));
   }
 
-  /**
-   * Looks for an existing account, so that a guest of an earlier sale keeps hers.
-   * @param {Entries} entries
-   */
-  async #findAccount({ name, email }) {
-    const { guests } = await findGuests(this.#sale.id, email || name);
-    const [known, other] = guests.filter((one) => one.role === 'bidder' && (email
-      ? one.email?.toLowerCase() === email.toLowerCase() : nameKey(one.name) === nameKey(name)));
-    const isSame = known !== undefined && other === undefined && await ask(
-      texts.guests.knownTitle, texts.guests.known(
-        { guest: [guestWords(known), known.email].filter(Boolean).join(', ') }),
-      texts.guests.samePerson);
-    if (isSame) {
-      this.#guest = known;
-      this.#before = known;
-    }
-    this.#isNew = !isSame;
+  /** @param {Entries} entries */
+  async #findAccount(entries) {
+    this.#before = await askForKnownAccount(this.#sale.id, entries);
+    this.#guest = this.#before;
+    this.#isNew = this.#before === null;
   }
 
   /**
@@ -235,9 +204,7 @@ class Saver {
    * @param {OnRetry} onRetry
    */
   async #create(limit, onRetry) {
-    /** @type {{answer: Api.Cards}} */
-    const { answer } = await write('POST', 'api/accounts', { count: 1, limit }, onRetry);
-    [this.#card] = answer.accounts;
+    this.#card = await createAccount(limit, onRetry);
     this.#guest = { number: this.#card.number, name: null, email: null };
     return this.#guest;
   }

@@ -9,6 +9,7 @@ import { element } from '../../parts/element.js';
 import { dataText, Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { guestWords } from '../guest_fields/guest_field.js';
+import { mark } from '../guest_fields/parties.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 /**
@@ -68,6 +69,7 @@ export class GuestTable {
    */
   #who(guest, currency) {
     const name = guest.name ? shortened(guest.name, TEXT_SHOWN) : guestWords(guest);
+    const { paid = 0, unpaid = 0, returned = 0 } = guest.seats ?? {};
     const notes = [
       guest.state === 'suspended' && texts.operators.suspended,
       guest.state === 'deleted' && texts.operators.deleted,
@@ -77,9 +79,11 @@ export class GuestTable {
         ? texts.charging.cardOnly({ card: cardWords(guest.card) })
         : texts.charging.cardUpTo(
           { card: cardWords(guest.card), amount: formatMoney(guest.card_consent, currency) })),
-      guest.tickets && texts.guests.tickets({ count: guest.tickets }),
+      paid + unpaid > 0 && texts.guests.seats({ count: paid + unpaid }),
     ].flatMap((words) => (
       words ? [' ', element('span', { className: 'badge', textContent: words })] : []));
+    if (unpaid > 0) notes.push(' ', mark(texts.guests.unpaid({ count: unpaid }), 'bad'));
+    if (returned > 0) notes.push(' ', mark(texts.guests.returned({ count: returned }), 'bad'));
     const email = element('span',
       { className: 'guest-email data', textContent: guest.email ?? '' });
     if (!this.mayChange(guest)) return [dataText(name), ...notes, email];
@@ -99,7 +103,10 @@ export class GuestTable {
   /** @param {Guest} guest */
   #arrival(guest) {
     if (guest.checked_in) {
-      return element('span', { className: 'badge is-here', textContent: texts.guests.checkedIn });
+      const { paid = 0, unpaid = 0, arrived = 0 } = guest.seats ?? {};
+      const expected = paid + unpaid;
+      return arrived < expected ? mark(texts.guests.partly({ arrived, expected }), 'plain')
+        : mark(texts.guests.checkedIn, 'good');
     }
     if (!this.mayChange(guest)) return '';
     const node = button(texts.guests.checkIn, () => this.#listener.checkIn(guest));

@@ -1,8 +1,9 @@
 // The guest list of a sale. The server searches it, so that the page holds only what it shows.
 
-import { changeGuests, lacksLimit, readGuestPage, readGuests } from '../../connection/guests.js';
+import { readParty } from '../../connection/door.js';
+import { readGuestPage, readGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
-import { formatMoneyBriefly, formatWhole } from '../../format/locale.js';
+import { formatWhole } from '../../format/locale.js';
 import { GUEST_HINT_DELAY_MS, GUESTS_SHOWN, PEOPLE_UPDATE_MS } from '../../limits.js';
 import { button } from '../../parts/button.js';
 import { element, setText } from '../../parts/element.js';
@@ -10,13 +11,15 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { Menu } from '../../parts/menu.js';
 import { texts } from '../../texts/staff_texts.js';
+import { checkIn, expectedOf } from '../door/check_in.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { guestWords } from '../guest_fields/guest_field.js';
+import { validSeats } from '../guest_fields/parties.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
 import { SlipLinks } from '../printing/slip_links.js';
-import { askForUsualLimit, askToChange, askToInvite, askToRemove } from './chosen_guests.js';
+import { askToChange, askToInvite, askToRemove } from './chosen_guests.js';
 import { askForGuest } from './guest_dialog.js';
 import { GuestTable } from './guest_table.js';
 
@@ -33,12 +36,14 @@ export class GuestsPage {
   #search = new Field(texts.guests.search,
     element('input', { type: 'search', name: 'search', autocomplete: 'off' }));
   #counts = element('p', { className: 'table-status' });
+  #approvals = element('div');
   #slips = new PrintPanel();
   /** @type {import('../printing/cards_page.js').GuestCard[]} their codes are not shown again */
   #cards = [];
   #import = element('a', { textContent: texts.importing.guests });
   #blank = element('a', { textContent: texts.guests.blankSlips });
-  #usual = button(texts.guests.usualLimit, () => this.#do(askForUsualLimit));
+  #sheet = element('a', { textContent: texts.guests.printOrExport });
+  #door = element('a', { className: 'button', textContent: texts.guests.openDoor });
   #invite = button(texts.guests.invite, () => this.#do(askToInvite));
   #all = button(texts.guests.chooseAll, () => this.#chooseAll(), 'button button-quiet');
   #chosen = element('span');
@@ -47,14 +52,14 @@ export class GuestsPage {
     button(texts.guests.print, () => this.#print()),
     button(texts.guests.remove, () => this.#do(askToRemove)),
     button(texts.guests.chooseNone, () => this.#choose([]), 'button button-quiet'));
-  #more = new Menu(texts.guests.more, [this.#import, this.#blank, this.#usual]);
+  #more = new Menu(texts.guests.more, [this.#import, this.#blank, this.#sheet]);
   /** @type {Awaited<ReturnType<typeof readGuestPage>> | null} */
   #page = null;
   #reads = 0;
   #readAt = 0;
   #timer = 0;
 
-  actions = element('div', { className: 'page-actions' }, this.#more.root,
+  actions = element('div', { className: 'page-actions' }, this.#more.root, this.#door,
     button(texts.guests.add, () => this.#edit(null), 'button button-primary'));
 
   /** @param {Model} model */
@@ -66,6 +71,7 @@ export class GuestsPage {
       this.#model.openWork?.refresh();
       await Promise.all([this.#waiting.refresh(0), this.#read()]);
     });
+    this.#approvals.append(this.#waiting.root);
     this.#table = new GuestTable(model.identity, {
       edit: (guest) => this.#edit(guest), checkIn: (guest) => this.#checkIn(guest),
       onChoice: () => this.#drawChoice(),
@@ -77,7 +83,7 @@ export class GuestsPage {
       this.#timer = window.setTimeout(() => this.#read(), GUEST_HINT_DELAY_MS);
     });
     this.root = element('div', { className: 'view sheet print-view guests-page' },
-      this.#waiting.root, this.#search.root,
+      this.#search.root, this.#approvals,
       element('div', { className: 'guest-counts' }, this.#counts, this.#all), this.#jobs, messages,
       this.#slips.root, this.#table.root);
   }
@@ -97,7 +103,7 @@ export class GuestsPage {
   draw() {
     const { sale } = this.#sale;
     this.#waiting.follow(sale);
-    this.#usual.hidden = !this.#model.identity.isOperator;
+    this.#approvals.hidden = this.#search.value.trim() !== ''; // the results belong in its place
     this.#invite.hidden = Boolean(sale?.rehearsal) || !this.#model.identity.ways.includes('email');
     this.#table.show(this.#page?.guests ?? [], sale?.currency ?? '');
     this.#drawChoice();
@@ -106,6 +112,8 @@ export class GuestsPage {
   #enterSale() {
     this.#import.href = saleHash(this.#sale.id, 'guest_import');
     this.#blank.href = saleHash(this.#sale.id, 'cards');
+    this.#sheet.href = saleHash(this.#sale.id, 'guest_sheet');
+    this.#door.href = saleHash(this.#sale.id, 'door');
     this.#page = null;
     this.#cards = [];
     this.#slips.clear();
@@ -202,10 +210,10 @@ export class GuestsPage {
   }
 
   /** @param {Guest | null} guest */
-  async #edit(guest, checksIn = false) {
+  async #edit(guest) {
     const { sale } = this.#sale;
     if (sale === null) return;
-    const saved = await askForGuest(this.#model, sale, guest, checksIn);
+    const saved = await askForGuest(this.#model, sale, guest);
     await this.#refresh();
     if (guest !== null) this.#table.focus(guest);
     if (saved === null) return;
@@ -218,31 +226,23 @@ export class GuestsPage {
   }
 
   /**
-   * A guest without a limit gets the sale's. If she would still lack a name, a limit or a paddle,
-   * opens the dialog so that the desk can add them while checking her in.
+   * Checks in the guest and those who share her paddle, with the questions of the door.
    * @param {Guest} guest
    */
   #checkIn(guest) {
     const { sale } = this.#sale;
     if (sale === null) return;
-    const { guest_limit: usual = 0 } = sale;
-    const limit = lacksLimit(guest) ? usual : guest.limit;
-    if (!guest.name || limit === 0 || (sale.has_paddles && !guest.paddle)) {
-      this.#edit(guest, true);
-      return;
-    }
-    const approves = limit !== guest.limit;
     this.#status.follow(async (onRetry) => {
-      await changeGuests(sale.id,
-        [{ account: guest.number, checked_in: true, ...approves && { limit } }], onRetry);
-      await (approves ? this.#refresh() : this.#read());
+      const party = await readParty(sale.id, guest.number);
+      const seats = validSeats(party)
+        .filter(({ account }) => (account ?? party.account) === guest.number);
+      const admission = await checkIn(this.#model, sale, expectedOf(party, seats), onRetry);
+      await this.#refresh();
       this.#search.control.select();
       if (this.#search.value === '') this.#table.focus(guest);
       else this.#search.control.focus();
-    }, () => [texts.guests.hasArrived({ guest: guestWords(guest) }),
-      approves && texts.guests.gotLimit(
-        { limit: limit ? formatMoneyBriefly(limit, sale.currency) : texts.account.noLimit }),
-      guest.table && `${texts.guests.table} ${guest.table}`].filter(Boolean).join(' '));
+      return admission?.words ?? '';
+    }, (words) => words);
   }
 
   #refresh() {
@@ -263,8 +263,8 @@ function inOrder(guests) {
 /** @param {Awaited<ReturnType<typeof readGuestPage>>} page */
 function countWords({ counts, guests, next }) {
   if (guests.length === 0) return counts?.guests ? texts.desk.noGuest : texts.guests.none;
-  return [texts.guests.counts({
-    count: counts?.guests ?? 0, here: formatWhole(counts?.checked_in ?? 0),
-  }),
+  const { guests: count = 0, checked_in: here = 0, expected, arrived = 0 } = counts ?? {};
+  return [expected === undefined ? texts.guests.counts({ count, here: formatWhole(here) })
+    : texts.guests.people({ expected, arrived }),
     next === null ? '' : texts.guests.firstShown({ shown: formatWhole(guests.length) })].join(' ');
 }

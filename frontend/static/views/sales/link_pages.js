@@ -53,6 +53,7 @@ export class PrintPage extends LinkPage {
     super(model, (sale) => [
       linkTo('cards', texts.frame.slipsHint, sale, model),
       linkTo('paddles', texts.frame.paddlesHint, sale, model),
+      linkTo('guest_sheet', texts.door.sheetHint, sale, model),
       linkTo('labels', texts.frame.labelsHint, sale, model),
       linkTo('poster', texts.frame.posterHint, sale, model),
     ]);

@@ -1,0 +1,251 @@
+// The screen at the entrance. A clerk types a name or scans a ticket, and Enter admits the party.
+
+import { readParty, recordArrival } from '../../connection/door.js';
+import { readGuest } from '../../connection/guests.js';
+import { RequestError } from '../../connection/requests.js';
+import { formatWhole } from '../../format/locale.js';
+import { button } from '../../parts/button.js';
+import { element, setText } from '../../parts/element.js';
+import { FormStatus, statusLine } from '../../parts/form_status.js';
+import { replaceHash } from '../../parts/router.js';
+import { resembling } from '../../state/people.js';
+import { texts } from '../../texts/staff_texts.js';
+import { PageSale, saleHash } from '../frame/page_sale.js';
+import { keyOfParty, validSeats } from '../guest_fields/parties.js';
+import { cardsOf } from '../printing/cards_page.js';
+import { PrintPanel } from '../printing/print_panel.js';
+import { SlipLinks } from '../printing/slip_links.js';
+import { arrivalOf, checkIn, expectedOf, hasArrived } from './check_in.js';
+import { OwnPaddles } from './own_paddles.js';
+import { PartyCard } from './party_card.js';
+import { PartySearch } from './party_search.js';
+import { askAnyway } from './questions.js';
+import { RecentArrivals } from './recent_arrivals.js';
+import { askForSeat } from './seat_dialog.js';
+import { askForWalkIn } from './walk_in.js';
+
+/** @typedef {import('./check_in.js').Group} Group */
+/** @typedef {import('./party_search.js').Search} Search */
+
+export class DoorPage {
+  #model;
+  #sale;
+  #paddles;
+  #links;
+  #status;
+  #search = new PartySearch((party, counts) => this.#show(party, counts));
+  #card = new PartyCard({
+    checkIn: () => this.#checkIn(true),
+    undo: (group) => this.#undo(arrivalOf(group)),
+    editSeat: (seat) => this.#do((sale) => askForSeat(sale, seat).then(() => '')),
+    givePaddle: (party, seat) => this.#givePaddle(party, seat),
+  });
+  #recent = new RecentArrivals((arrival) => this.#undo(arrival));
+  #printer = new PrintPanel();
+  /** @type {import('../printing/cards_page.js').GuestCard[]} of the party that was shown last */
+  #slips = [];
+  #partyOfSlips = '';
+  /** @type {{search: Search, done: Promise<void>} | null} the last action, and its search */
+  #action = null;
+  #arrived = element('strong');
+  #expected = element('span');
+  #bar = element('div');
+
+  actions = element('div', { className: 'page-actions' },
+    element('p', { className: 'door-count' }, this.#arrived, ' ', this.#expected),
+    button(texts.door.walkIn, () => this.#addWalkIn()));
+
+  /** @param {Model} model */
+  constructor(model) {
+    this.#model = model;
+    this.#sale = new PageSale(model, () => this.#recent.clear());
+    this.#paddles = new OwnPaddles(model);
+    this.#links = new SlipLinks(model, true);
+    const form = element('form', { className: 'field door-search' },
+      this.#search.field, statusLine());
+    this.#status = new FormStatus(form);
+    form.addEventListener('submit', (/** @type {Event} */ event) => {
+      event.preventDefault();
+      this.#enter();
+    });
+    this.root = element('div', { className: 'view print-view door-page' },
+      element('div', { className: 'door-bar' }, this.#bar), form,
+      element('div', { className: 'door-columns' },
+        element('div', {}, this.#search.results, this.#card.root), this.#recent.root),
+      this.#printer.root);
+    // The next guest's name goes to the field, wherever the last press has left the focus.
+    this.root.addEventListener('keydown', (event) => {
+      const { key, repeat, ctrlKey, metaKey, target } = event;
+      if (key === 'Enter' && repeat) event.preventDefault();
+      if (target !== this.#search.field && /^\S$/u.test(key) && !ctrlKey && !metaKey) this.#focus();
+    });
+  }
+
+  /** @param {import('../frame/page_sale.js').Address} address */
+  async open(address) {
+    this.#sale.open(address);
+    this.#status.show('');
+    const party = address.query.get('party') ?? undefined;
+    // Without this, scanning the same ticket again would not change the address.
+    replaceHash(saleHash(address.saleId, 'door'));
+    this.#search.reset(address.saleId ?? '', party);
+    queueMicrotask(() => this.#focus()); // after the frame has focused the heading
+    const search = this.#search.current;
+    await this.#search.refresh();
+    // A phone's keyboard would cover the party of a scanned ticket.
+    if (party !== undefined && search === this.#search.current) this.#card.focus();
+  }
+
+  close() { this.#keepSlipsOf(''); }
+  draw() {}
+  tick() { this.#search.poll(); }
+
+  #focus() {
+    this.#search.field.focus();
+    this.#search.field.select();
+  }
+
+  /**
+   * @param {Api.DoorParty | null} party
+   * @param {Api.DoorCounts} [counts]
+   */
+  #show(party, counts) {
+    this.#card.show(party);
+    if (party !== null) this.#keepSlipsOf(keyOfParty(party));
+    if (counts === undefined) return;
+    setText(this.#arrived, formatWhole(counts.arrived));
+    setText(this.#expected, texts.door.ofExpected({ count: counts.expected }));
+    this.#bar.style.width = `${100 * counts.arrived / Math.max(1, counts.expected)}%`;
+  }
+
+  /**
+   * Runs one action at a time, and then shows the present state, also after a failure.
+   * @param {(sale: Api.Sale, onRetry: OnRetry) => Promise<string>} action resolves with words
+   */
+  #do(action) {
+    const { sale } = this.#sale;
+    if (sale === null || this.#status.busy) return;
+    this.#focus(); // a dialog returns the focus to where it was
+    const search = this.#search.current;
+    const done = this.#status.follow(
+      (onRetry) => action(sale, onRetry).finally(() => this.#search.refresh()), (words) => words);
+    this.#action = { search, done };
+  }
+
+  /** An Enter for the next party waits for the running action. A repeated Enter is ignored. */
+  async #enter() {
+    const search = this.#search.current;
+    if (this.#status.busy && search.text && search !== this.#action?.search) {
+      await this.#action?.done;
+      // The clerk must see a refusal, which the next result would replace.
+      if (this.root.querySelector('[data-outcome="refused"]') !== null) return;
+    }
+    if (search !== this.#search.current || !(search.text || search.chosen)) return;
+    this.#checkIn(this.#search.isAnswered && !this.#card.root.hidden);
+  }
+
+  /** @param {boolean} usesCard false if the card may still show the result of earlier typing */
+  #checkIn(usesCard) {
+    const search = this.#search.current;
+    this.#do(async (sale, onRetry) => {
+      const party = usesCard ? null : await this.#search.read();
+      const group = usesCard ? this.#card.group : party && expectedOf(party);
+      if (group === null) throw new RequestError(texts.door.nobodyChosen, 409);
+      if (!await isMeant(group, search.text)) return '';
+      return await this.#admit(sale, group, search, onRetry) ?? '';
+    });
+  }
+
+  /**
+   * Resolves with words, or with null if the user cancels.
+   * @param {Api.Sale} sale
+   * @param {Group} group
+   * @param {Search} search is cleared, unless the clerk has typed on
+   * @param {OnRetry} onRetry
+   */
+  async #admit(sale, group, search, onRetry) {
+    const admission = await checkIn(this.#model, sale, group, onRetry);
+    if (admission === null || sale.id !== this.#sale.id) return null;
+    this.#recent.add(admission);
+    if (search === this.#search.current) this.#search.reset(sale.id);
+    return admission.words;
+  }
+
+  /** @param {Api.Arrival} arrival */
+  #undo(arrival) {
+    this.#do(async (sale, onRetry) => {
+      await recordArrival(sale.id, { ...arrival, undo: true }, onRetry);
+      this.#recent.remove(arrival);
+      return texts.door.undone;
+    });
+  }
+
+  /**
+   * @param {Api.DoorParty} party
+   * @param {Api.Seat} seat
+   */
+  #givePaddle(party, seat) {
+    this.#do(async (sale, onRetry) => {
+      // The card stays for the rest of the party, whoever was searched for.
+      this.#search.current = { text: '', chosen: keyOfParty(party) };
+      const given = await this.#paddles.give(sale, party, seat, onRetry);
+      if (given === null) return '';
+      this.#recent.add(given.admission);
+      await this.#addSlip(sale, party, given.account);
+      return given.admission.words;
+    });
+  }
+
+  #addWalkIn() {
+    const { text } = this.#search.current;
+    const name = this.#card.root.hidden && !/[\d@#]/.test(text) ? text : '';
+    this.#do(async (sale, onRetry) => {
+      const account = await askForWalkIn(this.#model, sale, name);
+      if (account === null) return '';
+      // If the check-in is cancelled or fails, her card stays for another attempt.
+      this.#search.reset(sale.id, String(account));
+      const party = await readParty(sale.id, account);
+      const words = await this.#admit(sale, expectedOf(party), this.#search.current, onRetry);
+      await this.#addSlip(sale, party, account);
+      return words ?? '';
+    });
+  }
+
+  /**
+   * @param {Api.Sale} sale
+   * @param {Api.DoorParty} party
+   * @param {number} account
+   */
+  async #addSlip(sale, party, account) {
+    const [slip] = await this.#links.make([await readGuest(sale.id, account)], this.#status);
+    this.#keepSlipsOf(keyOfParty(party));
+    this.#slips = [slip, ...this.#slips.filter(({ number }) => number !== account)];
+    this.#printer.show(cardsOf(this.#slips, this.#model, sale), slip.link);
+    this.#printer.root.scrollIntoView({ block: 'nearest' });
+  }
+
+  /**
+   * A slip signs its guest in, so the next party must not see it.
+   * @param {string} party from keyOfParty()
+   */
+  #keepSlipsOf(party) {
+    if (party === this.#partyOfSlips) return;
+    this.#partyOfSlips = party;
+    this.#slips = [];
+    this.#printer.clear();
+  }
+}
+
+/**
+ * Asks if the typed name is that of somebody who is already here, while others are still expected.
+ * @param {Group} group
+ * @param {string} typed
+ */
+async function isMeant(group, typed) {
+  const fits = resembling(typed);
+  const named = validSeats(group.party)
+    .filter(({ name, account, paddle }) => fits({ name, number: account, paddle }));
+  return named.length === 0 || named.some(({ arrived }) => !arrived) || hasArrived(group)
+    || askAnyway(texts.door.usedTitle, texts.door.isHere({ name: named[0].name ?? typed }),
+      texts.door.checkIn({ count: group.seats.length }));
+}

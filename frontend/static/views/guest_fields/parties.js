@@ -1,0 +1,34 @@
+// How the staff's pages name a party and the states of its seats.
+
+import { element } from '../../parts/element.js';
+import { texts } from '../../texts/staff_texts.js';
+
+export const SEAT_STATES = {
+  paid: texts.door.paid, unpaid: texts.door.unpaid, returned: texts.door.returned,
+};
+
+/** @param {Api.DoorParty} party */
+export function partyName({ name, email }) {
+  return name || email || texts.door.noName;
+}
+
+/**
+ * Identifies a party from one read to the next, even if its buyer has no account.
+ * @param {Api.DoorParty} party
+ */
+export function keyOfParty({ account, name }) {
+  return account === null ? `name:${name}` : String(account);
+}
+
+/** @param {Api.DoorParty} party */
+export function validSeats({ seats }) {
+  return seats.filter(({ state }) => state !== 'returned');
+}
+
+/**
+ * @param {string} textContent
+ * @param {'good' | 'bad' | 'plain'} tone
+ */
+export function mark(textContent, tone) {
+  return element('span', { className: `guest-mark is-${tone}`, textContent });
+}
