@@ -100,6 +100,27 @@ TEST_CASE("seats: the desk chooses standing seats of the order, one for each ret
     CHECK(g.states() == "uruuu");
 }
 
+TEST_CASE("seats: a refund to a card returns its seats when it succeeds") {
+    DoorBook g;
+    const CardTable& cards = g.book.billing().cards();
+    constexpr std::int64_t price = 100 * GalaBook::pound;
+    g.accept(StartCheckout{g.id, "#1", 4 * price, "/"});
+    const std::string page = cards.checkouts.begin()->first;
+    CardFact fact{g.id, CardFact::Kind::opened, page, "cs_1", "pi_1", 4 * price};
+    fact.text = "https://pay.example";
+    g.accept(fact);
+    fact.kind = CardFact::Kind::paid;
+    g.accept(fact);
+    const RefundCard refund{g.id, "#1", price, "", true, {g.line.of, g.line.id, 1, {SeatId{1, 2}}}};
+    g.accept(refund);
+    CHECK(g.send(refund) == OutcomeCode::unfit_seats);
+    CHECK(g.states() == "pppp");
+    const std::string key = cards.cases_of(g.id).back().key;
+    g.accept(
+        CardFact{g.id, CardFact::Kind::refund, key, "re_1", "pi_1", price, CardCase::Status::done});
+    CHECK(g.states() == "prpp");
+}
+
 TEST_CASE("seats: those of an earlier format follow its returns and its check-in") {
     DoorBook g(32);
     g.done(g.discount(0, g.line, 1));

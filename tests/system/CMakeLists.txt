@@ -40,7 +40,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         package patroni postgres proofs reverse_proxies rules services_down sign_in two_phase
         postgres_settings corrected_email receipts recovery restore people mails sales replacement_drill
         import invoices invoice_documents invoice_records invoice_sums payments old_keys paddles paging merging viewers
-        guests open_work delivery copies gift_receipts line_refunds units setup scheduled_backups publish
+        guests seats open_work delivery copies gift_receipts line_refunds units setup scheduled_backups publish
         cluster_script five_services house_settings public_page members_command tls tls_machines signed_receipts
         off_site_faults off_site_restore field_errors sale_fields
         raft_disks raft_elections raft_members raft_partitions returning_machines volumes)
