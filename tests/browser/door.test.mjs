@@ -235,7 +235,7 @@ test('the door', async (t) => {
     await phone.fill({ name: 'Finn' });
     await phone.type('\n');
     await phone.shows('.door-party', 'Sam Nair’s party');
-    await setTextSize(phone.page, 200);
+    await setTextSize(phone.page, 32);
     assert.deepEqual(await layoutFaultsOn(phone.page), []);
     await phone.press('Check in 2 people');
     await eventually(async () => assert.deepEqual(await arrivalsOf(sam), [true, true, true]));

@@ -283,6 +283,10 @@ scenario('a language that is added as files has no untranslated or cut text', as
   await page.locator('.order-view form .button-primary').click();
   await page.locator('.ticket-card').waitFor();
   await visit(`sales/${sale.id}/ticket`);
+  const { seats: [{ buyer }] } = await operator.request('GET', `/api/sales/${sale.id}/seats`);
+  for (const key of [`door?party=${buyer}`, 'guests', 'guest_sheet']) {
+    await visit(`operators/sales/${sale.id}/${key}`);
+  }
   assert.deepEqual(problems, []);
 }, {
   live: false, viewport: { width: 390, height: 844 }, media: { reducedMotion: 'reduce' },

@@ -66,11 +66,13 @@ export async function askForPayment(model, sale, party) {
  * The limit for a guest who waits: the sale's, or else one that the user enters. An entry of 0
  * leaves her waiting. Resolves with null if the user cancels.
  * @param {Model} model
- * @param {Api.Sale} sale
+ * @param {Api.Sale} known
  * @param {string} name
  * @returns {Promise<{limit?: number | null} | null>}
  */
-export async function chooseLimit(model, sale, name) {
+export async function chooseLimit(model, known, name) {
+  await model.sales.refresh(); // no event tells an open door that the limit has changed
+  const sale = model.sales.find(known.id) ?? known;
   const { guest_limit: usual = 0 } = sale;
   if (usual !== 0) return { limit: usual };
   const field = new SaleLimitField(model);

@@ -29,7 +29,8 @@ import { askAnyway } from './questions.js';
  * @param {string} typed a name for which the search has found nobody
  */
 export async function askForWalkIn(model, sale, typed) {
-  const tickets = (await readItems(sale.id)).filter(({ admits }) => admits);
+  const [items] = await Promise.all([readItems(sale.id), model.sales.refresh()]);
+  const tickets = items.filter(({ admits }) => admits);
   const name = new Field(texts.operators.name,
     textInput('name', { maxLength: BIDDER_BYTES, value: typed }));
   const email = new EmailFields(model.identity, null);
@@ -39,7 +40,7 @@ export async function askForWalkIn(model, sale, typed) {
     new Option(texts.door.noTicket, '')));
   const units = new QuantityField();
   ticket.control.addEventListener('change', () => { units.root.hidden = ticket.value === ''; });
-  const walkIn = new WalkIn(sale, email);
+  const walkIn = new WalkIn(model.sales.find(sale.id) ?? sale, email);
   return askAndSend({
     title: texts.door.walkIn, action: texts.guests.checkIn,
     content: [name.root, email.root, ...tickets.length > 0 ? [ticket.root, units.root] : []],
