@@ -300,6 +300,15 @@ export const UNDO_SECONDS = 60;
 // For lots that end together; also in screen.css.
 export const SCREEN_COLUMNS = 3;
 
+// The organiser's forms for tickets.
+export const TICKET_SEATS = 100;
+export const SALE_SEATS = 100_000;
+export const SEAT_QUESTION_BYTES = 200;
+export const SEAT_CHOICES = 20;
+export const SEAT_CHOICE_BYTES = 100;
+export const GUEST_MAIL_SUBJECT_BYTES = 200;
+export const GUEST_MAIL_TEXT_BYTES = 5_000;
+
 // A sale's public page.
 export const DESCRIPTION_BYTES = 10_000;
 export const PLACE_BYTES = 300;

@@ -75,10 +75,8 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
     await olga.inspect('public-page');
 
     await olga.go(staffPage('items'));
-    await olga.press('Add a fixed price');
+    await olga.press('Add a ticket');
     await olga.fill({ name: 'A seat at dinner', price: '75', description: 'Three courses.' });
-    await olga.dialog.getByLabel(/It is a ticket/).check();
-    await olga.dialog.getByLabel(/before the sale opens/).check();
     await olga.confirm('Save');
     await olga.press('Add an appeal');
     await olga.fill({ name: 'A new library', levels: '50; 250', goal: '2000' });

@@ -54,9 +54,10 @@ test('an online sale runs by itself, and one confirmation settles it', async (t)
   };
 
   await t.test('the organiser announces the sale, and opens it', async () => {
-    await olga.fill({ card_limit: '500' });
+    await olga.fill({ guest_limit: '500' });
+    await olga.page.getByLabel('Guests with a saved card').check();
     await olga.press('Save');
-    await olga.shows('.next-steps', 'Let guests bid with a saved card', 'Done');
+    await olga.shows('.next-steps', 'Let guests bid without waiting for the desk', 'Done');
     await operator.request('PATCH', `/api/sales/${id}`, {
       description: 'All of it pays for a library.', place: 'Online',
       fees: { premium: [{ percent: 10 }] },

@@ -34,23 +34,26 @@ export function askForLine(paper, path, hasTax, discounted) {
   const show = () => {
     const isDiscount = isBuyer && kind.value === 'discount';
     reduced.root.hidden = !isDiscount;
+    amount.root.hidden = isDiscount && reduced.namesFreeTicket;
     rate.root.hidden = isDiscount && reduced.namesLine;
     rate.setHint(isDiscount ? texts.checkout.dividedHint : '');
   };
   for (const { root } of [kind, reduced]) root.addEventListener('input', show);
   show();
+  kind.root.hidden = reduced.namesFreeTicket;
+  const ofBuyer = reduced.namesFreeTicket ? texts.ticketing.takeBack : texts.checkout.addLine;
   return askAndSend({
-    title: isBuyer ? texts.checkout.addLine : texts.checkout.addCharge, action: texts.account.save,
+    title: isBuyer ? ofBuyer : texts.checkout.addCharge, action: texts.account.save,
     content: [partyWords(paper), ...(isBuyer ? [kind.root, reduced.root] : []), amount.root,
       ...(hasTax ? [rate.root] : []), words.root],
     read: () => {
-      const given = amount.read({ currency: paper.currency });
+      const given = amount.root.hidden ? null : amount.read({ currency: paper.currency });
       const percent = rate.root.hidden ? null : rate.read();
       const [text, line] = [readText(words), reduced.root.hidden ? {} : reduced.read()];
       return given === undefined || percent === undefined || text === null || line === null ? null
         : {
-          kind: isBuyer ? kind.value : 'charge', amount: given, tax_percent: percent ?? undefined,
-          text: text || undefined, ...line,
+          kind: isBuyer ? kind.value : 'charge', amount: given ?? undefined,
+          tax_percent: percent ?? undefined, text: text || undefined, ...line,
         };
     },
     send: (line, onRetry) => changePaper('POST', `${path}/lines`, line, onRetry),

@@ -7,13 +7,23 @@ import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { lineWords } from '../settlement/bill_tables.js';
+import { ReturnedSeats } from '../ticketing/returned_seats.js';
 
-/** @typedef {Pick<Api.NewPayment, 'line' | 'quantity' | 'auction_id' | 'premium'>} ReducedLine */
+/**
+ * @typedef {Pick<Api.NewPayment, 'line' | 'quantity' | 'seats' | 'auction_id' | 'premium'>}
+ *   ReducedLine
+ */
+
+/** @param {Api.InvoiceLine} [line] */
+export function isFree(line) {
+  return line?.unit_price === 0;
+}
 
 export class ReducedLineFields {
   #all;
   #lines;
   #choice;
+  #seats;
   #quantity = new Field(texts.checkout.returned, textInput('quantity', { inputMode: 'numeric' }),
     texts.checkout.returnedHint);
 
@@ -23,18 +33,26 @@ export class ReducedLineFields {
    * @param {Field<HTMLInputElement>} amount
    * @param {boolean} withTax
    */
-  constructor({ lines, currency }, amount, withTax) {
+  constructor(paper, amount, withTax) {
+    const { lines, currency } = paper;
+    this.#seats = new ReturnedSeats(paper);
     this.#all = lines;
-    this.#lines = lines.filter(({ kind }) => kind !== 'discount');
+    // A free ticket has nothing to refund.
+    this.#lines = lines.filter((line) => line.kind !== 'discount' && !(withTax && isFree(line)));
     this.#choice = new Field(texts.checkout.reducedLine, element('select', { name: 'reduced' },
       new Option(texts.checkout.wholeBill, ''),
       ...this.#lines.map((line, i) => new Option(lineWords(line), String(i)))));
     this.root = element('div', { className: 'reduced-line' }, this.#choice.root,
-      this.#quantity.root);
+      this.#quantity.root, this.#seats.root);
+    this.#seats.root.addEventListener('input', () => {
+      if (this.#seats.units > 0) this.#quantity.control.value = String(this.#seats.units);
+      this.#quantity.clear();
+    });
     this.#quantity.root.hidden = true;
     this.root.addEventListener('input', () => {
       const line = this.#line;
       this.#quantity.root.hidden = line?.kind !== 'item';
+      this.#seats.show(line);
       const count = Number(this.#quantity.value);
       if (line?.unit_price === undefined || !Number.isInteger(count) || count < 1) return;
       const sum = line.unit_price * count * (withTax ? 1 + line.tax_percent / 100 : 1);
@@ -47,9 +65,12 @@ export class ReducedLineFields {
   choose(line) {
     this.#choice.control.value = String(this.#lines.indexOf(line));
     this.#quantity.root.hidden = line.kind !== 'item';
+    this.#seats.show(line);
   }
 
   get namesLine() { return this.#line !== undefined; }
+
+  get namesFreeTicket() { return isFree(this.#line); }
 
   /** @returns {Api.InvoiceLine | undefined} */
   get #line() {
@@ -69,9 +90,10 @@ export class ReducedLineFields {
     const text = line.kind === 'item' ? this.#quantity.value.trim() : '';
     const left = this.#all.filter(({ reduces }) => reduces?.line === line.id)
       .reduce((count, { reduces }) => count - (reduces?.quantity ?? 0), line.quantity ?? 0);
-    const fits = /^\d*$/.test(text) && Number(text) <= left;
+    const fits = /^\d*$/.test(text) && Number(text) <= left && (Number(text) > 0 || !isFree(line));
     const problem = fits ? null : texts.checkout.returnedWanted({ left: formatWhole(left) });
     if (!this.#quantity.showProblem(problem)) return null;
-    return { line: line.id, quantity: Number(text) || undefined };
+    const seats = this.#seats.read(Number(text));
+    return seats && { line: line.id, quantity: Number(text) || undefined, ...seats };
   }
 }

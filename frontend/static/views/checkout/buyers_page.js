@@ -16,6 +16,7 @@ import { savedCardCharge, savedCardNotes } from '../bill/card_charge.js';
 import { cardButtons } from '../bill/card_dialogs.js';
 import { askForGiversName, askToReplaceReceipts, issueDue } from '../bill/issuing.js';
 import { askForExemption, askForLine, removeButton } from '../bill/line_dialogs.js';
+import { isFree } from '../bill/reduced_line.js';
 import { buyerNotes } from '../bill/party_notes.js';
 import { PartyPage } from './party_page.js';
 import {
@@ -102,11 +103,12 @@ export class BuyersPage extends PartyPage {
     const { panel } = this;
     const { kind, auction_id: lot = '' } = line;
     const marks = { bidder: invoice.bidder, collected: line.collected_at === undefined };
+    const reduce = isFree(line) ? texts.ticketing.takeBack : texts.checkout.giveDiscount;
     return [
       kind !== 'hammer' ? ''
         : button(marks.collected ? texts.checkout.markCollected : texts.checkout.markWaiting,
           () => panel.change((onRetry) => markLots([lot], marks, onRetry))),
-      kind === 'discount' ? '' : panel.dialogButton(texts.checkout.giveDiscount, 'discount',
+      kind === 'discount' ? '' : panel.dialogButton(reduce, 'discount',
         () => askForLine(invoice, path, this.#hasTax(invoice), line)),
       kind === 'hammer' || kind === 'premium' ? '' : removeButton(panel, line, path),
     ];

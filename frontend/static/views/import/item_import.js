@@ -1,5 +1,5 @@
-// The import of appeals and fixed prices. A line updates the item of the same name, if there is
-// one.
+// The import of tickets, appeals and fixed prices. A line updates the item of the same name, if
+// there is one.
 
 import { readItems } from '../../connection/items.js';
 import { saveItem } from '../../connection/staff_requests.js';
@@ -7,9 +7,9 @@ import { formatMoney, formatWhole } from '../../format/locale.js';
 import { readPercent } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
 import {
-  changesOf, countIn, ITEM_FIELDS, LABELS, problemsOf, splitLevels,
+  changesOf, countIn, ITEM_FIELDS, KIND_WORDS, kindOf, LABELS, problemsOf, splitLevels,
 } from '../orders/item_fields.js';
-import { CellReader, isNothing, SheetReader } from '../sheets/cell_reader.js';
+import { CellReader, isNothing, isZero, SheetReader } from '../sheets/cell_reader.js';
 import { areAmounts, areWords, LOT_COLUMNS } from '../sheets/lot_columns.js';
 import { ONLY_TOTAL, skippedRow } from '../reading/other_lines.js';
 import { patiently } from '../sheets/server_lots.js';
@@ -22,6 +22,7 @@ import { listed } from '../sheets/summary.js';
  */
 
 const SHOWN = /** @type {const} */ (['name', 'price', 'levels', 'stock', 'goal', 'value']);
+const FREE = /^(?:free|frei|gratis|kostenlos)$/i;
 
 export class ItemImport {
   words = texts.orders.importWords;
@@ -45,6 +46,10 @@ export class ItemImport {
     max_per_buyer: {
       label: LABELS.max_per_buyer,
       names: ['most per guest, max per buyer, max per guest, max per person, höchstens je gast'],
+    },
+    seats: {
+      label: LABELS.seats,
+      names: ['people per ticket, seats per ticket, admits, personen je karte, plätze je karte'],
     },
     goal: { label: LABELS.goal, names: ['goal, target, ziel, spendenziel'] },
     value: LOT_COLUMNS.value,
@@ -97,27 +102,28 @@ export class ItemImport {
     const currency = this.#sale?.currency ?? null;
     const fields = readLine(cells, currency);
     for (const name of ITEM_FIELDS) if (!sheet.has(name)) delete fields[name];
-    const changes = changesOf(fields, item);
+    const changes = changesOf({ ...fields, ...ticketFieldsOf(cells, fields, item) }, item);
     const after = { ...item, ...changes };
     for (const [name, problem] of Object.entries(problemsOf(after))) cells.refuse(name, problem);
     const changed = ITEM_FIELDS.filter((name) => name in changes);
     /** @type {(one: Api.ItemFields, name: typeof ITEM_FIELDS[number]) => string} */
     const written = (one, name) => [one[name] ?? []].flat().map((value) => {
       if (typeof value === 'string') return value;
-      return /stock|max|tax/.test(name) ? formatWhole(value) : formatMoney(value, currency);
+      return /stock|max|tax|seats/.test(name) ? formatWhole(value) : formatMoney(value, currency);
     }).join('; ');
-    const words = item === undefined ? [after.price ? texts.orders.fixed : texts.orders.appeal]
+    const words = item === undefined ? [KIND_WORDS[kindOf(after)]]
       : changed.map((name) => texts.importing.change(
         { field: LABELS[name], before: written(item, name) || '–',
           after: written(after, name) || '–' }));
-    const ofKnown = changed.length > 0 ? 'changed' : 'unchanged';
+    if (item && changes.admits) words.push(KIND_WORDS.ticket);
+    const ofKnown = Object.keys(changes).length > 0 ? 'changed' : 'unchanged';
     const isWrong = cells.problems.length > 0;
     return {
       line: cells.line, item, changes,
       state: isWrong ? 'wrong' : item === undefined ? 'new' : ofKnown,
       // Ask first: a heading, or a ticket whose price was forgotten, would look like an appeal
       // without levels or a goal.
-      needsConsent: item === undefined && !after.price && !after.levels && !after.goal,
+      needsConsent: !item && kindOf(after) === 'appeal' && !after.levels && !after.goal,
       cells: () => SHOWN.map((name) => written(after, name)),
       words: () => (isWrong ? cells.problems : [...words, ...cells.notes]),
     };
@@ -125,7 +131,7 @@ export class ItemImport {
 
   /** @type {Kind['facts']} */
   facts = (rows) => [[texts.orders.appeal, listed(rows.flatMap(({ item, changes }) => (
-    item || changes?.price ? [] : [changes?.name])))]];
+    item || kindOf(changes ?? {}) !== 'appeal' ? [] : [changes?.name])))]];
 
   /** @type {Kind['actionWords']} */
   actionWords = (created, changed) => texts.orders.saveItems({ count: created + changed });
@@ -150,6 +156,20 @@ export class ItemImport {
   };
 }
 
+/**
+ * A number of people makes a line a ticket, and a ticket stays one. Its price of 0 means free. In
+ * other lines, 0 stands for an empty cell, unless they have a stock and nothing of an appeal.
+ * @param {CellReader} cells
+ * @param {Api.ItemFields} fields
+ * @param {Api.Item | undefined} item
+ * @returns {Api.ItemFields}
+ */
+function ticketFieldsOf(cells, { price, seats, stock, levels, goal }, item) {
+  const free = price === null && isZero(cells.cell('price')) ? { price: 0 } : {};
+  if (!seats && !item?.admits) return stock && !levels && !goal ? free : {};
+  return { ...free, admits: true, ...item === undefined && { available_in_preview: true } };
+}
+
 /** @param {string} name */
 function keyOf(name) {
   return name.replace(/\s+/g, ' ').trim().toLowerCase();
@@ -167,7 +187,8 @@ function readLine(cells, currency) {
   if (tax === undefined) cells.refuse('tax_percent', texts.fees.percentWanted);
   return {
     name: cells.text('name').replace(/\s+/g, ' ').trim(),
-    price: cells.optionalAmount('price', currency),
+    price: FREE.test(cells.text('price')) ? 0 : cells.optionalAmount('price', currency),
+    seats: countIn(cells.optionalText('seats')),
     levels: levels.length === 0 ? null : levels,
     stock: countIn(cells.optionalText('stock')),
     max_per_buyer: countIn(cells.optionalText('max_per_buyer')),

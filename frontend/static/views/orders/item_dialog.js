@@ -1,43 +1,70 @@
-// The form for a new appeal or fixed price, and for a change of one.
+// The form for a new ticket, appeal or fixed price, and for a change of one.
 
-import { saveItem } from '../../connection/staff_requests.js';
+import { editSale, saveItem } from '../../connection/staff_requests.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { textInput } from '../../parts/controls.js';
+import { select, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { PercentField } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { readOptional } from '../selling/catalogue_fields.js';
-import { changesOf, countIn, ITEM_FIELDS, LABELS, problemsOf, splitLevels } from './item_fields.js';
+import { lacksWayToPay, payAtDoorBox } from '../ticketing/ticket_settings.js';
+import {
+  changesOf, countIn, ITEM_FIELDS, KIND_WORDS, LABELS, problemsOf, splitLevels,
+} from './item_fields.js';
 import { ItemPresentation } from './item_presentation.js';
+
+/** @typedef {import('./item_fields.js').ItemKind} ItemKind */
 
 /**
  * @param {Api.Sale} sale
- * @param {boolean} isAppeal
+ * @param {ItemKind} firstKind a ticket can become another item with a price, and the reverse
  * @param {Api.Item} [item]
  */
-export function askForItem({ id, currency }, isAppeal, item) {
+export function askForItem(sale, firstKind, item) {
+  const { id, currency } = sale;
+  const isAppeal = firstKind === 'appeal';
   const form = formOf(item, currency);
   const presentation = new ItemPresentation(item, isAppeal, currency);
   form.levels.control.addEventListener('input', () => presentation.showLevels(
     splitLevels(form.levels.value).flatMap((text) => readAmount(text, { currency }).amount ?? [])));
+  const kind = new Field(texts.ticketing.kind, select('kind', {
+    ticket: texts.ticketing.ticketKind, fixed: texts.ticketing.otherKind,
+  }));
+  kind.control.value = firstKind === 'ticket' ? 'ticket' : 'fixed';
+  const atDoor = payAtDoorBox(sale, true);
+  const showKind = () => {
+    const isTicket = kind.value === 'ticket';
+    form.seats.root.hidden = !isTicket;
+    form.price.setHint(isTicket ? texts.ticketing.priceHint : '');
+    // Only the first ticket asks, so that a later one does not overturn the organiser's answer.
+    atDoor.root.hidden = !isTicket || Boolean(sale.ticket_count) || !lacksWayToPay(sale);
+    if (item === undefined) presentation.proposeEarly(isTicket);
+  };
+  kind.control.addEventListener('input', showKind);
+  showKind();
   const pair = (/** @type {{root: HTMLElement}[]} */ ...fields) => (
     element('div', { className: 'item-pair' }, ...fields.map(({ root }) => root)));
   return askAndSend({
-    title: isAppeal ? texts.orders.appeal : texts.orders.fixed, action: texts.account.save,
+    title: KIND_WORDS[firstKind], action: texts.account.save,
     content: [form.name.root, ...isAppeal
       ? [form.levels.root, presentation.levelTexts, form.goal.root]
-      : [pair(form.price, form.tax_percent), pair(form.stock, form.max_per_buyer), form.value.root],
+      : [kind.root, pair(form.price, form.seats), pair(form.stock, form.max_per_buyer),
+        pair(form.value, form.tax_percent), atDoor.root],
     ...presentation.nodes],
     read: () => {
-      const fields = readForm(form, isAppeal, currency);
+      const fields = readForm(form, isAppeal ? 'appeal' : kind.control.value, currency);
       return presentation.check() ? fields : null;
     },
     send: async (fields, onRetry) => {
       const presented = await presentation.read();
       if (presented === null) return null;
+      // The sale comes first: after a failure, repeating this step creates nothing twice.
+      if (!atDoor.root.hidden && atDoor.control.checked) {
+        await editSale(id, { pay_at_door: true }, onRetry);
+      }
       const changes = changesOf({ ...fields, ...presented }, item);
       // When the levels change, send their texts too, even if unchanged. Otherwise the server would
       // keep each text with its former amount.
@@ -72,20 +99,25 @@ function formOf(item, currency) {
     stock: countField('stock'),
     max_per_buyer: countField('max_per_buyer'),
     tax_percent: tax,
+    seats: new Field(LABELS.seats,
+      textInput('seats', { inputMode: 'numeric', value: String(item?.seats ?? 1) }),
+      texts.ticketing.seatsHint),
   };
 }
 
 /**
  * Returns null after showing the problems.
  * @param {ReturnType<typeof formOf>} form
- * @param {boolean} isAppeal
+ * @param {ItemKind} kind
  * @param {string} currency
  */
-function readForm(form, isAppeal, currency) {
+function readForm(form, kind, currency) {
   const levels = splitLevels(form.levels.value).map((text) => readAmount(text, { currency }));
   const fields = {
     name: form.name.value.trim(),
-    price: isAppeal ? null : form.price.read({ currency }),
+    price: kind === 'appeal' ? null : form.price.read({ currency, zero: true }),
+    admits: kind === 'ticket' || null,
+    seats: kind === 'ticket' ? countIn(form.seats.value) ?? 1 : null,
     levels: levels.length === 0 ? null : levels.map(({ amount = 0 }) => amount),
     goal: readOptional(form.goal, currency),
     value: readOptional(form.value, currency, true),

@@ -2,7 +2,7 @@
 
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
-import { ITEM_LEVELS, ITEM_NAME_BYTES, ITEM_UNITS } from '../../limits.js';
+import { ITEM_LEVELS, ITEM_NAME_BYTES, ITEM_UNITS, TICKET_SEATS } from '../../limits.js';
 import { texts } from '../../texts/staff_texts.js';
 
 /** The fields that present an item to guests. Files do not have them. */
@@ -15,9 +15,23 @@ const PRESENTATION = /** @type {const} */ ([
 export const LABELS = {
   name: texts.operators.name, price: texts.orders.price, levels: texts.orders.levels,
   stock: texts.orders.stock, max_per_buyer: texts.orders.most, goal: texts.orders.goal,
-  value: texts.items.value, tax_percent: texts.checkout.lineRate,
+  value: texts.items.value, tax_percent: texts.checkout.lineRate, seats: texts.ticketing.seats,
 };
 export const ITEM_FIELDS = /** @type {Column[]} */ (Object.keys(LABELS));
+
+export const KIND_WORDS = {
+  ticket: texts.ticketing.ticket, fixed: texts.orders.fixed, appeal: texts.orders.appeal,
+};
+/** @typedef {keyof typeof KIND_WORDS} ItemKind */
+
+/**
+ * @param {Api.ItemFields} item
+ * @returns {ItemKind}
+ */
+export function kindOf({ price, admits }) {
+  if (typeof price !== 'number') return 'appeal';
+  return admits ? 'ticket' : 'fixed';
+}
 
 /**
  * A comma separates levels only before a blank, since amounts have commas, too.
@@ -41,7 +55,7 @@ export function countIn(text) {
  * @param {Api.ItemFields} fields
  * @returns {Partial<Record<keyof Api.ItemFields, string>>} a sentence for each wrong field
  */
-export function problemsOf({ name = '', price, levels, stock, max_per_buyer: most }) {
+export function problemsOf({ name = '', price, levels, stock, max_per_buyer: most, seats, admits }) {
   /** @type {ReturnType<typeof problemsOf>} */
   const problems = {};
   const units = formatWhole(ITEM_UNITS);
@@ -50,7 +64,12 @@ export function problemsOf({ name = '', price, levels, stock, max_per_buyer: mos
   if (levels && levels.length > ITEM_LEVELS) {
     problems.levels = texts.orders.mostLevels({ most: ITEM_LEVELS });
   }
-  if (levels && price) problems.levels = texts.orders.levelsWithPrice;
+  if (levels && typeof price === 'number') problems.levels = texts.orders.levelsWithPrice;
+  if (price === 0 && !admits) problems.price = texts.ticketing.onlyTicketsFree;
+  if (admits && typeof price !== 'number') problems.price = texts.ticketing.priceWanted;
+  if (seats === 0 || !((seats ?? 1) <= TICKET_SEATS)) {
+    problems.seats = texts.items.quantityWanted({ most: formatWhole(TICKET_SEATS) });
+  }
   if (!((stock ?? 0) <= ITEM_UNITS)) problems.stock = texts.orders.stockWanted({ most: units });
   if (most === 0 || !((most ?? 1) <= ITEM_UNITS)) {
     problems.max_per_buyer = texts.items.quantityWanted({ most: units });
@@ -66,7 +85,10 @@ export function problemsOf({ name = '', price, levels, stock, max_per_buyer: mos
  */
 export function changesOf(fields, item) {
   const written = (/** @type {unknown} */ value) => JSON.stringify(value ?? '');
+  // One seat is the default. It is not sent, since an earlier release refuses the field.
+  const isUsual = (fields.seats ?? 1) === 1 && (item?.seats ?? 1) === 1;
   return Object.fromEntries([...ITEM_FIELDS, ...PRESENTATION].filter((name) => (
     fields[name] !== undefined && written(fields[name]) !== written(item?.[name])
+    && !(name === 'seats' && isUsual)
   )).map((name) => [name, fields[name]]));
 }

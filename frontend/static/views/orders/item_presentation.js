@@ -1,4 +1,4 @@
-// The fields of an item's form that present it to guests, and that make it a ticket.
+// The fields of an item's form that present it to guests.
 
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
@@ -21,7 +21,6 @@ export class ItemPresentation {
   #picture = new PictureField(texts.announcing.picture, 'photograph');
   #early;
   #late;
-  #admits;
   levelTexts = element('div', { className: 'question', hidden: true });
 
   /**
@@ -39,10 +38,14 @@ export class ItemPresentation {
       item?.available_in_preview === true);
     this.#late = check('available_after_close', texts.announcing.late,
       item?.available_after_close === true);
-    this.#admits = check('admits', texts.announcing.admits, item?.admits === true);
-    const boxes = isAppeal ? [this.#early, this.#late] : [this.#admits, this.#early];
+    const boxes = isAppeal ? [this.#early, this.#late] : [this.#early];
     this.nodes = [...boxes.map(({ root }) => root), this.#story.root, this.#picture.root];
     this.showLevels(item?.levels ?? []);
+  }
+
+  /** @param {boolean} isEarly whether guests can order before the sale opens */
+  proposeEarly(isEarly) {
+    this.#early.control.checked = isEarly;
   }
 
   /** @param {number[]} levels */
@@ -81,7 +84,6 @@ export class ItemPresentation {
       level_texts: words.some(Boolean) ? words : null,
       available_in_preview: this.#early.control.checked || null,
       available_after_close: this.#late.control.checked || null,
-      admits: this.#admits.control.checked || null,
     };
   }
 }

@@ -27,8 +27,9 @@ import { loadEntries, storeEntries } from './stored_entries.js';
  * @property {string} who as typed, and then the guest's label
  * @property {With<Api.NewOrder, 'amount'>} fields
  * @property {'waiting' | 'counted' | 'kept' | 'passed' | 'duplicate' | 'refused' | 'unsent'
- *   | 'unknown' | 'undone' | 'asked' | 'held' | 'level'} state passed: kept for somebody who may
- *   enter it. unknown: it has no answer, and is not sent again. asked: the clerk must settle its
+ *   | 'unknown' | 'undone' | 'asked' | 'held' | 'level' | 'full'} state
+ *   passed: kept for somebody who may enter it. full: its seats would exceed the capacity.
+ *   unknown: it has no answer, and is not sent again. asked: the clerk must settle its
  *   `doubt`. held: behind such an entry. level: the clerk has answered that it is a level
  * @property {import('./level_doubt.js').Doubt} [doubt] until it is settled
  * @property {string} [levelId] changes whenever the clerk sets the level
@@ -54,7 +55,8 @@ const mayPass = (error) => error.isTemporary || [401, 429].includes(error.status
  * @param {Entry} entry
  */
 function keyOf({ id, fields }) {
-  return `${id}${fields.once ? '-once' : ''}${fields.paddle ? '-kept' : ''}`;
+  return [id, fields.once && 'once', fields.paddle && 'kept', fields.over_capacity && 'over']
+    .filter(Boolean).join('-');
 }
 
 export class OrderQueue {
@@ -123,7 +125,7 @@ export class OrderQueue {
       state: typed.doubt?.unlessKnown === false ? 'asked' : 'waiting',
     };
     this.entries = [entry, ...this.entries].filter((one, i) => (
-      i < (['refused', 'unknown'].includes(one.state) ? ORDERS_AHEAD : DESK_ENTRIES_SHOWN)
+      i < (['refused', 'unknown', 'full'].includes(one.state) ? ORDERS_AHEAD : DESK_ENTRIES_SHOWN)
       || isUnfinished(one)));
     this.#then(() => this.#send(entry));
   }
@@ -142,11 +144,18 @@ export class OrderQueue {
     this.#then(() => this.#send(entry));
   }
 
-  /** Counts a duplicate after all, also if the entry is not yet known to be one. */
+  /**
+   * Counts a duplicate after all, also if the entry is not yet known to be one. An entry exceeds
+   * the capacity only after the clerk has been asked.
+   */
   insist(entry = this.entries.at(0)) {
     if (entry === undefined) return;
     entry.insists = true;
     if (entry.state === 'duplicate') this.#dropOnce(entry);
+    if (entry.state === 'full') {
+      entry.fields.over_capacity = true;
+      entry.state = 'waiting';
+    }
     this.#then(() => this.#send(entry));
   }
 
@@ -265,6 +274,7 @@ export class OrderQueue {
       entry.state = mayPass(error) ? 'unsent' : 'refused';
       entry.note = error.code === 'over_limit' ? texts.orders.aboveMost : error.message;
       if (error.code === 'duplicate') Object.assign(entry, { state: 'duplicate', note: '' });
+      if (error.code === 'over_capacity') Object.assign(entry, { state: 'full', note: '' });
     }
     if (entry.state === 'duplicate' && entry.insists && fields.once) {
       this.#dropOnce(entry);

@@ -10,6 +10,7 @@ import { confirm } from '../../parts/confirmation.js';
 import { button } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
+import { showStatus, statusLine } from '../../parts/form_status.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { hashOf, replaceHash } from '../../parts/router.js';
 import { dataText } from '../../parts/table.js';
@@ -18,6 +19,7 @@ import { PageSale, saleHash } from '../frame/page_sale.js';
 import { GuestField } from '../guest_fields/guest_field.js';
 import { isAppeal, ItemProgress } from '../items/item_progress.js';
 import { QuantityField } from '../items/quantity_field.js';
+import { askToReleaseTickets } from '../ticketing/ticket_release.js';
 import { CalledLevel } from './called_level.js';
 import { doubtAbout } from './level_doubt.js';
 import { OrderList, sumWords } from './order_list.js';
@@ -31,6 +33,7 @@ const STATES = {
   duplicate: texts.orders.duplicate, refused: texts.orders.refused, unsent: texts.orders.unsent,
   undone: texts.orders.undone, passed: texts.orders.keptForOthers, unknown: '',
   asked: texts.orders.awaitsAnswer, held: texts.orders.awaitsAnswer, level: texts.orders.newLevel,
+  full: texts.ticketing.full,
 };
 
 export class OrdersPage {
@@ -67,9 +70,12 @@ export class OrdersPage {
       element('button', { className: 'button button-primary', textContent: texts.desk.enter }),
       this.#action(texts.desk.undo, () => this.#queue.undo())),
     this.#spoken, this.#entries);
+  #released = statusLine();
+  #release = element('div', { className: 'sale-actions' },
+    button(texts.ticketing.release, () => this.#releaseTickets()), this.#released);
   #body = element('div', { className: 'orders', hidden: true }, this.#form,
     element('div', {}, this.#progress.root, this.#screen, this.#called.root, this.#keys,
-      this.#list.root));
+      this.#release, this.#list.root));
 
   /** @param {Model} model */
   constructor(model) {
@@ -95,6 +101,7 @@ export class OrdersPage {
   /** @param {import('../frame/page_sale.js').Address} address */
   open(address) {
     this.#isOpen = true;
+    showStatus(this.#released, '', 'none');
     this.#itemId = address.query.get('item');
     this.#sale.open(address);
   }
@@ -162,9 +169,17 @@ export class OrdersPage {
     this.#choice.control.value = item.id;
     this.#amount.root.hidden = !isAppeal(item);
     this.#quantity.root.hidden = isAppeal(item);
+    this.#release.hidden = !item.admits;
     setText(this.#keys, isAppeal(item) ? texts.orders.giftKeys : texts.orders.unitKeys);
     this.#progress.draw(item, currency);
     this.#screen.href = hashOf(['screen'], { sale: saleId, item: item.id });
+  }
+
+  async #releaseTickets() {
+    const { sale } = this.#sale;
+    showStatus(this.#released, (sale && await askToReleaseTickets(sale)) ?? '', 'done');
+    this.#items.refresh();
+    this.#list.refresh();
   }
 
   #drawLevels() {
@@ -308,6 +323,7 @@ export class OrdersPage {
     const offer = (label, act) => remark.append(
       Object.assign(this.#action(label, act, 'link-button'), { name: entry.id }));
     if (state === 'duplicate') offer(texts.orders.insist, () => this.#queue.insist(entry));
+    if (state === 'full') offer(texts.ticketing.exceed, () => this.#queue.insist(entry));
     if (state === 'unsent') offer(texts.orders.sendAgain, () => this.#queue.sendAgain());
     const row = element('li', {},
       dataText(who), element('b', {}, sumWords(fields, sale.currency)), remark);

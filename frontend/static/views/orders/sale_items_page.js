@@ -1,4 +1,4 @@
-// The page on which operators enter a sale's appeals, and its items at a fixed price.
+// The page on which operators enter a sale's tickets, appeals, and other items at a fixed price.
 
 import { ItemWatch } from '../../connection/items.js';
 import { removeItem } from '../../connection/staff_requests.js';
@@ -9,16 +9,22 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { Table } from '../../parts/table.js';
 import { texts } from '../../texts/staff_texts.js';
 import { saleHash } from '../frame/page_sale.js';
-import { isAppeal } from '../items/item_progress.js';
+import { TicketPanel } from '../ticketing/ticket_panel.js';
 import { askForItem } from './item_dialog.js';
+import { KIND_WORDS, kindOf } from './item_fields.js';
 
 export class SaleItemsPage {
   #sales;
+  #tickets;
   /** @type {string | null} */
   #saleId = null;
-  #items = new ItemWatch(() => this.#draw());
+  #items = new ItemWatch(() => {
+    this.#sales.refresh(); // for the seats that are taken
+    this.#draw();
+  });
   #table = new Table(texts.orders.itemsPage, [
-    { name: texts.operators.name, isHeader: true }, { name: texts.orders.price, isNumber: true },
+    { name: texts.operators.name, isHeader: true }, { name: texts.ticketing.kind },
+    { name: texts.orders.price, isNumber: true },
     { name: texts.items.quantity, isNumber: true }, { name: texts.invoice.total, isNumber: true },
     { name: texts.operators.action },
   ], 'item-table');
@@ -27,13 +33,16 @@ export class SaleItemsPage {
 
   root = element('div', { className: 'view sheet' }, this.#empty, this.#table.root);
   actions = element('div', { className: 'page-actions' }, this.#import,
-    button(texts.orders.addFixed, () => this.#change((sale) => askForItem(sale, false))),
-    button(texts.orders.addAppeal, () => this.#change((sale) => askForItem(sale, true)),
+    button(texts.orders.addFixed, () => this.#change((sale) => askForItem(sale, 'fixed'))),
+    button(texts.orders.addAppeal, () => this.#change((sale) => askForItem(sale, 'appeal'))),
+    button(texts.ticketing.add, () => this.#change((sale) => askForItem(sale, 'ticket')),
       'button button-primary'));
 
   /** @param {Model} model */
-  constructor({ sales }) {
+  constructor({ sales, identity }) {
     this.#sales = sales;
+    this.#tickets = new TicketPanel(identity, (ask) => this.#change(ask));
+    this.root.append(this.#tickets.root);
   }
 
   /** @param {import('../frame/page_sale.js').Address} address */
@@ -49,13 +58,17 @@ export class SaleItemsPage {
   }
 
   tick() {}
-  draw() {}
+
+  draw() {
+    this.#tickets.draw(this.#sales.find(this.#saleId), this.#items.all);
+  }
 
   #draw() {
     const sale = this.#sales.find(this.#saleId);
     this.#table.root.hidden = this.#items.all.length === 0;
     this.#empty.hidden = !this.#table.root.hidden || this.#items.state !== 'current';
     this.#table.show(sale ? this.#items.all.map((item) => this.#rowOf(sale, item)) : []);
+    this.draw();
   }
 
   /**
@@ -63,7 +76,7 @@ export class SaleItemsPage {
    * @param {Api.Item} item
    */
   #rowOf(sale, item) {
-    const { id, name, price, count, stock, total, goal } = item;
+    const { id, name, price, count, stock, total, goal, seats = 1 } = item;
     const money = (/** @type {number} */ amount) => formatMoney(amount, sale.currency);
     /** @type {(words: string, ask: () => Promise<unknown>) => HTMLElement} */
     const action = (words, ask) => {
@@ -75,11 +88,12 @@ export class SaleItemsPage {
     const href = saleHash(sale.id, 'orders', { item: id });
     return this.#table.row(id, [
       element('a', { className: 'data', href, textContent: name }),
-      price === undefined ? texts.orders.appeal : money(price),
+      seats > 1 ? texts.ticketing.ticketFor({ count: seats }) : KIND_WORDS[kindOf(item)],
+      price === undefined ? '' : money(price),
       [count, stock ?? []].flat().map(formatWhole).join(' / '),
       [total, goal ?? []].flat().map(money).join(' / '),
       element('span', { className: 'item-actions' },
-        action(texts.orders.change, () => askForItem(sale, isAppeal(item), item)),
+        action(texts.orders.change, () => askForItem(sale, kindOf(item), item)),
         count > 0 ? '' : action(texts.operators.remove, () => askAndSend({
           title: texts.operators.removeQuestion({ name }), action: texts.operators.remove,
           danger: true, content: [], send: (_, onRetry) => removeItem(sale.id, id, onRetry),

@@ -78,7 +78,7 @@ export class Figures {
    */
   draw(sale, lots, guests) {
     // Tickets can be sold before the sale opens.
-    this.root.hidden = sale.state === 'PREVIEW' && !sale.items_total;
+    this.root.hidden = sale.state === 'PREVIEW' && !sale.items_total && !guests?.expected;
     this.#items.follow(sale.item_count && !this.root.hidden ? sale.id : null);
     if (this.root.hidden) return;
     const hasGifts = sale.item_count || this.#model.house.profile.gift_receipt_text;
@@ -149,8 +149,9 @@ export class Figures {
       this.#guests.draw(texts.overview.guests, '–', '');
       return;
     }
-    const { guests, checked_in: here, with_bids: bidding } = counts;
-    const haveBid = texts.overview.haveBid({ count: bidding });
+    // A sale with tickets counts people, as the door does.
+    const { expected: guests = counts.guests, arrived: here = counts.checked_in } = counts;
+    const haveBid = texts.overview.haveBid({ count: counts.with_bids });
     if (here > 0) {
       this.#guests.draw(texts.overview.guestsHere, formatWhole(here),
         `${texts.overview.ofAll({ count: formatWhole(guests) })} · ${haveBid}`);

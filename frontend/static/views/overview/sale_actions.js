@@ -22,6 +22,7 @@ import { lotsOf, RUNNING } from '../frame/sale_field.js';
 import { mayHaveGifts } from '../frame/staff_pages.js';
 import { askToCopy } from '../sales/copy_sale.js';
 import { hasTimedLots } from '../sales/state_words.js';
+import { askToMailGuests } from '../ticketing/guest_mail.js';
 
 /** @typedef {Api.Sale} Sale */
 /** @typedef {(sale: Sale, lots: Lot[]) => boolean} Condition */
@@ -55,6 +56,7 @@ export class SaleActions {
     [button(texts.staff.moveEnd, () => this.#moveEnd()), isIn('PREVIEW', ...RUNNING)],
     [button(texts.staff.rehearse, () => this.#copy(true)), mayBeRehearsed],
     [button(texts.staff.copy, () => this.#copy(false)), hasContent],
+    [button(texts.ticketing.mail, () => this.#mailGuests()), hasContent],
     // The sidebar of a commercial sale has no entry for items until the sale has one.
     [this.#link(texts.overview.fixedPrice, 'items', 'button'),
       (sale) => !mayHaveGifts(sale, this.#model)],
@@ -63,7 +65,8 @@ export class SaleActions {
       && hasTimedLots(sale) && Boolean(sale.live_lots || sale.item_count)],
     [button(texts.staff.close, () => this.#ask('close')), isIn(...RUNNING)],
     [button(texts.staff.discard, () => this.#discard()), (sale, lots) => sale.rehearsal
-      || !(lots.some((lot) => hasBids(lot) || lot.bid_count > 0) || sale.items_total)],
+      || !(lots.some((lot) => hasBids(lot) || lot.bid_count > 0) || sale.items_total
+        || sale.seats_taken)],
   ];
   #menu = new Menu(texts.overview.more, this.#rare.map(([node]) => node));
 
@@ -233,6 +236,11 @@ export class SaleActions {
     if (copy.refused.length === 0) return;
     this.#status.show([texts.staff.notCopied({ count: formatWhole(copy.refused.length) }),
       ...copy.refused.slice(0, REFUSALS_SHOWN)].join(' '), 'refused');
+  }
+
+  async #mailGuests() {
+    const words = this.#sale && await askToMailGuests(this.#sale);
+    if (words) this.#status.show(words, 'done');
   }
 
   async #discard() {

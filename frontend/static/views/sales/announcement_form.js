@@ -8,7 +8,7 @@ import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { bytesOf } from '../../format/text.js';
 import { DESCRIPTION_BYTES, PLACE_BYTES } from '../../limits.js';
 import { AmountField } from '../../parts/amount_field.js';
-import { textInput, TimeField } from '../../parts/controls.js';
+import { button, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { FormStatus, showError, showStatus, statusLine } from '../../parts/form_status.js';
@@ -18,6 +18,7 @@ import { EventIntro, SponsorList } from '../event/event_parts.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { readOptional } from '../selling/catalogue_fields.js';
 import { PictureField } from '../selling/picture_field.js';
+import { askToMailGuests } from '../ticketing/guest_mail.js';
 import { SponsorFields } from './sponsor_fields.js';
 
 /**
@@ -39,12 +40,13 @@ export class AnnouncementForm {
     texts.announcing.storyHint);
   #goal = new AmountField(texts.orders.goal, { name: 'goal' }, texts.announcing.goalHint);
   #sponsors = new SponsorFields();
+  #tell = button(texts.ticketing.mail, () => this.#mailGuests());
   #form = element('form', { className: 'house-form', noValidate: true }, this.#cover.root,
     element('div', { className: 'field-row' }, this.#start.root, this.#place.root),
     this.#story.root, this.#goal.root, this.#sponsors.root,
     element('div', { className: 'form-end' },
       element('button', { className: 'button button-primary', textContent: texts.selling.save }),
-      statusLine()));
+      this.#tell, statusLine()));
   #status = new FormStatus(this.#form);
   #unsaved = new UnsavedChanges(this.#form, () => this.#load());
   #loading = statusLine();
@@ -90,6 +92,7 @@ export class AnnouncementForm {
 
   #load() {
     this.#body.hidden = true;
+    this.#tell.hidden = true;
     this.#status.show('');
     showStatus(this.#loading, texts.shell.loading, 'waiting');
     this.#refresh.open();
@@ -174,9 +177,28 @@ export class AnnouncementForm {
       if (saved.id === this.#id) {
         this.#unsaved.forget();
         this.#fill(saved);
+        if (isMoved(sale, saved)) this.#tell.hidden = false;
       }
       this.#sales.refresh();
-      return texts.account.saved;
+      return this.#tell.hidden ? texts.account.saved : texts.ticketing.savedAndMoved;
     });
   }
+
+  async #mailGuests() {
+    const words = this.#sale && await askToMailGuests(this.#sale, { isMoved: true });
+    if (words === null) return;
+    this.#tell.hidden = true;
+    this.#status.show(words, 'done');
+  }
+}
+
+/**
+ * True if guests should hear of the new time or place. The first ones are news only if somebody has
+ * a ticket already.
+ * @param {Api.Sale} before
+ * @param {Api.Sale} after
+ */
+function isMoved(before, after) {
+  return /** @type {const} */ (['starts_at', 'place']).some((name) => (
+    before[name] !== after[name] && Boolean(before[name] || after.seats_taken)));
 }

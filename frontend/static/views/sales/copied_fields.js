@@ -2,8 +2,9 @@
 // here, so that a new field is not dropped silently. state/lot_fields.js decides this for lots.
 
 /**
- * A field is copied unless it has `leftOut`, which states the reason.
- * @typedef {{leftOut?: string, exceptInRehearsal?: true}} Decision
+ * A field is copied unless it has `leftOut`, which states the reason. It is copied all the same if
+ * the original has the field `neededBy`.
+ * @typedef {{leftOut?: string, exceptInRehearsal?: true, neededBy?: string}} Decision
  */
 
 /** @type {Decision} */
@@ -23,7 +24,10 @@ export const SALE_DECISIONS = {
   terms: COPIED,
   fees: COPIED,
   video_url: COPIED,
-  guest_limit: { leftOut: 'The desk is asked for it once in each sale.', exceptInRehearsal: true },
+  guest_limit: {
+    leftOut: 'The desk is asked for it once in each sale.', exceptInRehearsal: true,
+    neededBy: 'tickets_approve',
+  },
   description: COPIED,
   cover: COPIED,
   place: COPIED,
@@ -32,6 +36,10 @@ export const SALE_DECISIONS = {
   sponsors: COPIED,
   card_limit: COPIED,
   delivery: COPIED,
+  capacity: COPIED,
+  seat_question: COPIED,
+  tickets_approve: COPIED,
+  pay_at_door: COPIED,
 };
 
 /** @satisfies {Record<keyof Api.ItemFields, Decision>} */
@@ -52,6 +60,7 @@ export const ITEM_DECISIONS = {
     exceptInRehearsal: true,
   },
   admits: COPIED,
+  seats: COPIED,
   available_after_close: COPIED,
 };
 
@@ -65,8 +74,9 @@ export const ITEM_DECISIONS = {
  */
 export function copiedFields(decisions, original, isRehearsal) {
   const names = /** @type {Name[]} */ (Object.keys(decisions)).filter((name) => {
-    const { leftOut, exceptInRehearsal } = decisions[name];
-    return name in original && (!leftOut || (isRehearsal && exceptInRehearsal));
+    const { leftOut, exceptInRehearsal, neededBy } = decisions[name];
+    const isNeeded = neededBy !== undefined && neededBy in original;
+    return name in original && (!leftOut || isNeeded || (isRehearsal && exceptInRehearsal));
   });
   /** @type {unknown} */
   const copy = Object.fromEntries(names.map((name) => [name, original[name]]));

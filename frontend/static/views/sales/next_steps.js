@@ -211,9 +211,13 @@ function stepsOfSale(sale, all, hasGuests) {
     { words: texts.announcing.step, href: pageOf('page'), isDone: hasPage,
       without: texts.announcing.without,
       lacks: isAnnounced(sale ?? null) ? texts.announcing.unfinished : undefined },
-    ...(sale?.takes_cards ? [{
-      words: texts.charging.step, href: pageOf('edit'), isDone: Boolean(sale.card_limit),
-      without: texts.charging.without,
+    ...(sale?.ticket_count && !sale.takes_cards ? [{
+      words: texts.ticketing.doorStep, href: pageOf('items'), isDone: Boolean(sale.pay_at_door),
+      without: texts.ticketing.noWayToPay,
+    }] : []),
+    ...(sale?.takes_cards || sale?.ticket_count ? [{
+      words: texts.ticketing.limitStep, href: pageOf('edit'), without: texts.charging.without,
+      isDone: Boolean(sale.card_limit || sale.tickets_approve),
     }] : []),
     { words: texts.staff.stepGuests, href: pageOf('guests'), isDone: hasGuests,
       without: texts.staff.withoutGuests },

@@ -3,14 +3,12 @@
 import { readSale } from '../../connection/reads.js';
 import { Refresh } from '../../connection/refresh.js';
 import { createSale, editSale } from '../../connection/staff_requests.js';
-import { formatForField } from '../../format/amounts.js';
 import { localTimeOf, readLocalTime } from '../../format/dates.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
 import {
   SALE_INTERVAL_MAX_SECONDS, SALE_NAME_BYTES, SALE_TERMS_BYTES, VIDEO_URL_BYTES,
 } from '../../limits.js';
-import { AmountField } from '../../parts/amount_field.js';
 import { check, select, textInput, TimeField } from '../../parts/controls.js';
 import { element, setText } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
@@ -20,6 +18,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { timeZones } from '../house/house_choices.js';
 import { UnsavedChanges } from '../frame/unsaved_changes.js';
 import { RuleOptions } from '../selling/rule_options.js';
+import { LimitFields } from '../ticketing/limit_fields.js';
 import { FeeFields } from './fee_fields.js';
 
 /** @typedef {import('../frame/sale_field.js').Sale} Sale */
@@ -44,8 +43,7 @@ export class SaleForm {
     texts.staff.termsHint);
   #video = new Field(texts.staff.video, textInput('video_url', { inputMode: 'url' }),
     texts.staff.videoHint);
-  #cardLimit = new AmountField(texts.charging.limit, { name: 'card_limit' },
-    texts.charging.limitHint);
+  #limits = new LimitFields();
   #delivery = check('delivery', texts.parcels.offer);
   #listed = check('listed', texts.staff.listed, true);
   #rehearsal = check('rehearsal', texts.staff.rehearsal);
@@ -68,7 +66,7 @@ export class SaleForm {
       element('div', { className: 'field-row' }, ...fields.map(({ root }) => root)));
     this.#form = element('form', { className: 'house-form', id: 'sale-form', noValidate: true },
       this.#name.root, row(this.#currency, this.#zone),
-      row(this.#opens, this.#closes), this.#interval.root, this.#cardLimit.root, this.#terms.root,
+      row(this.#opens, this.#closes), this.#interval.root, this.#limits.root, this.#terms.root,
       this.#video.root,
       element('div', {}, element('h4', { textContent: texts.staff.defaults }), this.#rules.root),
       this.#fees.root, this.#delivery.root, this.#listed.root, this.#rehearsal.root,
@@ -123,8 +121,7 @@ export class SaleForm {
     this.#status.show('');
     this.#form.hidden = false;
     this.#form.reset();
-    for (const field of [this.#name, this.#currency, this.#opens, this.#closes, this.#video,
-      this.#cardLimit]) {
+    for (const field of [this.#name, this.#currency, this.#opens, this.#closes, this.#video]) {
       field.clear();
     }
     this.#currency.control.value = sale?.currency ?? house.currency
@@ -142,12 +139,9 @@ export class SaleForm {
       this.#video.control.value = sale.video_url ?? '';
       this.#listed.control.checked = sale.listed;
       this.#delivery.control.checked = sale.delivery === true;
-      this.#cardLimit.control.value = sale.card_limit
-        ? formatForField(sale.card_limit, sale.currency) : '';
     }
     // Before the first sale the page cannot know whether the house takes cards.
-    this.#cardLimit.root.hidden = sale === null ? !sales.all.some((one) => one.takes_cards)
-      : !sale.takes_cards && !sale.card_limit;
+    this.#limits.show(sale, (sale === null ? sales.all : [sale]).some((one) => one.takes_cards));
     this.#rules.sale = sale;
     this.#fees.show(sale);
     this.#currency.control.disabled = sale !== null && sale.lot_count > 0;
@@ -163,7 +157,7 @@ export class SaleForm {
       time_zone: this.#zone.value, opens_at: this.#opens.value, closes_at: this.#closes.value,
       interval_seconds: this.#interval.value, terms: this.#terms.value.trim(),
       listed: this.#listed.control.checked, video_url: this.#video.value.trim(),
-      card_limit: this.#cardLimit.value.trim(), delivery: this.#delivery.control.checked,
+      delivery: this.#delivery.control.checked,
     };
   }
 
@@ -188,10 +182,7 @@ export class SaleForm {
     const tooLong = (/** @type {string} */ text, /** @type {number} */ most) => (
       bytesOf(text).length > most ? texts.selling.tooLong : null);
     const isCode = /^[A-Z]{3}$/.test(currency);
-    if ('card_limit' in fields) {
-      fields.card_limit = ['', '0'].includes(entries.card_limit) ? null
-        : this.#cardLimit.read({ currency: isCode ? currency : null });
-    }
+    const limits = this.#limits.read(isCode ? currency : null);
     this.#rules.saleCurrency = isCode ? currency : null;
     if (this.#id === null || this.#rules.differsFromSale) {
       fields.defaults = this.#rules.read() ?? undefined;
@@ -208,7 +199,7 @@ export class SaleForm {
         ? tooLong(video, VIDEO_URL_BYTES) : texts.staff.videoWanted),
       Object.values(fields).every((value) => value !== undefined),
     ].every(Boolean);
-    return isRight ? fields : null;
+    return isRight && limits ? { ...fields, ...limits } : null;
   }
 
   #submit() {
