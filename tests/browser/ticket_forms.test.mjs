@@ -132,5 +132,17 @@ test('an organiser sells tickets', async (t) => {
     await olga.shows('.house-form > .form-end', '1 mail is on its way');
   });
 
+  await t.test('the refund of a ticket returns its seats by default', async () => {
+    await room.api('POST', `invoices/${ann.number}/payments`, { amount: 560, method: 'cash' });
+    await olga.go(staffPage('checkout'));
+    await openBill(olga.page, '71');
+    await olga.shows('.bill-line', 'Table', 'Cash');
+    await olga.chooseMore('Refund');
+    await olga.shows('.reduced-line', 'The tickets stay valid');
+    await olga.part('[name="reduced"]').selectOption({ index: 1 });
+    await olga.confirm(room.texts.checkout.record);
+    await expectSale({ seats_taken: 1 });
+  });
+
   assert.deepEqual(room.problems, []);
 });

@@ -19,23 +19,34 @@ export function isFree(line) {
   return line?.unit_price === 0;
 }
 
+/**
+ * @param {Api.InvoiceLine} line
+ * @param {number} count of its units
+ * @param {boolean} withTax
+ * @param {string} currency
+ */
+function priceOf({ unit_price: price = 0, tax_percent: rate }, count, withTax, currency) {
+  return Number((price * count * (withTax ? 1 + rate / 100 : 1)).toFixed(decimalsOf(currency)));
+}
+
 export class ReducedLineFields {
   #all;
   #lines;
   #choice;
-  #seats;
+  #seats = new ReturnedSeats();
+  #stayValid = element('p', { className: 'field-warning', hidden: true },
+    texts.ticketing.stayValid);
   #quantity = new Field(texts.checkout.returned, textInput('quantity', { inputMode: 'numeric' }),
     texts.checkout.returnedHint);
 
   /**
    * Fills in the amount of the returned units: with tax for a refund, and without for a discount.
    * @param {Paper} paper
-   * @param {Field<HTMLInputElement>} amount
+   * @param {import('../../parts/amount_field.js').AmountField} amount
    * @param {boolean} withTax
    */
   constructor(paper, amount, withTax) {
     const { lines, currency } = paper;
-    this.#seats = new ReturnedSeats(paper);
     this.#all = lines;
     // A free ticket has nothing to refund.
     this.#lines = lines.filter((line) => line.kind !== 'discount' && !(withTax && isFree(line)));
@@ -43,7 +54,18 @@ export class ReducedLineFields {
       new Option(texts.checkout.wholeBill, ''),
       ...this.#lines.map((line, i) => new Option(lineWords(line), String(i)))));
     this.root = element('div', { className: 'reduced-line' }, this.#choice.root,
-      this.#quantity.root, this.#seats.root);
+      this.#quantity.root, this.#seats.root, this.#stayValid);
+    const warn = () => {
+      this.#stayValid.hidden = !withTax || !this.#seats.hasSeats
+        || (this.namesLine && Number(this.#quantity.value) > 0);
+    };
+    this.#seats.load(paper).then(warn);
+    this.#choice.control.addEventListener('input', () => {
+      const line = this.#line;
+      this.#seats.show(line);
+      this.#quantity.control.value = line && withTax && this.#seats.hasSeats
+        ? this.#unitsFor(line, amount.peek({ currency }), currency) : '';
+    });
     this.#seats.root.addEventListener('input', () => {
       if (this.#seats.units > 0) this.#quantity.control.value = String(this.#seats.units);
       this.#quantity.clear();
@@ -52,11 +74,10 @@ export class ReducedLineFields {
     this.root.addEventListener('input', () => {
       const line = this.#line;
       this.#quantity.root.hidden = line?.kind !== 'item';
-      this.#seats.show(line);
+      warn();
       const count = Number(this.#quantity.value);
       if (line?.unit_price === undefined || !Number.isInteger(count) || count < 1) return;
-      const sum = line.unit_price * count * (withTax ? 1 + line.tax_percent / 100 : 1);
-      amount.control.value = formatForField(Number(sum.toFixed(decimalsOf(currency))), currency);
+      amount.control.value = formatForField(priceOf(line, count, withTax, currency), currency);
       amount.clear();
     });
   }
@@ -77,6 +98,26 @@ export class ReducedLineFields {
     return this.#choice.value === '' ? undefined : this.#lines[Number(this.#choice.value)];
   }
 
+  /** @param {Api.InvoiceLine} line */
+  #unitsLeft(line) {
+    return this.#all.filter(({ reduces }) => reduces?.line === line.id)
+      .reduce((count, { reduces }) => count - (reduces?.quantity ?? 0), line.quantity ?? 0);
+  }
+
+  /**
+   * The tickets that a refund proposes to return: those that its amount pays for exactly, or all if
+   * it has no amount yet. Returns '' for any other amount.
+   * @param {Api.InvoiceLine} line
+   * @param {number} amount
+   * @param {string} currency
+   */
+  #unitsFor(line, amount, currency) {
+    const left = this.#unitsLeft(line);
+    if (amount === 0) return String(left);
+    const count = Math.min(left, Math.round(amount / priceOf(line, 1, true, currency)));
+    return priceOf(line, count, true, currency) === amount ? String(count) : '';
+  }
+
   /**
    * Returns null after showing a problem.
    * @returns {ReducedLine | null}
@@ -88,8 +129,7 @@ export class ReducedLineFields {
       return { auction_id: line.auction_id, premium: line.kind === 'premium' };
     }
     const text = line.kind === 'item' ? this.#quantity.value.trim() : '';
-    const left = this.#all.filter(({ reduces }) => reduces?.line === line.id)
-      .reduce((count, { reduces }) => count - (reduces?.quantity ?? 0), line.quantity ?? 0);
+    const left = this.#unitsLeft(line);
     const fits = /^\d*$/.test(text) && Number(text) <= left && (Number(text) > 0 || !isFree(line));
     const problem = fits ? null : texts.checkout.returnedWanted({ left: formatWhole(left) });
     if (!this.#quantity.showProblem(problem)) return null;

@@ -9,7 +9,8 @@ import { element, setText } from '../../parts/element.js';
 import { texts } from '../../texts/staff_texts.js';
 
 export class ReturnedSeats {
-  #paper;
+  /** @type {Api.Seat[]} of the buyer */
+  #seats = [];
   /** @type {Api.InvoiceLine | undefined} */
   #line;
   #seatsOfUnit = 1;
@@ -20,10 +21,30 @@ export class ReturnedSeats {
     element('p', { className: 'field-hint' }, texts.ticketing.returnedSeatsHint),
     this.#list, this.#problem);
 
-  /** @param {Paper} paper */
-  constructor(paper) {
-    this.#paper = paper;
+  constructor() {
     this.root.addEventListener('input', () => setText(this.#problem, ''));
+  }
+
+  /**
+   * The seats of a buyer without an account have no names, so there is nothing to choose. If the
+   * seats cannot be read, as from a server of an earlier release, a return works without a choice.
+   * @param {Paper} paper
+   */
+  async load({ sale_id: saleId, account, lines }) {
+    if (!account || !lines.some(({ kind }) => kind === 'item')) return;
+    try {
+      /** @type {Api.Seats} */
+      const { seats } = await readList(`${salePath(saleId)}/seats?buyer=${account}`, ['seats']);
+      this.#seats = seats;
+      this.#draw();
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+    }
+  }
+
+  /** True if the shown line has seats that are not returned; without a line, the whole bill. */
+  get hasSeats() {
+    return this.#line ? !this.root.hidden : this.#seats.some(({ state }) => state !== 'returned');
   }
 
   /** How many tickets the chosen seats need. */
@@ -35,38 +56,19 @@ export class ReturnedSeats {
   }
 
   /**
-   * Stays hidden unless the line is a ticket. The seats of a buyer without an account have no
-   * names, so there is nothing to choose.
+   * Stays hidden unless the line is a ticket.
    * @param {Api.InvoiceLine | undefined} line
    */
-  async show(line) {
+  show(line) {
     if (line === this.#line) return;
     this.#line = line;
-    this.root.hidden = true;
-    this.#list.replaceChildren();
-    setText(this.#problem, '');
-    const { sale_id: saleId, account } = this.#paper;
-    if (line?.kind !== 'item' || !account) return;
-    try {
-      /** @type {Api.Seats} */
-      const { seats } = await readList(`${salePath(saleId)}/seats?buyer=${account}`, ['seats']);
-      if (line === this.#line) this.#draw(line, seats);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      // During an upgrade, a server of an earlier release does not know the route.
-      if (line !== this.#line || error.status === 404) return;
-      this.root.hidden = false;
-      setText(this.#problem, error.message);
-    }
+    this.#draw();
   }
 
-  /**
-   * @param {Api.InvoiceLine} line
-   * @param {Api.Seat[]} ofBuyer
-   */
-  #draw({ order_id: order, quantity = 1 }, ofBuyer) {
-    const seats = ofBuyer.filter((seat) => seat.order_id === order);
-    this.#seatsOfUnit = Math.max(1, seats.length / quantity);
+  #draw() {
+    const seats = this.#seats.filter((seat) => seat.order_id === this.#line?.order_id);
+    this.#seatsOfUnit = Math.max(1, seats.length / (this.#line?.quantity ?? 1));
+    setText(this.#problem, '');
     this.#list.replaceChildren(...seats.filter(({ state }) => state !== 'returned').map((seat) => {
       const words = [
         seat.name ?? texts.ticketing.unnamed, seat.answer, seat.arrived && texts.ticketing.arrived,
