@@ -4,8 +4,9 @@
     evaluation/many_guests.py build/release/gavel
 
 It starts a server with named accounts, puts some of them on a sale's guest list, and sells a lot to
-each guest. Then it finds guests by paddle and by name. Last, one client sends bids without a pause,
-while another process reads what the overview reads. The log is in memory, so that the times are
+each guest. One client sends bids without a pause, while another process reads what the overview
+reads. Then it finds guests by paddle and by name. Last, a second sale sells as many seats to
+couples, and the door searches their names and paddles. The log is in memory, so that the times are
 those of the server. Exits with 1 if a result is above its limit.
 """
 
@@ -46,10 +47,58 @@ def fill(url: str, accounts: int, guests: int) -> tuple[str, list[int]]:
             f"{url}/api/accounts/{number}", {"name": f"Zoë {surname(number)}"}, "PATCH"), numbers))
     listed = random.Random(1).sample(numbers, guests)
     sale = ended_sale(url, guests, [f"#{number}" for number in listed])
-    entries = [{"account": number, "paddle": place} for place, number in enumerate(listed)]
-    for first in range(0, guests, GUESTS_AT_ONCE):
-        write(f"{sale}/guests", {"guests": entries[first:first + GUESTS_AT_ONCE]}, "PATCH")
+    give_paddles(sale, listed)
     return sale, listed
+
+
+def give_paddles(sale: str, listed: list[int]) -> None:
+    entries = [{"account": number, "paddle": place} for place, number in enumerate(listed)]
+    for first in range(0, len(listed), GUESTS_AT_ONCE):
+        write(f"{sale}/guests", {"guests": entries[first:first + GUESTS_AT_ONCE]}, "PATCH")
+
+
+def companion_of(buyer: int) -> str:
+    return surname(buyer + 1_000_000)
+
+
+def sell_seats(url: str, buyers: list[int]) -> str:
+    """The URL of a sale in which each buyer has paid for two seats, and has named both."""
+    made = write(f"{url}/api/sales", {"name": "Dinner", "currency": "EUR"})
+    sale = f"{url}/api/sales/{made['sale']['id']}"
+    write(f"{sale}/items", {"name": "Couple", "price": 90, "admits": True, "seats": 2})
+
+    def sell(buyer: int) -> None:
+        order = write(f"{sale}/items/1/orders", {"bidder": f"#{buyer}"})["order"]["id"]
+        write(f"{sale}/invoices/{buyer}/payments", {"amount": 90, "method": "cash"})
+        write(f"{sale}/seats", {"seats": [
+            {"id": f"{order}-1", "name": f"Zoë {surname(buyer)}"},
+            {"id": f"{order}-2", "name": f"René {companion_of(buyer)}"}]}, "PATCH")
+
+    with ThreadPoolExecutor(WRITERS) as pool:
+        list(pool.map(sell, buyers))
+    give_paddles(sale, buyers)
+    return sale
+
+
+def p99_ms(urls: list[str]) -> float:
+    return statistics.quantiles([milliseconds(partial(read, url, None)) for url in urls], n=100)[-1]
+
+
+def measure_door(url: str, buyers: list[int]) -> list[tuple[str, float, float]]:
+    search = f"{sell_seats(url, buyers)}/door?limit=20&q="
+    places = random.Random(3).choices(range(len(buyers)), k=SEARCHES)
+    searches = {
+        "a paddle": [str(place) for place in places],
+        "a companion": [companion_of(buyers[place]) for place in places],
+        "the first two letters of a name": [surname(buyers[place])[:2] for place in places],
+    }
+    results = []
+    for name, texts in searches.items():
+        if read(search + texts[0], None) <= read(search + "nobody", None):
+            raise RuntimeError(f"the door does not find {name}")
+        results.append((f"the door's search for {name}, p99, ms",
+                        p99_ms([search + text for text in texts]), LIMIT_MS))
+    return results
 
 
 def read_overview(sale: str) -> None:
@@ -85,11 +134,9 @@ def measure(url: str, accounts: int, guests: int) -> list[tuple[str, float, floa
         "by name, in the list": [f"q={surname(listed[place])}" for place in places],
         "by name, among all accounts": [f"all=1&q={surname(listed[place])}" for place in places],
     }.items():
-        times_ms = [milliseconds(partial(read, f"{sale}/guests?{query}", None))
-                    for query in queries]
         results.append((f"finding a guest {name}, p99, ms",
-                        statistics.quantiles(times_ms, n=100)[-1], LIMIT_MS))
-    return results
+                        p99_ms([f"{sale}/guests?{query}" for query in queries]), LIMIT_MS))
+    return results + measure_door(url, listed[:guests // 2])
 
 
 def main() -> int:

@@ -212,6 +212,22 @@ class WithReceipts:
                 self.assertNotIn("CHECK", said)
 
 
+class WithTickets:
+    def test_the_tickets_of_the_release_have_seats_without_names(self) -> None:
+        with self.open(10) as gavel:
+            gavel.start()
+            sales = send(gavel, request("GET", "/api/sales", None, ADMIN)).json["sales"]
+            [path] = [f"/api/sales/{one['id']}/seats" for one in sales
+                      if one["name"] == "Winter Gala"]
+            seats = send(gavel, request("GET", path, None, ADMIN)).json["seats"]
+            # The buyer's own seat shows the name of her account.
+            self.assertEqual([(seat["name"], seat["state"]) for seat in seats],
+                             [("Ticket buyer", "unpaid"), (None, "unpaid")])
+            change = {"seats": [{"id": seats[1]["id"], "name": "Priya"}]}
+            named = send(gavel, request("PATCH", path, change, ADMIN))
+            self.assertEqual(named.json["seats"], [seats[1] | {"name": "Priya"}])
+
+
 class WithBackups:
     def test_a_backup_after_the_upgrade_restores_old_and_new_bids(self):
         """If the release has begun the folder of the backup, the new one continues it."""
@@ -262,6 +278,8 @@ def add_classes():
                 bases.append(WithReceipts)
             if name in ("machine", "pruned", "backup"):
                 bases.append(WithBackups)
+            if release.name == "0.5" and name in ("machine", "pruned"):
+                bases.append(WithTickets)
             if (release.name, name) == ("0.2", "backup"):
                 bases.append(WithNamesInBackup)
             title = f"Folder_{release.name.replace('.', '_')}_{name}"

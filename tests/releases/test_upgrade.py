@@ -260,7 +260,8 @@ class From04(Upgrade, RaftTest):
 class From05(Upgrade, RaftTest):
     release = "0.5"
     resource = "sale"
-    new_fields = {"delivery": True}
+    new_fields = {"delivery": True, "capacity": 120, "pay_at_door": True,
+                  "seat_question": {"text": "Meal", "choices": ["Fish", "Beans"]}}
 
     def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
         # Formats 27 to 30 and 32 have no field of a lot or a sale. SetupOfMachines and the next
@@ -422,6 +423,55 @@ class EmailsOf05(InvoicesTest, MachinesTest):
                  "the address is corrected")
         self.assertIsNone(self.me(self.gavel, bob))
         self.ask("PUT", f"/accounts/{ann.number}/email", {"email": "anne@example.org"}, 409)
+
+
+class TicketsOf05(InvoicesTest, MachinesTest):
+    def test_old_tickets_go_on_and_seats_wait_for_the_upgrade(self) -> None:
+        self.gavel = older = self.unstarted_machine()
+        older.one.executable = previous_executable("0.5")
+        older.start()
+        ann = self.guest(older, "ann@example.org", "Ann")
+        sale = "/sales/" + self.sale()
+        ticket = {"name": "Dinner", "price": 10, "admits": True}
+        for _ in range(2):
+            self.ask("POST", sale + "/items", ticket, 201)
+        self.ask("POST", sale + "/items/1/orders", {"quantity": 4}, 201, ann.headers)
+        self.gavel = self.join(older)
+        machines = [older, self.gavel, self.join(older)]
+        wait_voters(machines)
+        lead(machines, self.gavel)
+
+        lines = f"/invoices/{ann.number}/lines"
+        one_back = {"kind": "discount", "line": 1, "quantity": 1}
+        self.ask("POST", sale + lines, one_back)
+        self.ask("POST", sale + "/purchases", {"lines": [{"item_id": "2"}]}, 201, ann.headers)
+        new_writes = [
+            ("PATCH", "", {"tickets_approve": True, "guest_limit": 100}, 200),
+            ("POST", "/items", {**ticket, "seats": 8}, 201),
+            ("POST", "/items", {**ticket, "price": 0}, 201),
+            ("POST", "/purchases",
+             {"bidder": ann.name, "lines": [{"item_id": "1"}, {"item_id": "2"}]}, 201),
+            ("POST", "/tickets/release", {"kinds": ["held"]}, 200),
+            ("PATCH", "/seats", {"seats": [{"id": "1-3", "name": "Priya"}]}, 200),
+            ("POST", lines, {**one_back, "seats": ["1-2"]}, 200),
+            ("POST", "/arrivals", {"account": ann.number}, 200),
+            ("POST", "/announcements", {"to": "guests", "subject": "Late", "text": "At 8."}, 200)]
+        for method, path, body, _ in new_writes:
+            self.assertIn("are upgraded", self.ask(method, sale + path, body, 503)["error"])
+        self.assertEqual(self.ask("GET", sale + "/door?q=priya")["parties"], [])
+
+        upgrade(older.one)
+        older.wait_ready()
+        self.gavel = older
+        wait_for(lambda: older.call("PATCH", "/api" + sale, {"capacity": 9}, OPERATOR).status == 200,
+                 30, "all nodes know seats")
+        for method, path, body, status in new_writes:
+            self.ask(method, sale + path, body, status)
+        [party] = self.ask("GET", sale + "/door?q=priya")["parties"]
+        self.assertEqual([seat["id"] for seat in party["seats"] if seat["arrived"]],
+                         ["1-1", "1-3", "2-1", "3-1", "4-1"])
+        wait_for(lambda: len({str(ask_node(one, "GET", "/book").json) for one in machines}) == 1,
+                 30, "the books are equal")
 
 
 class PeopleOfMachines(MachinesTest):

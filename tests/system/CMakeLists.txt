@@ -24,7 +24,7 @@ if(GAVEL_SANITIZE)  # the other classes need libfaketime, which does not work wi
 endif()
 
 if(NOT GAVEL_SANITIZE)
-  set(later_date_tests ledger_archive evening restore_wait repetitions)
+  set(later_date_tests ledger_archive evening restore_wait repetitions ticket_rush)
 endif()
 
 if(is_release)

@@ -10,7 +10,7 @@ import runpy
 import time
 from urllib.parse import urlsplit
 
-from harness.accounts import change, sign_in
+from harness.accounts import change, sign_in, sign_in_by_code
 from harness.command import run_gavel
 from harness.fake_stripe import fake_stripe
 from harness.gavel_process import CLUSTER, CLUSTER_TOKEN, ROOT, SERVICES_HOST, Platform, free_port
@@ -28,6 +28,7 @@ from test_postgres import PostgresTest
 CLOCK = runpy.run_path(str(ROOT / "tests/releases/recording/clock.py"))
 PASSWORD = "password-of-the-mailbox"
 NEW_TOKEN = "the next secret of the tests' cluster"
+COMPANION = "Priya Nair"
 LOT_S, OUTAGE_S = 900, 1_800
 
 
@@ -59,8 +60,11 @@ class Evening:
         self.start_house({**DEFAULTS, "STRIPE_URL": self.stripe["STRIPE_URL"]})
         self.set_up()
         self.open_the_sale()
+        self.buy_tickets()
         self.cut_the_power()
         self.suffer()
+        self.announce_another_place()
+        self.open_the_door()
         self.sell_and_pay()
         self.enter_a_late_cheque()
         self.deliver_to_a_corrected_address()
@@ -101,6 +105,8 @@ class Evening:
         self.owner = setup_session(self.gavel)
         setup = self.save("mail", MAIL_URL=self.mails.url.replace(HOST, f"house:{PASSWORD}@{HOST}"))
         self.assertEqual(setup["mail"]["server"], urlsplit(self.mails.url).netloc)
+        # Before any restart, after which only links work for three minutes.
+        self.bea = sign_in_by_code(self.gavel, self.mails, "bea@example.org", "Bea")
         if "BACKUP_DIR" not in setup["read_only_settings"]:
             self.save("backup", BACKUP_DIR=str(self.folder / "saved"))
         self.assertEqual(self.restarts(), 0)
@@ -126,6 +132,40 @@ class Evening:
         change(self.gavel, self.ann, limit=1_000)
         self.ask("POST", f"/auctions/{self.lot}/bid", {"amount": 60}, person=self.ann)
         self.assertIsNone(self.ask("GET", "/setup")["outage"])
+
+    def wait_for_mail_to_bea(self, subject: str) -> str:
+        return wait_for(lambda: [text_of(mail) for mail in self.mails.mails_to("bea@example.org")
+                                 if subject in mail["Subject"]], 60, subject)[0]
+
+    def buy_tickets(self) -> None:
+        sale = f"/sales/{self.sale}"
+        self.ask("PATCH", sale, {"capacity": 10, "tickets_approve": True, "guest_limit": 100,
+                                 "place": "The gym", "starts_at": int(time.time()) + 86_400})
+        for ticket in {"name": "Couple", "price": 40, "seats": 2}, {"name": "Child", "price": 0}:
+            self.ask("POST", sale + "/items", {**ticket, "admits": True}, 201)
+        page = urlsplit(self.ask("POST", sale + "/purchases", {
+            "lines": [{"item_id": "1"}, {"item_id": "2"}], "pay_now": True,
+            "keep_card": {"up_to": 100}}, 201, self.bea)["url"])
+        call(page.port, "POST", page.path)
+        self.ask("POST", "/me/card/check", {}, person=self.bea)
+        self.assertIn("The gym", self.wait_for_mail_to_bea("Your ticket for Gala"))
+        self.ask("PATCH", sale + "/seats", {"seats": [{"id": "1-2", "name": COMPANION}]},
+                 person=self.bea)
+
+    def announce_another_place(self) -> None:
+        self.ask("PATCH", f"/sales/{self.sale}", {"place": "The town hall"})
+        sent = self.ask("POST", f"/sales/{self.sale}/announcements",
+                        {"to": "ticket_holders", "subject": "We have moved", "text": "It rains."})
+        self.assertEqual(sent["count"], 1)
+        self.assertIn("The town hall", self.wait_for_mail_to_bea("We have moved"))
+
+    def open_the_door(self) -> None:
+        [party] = self.ask("GET", f"/sales/{self.sale}/door?q=priya")["parties"]
+        self.assertEqual((party["name"], party["has_card"]), ("Bea", True))
+        arrival = ("POST", f"/sales/{self.sale}/arrivals", {"account": party["account"]})
+        self.assertEqual(self.ask(*arrival)["counts"], {"expected": 3, "arrived": 3})
+        self.ask(*arrival, 409)
+        self.ask("POST", f"/auctions/{self.lot}/bid", {"amount": 65}, person=self.bea)
 
     def cut_the_power(self):
         for process in self.processes():
@@ -206,6 +246,9 @@ class Evening:
         setup = read_setup(restored.start(), self.owner)
         self.assertEqual(restored.call("GET", "/api" + self.invoice, None, self.ann.headers)
                          .json["invoice"]["paid"], 100)
+        own = restored.call("GET", f"/api/sales/{self.sale}/seats", None, self.bea.headers)
+        self.assertEqual([(seat["name"], seat["arrived"]) for seat in own.json["seats"]],
+                         [("Bea", True), (COMPANION, True), (None, True)])
         self.assertEqual((setup["refusal"], setup["mail"], setup["settings"]["ACCESS"]["value"]),
                          ("setup_link_needed", None, "accounts"))
         wait_for(lambda: {"MAIL_URL", "STRIPE_SECRET_KEY"} <=
@@ -213,10 +256,13 @@ class Evening:
         restored.stop()
 
     def search_for_secrets(self):
-        self.ask("GET", "/audit")
+        self.assertNotIn(COMPANION, str(self.ask("GET", "/audit")))
         ended = run_gavel("export", self.log_url(), "-")
         self.assertEqual(ended.status, 0, ended)
-        records = json.loads(ended.stdout.partition("\n")[0])["people"]
+        head, _, entries = ended.stdout.partition("\n")
+        records = json.loads(head)["people"]
+        self.assertIn(b"The gym".hex(), entries)
+        self.assertNotIn(COMPANION.encode().hex(), entries)
         [sealed] = self.sealed_copies()
         self.assertNotIn(sealed.encode(), b"".join(map(bytes.fromhex, records)))
         self.assertEqual(files_with(sealed, self.folder), [])

@@ -158,6 +158,7 @@ class Walk(SystemTest):
         self.walk_invoice_messages()
         self.walk_cards()
         self.walk_saved_cards()
+        self.walk_tickets()
         self.walk_mails()
         self.walk_accounts()
         self.walk_signed_receipts()
@@ -623,6 +624,42 @@ class Walk(SystemTest):
         self.walk("POST", "/api/cards/confirm_restore", 200)
         self.walk("GET", "/api/restore", 200)
         self.walk("POST", "/api/restore/confirm", 200, {})
+
+    def walk_tickets(self) -> None:
+        def step(method: str, path: str, status: int, body=None, **more) -> Answer:
+            return self.walk(method, "/api/sales/{sale_id}" + path, status, body, **sale, **more)
+
+        buyer, companion = people(self.gavel, 2, limit=0)
+        sale = {"sale_id": self.walk("POST", "/api/sales", 201, {
+            "name": "Dinner", "currency": "EUR", "starts_at": 4_000_000_000, "capacity": 20,
+            "seat_question": {"text": "Meal", "choices": ["Fish"]}, "guest_limit": 100,
+            "tickets_approve": True, "pay_at_door": True}).json["sale"]["id"]}
+        step("POST", "/items", 201,
+             {"name": "Couple", "price": 50, "tax_percent": 10, "admits": True, "seats": 2})
+        step("POST", "/items", 201, {"name": "Roof"})
+        step("POST", "/open", 200, {})
+        tickets = {"lines": [{"item_id": "1", "quantity": 2}]}
+        step("POST", "/purchases", 201, {**tickets, "pay_now": True, "keep_card": {"up_to": 100}},
+             headers=buyer.headers)
+        self.walk("GET", "/api/me", 200, headers=buyer.headers)
+        step("POST", "/tickets/release", 200, {"kinds": ["held"], "buyers": [buyer.name]})
+        step("POST", "/purchases", 201, {
+            "lines": [*tickets["lines"], {"item_id": "2", "amount": 5}], "bidder": buyer.name})
+        step("POST", "/invoices/{account}/payments", 200, {"amount": 115, "method": "cash"},
+             account=buyer.number)
+        step("PATCH", "/seats", 200, {"seats": [
+            {"id": "2-2", "name": "Priya", "answer": "Fish", "account": companion.number}]})
+        step("POST", "/invoices/{account}/lines", 200,
+             {"kind": "discount", "line": 1, "quantity": 1, "seats": ["2-3", "2-4"]},
+             account=buyer.number)
+        step("PATCH", "/guests", 200, {"guests": [{"account": buyer.number, "table": "3"},
+                                                  {"account": self.operator.number}]})
+        for status in 200, 409:
+            step("POST", "/arrivals", status, {"account": buyer.number})
+        step("POST", "/announcements", 200, {"to": "guests", "subject": "Late", "text": "At 8."})
+        for path in "", "/seats", "/door", "/guests", "/calendar.ics":
+            step("GET", path, 200)
+        self.walk("GET", "/api/me", 200, headers=buyer.headers)
 
     def walk_invoice_messages(self) -> None:
         wait_for(lambda: len(self.treasurer.messages) == 5, 10, "four documents and a payment")

@@ -118,7 +118,7 @@ class EveryList(PagingTest):
         self.addCleanup(receiver.close)
         hook = self.ask("POST", "/webhooks", {"url": receiver.url}, 201)["webhook"]["id"]
         self.charge(guests, 1)  # skipped, since nothing is due
-        seat = self.item(price=5)
+        seat = self.item(price=5, admits=True)
         for number, guest in zip(("10", "9", "2"), guests):
             self.order(seat, guest)
             self.sold(self.gala, guest, 20, lot_number=number, reserve=5,
@@ -161,12 +161,14 @@ class EveryList(PagingTest):
             SALE + "/card_payments": Filled(gavel, "card_payments"),
             SALE + "/charges": Filled(gavel, "charges"),
             SALE + "/charges/preview": Filled(gavel, "due"),
+            SALE + "/door": Filled(gavel, "parties"),
             SALE + "/givers": Filled(gavel, "givers"),
             SALE + "/guests": Filled(gavel, "guests"),
             SALE + "/invoices": Filled(gavel, "invoices"),
             SALE + "/items/{item_id}/orders": Filled(gavel, "orders"),
             SALE + "/payments": Filled(gavel, "payments"),
             SALE + "/report": Filled(gavel, "report.lots report.open_balances", "lots=1"),
+            SALE + "/seats": Filled(gavel, "seats"),
             SALE + "/statements": Filled(gavel, "statements"),
         }, {"sale_id": self.gala, "item_id": seat.rsplit("/", 1)[1], "webhook_id": hook}
 

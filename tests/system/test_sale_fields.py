@@ -71,10 +71,12 @@ class SaleFields(SystemTest):
                 "currency": "EUR", "time_zone": "Europe/Berlin", "opens_at": later,
                 "closes_at": later, "starts_at": later, "listed": False, "cover": image,
                 "defaults": {"proxy": True}, "fees": {"lot_fee": 2},
+                "seat_question": {"text": "Meal", "choices": ["Fish", "Beans"]},
                 "video_url": "https://example.org/live",
                 "sponsors": [{"name": "Bakery", "logo": image, "url": None}]}):
-            self.check_create_and_edit("/api/sales", "sale", {"name": "Gala", "currency": "GBP"},
-                                       name, value, name in self.properties("SaleChange"))
+            base = {"name": "Gala", "currency": "GBP", "guest_limit": 100}
+            self.check_create_and_edit("/api/sales", "sale", base, name, value,
+                                       name in self.properties("SaleChange"))
         paths = [f"/api/sales/{sale['id']}" for sale in self.read("/api/sales")["sales"]]
         before = [self.read(path) for path in paths]
         self.gavel.restart()
@@ -86,6 +88,7 @@ class SaleFields(SystemTest):
         of_appeal = {"levels": [5], "level_texts": ["A book"], "goal": 7}
         for name, value in self.samples("ItemFields", {**of_appeal, "image": self.image()}):
             base = {"levels": [10]} if name in of_appeal else {"price": 10}
+            base |= {"admits": True} if name == "seats" else {}
             self.check_create_and_edit(path, "item", {"name": "Dinner", **base}, name, value)
         before = self.read(path)
         self.gavel.restart()

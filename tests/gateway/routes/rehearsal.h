@@ -200,6 +200,22 @@ class Rehearsal {
             const AccountNumber listed = std::stoull(path.substr(path.rfind('/') + 1));
             done("PATCH", sale_path + "/guests", {{"guests", {{{"account", listed}}}}});
         }
+        if (key.ends_with("/purchases") || key.ends_with("/seats")) {
+            done("POST", sale_path + "/items", {{"name", "Seat"}, {"price", 0}, {"admits", true}});
+            done("POST", sale_path + "/open", nothing);
+            json purchase = is_clerks_entry ? others : named;
+            purchase["lines"] = {{{"item_id", "1"}}};
+            if (key.ends_with("/purchases")) return with(purchase);
+            const bool can_buy = has_account && !who.kind.is_suspended;
+            purchase["bidder"] = name_of_account((can_buy ? who : other).number);
+            done("POST", sale_path + "/purchases", purchase);
+            return with({{"seats", {{{"id", "1-1"}, {"name", "Priya"}}}}});
+        }
+        if (key.ends_with("/tickets/release")) return with({{"kinds", json::array({"held"})}});
+        if (key.ends_with("/arrivals")) return with({{"account", other.number}});
+        if (key.ends_with("/announcements")) return with({{"to", "guests"}, {"preview", true}});
+        if (key.ends_with("/calendar.ics"))
+            done("PATCH", sale_path, {{"starts_at", 2'000'000'000}});
         if (key.ends_with("/orders") && is_clerks_entry) return with(others);
         if (key.ends_with("/terms/accept") || key.ends_with("/orders")) return with(named);
         if (key == "POST /api/auctions/bulk") {

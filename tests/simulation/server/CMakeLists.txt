@@ -6,6 +6,8 @@ gavel_program(simulate_server LIGHT
           replacement.cpp sim_network.cpp simulate_server.cpp treasurer.cpp world.cpp
           live_cashier.cpp live_guests.cpp lot_watcher.cpp restoration.cpp saleroom.cpp installer.cpp
           giving_couple.cpp restored_orders.cpp
+          seats/box_office.cpp seats/door_checks.cpp seats/restored_seats.cpp
+          seats/ticket_buyers.cpp
           ../planted_mutant.cpp ../seed_runner.cpp
   LINKS gavel_runner ${GAVEL_MALLOC})
 

@@ -240,7 +240,7 @@ void CardGuests::check_blame(const Guest& guest, const json& charges) const {
     }
 }
 
-void CardGuests::check() const {
+void CardGuests::check(std::size_t other_cards) const {
     if (!is_idle()) return world_.report(Check::progress, "a guest of the online sale waits");
     if (guests_.empty()) return;
     for (std::size_t which = 0; which < card_guests; ++which) check_guest(which);
@@ -255,7 +255,7 @@ void CardGuests::check() const {
     if ((*list)["progress"]["pending"] != 0 || (*list)["progress"]["given_up"] != 0) {
         world_.report(Check::progress, "a charge has no result: " + json_text(*list));
     }
-    if (world_.stripe().customers() > card_guests) {
+    if (world_.stripe().customers() > card_guests + other_cards) {
         world_.report(Check::erased_are_gone, "Stripe still has a card that was replaced");
     }
 }

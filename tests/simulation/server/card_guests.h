@@ -27,9 +27,10 @@ class CardGuests {
     bool is_idle() const { return desk_.is_idle() && phones_.is_idle() && rival_.is_idle(); }
     // "" until it is created.
     const std::string& sale() const { return sale_; }
+    bool is_open() const { return !guests_.empty(); }
     // After the run: Check::charges_are_agreed and Check::invoices_add_up. CardPayers checks that
-    // all money is recorded once.
-    void check() const;
+    // all money is recorded once. `other_cards` is the number of other people with a saved card.
+    void check(std::size_t other_cards) const;
 
   private:
     // The first ones have a card, and this decides what they do at the moment of a charge.

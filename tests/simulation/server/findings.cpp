@@ -30,6 +30,7 @@ const char* name_of(Check check) {
                                      "wins_are_mailed",
                                      "sales_add_up",
                                      "guests_are_kept",
+                                     "seats_add_up",
                                      "invoices_add_up",
                                      "numbers_have_no_gaps",
                                      "payments_are_kept",
@@ -92,6 +93,7 @@ constexpr struct {
     {"mails_get_one_attempt", 1},
     {"invoices_keep_lost_lots", 9},
     {"stocks_are_oversold", 2},
+    {"halls_are_oversold", 1},
     {"empty_invoices_take_numbers", 1},
     {"payments_replace_earlier", 1},
     {"late_cards_are_dropped", 3},
@@ -230,6 +232,7 @@ bool breaks(PlantedBug bug, Check check) {
         case PlantedBug::late_orders_are_oversold:
         case PlantedBug::stocks_are_oversold:
         case PlantedBug::invoices_keep_lost_lots: return check == Check::invoices_add_up;
+        case PlantedBug::halls_are_oversold: return check == Check::seats_add_up;
         case PlantedBug::empty_invoices_take_numbers: return check == Check::numbers_have_no_gaps;
         case PlantedBug::late_cards_are_dropped:
         case PlantedBug::refunds_lack_keys:

@@ -34,9 +34,10 @@ enum class Check : std::uint8_t {
     wins_are_mailed,          // a winner with an address gets a mail about each lot
     sales_add_up,             // sales have their lots, corrections and totals, and proofs that hold
     guests_are_kept,          // a guest list has its acknowledged entries, and no paddle twice
-    invoices_add_up,          // buyers' totals = consignors' totals + income + tax + free lines
-    numbers_have_no_gaps,     // of invoices and credit notes
-    payments_are_kept,        // each acknowledged payment is there once, and no other
+    seats_add_up,     // seats are as acknowledged and within the capacity, and each is counted once
+    invoices_add_up,  // buyers' totals = consignors' totals + income + tax + free lines
+    numbers_have_no_gaps,  // of invoices and credit notes
+    payments_are_kept,     // each acknowledged payment is there once, and no other
     charges_are_agreed,    // no guest pays twice, nor more than was confirmed and she has agreed to
     receipts_are_covered,  // gift receipts in force certify at most what was paid and kept
     gifts_stay,            // no merge or correction moves a certified gift to another name or year
@@ -96,6 +97,7 @@ enum class PlantedBug : std::uint8_t {
     // In invoices:
     invoices_keep_lost_lots,      // a voided lot stays with its buyer: invoices_add_up
     stocks_are_oversold,          // invoices_add_up
+    halls_are_oversold,           // seats_add_up
     empty_invoices_take_numbers,  // numbers_have_no_gaps
     payments_replace_earlier,     // payments_are_kept
     late_cards_are_dropped,       // a card payment after cash: payments_are_kept

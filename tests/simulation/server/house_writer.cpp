@@ -31,7 +31,8 @@ void HouseWriter::send(const std::string& method, const std::string& target,
     request.headers.set("Gavel-Client", name_);
     request.idempotent = true;
     request.caller = caller;
-    world_.send(nodes[any], std::move(request), [=, this](const ServiceResult& result) {
+    const std::string to = target.starts_with("/api/") ? world_.any_gateway() : nodes[any];
+    world_.send(to, std::move(request), [=, this](const ServiceResult& result) {
         const int status = result.ok() ? result.response.status : 0;
         world_.trace(name_ + " gets " + std::to_string(status) + " for " + target + " " + body);
         if (status == 0 || status >= 500) {
@@ -39,6 +40,7 @@ void HouseWriter::send(const std::string& method, const std::string& target,
                                   [=, this] { send(method, target, body, accepted, caller); });
             return;
         }
+        if (status >= 400) world_.trace(name_ + " is refused: " + result.response.body);
         if (status < 300 && accepted) accepted(try_parse_json(result.response.body));
         pause();
     });

@@ -23,7 +23,7 @@ class HouseWriter {
         : world_(world), name_(std::move(name)), next_(std::move(next)) {}
 
     void pause();
-    // Without a credential the caller is the house.
+    // Without a credential the caller is the house. A target below /api goes to a gateway.
     void write(const std::string& method, const std::string& target, const nlohmann::json& body,
                const Then& accepted = {}, const Caller& caller = {});
     // The next write gets the key of an earlier one, after which writes() was `number`.

@@ -121,7 +121,7 @@ void Organiser::check() const {
     std::erase_if((*all)["sales"].get_ref<json::array_t&>(), [](const json& sale) {
         return sale["name"] == Saleroom::sale_name || sale["name"] == Doorkeeper::sale_name ||
                sale["name"] == CardGuests::sale_name || sale["name"] == GivingCouple::sale_name ||
-               sale["name"] == Twins::sale_name;
+               sale["name"] == Twins::sale_name || sale["name"] == BoxOffice::sale_name;
     });
     if ((*all)["sales"].size() != sales_.size()) {
         return world_.report(Check::sales_add_up, "these are not the sales: " + json_text(*all));

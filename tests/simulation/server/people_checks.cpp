@@ -65,21 +65,6 @@ std::vector<std::string> erased_texts(World& world, const json& people) {
     return texts;
 }
 
-void check_erasure(World& world, const json& people) {
-    int waited_s = 0;
-    for (const std::string& text : erased_texts(world, people)) {
-        ++world.statistics().checks;
-        for (auto places = world.places_with(text); !places.empty();
-             places = world.places_with(text)) {
-            if (++waited_s > erasure_patience_s) {
-                return world.report(Check::erased_are_gone,
-                                    "\"" + text + "\" is still on " + *places.begin());
-            }
-            pass_a_second(world);
-        }
-    }
-}
-
 void check_mails(World& world, const std::vector<Win>& wins) {
     std::map<std::string, std::string> addresses;    // by the name in the log
     std::map<std::string, std::string> after_merge;  // likewise
@@ -122,6 +107,21 @@ void check_mails(World& world, const std::vector<Win>& wins) {
 
 }  // namespace
 
+void check_erasure(World& world, const std::vector<std::string>& texts) {
+    int waited_s = 0;
+    for (const std::string& text : texts) {
+        ++world.statistics().checks;
+        for (auto places = world.places_with(text); !places.empty();
+             places = world.places_with(text)) {
+            if (++waited_s > erasure_patience_s) {
+                return world.report(Check::erased_are_gone,
+                                    "\"" + text + "\" is still on " + *places.begin());
+            }
+            pass_a_second(world);
+        }
+    }
+}
+
 void check_people(World& world, const std::vector<Win>& wins) {
     const auto& guests = world.guests().all();
     const auto has_account = [](const auto& guest) { return guest.account != house_account; };
@@ -137,7 +137,7 @@ void check_people(World& world, const std::vector<Win>& wins) {
     if (!answer) return;
     const json people = parse_json(answer->body).at("people");
     check_records(world, people);
-    check_erasure(world, people);
+    check_erasure(world, erased_texts(world, people));
     check_mails(world, wins);
 }
 

@@ -16,6 +16,7 @@
 #include "services/backup/stored_people.h"
 #include "services/notifier/notice_store.h"
 #include "tests/simulation/server/restored_orders.h"
+#include "tests/simulation/server/seats/restored_seats.h"
 #include "tests/simulation/server/world.h"
 
 namespace gavel::server_simulation {
@@ -40,6 +41,7 @@ class Restoration {
             make_saved_card();
             orders_.prepare();
         }
+        seats_.prepare();
         make_guest_list();
         // Each node may have replaced its first entries by another node's snapshot.
         if (std::none_of(nodes.begin(), nodes.end(),
@@ -59,12 +61,14 @@ class Restoration {
     struct Backup {
         std::string entries;
         json guests;
+        json door;
         PeopleRecords people;
     };
 
     // A settled sale's ledger leaves for the archive, and the power fails while it returns.
     void refund_from_archive(Node& node) {
         answer_warning();
+        seats_.close_sale();
         const auto [sale, invoice] = sell();
         write("POST", sale + "/close");
         write("POST", invoice + "/payments", {{"amount", 50}, {"method", "cash"}});
@@ -83,6 +87,7 @@ class Restoration {
         write("POST", invoice + "/payments", {{"amount", -20}, {"method", "cash"}});
         const json refunded = body_of(node_, {"GET", invoice}).at("invoice");
         if (refunded.at("paid") != 30) world_.report(Check::payments_are_kept, json_text(refunded));
+        seats_.check_archived();
     }
 
     void live_until_loss() {
@@ -103,6 +108,7 @@ class Restoration {
             if (queue_.happens(0.3)) machine.lose_power();
             use(machine);
             if (queue_.happens(0.3)) back_up(node_);
+            seats_.change();
             swap_paddles();
             sell();
         }
@@ -264,8 +270,8 @@ class Restoration {
             entries += page.body;
         }
         const Response people = demand(node, {"GET", "/people/records"});
-        backups_.push_back(
-            {std::move(entries), acknowledged_guests_, records_in_lines(people.body)});
+        backups_.push_back({std::move(entries), acknowledged_guests_, seats_.door(),
+                            records_in_lines(people.body)});
         return true;
     }
 
@@ -287,6 +293,7 @@ class Restoration {
         if (queue_.happens(0.5)) node.lose_power();
         use(node);
         check_guest_list(backup.guests);
+        seats_.check_restored(backup.door);
         if (waits) wait_and_confirm(node);
         return node;
     }
@@ -484,11 +491,13 @@ class Restoration {
     AccountNumber charged_guest_ = 0;
     std::vector<std::string> card_payments_;
     std::size_t stripe_writes_ = 0;  // before the last restore
-    RestoredOrders orders_{world_, [this](const char* method, const std::string& target,
-                                          const json& body, const Caller& caller) {
-                               return body.is_null() ? body_of(node_, {method, target})
-                                                     : write(method, target, body, caller);
-                           }};
+    const RestoredOrders::Ask ask_ = [this](const char* method, const std::string& target,
+                                            const json& body, const Caller& caller) {
+        return body.is_null() ? body_of(node_, {method, target})
+                              : write(method, target, body, caller);
+    };
+    RestoredOrders orders_{world_, ask_};
+    RestoredSeats seats_{world_, ask_};
     std::uint64_t highest_number_ = 0;
     int machine_count_ = 0;
     int writes_ = 0;

@@ -8,8 +8,8 @@ class World;
 // from one of its backups, may grow to three machines, loses power, sells lots and issues invoices.
 // No id of an event, notice or webhook message, and no entity tag, may name two things. An invoice
 // number may do so only if it is above the restored one, and the operator ignores the warning.
-// A card that is charged while the house is down is found, and recorded once. A guest list is
-// as it was at the backup.
+// A card that is charged while the house is down is found, and recorded once. A guest list and
+// its seats are as they were at the backup.
 //
 // Backups are the pages of `GET /backup/log`; the files of a backup folder are not simulated.
 // Runs the simulation, so not within a task. REQUIRES: the world has no accounts

@@ -53,8 +53,11 @@ RestoredOrders::Guest RestoredOrders::new_guest() {
 void RestoredOrders::prepare() {
     sale_id_ = post("/sales", {{"name", "Seats"}, {"currency", "EUR"}}).at("sale").at("id");
     sale_ = "/sales/" + sale_id_;
-    post(sale_ + "/items",
-         {{"name", "Seat"}, {"price", restored_seat_price}, {"stock", restored_seat_stock}});
+    post(sale_ + "/items", {{"name", "Seat"},
+                            {"price", restored_seat_price},
+                            {"stock", restored_seat_stock},
+                            {"admits", true}});
+    post(sale_ + "/items", {{"name", "Children"}, {"price", 0}, {"admits", true}, {"seats", 2}});
     post(sale_ + "/open", json::object());
     regular_ = new_guest();
     world_.stripe().end_pending_refunds();
@@ -77,8 +80,14 @@ void RestoredOrders::buy(const Guest& guest) {
         });
     };
     if (world_.queue().happens(0.5)) {
-        const json order{{"quantity", 2}, {"pay_now", true}};
-        world_.stripe().pay(ask_("POST", orders, order, guest.caller).at("url"));
+        json purchase{{"pay_now", true}};
+        if (world_.queue().happens(0.5)) {
+            purchase["lines"].push_back({{"item_id", "2"}});
+            ++children_;
+            ++world_.statistics().workload["seats, purchases of two lines before a loss"];
+        }
+        purchase["lines"].push_back({{"item_id", "1"}, {"quantity", 2}});
+        world_.stripe().pay(ask_("POST", sale_ + "/purchases", purchase, guest.caller).at("url"));
     } else {
         post(orders, {{"quantity", 2}, {"bidder", name_of_account(guest.number)}});
         world_.stripe().pay(post(bill + "/checkout", json::object()).at("url"));
@@ -112,6 +121,8 @@ void RestoredOrders::check() {
     }
     const json after = read(sale_ + "/items/1").at("item");
     expect(after.at("count") == seats_ && !after.contains("held"), after);
+    const json counts = read(sale_ + "/seats").at("counts");
+    expect(counts.at("paid") == seats_ + 2 * children_ && counts.at("unpaid") == 0, counts);
     const json list = read(sale_ + "/invoices");
     for (const json& invoice : list.at("invoices")) {
         const json& payments = invoice.at("payments");

@@ -50,6 +50,7 @@ class RestoredOrders {
     int guests_ = 0;
     std::int64_t seats_ = 0;
     std::int64_t seats_of_regular_ = 0;
+    std::int64_t children_ = 0;  // free tickets for two, each bought together with paid seats
 };
 
 }  // namespace gavel::server_simulation

@@ -158,23 +158,26 @@ WebResponse SimStripe::open_session(Form form) {
         add("cs", {{"mode", form["mode"]}, {"status", "open"}, {"payment_status", "unpaid"}});
     if (form["mode"] == "payment") {
         session["amount_total"] = std::stoll(form["line_items[0][price_data][unit_amount]"]);
+        session["keeps_card"] = form["customer_creation"] == "always" &&
+                                form["payment_intent_data[setup_future_usage]"] == "off_session";
     }
     session["url"] = "https://pay.example/" + session["id"].get<std::string>();
     session["metadata"] = metadata_in(form);
     return stripe_object(session);
 }
 
-void SimStripe::save_card(const std::string& url, const std::string& failure) {
-    json& session = objects_.at(url.substr(url.rfind('/') + 1));
-    if (session["status"] != "open") return;
+json SimStripe::attach_card(json& session, const std::string& failure) {
     const json customer =
         add("cus", {{"status", "kept"}, {"failure", failure}, {"account", session["account"]}});
     const json card{{"brand", "visa"}, {"last4", "4242"}, {"exp_year", 2040U}, {"exp_month", 7U}};
-    session.update(
-        {{"status", "complete"},
-         {"customer", customer["id"]},
-         {"setup_intent",
-          {{"status", "succeeded"}, {"payment_method", {{"id", "pm_1"}, {"card", card}}}}}});
+    session["customer"] = customer["id"];
+    return {{"status", "succeeded"}, {"payment_method", {{"id", "pm_1"}, {"card", card}}}};
+}
+
+void SimStripe::save_card(const std::string& url, const std::string& failure) {
+    json& session = objects_.at(url.substr(url.rfind('/') + 1));
+    if (session["status"] != "open") return;
+    session.update({{"status", "complete"}, {"setup_intent", attach_card(session, failure)}});
     ++world_.statistics().workload["saved cards"];
     announce(session);
 }
@@ -256,6 +259,11 @@ WebResponse SimStripe::execute(const WebRequest& request) {
     } else if (request.method == "DELETE") {
         if (status != "kept") return stripe_missing(404);
         status = "deleted";
+    } else if (request.url.target.ends_with("=payment_intent.payment_method") &&
+               object.contains("payment_intent")) {
+        json expanded = object;
+        expanded["payment_intent"] = objects_.at(object["payment_intent"]);
+        return stripe_object(expanded);
     }
     return stripe_object(object);
 }
@@ -306,6 +314,7 @@ std::string SimStripe::pay(const std::string& url) {
                                     {"account", session["account"]}});
     session.update(
         {{"status", "complete"}, {"payment_status", "paid"}, {"payment_intent", payment["id"]}});
+    if (session["keeps_card"] == true) objects_.at(payment["id"]).update(attach_card(session, ""));
     ++world_.statistics().workload["card payments"];
     announce(session);
     return payment["id"];

@@ -66,6 +66,8 @@ class SimStripe {
     bool is_paused_for(const WebRequest& request) const;
     bool is_known(const std::string& id) const;
     WebResponse open_session(Form form);
+    // Gives the session a customer, and returns the intent with that customer's card.
+    nlohmann::json attach_card(nlohmann::json& session, const std::string& failure);
     WebResponse create_payment(Form form);
     WebResponse confirm(nlohmann::json& payment);
     WebResponse list_events(Form query) const;

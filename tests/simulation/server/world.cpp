@@ -13,6 +13,7 @@
 #include "tests/simulation/server/guests.h"
 #include "tests/simulation/server/replacement.h"
 #include "tests/simulation/server/restoration.h"
+#include "tests/simulation/server/seats/door_checks.h"
 
 namespace gavel::server_simulation {
 namespace {
@@ -43,6 +44,7 @@ void count_command(Statistics& statistics, const auction::Command& command) {
     if (std::holds_alternative<auction::UseMailedLink>(action)) ++counts["UseMailedLink"];
     if (std::holds_alternative<auction::QueueMessages>(action)) ++counts["QueueMessages"];
     if (std::holds_alternative<auction::RequireAccounts>(action)) ++counts["RequireAccounts"];
+    if (std::holds_alternative<auction::RecallLedger>(action)) ++counts["RecallLedger"];
 }
 
 Settings read_settings(const Node::Environment& environment, World& world,
@@ -70,6 +72,9 @@ Settings read_settings(const Node::Environment& environment, World& world,
     settings.check_record = [&world](const auction::Command& command, std::string_view record) {
         ++world.statistics().checks;
         count_command(world.statistics(), command);
+        if (record.find(companion_mark) != std::string_view::npos) {
+            world.report(Check::erased_are_gone, "a companion's name is in the log");
+        }
         if (auction::decode(record) == command) return;
         world.report(Check::records_are_whole, "the record of a command with action number " +
                                                    std::to_string(command.action.index()) +
@@ -343,12 +348,14 @@ std::optional<Finding> World::run() {
             card_payers_.begin();
         if (needs_saved_cards(bug_) || (bug_ == PlantedBug::none && stripe_.is_in_use())) {
             card_guests_.begin();
+            if (bug_ == PlantedBug::none) ticket_buyers_.begin();
         }
         if (needs_saleroom(bug_) || (bug_ == PlantedBug::none && queue_.happens(0.6))) {
             saleroom_.begin();
         }
         if (bug_ == PlantedBug::none) doorkeeper_.begin();
         if (bug_ == PlantedBug::none) twins_.begin();
+        if (bug_ == PlantedBug::none || bug_ == PlantedBug::halls_are_oversold) box_office_.begin();
     }
     if (bug_ == PlantedBug::keys_on_disk_are_new ||
         (bug_ == PlantedBug::none && queue_.random(4) > 0)) {
@@ -373,7 +380,8 @@ std::optional<Finding> World::run() {
         }
         return organiser_.is_idle() && treasurer_.is_idle() && saleroom_.is_idle() &&
                doorkeeper_.is_idle() && twins_.is_idle() && installer_.is_idle() &&
-               card_guests_.is_idle() && (!guests_ || guests_->are_idle());
+               card_guests_.is_idle() && box_office_.is_idle() && ticket_buyers_.is_idle() &&
+               (!guests_ || guests_->are_idle());
     };
     while (!finding_ && !is_idle() && queue_.now_us() < over_us + 20 * second_us) {
         queue_.run_until(queue_.now_us() + 100'000);
@@ -383,12 +391,14 @@ std::optional<Finding> World::run() {
     if (!finding_ && has_sales) organiser_.check();
     if (!finding_ && has_sales) treasurer_.check(card_guests_.sale());
     if (!finding_ && stripe_.is_in_use()) card_payers_.check(card_guests_.sale());
-    if (!finding_) card_guests_.check();
+    if (!finding_) card_guests_.check(ticket_buyers_.kept_cards());
+    if (!finding_) ticket_buyers_.check();
     if (!finding_) saleroom_.check();
     if (!finding_) doorkeeper_.check();
     if (!finding_) twins_.check();
     if (!finding_) installer_.check();
     if (!finding_) lot_watcher_->check();
+    if (!finding_) box_office_.check();
     if (!finding_ && replaces_cluster_ && !log_is_in_database_ && auction_nodes_.size() > 1) {
         // The other services know only the first members.
         for (const auto& node : nodes_) {

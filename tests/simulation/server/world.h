@@ -22,6 +22,8 @@
 #include "tests/simulation/server/operator.h"
 #include "tests/simulation/server/organiser.h"
 #include "tests/simulation/server/saleroom.h"
+#include "tests/simulation/server/seats/box_office.h"
+#include "tests/simulation/server/seats/ticket_buyers.h"
 #include "tests/simulation/server/sim_database.h"
 #include "tests/simulation/server/sim_host.h"
 #include "tests/simulation/server/sim_mail_server.h"
@@ -244,6 +246,8 @@ class World {
     CardGuests card_guests_{*this};
     Saleroom saleroom_{*this};
     Doorkeeper doorkeeper_{*this};
+    BoxOffice box_office_{*this};
+    TicketBuyers ticket_buyers_{*this, card_guests_};
     Twins twins_{*this};
     Installer installer_{*this};
 };

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from typing import Any, Mapping
 
 from .command import run_gavel
 from .gavel_process import OPERATOR, Platform
 from .http_client import Answer
+from .mail_server import MailServer, text_of
 
 ACCOUNTS = {"ACCESS": "accounts"}
 
@@ -34,6 +36,19 @@ def sign_in(gavel: Platform, link: str, name: str | None = None,
             service: str = "gateway") -> Person:
     answer = gavel.call("POST", "/api/sign_in", {"link": link} | ({"name": name} if name else {}),
                         service=service)
+    return _signed_in(answer)
+
+
+def sign_in_by_code(gavel: Platform, mails: MailServer, email: str, name: str) -> Person:
+    """REQUIRES: the address has had no mail yet"""
+    asked = gavel.call("POST", "/api/sign_in", {"email": email, "with_code": True})
+    assert "challenge" in asked.json, str(asked)
+    [code] = re.findall(r"Your code is (\d{8})", text_of(mails.mail_to(email)))
+    return _signed_in(gavel.call(
+        "POST", "/api/sign_in", {"challenge": asked.json["challenge"], "code": code, "name": name}))
+
+
+def _signed_in(answer: Answer) -> Person:
     assert answer.status == 201, str(answer)
     cookie = answer.headers["set-cookie"].split(";")[0]
     return Person(answer.json["account"]["number"], {"Cookie": cookie})

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/mutant.h"
 #include "services/auction/book/billing/orders/confirmations.h"
 #include "services/auction/book/billing/orders/held_orders.h"
 #include "services/auction/book/billing/orders/standing_orders.h"
@@ -80,7 +81,9 @@ std::optional<OutcomeCode> refusal_of_further_seats(const Sale& sale, const Plac
         context.rules_version < Command::rules_with_purchases) {
         return std::nullopt;
     }
-    if (!wanted.exceeds_capacity && !sale.has_room_for(seats)) return OutcomeCode::over_capacity;
+    if (!wanted.exceeds_capacity && !sale.has_room_for(seats) && !mutated("halls_are_oversold")) {
+        return OutcomeCode::over_capacity;
+    }
     if (has_too_many_unpaid_seats(sale, orders, context.accounts, context.cards)) {
         return OutcomeCode::too_many_seats;
     }
