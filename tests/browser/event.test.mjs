@@ -133,7 +133,7 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
     await ann.press('Buy 2 tickets for €150');
     await ann.shows('.ticket-card', 'Total: €150', '2 seats, payment due');
     await olga.go(staffPage('guests'));
-    await olga.shows('.guest-table', 'Ann', '2 tickets');
+    await olga.shows('.guest-table', 'Ann', '2 seats');
   });
 
   await t.test('the papers fit on A4 and Letter', async () => {

@@ -26,6 +26,7 @@ export class TicketPage {
   #ticket = null;
   #error = '';
   #readAt = 0;
+  #changes = 0;
   #refresh = new Refresh(() => this.#read(), ({ message }) => {
     this.#error = message;
     this.draw();
@@ -45,7 +46,7 @@ export class TicketPage {
   /** @param {Model} model */
   constructor(model) {
     this.#model = model;
-    this.#held = new HeldOrder(model, () => this.#refresh.now());
+    this.#held = new HeldOrder(model, () => this.#readAgain());
     this.#buyer = new BuyerFields(model.identity);
     this.#code = new CodeScreen(model.identity, this.#buyer.email.control, () => this.draw());
     this.#signIn = this.#signInForm();
@@ -56,7 +57,7 @@ export class TicketPage {
     // A payment and a check-in change her account, too.
     model.identity.listen((isOtherUser) => {
       if (isOtherUser) this.#ticket = null;
-      this.#refresh.now();
+      this.#readAgain();
     });
   }
 
@@ -105,13 +106,20 @@ export class TicketPage {
     return this.#ticket.hasReturns ? texts.tickets.returned : texts.tickets.none;
   }
 
+  // A guest who has just paid must not be told, from an earlier answer, that she has no ticket.
+  #readAgain() {
+    this.#changes += 1;
+    if (!this.#ticket?.seats.length) this.#ticket = null;
+    this.#refresh.now();
+  }
+
   async #read() {
     const { identity, house } = this.#model;
-    const [saleId, number] = [this.#saleId, identity.account?.number];
+    const [saleId, changes, number] = [this.#saleId, this.#changes, identity.account?.number];
     this.#readAt = performance.now();
     if (number === undefined) return;
     const ticket = await readTicket(saleId, number);
-    if (saleId !== this.#saleId || number !== identity.account?.number) return;
+    if (saleId !== this.#saleId || changes !== this.#changes) return;
     this.#ticket = ticket;
     this.#buy.href = saleHashOf(ticket.sale, 'tickets');
     this.#sheet.draw(ticket, house);
