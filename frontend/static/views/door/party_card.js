@@ -83,7 +83,8 @@ export class PartyCard {
       element('h3', {}, seats.length > 1 ? texts.door.partyOf({ name }) : name),
       [party.table && `${texts.guests.table} ${party.table}`, party.email]
         .filter(Boolean).join(' · ')), marksOf(party));
-    const rows = party.seats.map((seat) => keyed(seat.id, this.#row(party, seat)));
+    const returned = party.seats.filter(({ state }) => state === 'returned');
+    const rows = [...seats, ...returned].map((seat) => keyed(seat.id, this.#row(party, seat)));
     if (seats.length === 0 && party.checked_in) {
       rows.push(keyed('guest', element('li', {}, this.#undoButton({ party, seats }, name))));
     }

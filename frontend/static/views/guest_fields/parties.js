@@ -20,9 +20,13 @@ export function keyOfParty({ account, name }) {
   return account === null ? `name:${name}` : String(account);
 }
 
-/** @param {Api.DoorParty} party */
+/**
+ * The seats that are not returned, beginning with the buyer's own.
+ * @param {Api.DoorParty} party
+ */
 export function validSeats({ seats }) {
-  return seats.filter(({ state }) => state !== 'returned');
+  return seats.filter(({ state }) => state !== 'returned')
+    .sort((a, b) => Number(b.own) - Number(a.own));
 }
 
 /**
