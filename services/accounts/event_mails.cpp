@@ -101,8 +101,8 @@ class EventMailWriter {
             say("ticket.seller") + (head_.address.empty() ? "" : '\n' + head_.address);
         const std::string door = head_.public_url + "/#/operators/" + sale_path_ +
                                  "/door?party=" + std::to_string(letter_.account);
-        const auto code = std::make_shared<const MailFile>(
-            MailFile{"image/png", qr_code_png(door), "ticket.png"});
+        const auto code =
+            std::make_shared<const MailFile>(MailFile{"image/png", qr_code_png(door), "code"});
         return with_calendar(head_.button_mail(say("ticket.subject"), button, seller, code));
     }
 

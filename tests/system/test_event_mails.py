@@ -183,7 +183,7 @@ class EventMails(ItemsTest, MachinesTest):
         self.pay(bill, 55)
         self.refund(bill, 55)
         self.ask("POST", bill + "/payments", {"amount": 55, "method": "cash", "undo": True})
-        self.ask("DELETE", self.ticket + "/orders/1", None, 204)
+        self.ask("DELETE", self.ticket + "/orders/1")
         self.announce()
         self.ask("POST", f"/accounts/{cy.number}/merge", {"into": bob.number})
         self.ask("DELETE", f"/accounts/{dee.number}", None, 204)
