@@ -16,7 +16,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
-import { QuantityField } from '../items/order_dialog.js';
+import { QuantityField } from '../items/quantity_field.js';
 import { askForKnownAccount } from './known_account.js';
 import { askAnyway } from './questions.js';
 
