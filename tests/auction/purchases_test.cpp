@@ -166,6 +166,24 @@ TEST_CASE("tickets: those of format 32 keep their meaning, and have one seat for
     CHECK(house.sale_at(house.id).seats_taken() == 2'000);
 }
 
+TEST_CASE_FIXTURE(PurchaseHall, "tickets: orders that earlier releases took have no new limits") {
+    accept(EditSale{.sale_id = id, .capacity = 0});
+    CHECK(send(basket("#1", {{adult, 1'500}})) == OutcomeCode::accepted);
+    CHECK(at_once("#4", {{adult, 12}}) == OutcomeCode::accepted);
+    CHECK(at_once("#5", {{table, 2}}) == OutcomeCode::too_many_seats);
+}
+
+TEST_CASE_FIXTURE(PurchaseHall,
+                  "tickets: a free one survives a void beside it, and is returnable") {
+    on_bill("#1", {{child, 3}, {adult}});
+    accept(VoidOrder{id, "", adult, 2});
+    AddInvoiceLine back{id, "#1", LineKind::discount, {1}};
+    back.reduces = {ReducedLine::Of::free_line, 1, 1};
+    back.is_in_full = true;
+    accept(back);
+    CHECK(taken() == 2);
+}
+
 TEST_CASE_FIXTURE(PurchaseHall, "tickets: an order keeps its seats once it has any") {
     on_bill("#1", {{table}, {wine, 2}});
     accept(SetItem{.sale_id = id, .item = table, .seats = 10});

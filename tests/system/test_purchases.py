@@ -7,6 +7,7 @@ from typing import Any
 
 from harness.accounts import ACCOUNTS, people
 from harness.fake_stripe import fake_stripe
+from harness.gavel_process import OPERATOR
 from harness.invoices import ItemsTest
 from harness.program import main
 
@@ -72,7 +73,8 @@ class Purchases(ItemsTest):
                 ("", {"capacity": 0}, "capacity"),
                 ("", {"seat_question": {"text": "Meal", "choices": ["Fish", "Fish"]}},
                  "seat_question.choices[1]")):
-            refusal = self.ask("POST" if path else "PATCH", self.hall + path, body, 400)
+            refusal = self.ask("POST" if path else "PATCH", self.hall + path, body, 400,
+                               {**OPERATOR, "Accept": "application/problem+json"})
             self.assert_has(refusal, param=param)
 
 

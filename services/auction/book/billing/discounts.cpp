@@ -69,8 +69,9 @@ Discounts discount_in_full(const Sale& sale, const Party& buyer, ReducedLine red
     return discounts;
 }
 
+// The line of a free ticket has no amount either, but must stay.
 bool has_no_effect(const InvoiceLine& line) {
-    return line.units == 0 && line.reduces.quantity == 0;
+    return line.units == 0 && line.reduces.quantity == 0 && line.order == 0;
 }
 
 // Adds `share` to an existing discount on the whole bill with the same tax rate, or as a new line

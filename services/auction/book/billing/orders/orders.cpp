@@ -73,24 +73,29 @@ std::optional<OutcomeCode> refusal_of_orderer(const Sale& sale, const std::vecto
     return is_over ? std::optional(OutcomeCode::order_over_limit) : std::nullopt;
 }
 
+// True if the order uses nothing that format 33 has introduced. No limit on seats applies to it,
+// because the same request succeeded in earlier releases.
+bool is_plain_ticket_order(const Sale& sale, const PlaceOrder& wanted,
+                           const std::vector<Order>& of_buyer) {
+    const auto is_plain = [](const Order& order) { return order.amount != 0 && order.seats <= 1; };
+    return sale.details.capacity == 0 && !sale.details.pay_at_door &&
+           wanted.further_lines.empty() && std::ranges::all_of(of_buyer, is_plain);
+}
+
 std::optional<OutcomeCode> refusal_of_further_seats(const Sale& sale, const PlaceOrder& wanted,
                                                     const std::vector<Order>& orders,
                                                     const OrderContext& context) {
     const std::int64_t seats = seats_of_orders(sale, orders);
-    if (seats == 0 || wanted.party.empty() ||
-        context.rules_version < Command::rules_with_purchases) {
-        return std::nullopt;
-    }
-    if (!wanted.exceeds_capacity && !sale.has_room_for(seats) && !mutated("halls_are_oversold")) {
-        return OutcomeCode::over_capacity;
-    }
-    if (has_too_many_unpaid_seats(sale, orders, context.accounts, context.cards)) {
-        return OutcomeCode::too_many_seats;
-    }
+    if (seats == 0 || wanted.party.empty()) return std::nullopt;
     std::vector<Order> of_buyer = orders;
     for (const InvoiceLine& line :
          sale.ledger.party(PartyId::of(orders.front().bidder)).free_lines) {
         if (line.order != 0) of_buyer.push_back(sale.ledger.order(line.order));
+    }
+    if (is_plain_ticket_order(sale, wanted, of_buyer)) return std::nullopt;
+    if (!wanted.exceeds_capacity && !sale.has_room_for(seats)) return OutcomeCode::over_capacity;
+    if (has_too_many_unpaid_seats(sale, orders, context.accounts, context.cards)) {
+        return OutcomeCode::too_many_seats;
     }
     const bool is_full = seats_of_orders(sale, of_buyer) > limits::max_seats_of_buyer ||
                          sale.seats_taken() + seats > limits::max_seats_of_sale;
