@@ -137,6 +137,9 @@ test('the door', async (t) => {
   });
 
   await t.test('the clerk names a seat', async () => {
+    await door.fill({ search: '' });
+    await expectCount(door.part('.door-party'), 0);
+    await find('sam', 'Sam Nair’s party');
     await door.press('No name yet');
     await door.fill({ name: 'Kit Nair' });
     await door.dialog.getByLabel('Meal').selectOption('Beans');

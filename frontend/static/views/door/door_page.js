@@ -68,6 +68,10 @@ export class DoorPage {
       event.preventDefault();
       this.#enter();
     });
+    // The last party's paddle must not stand above the next party.
+    form.addEventListener('input', () => {
+      if (form.querySelector('[data-outcome="done"]') !== null) this.#status.show('');
+    });
     this.root = element('div', { className: 'view print-view door-page' },
       element('div', { className: 'door-bar' }, this.#bar), form,
       element('div', { className: 'door-columns' },
@@ -125,7 +129,9 @@ export class DoorPage {
   #do(action) {
     const { sale } = this.#sale;
     if (sale === null || this.#status.busy) return;
-    this.#focus(); // a dialog returns the focus to where it was
+    // A dialog returns the focus to where it was. On a phone, the focus would open the keyboard.
+    if (matchMedia('(pointer: coarse)').matches) scrollTo({ top: 0 });
+    else this.#focus();
     const search = this.#search.current;
     const done = this.#status.follow(
       (onRetry) => action(sale, onRetry).finally(() => this.#search.refresh()), (words) => words);

@@ -102,16 +102,14 @@ export class GuestTable {
 
   /** @param {Guest} guest */
   #arrival(guest) {
-    if (guest.checked_in) {
-      const { paid = 0, unpaid = 0, arrived = 0 } = guest.seats ?? {};
-      const expected = paid + unpaid;
-      return arrived < expected ? mark(texts.guests.partly({ arrived, expected }), 'plain')
-        : mark(texts.guests.checkedIn, 'good');
-    }
-    if (!this.mayChange(guest)) return '';
+    const { paid = 0, unpaid = 0, arrived = 0 } = guest.seats ?? {};
+    const expected = paid + unpaid;
+    if (guest.checked_in && arrived >= expected) return mark(texts.guests.checkedIn, 'good');
+    const partly = arrived > 0 ? mark(texts.guests.partly({ arrived, expected }), 'plain') : '';
+    if (!this.mayChange(guest)) return partly;
     const node = button(texts.guests.checkIn, () => this.#listener.checkIn(guest));
     node.name = `arrive-${guest.number}`;
     node.setAttribute('aria-label', `${texts.guests.checkIn}: ${guestWords(guest)}`);
-    return node;
+    return [node, ' ', partly];
   }
 }
