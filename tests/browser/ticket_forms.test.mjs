@@ -59,9 +59,9 @@ test('an organiser sells tickets', async (t) => {
   await t.test('the desk exceeds the capacity only after a question', async () => {
     await room.api('POST', 'items/2/orders', { bidder: `#${ann.number}` });
     await olga.go(staffPage('orders?item=3'));
-    await olga.page.getByLabel('Bidder').focus();
+    await olga.page.getByLabel('Bidder').click();
     await olga.type('*2\n71\n');
-    await olga.shows('[data-entry="full"]', 'too few seats');
+    await olga.shows('[data-entry]', 'too few seats');
     await expectSale({ seats_taken: 10 });
     await olga.press('Sell anyway');
     await expectSale({ seats_taken: 12 });

@@ -303,7 +303,8 @@ export class OrderQueue {
     }
     entry.wasSent = true;
     this.#store();
-    const { order, warning } = await enterOrder(sale.id, item.id, fields, () => {}, keyOf(entry));
+    const sent = { ...fields, amount: fields.amount || undefined }; // none for a free ticket
+    const { order, warning } = await enterOrder(sale.id, item.id, sent, () => {}, keyOf(entry));
     entry.order = order;
     if (order.bidder !== null) entry.state = 'counted';
     else entry.state = guest ? 'passed' : 'kept';
