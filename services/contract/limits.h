@@ -99,6 +99,7 @@ inline constexpr std::int64_t max_item_units = 1'000'000;  // in a stock or an o
 inline constexpr std::size_t shown_givers = 20;            // of an item; the oldest is dropped
 inline constexpr std::size_t max_receipt_text_bytes = 2'000;      // longer: 400
 inline constexpr std::size_t max_item_description_bytes = 4'000;  // longer: 400
+inline constexpr std::size_t max_level_text_bytes = 200;          // longer: 400
 
 // Tickets and purchases.
 inline constexpr std::size_t max_purchase_lines = 10;       // more: 400
@@ -111,7 +112,6 @@ inline constexpr std::size_t max_released_orders = 1'000;    // by one request; 
 inline constexpr std::size_t max_seat_question_bytes = 200;  // longer: 400
 inline constexpr std::size_t max_seat_choices = 20;          // more: 400
 inline constexpr std::size_t max_seat_choice_bytes = 100;    // longer: 400
-inline constexpr std::size_t max_level_text_bytes = 200;     // longer: 400
 
 // ---- The archive ----------------------------------------------------------------------------
 // Auctions leave the book so long after their end, unless the house has another setting. It is at

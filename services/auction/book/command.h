@@ -566,15 +566,13 @@ struct Command {
     static constexpr std::uint8_t rules_with_persons = 28;  // see tables/person.h
     static constexpr std::uint8_t rules_with_marked_copies = 28;
     static constexpr std::uint8_t rules_with_bill_marks = 29;
-    static constexpr std::uint8_t rules_with_purchases = 33;  // and with limits on seats
     static constexpr std::uint8_t rules_with_restore_wait = 29;
     static constexpr std::uint8_t rules_with_request_notes = 30;
     static constexpr std::uint8_t rules_with_refund_messages = 30;  // and those about disputes
     static constexpr std::uint8_t rules_with_corrected_emails = 31;
     static constexpr std::uint8_t rules_with_ordered_revocations = 32;
     static constexpr std::uint8_t rules_with_codes = 32;
-    static constexpr std::uint8_t rules_with_seats = 33;
-    static constexpr std::uint8_t rules_with_ticket_mails = 33;
+    static constexpr std::uint8_t rules_with_seats = 33;  // and purchases, and tickets' mails
     static constexpr std::uint8_t rules_with_invoiced_charges = 31;
     static constexpr std::uint8_t rules_with_undone_payments = 32;
     static constexpr std::uint8_t rules_with_awaited_postage = 32;  // by a merge or a charge

@@ -118,7 +118,7 @@ std::vector<FoundLine> lines_in_ledger(const Sale& sale, OrderId first) {
 // The orders that return with one payment form a purchase again, whose first order is the one that
 // has returned first.
 void link_to_payment(Ledger& ledger, OrderId id, Payment& payment, const BillingContext& context) {
-    if (payment.order == 0 || context.rules_version < Command::rules_with_purchases) {
+    if (payment.order == 0 || context.rules_version < Command::rules_with_seats) {
         payment.order = id;
     }
     if (payment.order != id) ledger.orders[id - 1].placed_with = payment.order;

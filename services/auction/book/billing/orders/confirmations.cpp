@@ -29,8 +29,8 @@ bool may_refund_tickets(const Sale& sale, const Party& buyer, const ReducedLine&
 }
 
 bool sends_confirmations(const Party& buyer, const BillingContext& context) {
-    return context.rules_version >= Command::rules_with_ticket_mails &&
-           account_named(buyer.bidder) != 0 && !context.records_found_money();
+    return context.rules_version >= Command::rules_with_seats && account_named(buyer.bidder) != 0 &&
+           !context.records_found_money();
 }
 
 }  // namespace

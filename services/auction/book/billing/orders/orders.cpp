@@ -171,8 +171,7 @@ std::optional<OutcomeCode> refusal_of_order(const Sale& sale, const PlaceOrder& 
 }
 
 Outcome decide(Sale& sale, const PlaceOrder& wanted, const BillingContext& context) {
-    const OrderContext of_order{context.caller, context.accounts, context.cards(), context.unix_us,
-                                context.rules_version};
+    const OrderContext of_order{context.caller, context.accounts, context.cards(), context.unix_us};
     if (const auto refusal = refusal_of_order(sale, wanted, of_order)) return {.code = *refusal};
     if (const OrderId held = held_like(sale, wanted, context.accounts, context.cards())) {
         return {.code = OutcomeCode::accepted, .affected = held};
