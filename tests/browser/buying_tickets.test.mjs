@@ -126,6 +126,7 @@ test('in a house with card payments', async (t) => {
     assert.match(calendar, /SUMMARY:Winter Gala/);
     await scanAndAdmit(gala, sam);
     await bidAfterArrival(gala, sam);
+    await sam.page.goBack(); // on a phone, a lot's page has no tabs
     for (const tab of ['Event', 'My lots']) {
       await sam.follow(tab);
       await sam.follow('Your ticket');
@@ -194,6 +195,22 @@ test('in a house with card payments', async (t) => {
     await tom.follow('Event');
     await tom.shows('.event-side', 'Your ticket', 'No tickets are on sale');
     await expectCount(tom.page.getByRole('link', { name: 'Buy tickets' }), 0);
+  });
+
+  await t.test('a rehearsal asks for no card, and a voided ticket loses its code', async () => {
+    const { sale } = await gala.operator.request('POST', '/api/sales',
+      { name: 'Trial', currency: 'EUR', rehearsal: true });
+    const items = `/api/sales/${sale.id}/items`;
+    await gala.operator.request('POST', items,
+      { name: 'Dinner', price: 45, admits: true, available_in_preview: true });
+    const ann = await gala.visit('Ann', 'bidder', `#/sales/${sale.id}/tickets`, 100);
+    await ann.shows('.order-view', 'A rehearsal never charges a card');
+    await ann.press('Buy 1 ticket for €45');
+    await ann.shows('.ticket-card', gala.texts.sales.rehearsal({ name: 'Trial' }));
+    await gala.operator.request('DELETE', `${items}/1/orders/1`);
+    await ann.page.reload();
+    await ann.shows('.ticket-view', 'no longer valid');
+    await expectCount(ann.part('.qr-code'), 0);
   });
   assert.deepEqual(gala.problems.filter((one) => !one.includes(`${fake.url}/pay/`)), []);
 });

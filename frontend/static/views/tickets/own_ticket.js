@@ -9,7 +9,7 @@ import { sumOfLines } from '../../state/fees.js';
 /**
  * @typedef {object} Ticket
  * @property {Api.Sale} sale
- * @property {Api.Seat[]} seats without the returned ones
+ * @property {Api.Seat[]} seats her own first, and without the returned ones
  * @property {boolean} hasReturns
  * @property {number} total with tax, less discounts and returns
  * @property {Api.QrCode} qr the address of her party at the door
@@ -33,7 +33,8 @@ export async function readTicket(saleId, account) {
   const lines = invoices.find(({ sale_id: id }) => id === saleId)?.lines ?? [];
   const ordered = lines.filter((line) => seats.some((seat) => seat.order_id === line.order_id));
   const reductions = lines.filter(({ reduces }) => ordered.some(({ id }) => id === reduces?.line));
-  const valid = seats.filter(({ state }) => state !== 'returned');
+  const valid = seats.filter(({ state }) => state !== 'returned')
+    .sort((a, b) => Number(b.own) - Number(a.own));
   return {
     sale, qr, seats: valid, hasReturns: valid.length < seats.length,
     total: sumOfLines([...ordered, ...reductions], sale.currency).total,
