@@ -31,7 +31,7 @@ test('the guest list', async (t) => {
   await t.test('a check-in asks for the limit if the sale has none', async () => {
     await checkIn('Ann');
     await desk.shows('dialog', 'cannot bid yet');
-    assert.equal(await desk.dialog.getByLabel('Limit').inputValue(), '100');
+    assert.equal(await desk.dialog.getByLabel('Limit').inputValue(), '500'); // as with a card
     await desk.inspect('check-in');
     await desk.fill({ limit: '300' });
     await desk.confirm('Check in');
