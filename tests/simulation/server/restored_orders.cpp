@@ -79,9 +79,13 @@ void RestoredOrders::buy(const Guest& guest) {
             return answer.at("invoice").at("payments").size() == earlier + count;
         });
     };
+    const std::int64_t kept = world_.queue().random(3);
     if (world_.queue().happens(0.5)) {
         json purchase{{"pay_now", true}};
-        if (world_.queue().happens(0.5)) {
+        // A lost buyer whose payment was refunded in full does not return, nor does her free
+        // ticket.
+        const bool returns = kept > 0 || guest.number == regular_.number;
+        if (returns && world_.queue().happens(0.5)) {
             purchase["lines"].push_back({{"item_id", "2"}});
             ++children_;
             ++world_.statistics().workload["seats, purchases of two lines before a loss"];
@@ -94,7 +98,6 @@ void RestoredOrders::buy(const Guest& guest) {
     }
     post(bill + "/checkout/check", json::object());
     const json line = await_payments(1).at("invoice").at("lines").back().at("id");
-    const std::int64_t kept = world_.queue().random(3);
     if (kept == 0) {
         ask_("DELETE", bill + "/lines/" + json_text(line), json::object(), {});
         post(bill + "/refunds", {{"amount", 2 * restored_seat_price}});

@@ -93,7 +93,9 @@ std::optional<OutcomeCode> refusal_of_further_seats(const Sale& sale, const Plac
         if (line.order != 0) of_buyer.push_back(sale.ledger.order(line.order));
     }
     if (is_plain_ticket_order(sale, wanted, of_buyer)) return std::nullopt;
-    if (!wanted.exceeds_capacity && !sale.has_room_for(seats)) return OutcomeCode::over_capacity;
+    if (!wanted.exceeds_capacity && !sale.has_room_for(seats) && !mutated("halls_are_oversold")) {
+        return OutcomeCode::over_capacity;
+    }
     if (has_too_many_unpaid_seats(sale, orders, context.accounts, context.cards)) {
         return OutcomeCode::too_many_seats;
     }
