@@ -261,6 +261,47 @@ TEST_CASE_FIXTURE(PurchaseHall, "tickets: a release spares those who have paid o
     CHECK(taken() == 11);
 }
 
+TEST_CASE_FIXTURE(PurchaseHall,
+                  "tickets: a release spares a waived bill, and a buyer who is paying") {
+    accept(EditSale{.sale_id = id, .pay_at_door = true});
+    on_bill("#4", {{adult}, {table}, {child}});
+    accept(AddInvoiceLine{id, "#4", LineKind::discount, money(80)});
+    on_bill("#5", {{adult}});
+    accept(StartCheckout{id, "#5", money(10).units, "/"}, "#5");
+    accept(ReleaseTickets{id, "", true, true, true});
+    CHECK(taken() == 11);
+}
+
+TEST_CASE_FIXTURE(PurchaseHall, "tickets: one that the buyer saw as free is not sold for a price") {
+    PlaceOrder wanted = basket("#1", {{child}});
+    wanted.free_items = {child};
+    accept(wanted, "#1");
+    accept(SetItem{.sale_id = id, .item = child, .price = money(15).units});
+    CHECK(send(wanted, "#1") == OutcomeCode::price_changed);
+}
+
+TEST_CASE_FIXTURE(PurchaseHall, "tickets: a discount reduces the only line beside a free one") {
+    on_bill("#1", {{child}, {roof, 1, money(30).units}});
+    AddInvoiceLine discount{id, "#1", LineKind::discount, money(10)};
+    discount.has_no_rate = true;
+    accept(discount);
+    CHECK(ledger().order(2).standing_amount() == money(20).units);
+}
+
+TEST_CASE_FIXTURE(PurchaseHall, "tickets: no replacement is issued for free ones alone") {
+    on_bill("#1", {{child}, {adult}});
+    accept(IssueInvoices{.sale_id = id, .party = "#1"});
+    accept(VoidOrder{id, "", adult, 2});
+    accept(IssueInvoices{.sale_id = id, .party = "#1", .replaces = true});
+    CHECK(bill("#1").documents.back().purpose == Document::Purpose::cancellation);
+}
+
+TEST_CASE_FIXTURE(PurchaseHall, "tickets: an item cannot become one if its buyers do not fit") {
+    on_bill("#1", {{wine, 3}});
+    CHECK(send(SetItem{.sale_id = id, .item = wine, .admits = true, .seats = 8}) ==
+          OutcomeCode::over_capacity);
+}
+
 TEST_CASE("purchases: all lines return after a restore, even if the backup has them as held") {
     for (const bool was_held : {false, true}) {
         PurchaseHall lost;

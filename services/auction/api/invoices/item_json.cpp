@@ -250,6 +250,7 @@ PlaceOrder read_order(const nlohmann::json& object) {
 
 PlaceOrder read_purchase(const nlohmann::json& object) {
     const Fields fields(object);
+    PlaceOrder purchase = read_order(object);
     std::vector<OrderLine> lines;
     for (const Field& entry : entries_up_to(fields.at("lines"), limits::max_purchase_lines)) {
         const OrderLine line = read_order_line(entry);
@@ -257,8 +258,10 @@ PlaceOrder read_purchase(const nlohmann::json& object) {
             throw entry.refusal("two lines have the same item_id: add their quantities");
         }
         lines.push_back(line);
+        if (line.amount == 0 && Fields(entry).find("amount")) {
+            purchase.free_items.push_back(line.item);
+        }
     }
-    PlaceOrder purchase = read_order(object);
     purchase.item = lines.front().item;
     purchase.quantity = lines.front().quantity;
     purchase.amount = lines.front().amount;

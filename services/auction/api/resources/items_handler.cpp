@@ -307,7 +307,8 @@ class ItemsHandler : public JSONRequestHandler {
             if (sales == nullptr) return respond(archive_unavailable());
             const Sale* const sale = sales->find(release.sale_id);
             if (sale == nullptr) return respond(JSONResponse::error(404, no_sale_message));
-            const auto released = tickets_to_release(*sale, release, book().accounts(), caller);
+            const auto released = tickets_to_release(*sale, release, book().accounts(),
+                                                     book().billing().cards(), caller);
             respond(JSONResponse(200, {{"seats", released.seats}}));
         });
     }

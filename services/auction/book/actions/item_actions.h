@@ -63,6 +63,7 @@ struct PlaceOrder {
     std::vector<OrderLine> further_lines = {};  // no item occurs in two lines
     bool exceeds_capacity = false;  // only from the desk: the sale's capacity does not apply
     std::optional<KeepCard> keep_card = {};  // only with a `return_url`
+    std::vector<ItemId> free_items = {};     // the buyer has seen these without a price
 
     std::vector<OrderLine> lines() const {
         std::vector<OrderLine> all{{item, quantity, amount}};

@@ -20,15 +20,19 @@ Charges taxed_position(const Sale& sale, const Party& buyer) {
         sale, {.bidder = buyer.bidder, .bought = buyer.bought, .free_lines = buyer.free_lines});
 }
 
+// False for a discount, and for a free ticket.
+bool is_charged_line(const InvoiceLine& line) {
+    return line.kind != LineKind::discount && (line.order == 0 || line.units != 0);
+}
+
 // If the invoice charges exactly one free line and no lot, returns that line. Otherwise returns the
 // value that means the whole bill.
 ReducedLine only_line_of(const Party& buyer) {
-    const auto is_charged = [](const InvoiceLine& line) { return line.kind != LineKind::discount; };
     const auto& lines = buyer.free_lines;
-    if (!buyer.bought.empty() || std::count_if(lines.begin(), lines.end(), is_charged) != 1) {
+    if (!buyer.bought.empty() || std::ranges::count_if(lines, is_charged_line) != 1) {
         return {};
     }
-    return {ReducedLine::Of::free_line, std::find_if(lines.begin(), lines.end(), is_charged)->id};
+    return {ReducedLine::Of::free_line, std::ranges::find_if(lines, is_charged_line)->id};
 }
 
 std::string text_of_discount(const Ledger& ledger, const InvoiceLine& line, std::int64_t quantity) {
@@ -133,10 +137,8 @@ void fit_discounts_to_rates(const Sale& sale, Party& buyer) {
 std::int64_t absorb_given(Party& buyer, InvoiceLine fall) {
     auto& lines = buyer.free_lines;
     // If the invoice charges nothing but this lot, a discount on the whole bill is one on the lot.
-    const bool is_whole_bill = buyer.bought.size() == 1 &&
-                               std::all_of(lines.begin(), lines.end(), [](const InvoiceLine& line) {
-                                   return line.kind == LineKind::discount;
-                               });
+    const bool is_whole_bill =
+        buyer.bought.size() == 1 && std::ranges::none_of(lines, is_charged_line);
     const auto absorb = [&fall](InvoiceLine& discount) {
         const std::int64_t part = std::min(fall.units, -discount.units);
         discount.units += part;

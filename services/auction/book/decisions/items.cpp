@@ -112,6 +112,7 @@ Outcome AuctionBook::decide(const SetItem& change, const Command& command) {
     if (code != OutcomeCode::accepted) return outcome(code);
     const bool becomes_ticket = after.admits && !before.details.admits;
     const std::int64_t seats = (before.count + before.held) * after.seats_per_unit();
+    if (becomes_ticket && !sale->has_room_for(seats)) return outcome(OutcomeCode::over_capacity);
     if (becomes_ticket && after.seats > 1 &&
         sale->seats_taken() + seats > limits::max_seats_of_sale) {
         return outcome(OutcomeCode::seats_full);

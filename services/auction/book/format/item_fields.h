@@ -109,7 +109,8 @@ void fields(Is<PlaceOrder> auto& order, auto& codec) {
                    field<6, 25>(order.is_live),           //
                    field<7, 33>(order.further_lines),     //
                    field<8, 33>(order.exceeds_capacity),  //
-                   field<9, 33>(order.keep_card));
+                   field<9, 33>(order.keep_card),         //
+                   field<10, 33>(order.free_items));
     require_quantity(order.quantity, codec);
     require_units(order.amount, 0, codec);
 }

@@ -1,5 +1,6 @@
 #include "services/auction/book/guests/announcements.h"
 
+#include "services/auction/book/guests/seating.h"
 #include "services/auction/book/guests/tickets.h"
 #include "services/auction/book/tables/account_table.h"
 
@@ -13,11 +14,13 @@ Addressees addressees_of(const Sale& sale, const GuestList& guests, const Accoun
         if (id.account != 0 && party.has_invoice())
             everybody.insert(accounts.holder_of(id.account));
     }
+    const Seating seating(sale, guests, accounts);
     Addressees found;
     for (const AccountNumber number : everybody) {
         const Account* const account = accounts.find(number);
         if (account == nullptr || account->state == AccountState::deleted) continue;
-        if (tickets_of(sale, accounts, number) > 0) {
+        if (tickets_of(sale, accounts, number) > 0 ||
+            seating.seat_of_companion(number) != nullptr) {
             found.ticket_holders.insert(number);
         } else if (to == SendAnnouncement::To::guests) {
             found.other_guests.insert(number);

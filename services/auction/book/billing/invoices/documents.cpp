@@ -99,7 +99,8 @@ OutcomeCode issue_to(Sale& sale, Party& party, const IssueInvoices& issue,
     if (issue.replaces) {
         due.emplace_back(Document::Purpose::cancellation, not_issued({}, party, side));
         if (due.back().second.lines.empty()) return OutcomeCode::nothing_to_replace;
-        due.emplace_back(Document::Purpose::replacement, position_of(sale, party, side));
+        due.emplace_back(Document::Purpose::replacement,
+                         not_issued(position_of(sale, party, side), Party(), side));
     } else {
         due.emplace_back(Document::Purpose::difference,
                          not_issued(position_of(sale, party, side), party, side));

@@ -26,7 +26,9 @@ std::optional<OutcomeCode> refusal_of_amount(const Sale& sale, const PlaceOrder&
     if (is_appeal ? line.amount == 0 || line.quantity != 1 : wanted.party.empty()) {
         return OutcomeCode::unfit_order;
     }
-    if (line.amount != 0 && line.amount != amount) return OutcomeCode::price_changed;
+    const bool names_amount =
+        line.amount != 0 || std::ranges::count(wanted.free_items, line.item) != 0;
+    if (names_amount && line.amount != amount) return OutcomeCode::price_changed;
     if (!sale.details.currency.can_express({line.amount})) return OutcomeCode::too_fine;
     if (amount > limits::max_money_units) return OutcomeCode::too_high;
     const bool is_full =

@@ -34,11 +34,19 @@ std::vector<Order> orders_without_payment(const Sale& sale, const std::string& n
     return orders;
 }
 
-bool has_paid_or_arrived(const Sale& sale, const PartyId& id) {
+bool keeps_her_tickets(const Sale& sale, const PartyId& id, const CardTable& cards) {
     const Party& buyer = sale.ledger.party(id);
     const Guest* const guest = sale.guests.find(id.account);
     if (guest != nullptr && guest->is_checked_in) return true;
-    return sum_of(buyer.payments) > 0 || buyer.has_pending_charge();
+    if (sum_of(buyer.payments) > 0 || buyer.has_pending_charge()) return true;
+    const auto is_her_page = [&](const auto& entry) {
+        return entry.second.is_page_of_bill(sale.id, buyer.bidder);
+    };
+    if (std::ranges::any_of(cards.checkouts, is_her_page)) return true;
+    const auto is_waiver = [](const InvoiceLine& line) {
+        return line.kind == LineKind::discount && line.reduces.quantity == 0;
+    };
+    return std::ranges::any_of(buyer.free_lines, is_waiver) && balance_of(sale, buyer) <= 0;
 }
 
 bool is_of_released_kind(const Sale& sale, const Order& order, const ReleaseTickets& release) {
@@ -73,7 +81,8 @@ bool has_too_many_unpaid_seats(const Sale& sale, const std::vector<Order>& furth
 }
 
 ReleasedTickets tickets_to_release(const Sale& sale, const ReleaseTickets& release,
-                                   const AccountTable& accounts, const std::string& caller) {
+                                   const AccountTable& accounts, const CardTable& cards,
+                                   const std::string& caller) {
     const auto holder_of = [&](const std::string& name) {
         return PartyId::of(sale.ledger.spelling_of(accounts.holder_named(name)));
     };
@@ -86,8 +95,8 @@ ReleasedTickets tickets_to_release(const Sale& sale, const ReleaseTickets& relea
     };
     // After a merge, a settled invoice may have stayed with the account that has ordered.
     const auto is_kept = [&](const Order& order) {
-        return !order.is_held && (has_paid_or_arrived(sale, holder_of(order.bidder)) ||
-                                  has_paid_or_arrived(sale, PartyId::of(order.bidder)));
+        return !order.is_held && (keeps_her_tickets(sale, holder_of(order.bidder), cards) ||
+                                  keeps_her_tickets(sale, PartyId::of(order.bidder), cards));
     };
     std::set<OrderId> used;  // also by companions who have their own entry on the guest list
     for (const auto& [seat, marks] : sale.ledger.seats) {
@@ -107,7 +116,7 @@ ReleasedTickets tickets_to_release(const Sale& sale, const ReleaseTickets& relea
 
 Outcome decide(Sale& sale, const ReleaseTickets& release, const BillingContext& context) {
     const ReleasedTickets released =
-        tickets_to_release(sale, release, context.accounts, context.caller);
+        tickets_to_release(sale, release, context.accounts, context.cards(), context.caller);
     for (const OrderId id : released.orders) {
         const Order& order = sale.ledger.order(id);
         if (order.is_held) {

@@ -22,11 +22,12 @@ struct ReleasedTickets {
     std::int64_t seats = 0;
 };
 
-// The oldest tickets of the requested kinds and buyers. A buyer who has paid anything or has
-// arrived loses only held tickets. Without a list of buyers, the desk's own entries stay.
-// `caller` is as in BillingContext.
+// The oldest tickets of the requested kinds and buyers. A buyer loses only held tickets if she has
+// arrived, has paid anything or is paying now, or if the desk has waived her bill. Without a list
+// of buyers, the desk's own entries stay. `caller` is as in BillingContext.
 ReleasedTickets tickets_to_release(const Sale& sale, const ReleaseTickets& release,
-                                   const AccountTable& accounts, const std::string& caller);
+                                   const AccountTable& accounts, const CardTable& cards,
+                                   const std::string& caller);
 
 Outcome decide(Sale& sale, const ReleaseTickets& release, const BillingContext& context);
 
