@@ -209,7 +209,7 @@ test('a gala is announced, sells tickets in its preview, and runs to its thanks'
 
     await ann.follow('Give');
     await ann.press('€250');
-    await ann.dialog.getByLabel(/Show my name/).check();
+    await ann.page.getByLabel(/Show my name/).check();
     await ann.press('Give €250');
     await ann.shows('.item-cards', 'Thank you!', '€250 – fills a shelf with books');
     await inspect(ann, 'give');
