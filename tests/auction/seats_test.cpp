@@ -126,9 +126,9 @@ TEST_CASE("seats: those of an earlier format follow its returns and its check-in
     g.done(g.discount(0, g.line, 1));
     g.done({.action = ChangeGuests{g.id, {{.account = 1, .is_checked_in = true}}}});
     check_snapshot(g.book);
-    CHECK(g.states() == "UUUr");
+    CHECK(g.states() == "Uuur");
     g.rules_version = format_version;
-    g.accept(g.change(2, {.has_arrived = false}));
+    g.accept(g.change(3, {.has_arrived = true}));
     CHECK(g.states() == "UuUr");
     g.accept(g.give_back(1));
     CHECK(g.states() == "UrUr");
@@ -153,6 +153,14 @@ TEST_CASE("arrivals: a seat admits once, and the guest list stays in step") {
         g.accept(ChangeGuests{g.id, {{.account = 1, .is_checked_in = false}}});
     }
     CHECK((g.states() == "uuuu" && !g.guest(1).is_checked_in));
+}
+
+TEST_CASE("arrivals: the list checks a whole party in, but not the seats that it buys later") {
+    DoorBook g;
+    g.accept(ChangeGuests{
+        g.id, {{.account = 1, .is_checked_in = true}, {.account = 2, .is_checked_in = true}}});
+    g.book_seats(2, "#2");
+    CHECK(g.states() == "UUUUUu");
 }
 
 TEST_CASE("arrivals: the next free paddle takes nobody's permanent one") {

@@ -13,10 +13,10 @@ from harness.invoices import invoice_path
 from harness.machines import files_with
 from harness.program import main
 from harness.waiting import wait_for
-from test_ledger_archive import ArchiveTest
+from test_conventions import metrics
 
 
-class SeatsTest(GalaTest):
+class Seats(GalaTest):
     """Ann has ordered the seats 1-1 to 1-3, and Bob 2-1."""
 
     def setUp(self) -> None:
@@ -43,8 +43,6 @@ class SeatsTest(GalaTest):
     def arrive(self, status: int = 200, **body: Any) -> dict:
         return self.ask("POST", f"/sales/{self.gala}/arrivals", body, status, self.clerk.headers)
 
-
-class Seats(SeatsTest):
     def test_a_buyer_names_her_own_seats_all_or_none(self) -> None:
         question = {"text": "Meal", "choices": ["Fish", "Lentils"]}
         self.ask("PATCH", f"/sales/{self.gala}", {"seat_question": question})
@@ -133,6 +131,12 @@ class Seats(SeatsTest):
         self.assert_has(self.ask("GET", f"/sales/{self.gala}/guests")["counts"],
                         guests=3, checked_in=1, expected=4, arrived=2)
 
+    def test_the_buyers_own_seat_is_not_her_childs(self) -> None:
+        self.item(price=0, admits=True)
+        lines = [{"item_id": item, "quantity": 1} for item in ("2", "1")]
+        self.ask("POST", f"/sales/{self.gala}/purchases", {"lines": lines}, 201, self.cy.headers)
+        self.assertEqual(self.column("own", self.cy), [False, True])
+
     def test_a_buyer_without_an_account_arrives_by_her_seats(self) -> None:
         self.gavel = self.platform()
         [self.clerk] = people(self.gavel, 1, "clerk")
@@ -145,11 +149,6 @@ class Seats(SeatsTest):
         self.assert_has(self.arrive(seats=["1-1", "1-2"])["party"], name="Émile", checked_in=True)
         self.arrive(409, seats=["1-2"])
 
-
-class ArchivedSeats(SeatsTest):
-    archived = ArchiveTest.archived
-    wait_days = ArchiveTest.wait_days
-
     def test_a_sponsors_names_stay_in_the_archive_until_a_new_sale_needs_their_room(self) -> None:
         def sponsor() -> list[dict]:
             self.gala = self.sale(fees={})
@@ -160,11 +159,12 @@ class ArchivedSeats(SeatsTest):
         self.change(*sponsor())
         self.arrive(account=1, seats=["1-7"])
         first = self.gala
-        self.ask("POST", f"/sales/{first}/close")
         names, second = sponsor(), self.gala
         self.assertEqual(self.change(*names, status=409)["code"], "too_many_names")
-        self.wait_days(31, 1)
-        [self.clerk] = people(self.gavel, 1, "clerk")
+        self.ask("POST", f"/sales/{first}/close")
+        port = self.gavel.ports["auction_service"]
+        wait_for(lambda: self.sale() and metrics(port)["gavel_archived_ledgers"] == 1, 10,
+                 "the ledger of a closed sale without lots is archived")
         self.gala = first
         self.assertEqual(set(self.column("name")), {"n" * 100})
         self.assertEqual(self.door()["counts"], {"expected": 200, "arrived": 1})

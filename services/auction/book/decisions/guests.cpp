@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -11,9 +12,27 @@
 
 // The part of AuctionBook that keeps the guest lists and seats of sales.
 namespace gavel::auction {
+namespace {
+
+// A check-in on the guest list admits all seats that use the guest's entry.
+void mark_seats_of_arriving(Sale& sale, const AccountTable& accounts,
+                            const std::vector<GuestChange>& changes) {
+    std::optional<Seating> seating;
+    for (const GuestChange& change : changes) {
+        if (!change.is_checked_in.value_or(false)) continue;
+        const Guest* const guest = sale.guests.find(change.account);
+        if (guest != nullptr && guest->is_checked_in) continue;
+        if (!seating) seating.emplace(sale, accounts);
+        for (const Seat* const seat : seating->used_by(change.account)) {
+            sale.ledger.seats[seat->id].has_arrived = true;
+        }
+    }
+}
+
+}  // namespace
 
 // The guest list can still be changed after the sale has closed, since invoices show its paddles.
-Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
+Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command& command) {
     const auto outcome = [&wanted](OutcomeCode code) {
         return Outcome{.code = code, .sale_id = wanted.sale_id};
     };
@@ -42,6 +61,9 @@ Outcome AuctionBook::decide(const ChangeGuests& wanted, const Command&) {
         }
         messages_.add(Notice::Kind::invitation, sale->id, std::move(invitations), last_index_,
                       time_us_);
+    }
+    if (command.rules_version >= Command::rules_with_seats) {
+        mark_seats_of_arriving(*sale, accounts_, wanted.changes);
     }
     change_guests_and_seats(*sale, accounts_, wanted.changes);
     return outcome(OutcomeCode::accepted);

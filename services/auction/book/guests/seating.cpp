@@ -1,7 +1,10 @@
 #include "services/auction/book/guests/seating.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <iterator>
 #include <set>
+#include <tuple>
 
 #include "services/auction/book/guests/returned_seats.h"
 #include "services/auction/book/guests/tickets.h"
@@ -32,6 +35,17 @@ AccountNumber present_companion(AccountNumber marked, const PartyId& buyer,
     return is_deleted || holder == buyer.account ? 0 : holder;
 }
 
+// The dearest standing seat of her first purchase that has one, so that she does not get a child's.
+const Seat* likely_seat_of_buyer(const Ledger& ledger, const SeatList& bought) {
+    const auto rank = [&ledger](const Seat* seat) {
+        const Order& order = ledger.order(seat->id.order);
+        return std::tuple(seat->is_returned, purchase_of(ledger, seat->id.order),
+                          -order.amount / order.all_seats());
+    };
+    const Seat* const best = *std::ranges::min_element(bought, {}, rank);
+    return best->is_returned ? nullptr : best;
+}
+
 }  // namespace
 
 const char* to_string(SeatState state) {
@@ -53,11 +67,13 @@ Seating::Seating(const Sale& with_ledger, const GuestList& guests, const Account
         }
     }
     for (Seat& seat : seats_) {
-        SeatList& bought = by_buyer_[seat.buyer];
-        seat.is_own = !seat.is_returned && seat.account == 0 &&
-                      std::ranges::all_of(bought, &Seat::is_returned);
-        bought.push_back(&seat);
+        by_buyer_[seat.buyer].push_back(&seat);
         if (seat.account != 0) by_companion_[seat.account].push_back(&seat);
+    }
+    for (const auto& [buyer, bought] : by_buyer_) {
+        const Seat* const own = likely_seat_of_buyer(ledger, bought);
+        if (own != nullptr && own->account == 0)
+            seats_[static_cast<std::size_t>(own - seats_.data())].is_own = true;
     }
     follow_guest_list();
 }
@@ -66,11 +82,15 @@ void Seating::add_order(OrderId id, const Party* invoice, const AccountTable& ac
     const Ledger& ledger = sale_.ledger;
     PartyId buyer = PartyId::of(ledger.order(id).bidder);
     buyer.account = accounts.holder_of(buyer.account);
+    // Orders of plain tickets can exceed the limit of a sale. Each further one has a single seat.
+    const bool is_full = std::ssize(seats_) >= limits::max_seats_of_sale;
+    const bool is_gone = invoice == nullptr || ledger.order(id).standing_quantity() == 0;
+    const std::uint32_t last = is_full ? 1 : seat_count(sale_, id);
     std::set<SeatId> returned;
-    if (invoice != nullptr) returned = returned_seats(sale_, *invoice, id);
-    for (std::uint32_t number = 1, last = seat_count(sale_, id); number <= last; ++number) {
+    if (!is_gone && !is_full) returned = returned_seats(sale_, *invoice, id);
+    for (std::uint32_t number = 1; number <= last; ++number) {
         Seat& seat = seats_.emplace_back(Seat{{id, number}, buyer, invoice});
-        seat.is_returned = invoice == nullptr || returned.contains(seat.id);
+        seat.is_returned = is_gone || returned.contains(seat.id);
         const auto marks = ledger.seats.find(seat.id);
         if (marks == ledger.seats.end()) continue;
         seat.account = present_companion(marks->second.account, buyer, accounts);
@@ -80,18 +100,16 @@ void Seating::add_order(OrderId id, const Party* invoice, const AccountTable& ac
 }
 
 void Seating::follow_guest_list() {
-    std::set<AccountNumber> with_marks;
-    for (const Seat& seat : seats_) {
-        // If the desk replaces a voided ticket of a guest who is inside, she stays arrived.
-        if (seat.has_arrived && seat.invoice != nullptr) with_marks.insert(seat.guest());
+    std::set<AccountNumber> counted;
+    for (Seat& seat : seats_) {
+        if (seat.is_returned) seat.has_arrived = false;
+        if (seat.has_arrived) counted.insert(seat.guest());
     }
     for (Seat& seat : seats_) {
-        if (seat.is_returned) {
-            seat.has_arrived = false;
-        } else if (!seat.has_arrived && !with_marks.contains(seat.guest())) {
-            const Guest* const guest = guests_.find(seat.guest());
-            seat.has_arrived = guest != nullptr && guest->is_checked_in;
-        }
+        if (seat.is_returned || (!seat.is_own && seat.account == 0)) continue;
+        const Guest* const guest = guests_.find(seat.guest());
+        if (guest != nullptr && guest->is_checked_in && counted.insert(seat.guest()).second)
+            seat.has_arrived = true;
     }
 }
 

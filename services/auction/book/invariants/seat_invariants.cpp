@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cassert>
+#include <iterator>
 #include <map>
 
 #include "services/auction/book/auction_book.h"
@@ -17,6 +18,7 @@ void check_seats(const AuctionBook& book, const Sale& sale) {
     }
     // The door expects exactly the people whom the standing orders admit.
     const Seating seating(sale, book.accounts());
+    if (std::ssize(seating.all()) >= limits::max_seats_of_sale) return;
     std::map<OrderId, std::int64_t> standing;
     for (const Seat& seat : seating.all()) standing[seat.id.order] += seat.is_returned ? 0 : 1;
     for (OrderId id = 1; id <= ledger.orders.size(); ++id) {
