@@ -11,8 +11,8 @@ namespace gavel::auction {
 
 class AccountTable;
 
-// The number of the order's last seat; 0 unless its item admits. Earlier releases took orders above
-// limits::max_seats_of_buyer, which have only that many seats.
+// The number of the order's last seat; 0 unless its item admits. An order above
+// limits::max_seats_of_buyer has only that many seats.
 std::uint32_t seat_count(const Sale& sale, OrderId id);
 
 // A discount from before format 33 lists no seats, and has returned the last ones.

@@ -22,7 +22,7 @@ struct Seat {
     const Party* invoice = nullptr;  // that has the order's line; null if the order is void
     AccountNumber account = 0;       // the companion's own
     bool is_returned = false;
-    bool is_own = false;  // the buyer's first standing seat, unless it has an `account`
+    bool is_own = false;  // the one that the buyer presumably takes herself
     bool is_named = false;
     bool has_arrived = false;
 
@@ -40,8 +40,8 @@ struct HeadCount {
 // The seats of a sale, computed from its orders of tickets, their returns and Ledger::seats. A held
 // order has no seats yet, and those of a voided order count as returned.
 //
-// A guest can be checked in on the guest list while none of her seats is marked as arrived, as in
-// the data of earlier releases. Then all seats that use her entry count as arrived.
+// A guest can be checked in on the guest list while none of her seats is marked as arrived, for
+// example if she buys her tickets inside. Then her own seat counts as arrived.
 //
 // The constructor reads all orders, so make one for a request, and none for a bid. Borrows its
 // arguments, and does not follow their changes.
