@@ -201,6 +201,7 @@ void BoxOffice::announce() {
     std::set<AccountNumber> holders;
     for (const Seat* const seat : standing()) {
         if (buyers_.contains(seat->buyer)) holders.insert(seat->buyer);
+        if (seat->companion != 0) holders.insert(seat->companion);
     }
     demand("POST", "announcements",
            {{"to", "ticket_holders"}, {"subject", "Late"}, {"text", "At 8"}},
