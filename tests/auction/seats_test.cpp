@@ -121,6 +121,30 @@ TEST_CASE("seats: a refund to a card returns its seats when it succeeds") {
     CHECK(g.states() == "prpp");
 }
 
+TEST_CASE("seats: the buyer's name moves neither to a free seat nor to a companion's") {
+    DoorBook g;
+    const auto own_seats = [&g] {
+        const Seating seating(g.sale_at(g.id), g.book.accounts());
+        std::string ids;
+        for (const Seat& one : seating.all()) ids += one.is_own ? one.id.text() + ' ' : "";
+        return ids;
+    };
+    SetItem child{.sale_id = g.id, .name = "Child", .price = 0, .admits = true};
+    child.is_free = true;
+    g.accept(child);
+    g.accept(PlaceOrder{g.id, "#2", 3});
+    CHECK(own_seats() == "1-1 2-1 ");
+    g.book_seats(1, "#2");
+    CHECK(own_seats() == "1-1 3-1 ");
+    g.accept(RecordArrival{g.id, 1, {SeatId{1, 1}}});
+    g.accept(g.give_back(1, {SeatId{1, 1}}));
+    g.accept(VoidOrder{g.id, "", GalaBook::seat, 3});
+    CHECK(own_seats().empty());
+    CHECK(g.count() == "1 of 4");
+    g.book_seats(1, "#2");
+    CHECK(own_seats() == "4-1 ");
+}
+
 TEST_CASE("seats: those of an earlier format follow its returns and its check-in") {
     DoorBook g(32);
     g.done(g.discount(0, g.line, 1));

@@ -35,11 +35,17 @@ AccountNumber present_companion(AccountNumber marked, const PartyId& buyer,
     return is_deleted || holder == buyer.account ? 0 : holder;
 }
 
-// The dearest standing seat of her first purchase that has one, so that she does not get a child's.
+// The dearest seat of her first purchase that still has a seat. Free seats come last, since they
+// are often a child's. Null if that seat is returned, so that her name moves to no companion.
 const Seat* likely_seat_of_buyer(const Ledger& ledger, const SeatList& bought) {
-    const auto rank = [&ledger](const Seat* seat) {
+    std::set<OrderId> standing;
+    for (const Seat* const seat : bought) {
+        if (!seat->is_returned) standing.insert(purchase_of(ledger, seat->id.order));
+    }
+    const auto rank = [&](const Seat* seat) {
         const Order& order = ledger.order(seat->id.order);
-        return std::tuple(seat->is_returned, purchase_of(ledger, seat->id.order),
+        const OrderId purchase = purchase_of(ledger, seat->id.order);
+        return std::tuple(order.amount == 0, !standing.contains(purchase), purchase,
                           -order.amount / order.all_seats());
     };
     const Seat* const best = *std::ranges::min_element(bought, {}, rank);
@@ -105,12 +111,18 @@ void Seating::follow_guest_list() {
         if (seat.is_returned) seat.has_arrived = false;
         if (seat.has_arrived) counted.insert(seat.guest());
     }
-    for (Seat& seat : seats_) {
-        if (seat.is_returned || (!seat.is_own && seat.account == 0)) continue;
+    const auto count_guest_on = [&](Seat& seat) {
+        if (seat.is_returned) return;
         const Guest* const guest = guests_.find(seat.guest());
-        if (guest != nullptr && guest->is_checked_in && counted.insert(seat.guest()).second)
+        if (guest != nullptr && guest->is_checked_in && counted.insert(seat.guest()).second) {
             seat.has_arrived = true;
+        }
+    };
+    for (Seat& seat : seats_) {
+        if (seat.is_own || seat.account != 0) count_guest_on(seat);
     }
+    // A buyer who is inside without a seat of her own counts on another of her seats.
+    for (Seat& seat : seats_) count_guest_on(seat);
 }
 
 const SeatList& Seating::bought_by(const PartyId& buyer) const {
