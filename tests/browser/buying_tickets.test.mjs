@@ -156,6 +156,11 @@ test('in a house with card payments', async (t) => {
     await zoe.page.goBack();
     await zoe.shows('.held-order', 'Your order of €45 is not paid yet');
     await zoe.shows('#account', 'Zoë & Al?');
+    await zoe.go(gala.form);
+    await zoe.shows('.order-view', 'Pay or cancel it first');
+    await expectCount(zoe.part('.order-view form'), 0);
+    await zoe.go(`#/sales/${gala.sale.id}/ticket`);
+    await zoe.shows('.ticket-view h2', 'Your ticket');
     await zoe.press('Cancel the order');
     await zoe.shows('.ticket-view', 'cancelled', 'You have no ticket', 'Buy tickets');
   });
@@ -168,12 +173,16 @@ test('in a house with card payments', async (t) => {
     await gil.shows('.order-view', 'Write your name');
     await gil.fill({ name: 'Gil' });
     await gil.press('Give €25');
+    await gil.shows('.code-screen', 'gli@example.org');
+    await gil.page.goBack();
+    await gil.press('Give €25');
     await gil.press('Change');
     await gil.fill({ email: 'gil@example.org' });
     await gil.press('Give €25');
     const outdated = await mails.code('gil@example.org');
     await gil.press('Send it again');
     await gil.shows('.code-screen', 'Use the newest mail');
+    await gil.page.reload();
     await gil.fill({ code: outdated });
     await gil.shows('.code-screen', 'That is not the code');
     await gil.fill({ code: `Your code is ${await mails.code('gil@example.org', 2)}.` });
@@ -234,12 +243,20 @@ test('in a house without card payments', async (t) => {
     await bidAfterArrival(gala, sam);
   });
 
-  await t.test('another browser shows her ticket after a code', async () => {
+  await t.test('another browser shows her ticket after a code, and its later changes', async () => {
     const sam = await gala.phone(`#/sales/${gala.sale.id}/ticket`);
     await sam.fill({ email: 'sam@example.org' });
     await sam.press('Continue');
     await sam.fill({ code: await mails.code('sam@example.org', 2) });
     await sam.shows('.ticket-card', '2 seats, paid');
+    await gala.edit({ place: 'The Gym', capacity: 12 });
+    await sam.shows('.ticket-card', 'The Gym');
+    await sam.follow('Give');
+    await sam.shows('.item-cards', 'Table of eight', '1 left');
+    await sam.go(`${gala.form}?q1=1`);
+    await sam.press('Buy 1 ticket for €45');
+    await sam.shows('.ticket-view', 'Total: €135', '€45 is still to pay');
+    await expectCount(sam.part('.ticket-rows li').filter({ hasText: 'To pay' }), 1);
   });
   assert.deepEqual(gala.problems, []);
 });

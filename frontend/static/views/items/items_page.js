@@ -22,7 +22,8 @@ export class ItemsPage {
   #model;
   #saleId = '';
   #saleReadAt = 0;
-  #items = new ItemWatch(() => this.draw());
+  #items = new ItemWatch(() => this.#showItems());
+  #ticketsTaken = '';
   /** @type {Map<string, ItemCard>} */
   #cards = new Map();
   #areTicketsFirst = false;
@@ -101,6 +102,14 @@ export class ItemsPage {
     }
   }
 
+  // The seats that are left belong to the sale, so it is read again when tickets were ordered.
+  #showItems() {
+    const taken = this.#items.all.filter(isTicket).map(({ count, held }) => [count, held]).join();
+    if (taken !== this.#ticketsTaken) this.#readSale();
+    this.#ticketsTaken = taken;
+    this.draw();
+  }
+
   #readSale() {
     this.#saleReadAt = performance.now();
     this.#model.sales.refresh();
@@ -152,15 +161,15 @@ class ItemCard {
     setText(this.#name, item.name);
     this.#picture.draw(item.image);
     this.#story.draw(item.description ?? '');
-    const isSoldOut = unitsLeft(sale, item) === 0;
-    this.#progress.draw(isSoldOut ? { ...item, left: 0 } : item, sale.currency);
+    const left = unitsLeft(sale, item);
+    this.#progress.draw(Number.isFinite(left) ? { ...item, left } : item, sale.currency);
     setText(this.#facts, [
       value && texts.lot.value({ amount: money(value) }),
       most && texts.items.most({ count: formatWhole(most) }),
       thanksWords(item, sale.id),
       sale.state === 'PREVIEW' && !isAvailable(sale, item) && texts.items.later,
     ].filter(Boolean).join(' · '));
-    this.#drawOffer(sale, item, isAvailable(sale, item) && !isSoldOut && !isRestoreWaiting);
+    this.#drawOffer(sale, item, isAvailable(sale, item) && left > 0 && !isRestoreWaiting);
     const thanks = takeThanks(item.id);
     if (thanks === '') return;
     showStatus(this.#status, thanks, 'done');

@@ -1,5 +1,8 @@
 // Mails a code to a visitor's address, and signs her in when she has typed it. The link in the same
 // mail leads back to the page that shows this screen.
+//
+// The screen has its own entry in the browser's history, whose state holds the question. So Back
+// returns to the form, and the step survives when a phone reloads the page behind the mail app.
 
 import { RequestError } from '../../connection/requests.js';
 import { signIn } from '../../connection/session.js';
@@ -13,18 +16,21 @@ import { language, texts } from '../../texts/texts.js';
 const DIGITS = 8;
 
 /**
+ * @template Wish
  * @typedef {object} Question
  * @property {string} email
  * @property {string} page the address to which the mailed link leads
  * @property {string} [name] for an account that has none
  * @property {string} [outlook] says what follows the code
- * @property {() => void} [onCode] is called after the right code, but never after the link
+ * @property {Wish} [wish] plain data for onCode
  */
 
+/** @template [Wish=never] */
 export class CodeScreen {
   #identity;
   #onChange;
-  /** @type {Question | null} */
+  #onCode;
+  /** @type {Question<Wish> | null} */
   #question = null;
   /** @type {string | undefined} */
   #challenge;
@@ -45,18 +51,21 @@ export class CodeScreen {
 
   /**
    * @param {Model['identity']} identity
-   * @param {HTMLElement} emailControl gets the focus if she wants to change the address
+   * @param {HTMLInputElement} emailControl gets the focus if she wants to change the address
    * @param {() => void} onChange of isOpen
+   * @param {(wish: Wish) => void} [onCode] is called after the right code, never after the link
    */
-  constructor(identity, emailControl, onChange) {
+  constructor(identity, emailControl, onChange, onCode) {
     this.#identity = identity;
     this.#emailControl = emailControl;
     this.#onChange = onChange;
+    this.#onCode = onCode;
     this.#code.control.addEventListener('input', () => this.#readCode());
     this.root.addEventListener('submit', (event) => {
       event.preventDefault();
       this.#readCode();
     });
+    addEventListener('popstate', () => { if (!history.state?.codeStep) this.close(); });
     // She has opened the link in another tab.
     identity.listen(() => { if (identity.account !== null && !this.#status.busy) this.close(); });
   }
@@ -65,7 +74,7 @@ export class CodeScreen {
 
   /**
    * Sends the mail, and opens the screen. Throws a RequestError.
-   * @param {Question} question
+   * @param {Question<Wish>} question
    * @param {OnRetry} onRetry
    */
   async ask(question, onRetry) {
@@ -75,12 +84,27 @@ export class CodeScreen {
     const { answer } = await write(
       'POST', 'api/sign_in', { email, page, language, with_code: true }, onRetry);
     if (question !== this.#question) return;
-    setText(this.#sentTo, texts.tickets.sentTo({ email }));
+    const state = { ...history.state, codeStep: { question, challenge: answer.challenge } };
+    if (history.state?.codeStep) history.replaceState(state, '');
+    else history.pushState(state, '');
+    this.resume();
+  }
+
+  /** Opens the screen if the present entry of the history is its own. */
+  resume() {
+    /** @type {{question: Question<Wish>, challenge?: string} | undefined} */
+    const step = history.state?.codeStep;
+    if (!step || this.#identity.account !== null) return;
+    const { email } = step.question;
+    const [before, after] = texts.tickets.sentTo({ email: '\n' }).split('\n');
+    this.#question = step.question;
+    this.#emailControl.value = email;
+    this.#sentTo.replaceChildren(before, element('b', {}, email), after);
     this.#status.show('');
     this.root.hidden = false;
     this.#onChange();
     scrollTo({ top: 0 });
-    this.#show(answer.challenge);
+    this.#show(step.challenge);
   }
 
   close() {
@@ -101,8 +125,18 @@ export class CodeScreen {
     (challenge ? this.#code.control : this.#heading).focus();
   }
 
-  #goBack() {
+  /** Closes the screen, and returns to the form's entry in the history. */
+  async #leave() {
+    if (history.state?.codeStep) {
+      history.replaceState({ ...history.state, codeStep: undefined }, '');
+      history.back();
+      await new Promise((resolve) => { addEventListener('popstate', resolve, { once: true }); });
+    }
     this.close();
+  }
+
+  async #goBack() {
+    await this.#leave();
     this.#emailControl.focus();
   }
 
@@ -123,7 +157,7 @@ export class CodeScreen {
 
   /**
    * @param {string} code
-   * @param {Question} question
+   * @param {Question<Wish>} question
    * @param {OnRetry} onRetry
    */
   async #send(code, question, onRetry) {
@@ -140,7 +174,7 @@ export class CodeScreen {
       return;
     }
     if (question !== this.#question) return; // she has left meanwhile
-    this.close();
-    question.onCode?.();
+    await this.#leave();
+    if (question.wish !== undefined) this.#onCode?.(question.wish);
   }
 }

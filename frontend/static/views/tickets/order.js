@@ -43,6 +43,9 @@ export class Order {
     this.isFree = this.units > 0 && this.total === 0;
   }
 
+  /** Plain data from which the order can be made again. */
+  get content() { return { sale: this.#sale, lines: this.#lines }; }
+
   /** A visitor who has not signed in counts as new. A ticket's limit buys no further tickets. */
   get isUnapproved() {
     const { id } = this.#sale;

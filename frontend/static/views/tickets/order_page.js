@@ -4,6 +4,7 @@
 
 import { ItemWatch } from '../../connection/items.js';
 import { SaleWatch } from '../../connection/sale_watch.js';
+import { updateIdentity } from '../../connection/session.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { ITEMS_POLL_MS, SIGN_IN_PAGE_BYTES } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
@@ -19,6 +20,13 @@ import { GiftAmount, Quantities } from './choices.js';
 import { CodeScreen } from './code_screen.js';
 import { Order } from './order.js';
 import { PaymentChoice } from './payment_choice.js';
+
+/**
+ * What she has confirmed with the button.
+ * @typedef {object} Wish
+ * @property {Order['content'] | null} content null if she must first wait for the approval
+ * @property {import('./order.js').Options} options
+ */
 
 export class OrderPage {
   #model;
@@ -54,7 +62,8 @@ export class OrderPage {
     this.#payment = new PaymentChoice(model);
     this.#held = new HeldOrder(model, () => this.#refresh());
     this.#ticket = new TicketLink(model.identity);
-    this.#code = new CodeScreen(model.identity, this.#buyer.email.control, () => this.draw());
+    this.#code = new CodeScreen(model.identity, this.#buyer.email.control, () => this.draw(),
+      (/** @type {Wish} */ wish) => this.#fulfil(wish));
     this.#form = element('form', { className: 'ticket-stack', noValidate: true, hidden: true },
       this.#choicePlace, this.#seatsLeft, ...this.#buyer.nodes, ...this.#payment.nodes,
       this.#note, this.#terms, statusLine(), this.#submit);
@@ -89,6 +98,13 @@ export class OrderPage {
       this.#isOfTickets ? isTicket(item) : !isTicket(item) && item.id === this.#address.path[3]));
   }
 
+  /** She would otherwise order the same again, and could end up paying for both. */
+  get #mustSettleHeld() {
+    const held = this.#model.identity.account?.held_order;
+    return held?.sale_id === this.#address.path[1]
+      && this.#offered.some(({ id }) => id === held.item_id);
+  }
+
   /** @param {{path: string[], query: URLSearchParams}} address */
   open(address) {
     const { path: [, id], query } = address;
@@ -103,6 +119,7 @@ export class OrderPage {
     this.#whole.follow(id);
     this.#model.sales.choose(id);
     this.#held.open();
+    this.#code.resume();
     this.draw();
   }
 
@@ -145,6 +162,7 @@ export class OrderPage {
     if (sale === null || state === 'loading') return texts.shell.loading;
     if (sales.isRestoreWaiting) return texts.errors.restoreWaiting;
     if (identity.account !== null && !identity.mayBid) return texts.errors.forbidden;
+    if (this.#mustSettleHeld) return texts.card.otherHeld;
     const items = this.#offered.filter((item) => isAvailable(sale, item));
     if (items.length === 0) {
       return this.#isOfTickets ? texts.tickets.notOnSale : texts.items.notOpen;
@@ -197,18 +215,18 @@ export class OrderPage {
       return;
     }
     // The code confirms exactly what the button has said, whatever changes in the meantime.
-    const binding = order.needsApproval ? null : order;
-    const options = { paysNow, keepsCardUpTo, showsName: choice.showsName };
-    const place = () => this.#status.follow(
-      (onRetry) => this.#place(binding, options, onRetry), () => '');
+    const wish = {
+      content: order.needsApproval ? null : order.content,
+      options: { paysNow, keepsCardUpTo, showsName: choice.showsName },
+    };
     if (!this.#buyer.needsCode) {
-      place();
+      this.#fulfil(wish);
       return;
     }
     const name = this.#buyer.name.value.trim();
     const page = this.#filledHash({ ...choice.parameters(), pay: paysNow ? 'now' : 'later' }, name);
     replaceHash(page); // a phone may reload the page while she reads her mail
-    const question = { email: this.#buyer.email.value, name, page, outlook, onCode: place };
+    const question = { email: this.#buyer.email.value, name, page, outlook, wish };
     this.#status.follow((onRetry) => this.#code.ask(question, onRetry), () => '');
   }
 
@@ -221,14 +239,21 @@ export class OrderPage {
     return whole.length <= SIGN_IN_PAGE_BYTES ? whole : hashOf(this.#address.path, parameters);
   }
 
+  /** @param {Wish} wish */
+  #fulfil(wish) {
+    this.#status.follow((onRetry) => this.#place(wish, onRetry), () => '');
+  }
+
   /**
-   * @param {Order | null} order null if she can only give her name, and wait for the approval
-   * @param {import('./order.js').Options} options
+   * @param {Wish} wish
    * @param {OnRetry} onRetry
    */
-  async #place(order, options, onRetry) {
+  async #place({ content, options }, onRetry) {
+    const { identity } = this.#model;
+    const order = content && new Order(identity, content.sale, content.lines, this.#isOfTickets);
     await this.#buyer.saveName(onRetry);
-    if (order === null) return;
+    if (this.#isOfTickets) await updateIdentity(identity); // another device may hold an order
+    if (order === null || this.#mustSettleHeld) return;
     this.#isPlacing = true;
     try {
       await order.place(options, onRetry);

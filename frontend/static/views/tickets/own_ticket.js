@@ -12,6 +12,7 @@ import { sumOfLines } from '../../state/fees.js';
  * @property {Api.Seat[]} seats her own first, and without the returned ones
  * @property {boolean} hasReturns
  * @property {number} total with tax, less discounts and returns
+ * @property {number} balance of her whole bill in the sale
  * @property {Api.QrCode} qr the address of her party at the door
  */
 
@@ -30,13 +31,13 @@ export async function readTicket(saleId, account) {
     /** @type {Promise<{invoices: Invoice[]}>} */ (
       readList('api/me/invoices', ['invoices', 'statements'])),
   ]);
-  const lines = invoices.find(({ sale_id: id }) => id === saleId)?.lines ?? [];
+  const { lines = [], balance = 0 } = invoices.find(({ sale_id: id }) => id === saleId) ?? {};
   const ordered = lines.filter((line) => seats.some((seat) => seat.order_id === line.order_id));
   const reductions = lines.filter(({ reduces }) => ordered.some(({ id }) => id === reduces?.line));
   const valid = seats.filter(({ state }) => state !== 'returned')
     .sort((a, b) => Number(b.own) - Number(a.own));
   return {
-    sale, qr, seats: valid, hasReturns: valid.length < seats.length,
+    sale, qr, balance, seats: valid, hasReturns: valid.length < seats.length,
     total: sumOfLines([...ordered, ...reductions], sale.currency).total,
   };
 }

@@ -33,7 +33,8 @@ export class SeatList {
       edit.name = 'edit';
       edit.setAttribute('aria-label', texts.tickets.ofSeat({ action, number: i + 1 }));
       const facts = [seat.item_name, seat.answer ?? (sale.seat_question && texts.tickets.noAnswer),
-        seat.arrived && texts.tickets.arrived].filter(Boolean).join(' · ');
+        seat.state === 'unpaid' && texts.mine.toPay, seat.arrived && texts.tickets.arrived,
+      ].filter(Boolean).join(' · ');
       return keyed(seat.id, element('li', {}, element('div', {},
         element('b', { className: 'data', textContent: seat.name ?? texts.tickets.noName }),
         element('p', { className: 'label data', textContent: facts })), edit));

@@ -1,9 +1,10 @@
 // A guest's ticket for one sale. The card page returns here, whether she has paid or not.
 
 import { Refresh } from '../../connection/refresh.js';
+import { SaleWatch } from '../../connection/sale_watch.js';
 import { salePath } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
-import { EVENT_POLL_MS } from '../../limits.js';
+import { EVENT_POLL_MS, ITEMS_POLL_MS } from '../../limits.js';
 import { element, setText } from '../../parts/element.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { qrCode } from '../../parts/qr_code.js';
@@ -31,6 +32,8 @@ export class TicketPage {
     this.#error = message;
     this.draw();
   });
+  // The organiser may move the event while the ticket is open.
+  #sale = new SaleWatch(() => this.#showSale(), ITEMS_POLL_MS);
   #heading = element('h2', { className: 'data' });
   #note = element('p', { role: 'status' });
   #buy = element('a', { className: 'button button-primary', textContent: texts.event.buyTickets });
@@ -69,11 +72,14 @@ export class TicketPage {
     this.#model.sales.choose(id);
     this.#held.open();
     this.#refresh.open();
+    this.#sale.follow(id);
+    this.#code.resume();
     this.draw();
   }
 
   close() {
     this.#refresh.close();
+    this.#sale.follow(null);
     this.#code.close();
   }
 
@@ -126,6 +132,14 @@ export class TicketPage {
     this.draw();
   }
 
+  #showSale() {
+    const { sale } = this.#sale;
+    if (this.#ticket === null || sale === null) return;
+    this.#ticket.sale = sale;
+    this.#sheet.draw(this.#ticket, this.#model.house);
+    this.draw();
+  }
+
   #signInForm() {
     const form = element('form', { className: 'ticket-stack', noValidate: true },
       ...this.#buyer.nodes, statusLine(), this.#submit);
@@ -144,7 +158,8 @@ export class TicketPage {
 class TicketSheet {
   #card = element('section', { className: 'ticket-card' });
   #atDoor = element('span', { textContent: texts.tickets.payAtDoor });
-  #due = element('p', {}, this.#atDoor, ' ',
+  #balance = element('b', { className: 'data' });
+  #due = element('p', {}, this.#balance, ' ', this.#atDoor, ' ',
     element('a', { href: '#/mine/purchases', textContent: texts.items.seeBill }));
   #calendar = element('a', { className: 'button', textContent: texts.tickets.calendar });
   #lots = element('a', { className: 'button button-primary', textContent: texts.tickets.seeLots });
@@ -163,7 +178,7 @@ class TicketSheet {
    * @param {Ticket} ticket
    * @param {Model['house']} house
    */
-  draw({ sale, seats, total, qr }, house) {
+  draw({ sale, seats, total, balance, qr }, house) {
     const count = seats.length;
     const isDue = seats.some(({ state }) => state === 'unpaid');
     const counted = texts.tickets.seats({ count });
@@ -177,6 +192,8 @@ class TicketSheet {
         element('strong', {}, isDue ? texts.tickets.unpaid({ seats: counted }) : settled)),
       qrCode(qr, texts.tickets.qrCode));
     this.#due.hidden = !isDue;
+    setText(this.#balance, texts.mine.stillToPay(
+      { amount: formatMoneyBriefly(balance, sale.currency), sale: saleNameOf(sale) }));
     this.#atDoor.hidden = !sale.pay_at_door;
     this.#seats.draw(sale, seats);
     this.#calendar.hidden = !sale.starts_at;
