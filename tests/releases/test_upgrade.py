@@ -463,8 +463,8 @@ class TicketsOf05(InvoicesTest, MachinesTest):
         upgrade(older.one)
         older.wait_ready()
         self.gavel = older
-        wait_for(lambda: older.call("PATCH", "/api" + sale, {"capacity": 9}, OPERATOR).status == 200,
-                 30, "all nodes know seats")
+        new_field = ("PATCH", "/api" + sale, {"capacity": 9}, OPERATOR)
+        wait_for(lambda: older.call(*new_field).status == 200, 30, "all nodes know seats")
         for method, path, body, status in new_writes:
             self.ask(method, sale + path, body, status)
         [party] = self.ask("GET", sale + "/door?q=priya")["parties"]
