@@ -20,6 +20,7 @@ test('the door', async (t) => {
   const at = (key) => `#/operators/sales/${room.sale.id}/${key}`;
   const partyOf = async ({ number }) => (await room.api('GET', `door?party=${number}`)).parties[0];
   const arrivalsOf = async (guest) => (await partyOf(guest)).seats.map(({ arrived }) => arrived);
+  const accounts = async () => (await room.api('GET', 'guests?all=1')).guests.length;
   async function sell(name, quantity, { pays = true, companions = [] } = {}) {
     const guest = await room.operator.invite(name, 0);
     const { order } = await room.api('POST', `items/${item.id}/orders`,
@@ -119,7 +120,6 @@ test('the door', async (t) => {
   });
 
   await t.test('Own paddle makes one account, also if it fails halfway', async () => {
-    const accounts = async () => (await room.api('GET', 'guests?all=1')).guests.length;
     const before = await accounts();
     await find('priya', 'Sam Nair’s party');
     for (const step of ['seats', 'arrivals']) {
@@ -245,6 +245,91 @@ test('the door', async (t) => {
     await expectCount(phone.part('.door-party'), 0);
     await phone.go(code);
     await phone.shows('.door-party', 'Check in again');
+  });
+
+  async function walkIn(name) {
+    await door.press('Add a walk-in');
+    await door.fill({ name });
+    await door.press('Check in');
+  }
+  await editSale({ capacity: 100 });
+  const hal = await sell('Hal Ames', 2, { companions: ['Ida Ames'] });
+
+  await t.test('a known walk-in is not doubled, and only her new seats arrive', async () => {
+    const before = await accounts();
+    await walkIn('Hal Ames');
+    await door.shows('dialog:last-of-type', 'already has 2 seats');
+    await door.inspect('door-known');
+    await door.page.keyboard.press('Escape');
+    await expectCount(door.part('dialog [aria-busy="true"]'), 0);
+    assert.deepEqual(await arrivalsOf(hal), [false, false]);
+    await door.press('Check in');
+    await door.press('Use this account');
+    await door.press('Check in and pay later');
+    await says('Checked in: A guest of Hal Ames');
+    await walkIn('Ida Ames');
+    await door.press('Open the party');
+    await door.shows('.door-party', 'Hal Ames’s party');
+    await second.go(at('guests'));
+    await second.press('Add a guest');
+    await second.fill({ name: 'Ida Ames' });
+    await second.type('\n');
+    await second.press('Open the party');
+    await second.shows('.door-party', 'Hal Ames’s party');
+    assert.deepEqual(await arrivalsOf(hal), [false, false, true]);
+    assert.equal(await accounts(), before);
+  });
+
+  await t.test('a namesake walks in with two kinds of tickets', async () => {
+    await room.api('POST', 'items', { name: 'Child', price: 0, admits: true });
+    await door.press('Add a walk-in');
+    await door.fill({ name: 'Ida Ames' });
+    await door.dialog.getByLabel('Dinner').fill('2');
+    await door.dialog.getByLabel('Child').fill('1');
+    await door.press('Check in');
+    await door.press('No, somebody else');
+    await door.confirm('Take €100.00 and check in');
+    await says('Ida Ames and 2 others');
+  });
+
+  await t.test('a listed guest without a ticket is marked, and asks unless approved', async () => {
+    const { number: account } = await room.operator.invite('Joy Last', 300);
+    await room.api('PATCH', 'guests', { guests: [{ account }] });
+    await find('joy', 'No ticket');
+    await door.type('\n');
+    await door.shows('dialog', 'neither invited nor approved');
+    await cancel();
+    await room.api('PATCH', 'guests', { guests: [{ account, limit: 400 }] });
+    await enter('joy');
+    await says('Checked in: Joy Last', 'No ticket');
+  });
+
+  await t.test('Guests checks in while an upgrade refuses the door’s routes', async () => {
+    for (const [status, routes] of [[503, /\/arrivals$/], [404, /\/(arrivals$|door\?)/]]) {
+      const guest = await sell(`Early ${status}`, 1);
+      await second.page.route(routes, (route) => route.fulfill({ status, json: { error: 'no' } }));
+      await second.go(at('guests'));
+      await second.fill({ search: `Early ${status}` });
+      await second.part(`[name="arrive-${guest.number}"]`).click();
+      await second.shows('.guests-page', `Checked in: Early ${status}`, 'Limit: €500');
+      assert.deepEqual(await arrivalsOf(guest), [true]);
+      await second.page.unroute(routes);
+    }
+  });
+
+  await t.test('removing tickets from a bill asks first, and names their seats', async () => {
+    const guest = await sell('Max Orr', 2, { companions: ['Liv Orr'] });
+    const desk = await room.visit('Otto', 'operator', at('checkout'));
+    await desk.part('main input').first().fill('Max Orr');
+    await desk.type('\n');
+    for (const [answer, state] of [['Cancel', 'paid'], ['Remove', 'returned']]) {
+      await desk.part('.bill-line').getByText('⋯').first().click();
+      await desk.part('[aria-label^="Remove: "]').click();
+      await desk.shows('dialog', '2 seats', 'Max Orr, Liv Orr', 'refunds no money');
+      await desk.confirm(answer);
+      await expectCount(desk.part('[aria-busy="true"]'), 0);
+      await eventually(async () => assert.equal((await partyOf(guest)).seats[1].state, state));
+    }
   });
   assert.deepEqual(room.problems, []);
 });

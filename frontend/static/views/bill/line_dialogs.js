@@ -10,6 +10,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { PercentField } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
 import { FREE_LINES, lineWords, partyWords } from '../settlement/bill_tables.js';
+import { mayRemoveLine } from '../ticketing/ticket_removal.js';
 import { ReducedLineFields } from './reduced_line.js';
 
 /**
@@ -62,12 +63,14 @@ export function askForLine(paper, path, hasTax, discounted) {
 
 /**
  * @param {import('./party_panel.js').Controls} panel
+ * @param {Paper} paper
  * @param {Api.InvoiceLine} line
  * @param {string} path
  */
-export function removeButton(panel, line, path, className = 'button') {
-  const remove = button(texts.checkout.removeLine, () => panel.change((onRetry) => (
-    changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry))), className);
+export function removeButton(panel, paper, line, path, className = 'button') {
+  const remove = button(texts.checkout.removeLine, () => panel.change(async (onRetry) => (
+    await mayRemoveLine(paper, line)
+      && changePaper('DELETE', `${path}/lines/${line.id}`, null, onRetry))), className);
   remove.setAttribute('aria-label', `${texts.checkout.removeLine}: ${lineWords(line)}`);
   return remove;
 }

@@ -29,6 +29,15 @@ function priceOf({ unit_price: price = 0, tax_percent: rate }, count, withTax, c
   return Number((price * count * (withTax ? 1 + rate / 100 : 1)).toFixed(decimalsOf(currency)));
 }
 
+/**
+ * @param {Api.InvoiceLine[]} lines of the whole bill
+ * @param {Api.InvoiceLine} line
+ */
+export function unitsLeft(lines, line) {
+  return lines.filter(({ reduces }) => reduces?.line === line.id)
+    .reduce((count, { reduces }) => count - (reduces?.quantity ?? 0), line.quantity ?? 0);
+}
+
 export class ReducedLineFields {
   #all;
   #lines;
@@ -98,12 +107,6 @@ export class ReducedLineFields {
     return this.#choice.value === '' ? undefined : this.#lines[Number(this.#choice.value)];
   }
 
-  /** @param {Api.InvoiceLine} line */
-  #unitsLeft(line) {
-    return this.#all.filter(({ reduces }) => reduces?.line === line.id)
-      .reduce((count, { reduces }) => count - (reduces?.quantity ?? 0), line.quantity ?? 0);
-  }
-
   /**
    * The tickets that a refund proposes to return: those that its amount pays for exactly, or all if
    * it has no amount yet. Returns '' for any other amount.
@@ -112,7 +115,7 @@ export class ReducedLineFields {
    * @param {string} currency
    */
   #unitsFor(line, amount, currency) {
-    const left = this.#unitsLeft(line);
+    const left = unitsLeft(this.#all, line);
     if (amount === 0) return String(left);
     const count = Math.min(left, Math.round(amount / priceOf(line, 1, true, currency)));
     return priceOf(line, count, true, currency) === amount ? String(count) : '';
@@ -129,7 +132,7 @@ export class ReducedLineFields {
       return { auction_id: line.auction_id, premium: line.kind === 'premium' };
     }
     const text = line.kind === 'item' ? this.#quantity.value.trim() : '';
-    const left = this.#unitsLeft(line);
+    const left = unitsLeft(this.#all, line);
     const fits = /^\d*$/.test(text) && Number(text) <= left && (Number(text) > 0 || !isFree(line));
     const problem = fits ? null : texts.checkout.returnedWanted({ left: formatWhole(left) });
     if (!this.#quantity.showProblem(problem)) return null;

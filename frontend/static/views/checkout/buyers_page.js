@@ -16,7 +16,7 @@ import { savedCardCharge, savedCardNotes } from '../bill/card_charge.js';
 import { cardButtons } from '../bill/card_dialogs.js';
 import { askForGiversName, askToReplaceReceipts, issueDue } from '../bill/issuing.js';
 import { askForExemption, askForLine, removeButton } from '../bill/line_dialogs.js';
-import { isFree } from '../bill/reduced_line.js';
+import { isFree, unitsLeft } from '../bill/reduced_line.js';
 import { buyerNotes } from '../bill/party_notes.js';
 import { PartyPage } from './party_page.js';
 import {
@@ -104,13 +104,14 @@ export class BuyersPage extends PartyPage {
     const { kind, auction_id: lot = '' } = line;
     const marks = { bidder: invoice.bidder, collected: line.collected_at === undefined };
     const reduce = isFree(line) ? texts.ticketing.takeBack : texts.checkout.giveDiscount;
+    const isReturned = isFree(line) && unitsLeft(invoice.lines, line) === 0;
     return [
       kind !== 'hammer' ? ''
         : button(marks.collected ? texts.checkout.markCollected : texts.checkout.markWaiting,
           () => panel.change((onRetry) => markLots([lot], marks, onRetry))),
-      kind === 'discount' ? '' : panel.dialogButton(reduce, 'discount',
+      kind === 'discount' || isReturned ? '' : panel.dialogButton(reduce, 'discount',
         () => askForLine(invoice, path, this.#hasTax(invoice), line)),
-      kind === 'hammer' || kind === 'premium' ? '' : removeButton(panel, line, path),
+      kind === 'hammer' || kind === 'premium' ? '' : removeButton(panel, invoice, line, path),
     ];
   }
 

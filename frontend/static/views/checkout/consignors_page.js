@@ -35,7 +35,7 @@ export class ConsignorsPage extends PartyPage {
       },
       lines: (statement, path) => [keyed('proceeds', element('li', {}, proceedsTable(statement,
         (line) => (model.identity.isOperator
-          ? [' ', removeButton(this.panel, line, path, 'link-button')] : []))))],
+          ? [' ', removeButton(this.panel, statement, line, path, 'link-button')] : []))))],
       foot: () => [],
       actions: (statement, path) => (
         model.identity.isOperator ? this.#actions(statement, path) : []),

@@ -6,12 +6,13 @@ import { readGuest } from '../../connection/guests.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { setPaddle } from '../../state/sale_paddles.js';
 import { texts } from '../../texts/staff_texts.js';
-import { partyName, validSeats } from '../guest_fields/parties.js';
+import { lacksTicket, partyName, validSeats } from '../guest_fields/parties.js';
 import { askAnyway, askForName, askForPayment, chooseLimit } from './questions.js';
 
 /**
  * The people of a party who stand at the door. `seats` is empty for a guest without a valid seat.
- * @typedef {{party: Api.DoorParty, seats: Api.Seat[]}} Group
+ * isWalkIn: the clerk has just decided whether she needs a ticket.
+ * @typedef {{party: Api.DoorParty, seats: Api.Seat[], isWalkIn?: boolean}} Group
  */
 /**
  * @typedef {object} Admission
@@ -55,7 +56,7 @@ export function arrivalOf({ party, seats }) {
  * @param {Group} group
  * @param {OnRetry} onRetry
  */
-export async function checkIn(model, sale, group, onRetry) {
+export async function checkIn(model, sale, group, onRetry, record = recordArrival) {
   if (!await mayEnter(sale, group)) return null;
   let { party } = group;
   if (group.seats.some(({ state }) => state === 'unpaid')) {
@@ -68,7 +69,7 @@ export async function checkIn(model, sale, group, onRetry) {
   if (name === null) return null;
   const approval = isOfBuyer && party.awaits_approval
     ? await chooseLimit(model, sale, name || partyName(party)) : {};
-  return approval && admit(sale, group, approval, onRetry);
+  return approval && admit(sale, group, approval, onRetry, record);
 }
 
 /**
@@ -84,9 +85,12 @@ async function mayEnter(sale, group) {
   if (party.seats.length > 0) {
     return askAnyway(texts.door.returned, texts.door.wereReturned({ name }));
   }
-  const sellsTickets = sale.seats_taken !== undefined;
-  return !sellsTickets || (await readGuest(sale.id, party.account)).listed
-    || askAnyway(texts.door.noTicket, texts.door.notListed({ name }));
+  if (!lacksTicket(sale, party) || group.isWalkIn) return true;
+  // Being listed is not enough, since the list may be a copy of last year's.
+  const guest = await readGuest(sale.id, party.account);
+  if (guest.invited || (guest.has_sale_limit && guest.limit !== 0)) return true;
+  return askAnyway(texts.door.noTicket,
+    guest.listed ? texts.door.notInvited({ name }) : texts.door.notListed({ name }));
 }
 
 /**
@@ -97,10 +101,10 @@ async function mayEnter(sale, group) {
  * @param {OnRetry} onRetry
  * @returns {Promise<Admission>}
  */
-export async function admit(sale, group, { limit }, onRetry) {
+export async function admit(sale, group, { limit }, onRetry, record = recordArrival) {
   const arrival = arrivalOf(group);
   const again = hasArrived(group);
-  const party = await recordArrival(sale.id, { ...arrival, limit, again }, onRetry);
+  const party = await record(sale.id, { ...arrival, limit, again }, onRetry);
   const { paddle } = party.seats.find(({ account }) => account === arrival.account) ?? party;
   if (arrival.account && paddle) setPaddle(sale.id, arrival.account, paddle);
   const name = group.seats.find((seat) => seat.name)?.name
@@ -112,6 +116,7 @@ export async function admit(sale, group, { limit }, onRetry) {
     party.table && texts.door.table({ table: party.table }),
     limit !== undefined && texts.guests.gotLimit(
       { limit: limit === null ? texts.account.noLimit : formatMoneyBriefly(limit, sale.currency) }),
+    lacksTicket(sale, group.party) && `${texts.door.noTicket}.`,
   ].filter(Boolean).join(' ');
   return { who, paddle, words, undo: again ? null : arrival };
 }

@@ -29,12 +29,14 @@ import { askForWalkIn } from './walk_in.js';
 
 export class DoorPage {
   #model;
+  /** @type {PageSale} */
   #sale;
   #paddles;
   #links;
   #status;
-  #search = new PartySearch((party, counts) => this.#show(party, counts));
+  #search = new PartySearch(() => this.#sale.sale, (party, counts) => this.#show(party, counts));
   #card = new PartyCard({
+    sale: () => this.#sale.sale,
     checkIn: () => this.#checkIn(true),
     undo: (group) => this.#undo(arrivalOf(group)),
     editSeat: (seat) => this.#do((sale) => askForSeat(sale, seat).then(() => '')),
@@ -206,12 +208,17 @@ export class DoorPage {
     const { text } = this.#search.current;
     const name = this.#card.root.hidden && !/[\d@#]/.test(text) ? text : '';
     this.#do(async (sale, onRetry) => {
-      const account = await askForWalkIn(this.#model, sale, name);
-      if (account === null) return '';
+      const walkIn = await askForWalkIn(this.#model, sale, name);
+      if (walkIn === null) return '';
+      const { account, orders } = walkIn;
       // If the check-in is cancelled or fails, her card stays for another attempt.
       this.#search.reset(sale.id, String(account));
       const party = await readParty(sale.id, account);
-      const words = await this.#admit(sale, expectedOf(party), this.#search.current, onRetry);
+      // The people on her earlier seats may not have come with her.
+      const seats = validSeats(party).filter((seat) => orders.includes(seat.order_id));
+      if (seats.length === 0 && validSeats(party).length > 0) return texts.door.nobodyChosen;
+      const group = { party, seats, isWalkIn: true };
+      const words = await this.#admit(sale, group, this.#search.current, onRetry);
       await this.#addSlip(sale, party, account);
       return words ?? '';
     });
@@ -243,14 +250,20 @@ export class DoorPage {
 }
 
 /**
- * Asks if the typed name is that of somebody who is already here, while others are still expected.
+ * Asks if the typed name is on a used or returned seat, while others are still expected.
  * @param {Group} group
  * @param {string} typed
  */
 async function isMeant(group, typed) {
   const fits = resembling(typed);
-  const named = validSeats(group.party)
+  const fitting = group.party.seats
     .filter(({ name, account, paddle }) => fits({ name, number: account, paddle }));
+  const named = fitting.filter(({ state }) => state !== 'returned');
+  if (named.length === 0 && fitting.length > 0 && group.seats.length > 0) {
+    return askAnyway(texts.door.returned,
+      texts.door.seatReturned({ name: fitting[0].name ?? typed }),
+      texts.door.checkIn({ count: group.seats.length }));
+  }
   return named.length === 0 || named.some(({ arrived }) => !arrived) || hasArrived(group)
     || askAnyway(texts.door.usedTitle, texts.door.isHere({ name: named[0].name ?? typed }),
       texts.door.checkIn({ count: group.seats.length }));

@@ -5,13 +5,14 @@ import { element, setText } from '../../parts/element.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { texts } from '../../texts/staff_texts.js';
 import {
-  keyOfParty, mark, partyName, SEAT_STATES, validSeats,
+  keyOfParty, lacksTicket, mark, partyName, SEAT_STATES, validSeats,
 } from '../guest_fields/parties.js';
 import { expectedOf, hasArrived } from './check_in.js';
 
 /** @typedef {import('./check_in.js').Group} Group */
 /**
  * @typedef {object} Listener
+ * @property {() => Api.Sale | null} sale
  * @property {() => void} checkIn
  * @property {(group: Group) => void} undo
  * @property {(seat: Api.Seat) => void} editSeat
@@ -24,14 +25,20 @@ export function paddleSign(paddle) {
     element('span', { className: 'visually-hidden' }, `${texts.invoice.paddle} `), paddle);
 }
 
-/** @param {Api.DoorParty} party */
-export function marksOf(party) {
+/**
+ * @param {Api.Sale | null} sale
+ * @param {Api.DoorParty} party
+ */
+export function marksOf(sale, party) {
   const seats = validSeats(party);
+  const returned = party.seats.length - seats.length;
   const owes = seats.some(({ state }) => state === 'unpaid');
   const state = seats.length === 0 ? 'returned' : 'unpaid';
   const payment = owes || seats.length === 0 ? mark(SEAT_STATES[state], 'bad')
     : mark(SEAT_STATES.paid, 'good');
   return element('span', { className: 'door-marks' }, party.seats.length > 0 ? payment : '',
+    seats.length > 0 && returned > 0 ? mark(texts.guests.returned({ count: returned }), 'bad') : '',
+    lacksTicket(sale, party) ? mark(texts.door.noTicket, 'bad') : '',
     party.has_card ? mark(texts.door.hasCard, 'good') : '',
     hasArrived({ party, seats }) ? mark(texts.guests.checkedIn, 'plain') : '');
 }
@@ -82,7 +89,7 @@ export class PartyCard {
     this.#head.replaceChildren(paddleSign(party.paddle), element('div', { className: 'data' },
       element('h3', {}, seats.length > 1 ? texts.door.partyOf({ name }) : name),
       [party.table && `${texts.guests.table} ${party.table}`, party.email]
-        .filter(Boolean).join(' · ')), marksOf(party));
+        .filter(Boolean).join(' · ')), marksOf(this.#listener.sale(), party));
     const returned = party.seats.filter(({ state }) => state === 'returned');
     const rows = [...seats, ...returned].map((seat) => keyed(seat.id, this.#row(party, seat)));
     if (seats.length === 0 && party.checked_in) {

@@ -11,7 +11,7 @@ import { element, setText } from '../../parts/element.js';
 import { keyed, KeyedList } from '../../parts/keyed_list.js';
 import { paddleKey } from '../../state/people.js';
 import { texts } from '../../texts/staff_texts.js';
-import { keyOfParty, mark, partyName, validSeats } from '../guest_fields/parties.js';
+import { keyOfParty, mark, partyName } from '../guest_fields/parties.js';
 import { marksOf, paddleSign } from './party_card.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
@@ -51,7 +51,14 @@ async function find(saleId, { text, chosen = '' }) {
   return { ...door, party: party ?? null, others };
 }
 
+/** @param {Api.DoorParty} party */
+function companionsOf(party) {
+  return party.seats.filter(({ name }) => name && name !== party.name)
+    .map(({ name, state }) => (state === 'returned' ? `${name} (${texts.door.returned})` : name));
+}
+
 export class PartySearch {
+  #sale;
   #onFound;
   #saleId = '';
   /** @type {Search} */
@@ -70,8 +77,12 @@ export class PartySearch {
     maxLength: DOOR_SEARCH_LENGTH, spellcheck: false, enterKeyHint: 'go',
   });
 
-  /** @param {(party: Api.DoorParty | null, counts?: Api.DoorCounts) => void} onFound */
-  constructor(onFound) {
+  /**
+   * @param {() => Api.Sale | null} sale
+   * @param {(party: Api.DoorParty | null, counts?: Api.DoorCounts) => void} onFound
+   */
+  constructor(sale, onFound) {
+    this.#sale = sale;
     this.#onFound = onFound;
     this.field.addEventListener('input', () => {
       this.current = { text: this.field.value.trim() };
@@ -132,8 +143,7 @@ export class PartySearch {
     this.#shown = this.current;
     const rows = party !== null ? [] : [
       ...parties.map((one) => this.#row(keyOfParty(one), one.paddle, partyName(one),
-        [one.email, ...validSeats(one).map(({ name }) => (name === one.name ? null : name))],
-        marksOf(one))),
+        [one.email, ...companionsOf(one)], marksOf(this.#sale(), one))),
       ...others.map(({ number, name, email }) => this.#row(String(number), null,
         name || texts.door.noName, [email], mark(texts.guests.notListed, 'bad'))),
     ];

@@ -10,7 +10,6 @@ import { salePath, write } from '../../connection/writes.js';
 import { formatMoneyBriefly } from '../../format/locale.js';
 import { BIDDER_BYTES } from '../../limits.js';
 import { textInput } from '../../parts/controls.js';
-import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { nameProblem } from '../../state/identity.js';
@@ -20,35 +19,36 @@ import { QuantityField } from '../items/quantity_field.js';
 import { askForKnownAccount } from './known_account.js';
 import { askAnyway } from './questions.js';
 
-/** @typedef {{name: string, item: Api.Item | undefined, quantity: number}} Entries */
+/** @typedef {{item: Api.Item, quantity: number}} Line */
+/** @typedef {{name: string, lines: Line[]}} Entries */
+/** @typedef {{account: number, orders: string[]}} Saved her party, and the ids of new orders */
 
 /**
- * Resolves with her account, or with null if the user cancels. Throws a RequestError.
+ * Resolves with null if the user cancels. Throws a RequestError.
  * @param {Model} model
  * @param {Api.Sale} sale
  * @param {string} typed a name for which the search has found nobody
  */
 export async function askForWalkIn(model, sale, typed) {
   const [items] = await Promise.all([readItems(sale.id), model.sales.refresh()]);
-  const tickets = items.filter(({ admits }) => admits);
+  const tickets = items.filter(({ admits }) => admits).map((item, i) => {
+    const price = formatMoneyBriefly(item.price_with_tax ?? item.price ?? 0, sale.currency);
+    return { item, field: new QuantityField(`${item.name} · ${price}`, i === 0 ? '1' : '0') };
+  });
   const name = new Field(texts.operators.name,
     textInput('name', { maxLength: BIDDER_BYTES, value: typed }));
   const email = new EmailFields(model.identity, null);
-  const ticket = new Field(texts.door.ticket, element('select', { name: 'ticket' },
-    ...tickets.map(({ id, name: words, price = 0, price_with_tax: total = price }) => (
-      new Option(`${words} · ${formatMoneyBriefly(total, sale.currency)}`, id))),
-    new Option(texts.door.noTicket, '')));
-  const units = new QuantityField();
-  ticket.control.addEventListener('change', () => { units.root.hidden = ticket.value === ''; });
   const walkIn = new WalkIn(model.sales.find(sale.id) ?? sale, email);
   return askAndSend({
     title: texts.door.walkIn, action: texts.guests.checkIn,
-    content: [name.root, email.root, ...tickets.length > 0 ? [ticket.root, units.root] : []],
+    content: [name.root, email.root, ...tickets.length > 0 ? [texts.door.howMany] : [],
+      ...tickets.map(({ field }) => field.root)],
     read: () => {
-      const item = tickets.find(({ id }) => id === ticket.value);
-      const quantity = item ? units.read(item)?.quantity : 1;
-      const areRight = [name.showProblem(nameProblem(name.value)), email.check()].every(Boolean);
-      return areRight && quantity ? { name: name.value.trim(), item, quantity } : null;
+      const lines = tickets.filter(({ field }) => !/^0*$/.test(field.value.trim()))
+        .map(({ item, field }) => ({ item, quantity: field.read(item)?.quantity ?? 0 }));
+      const areRight = [name.showProblem(nameProblem(name.value)), email.check(),
+        ...lines.map(({ quantity }) => quantity > 0)].every(Boolean);
+      return areRight ? { name: name.value.trim(), lines } : null;
     },
     send: (entries, onRetry) => walkIn.save(entries, onRetry),
   });
@@ -73,26 +73,38 @@ class WalkIn {
   }
 
   /**
-   * Resolves with null if the user does not want to exceed the capacity.
+   * Resolves with null if the user cancels a question.
    * @param {Entries} entries
    * @param {OnRetry} onRetry
+   * @returns {Promise<Saved | null>}
    */
-  async save({ name, item, quantity }, onRetry) {
-    const { id, capacity } = this.#sale;
-    // The server compares only seats with the capacity, but guests without tickets need room too.
-    if (capacity && this.#account === null) {
-      const { counts } = await readDoor(id, { limit: '1' });
-      const isFull = counts.expected + quantity * (item?.seats ?? 1) > capacity;
-      if (isFull && !await this.#mayExceed()) return null;
+  async save({ name, lines }, onRetry) {
+    if (this.#account === null) {
+      const known = await askForKnownAccount(this.#sale, { name, email: this.#email.firstAddress });
+      if (known === null) return null;
+      if (known.host) return { account: known.host, orders: [] };
+      const isCounted = known.guest?.listed && lines.length === 0;
+      if (!isCounted && !await this.#hasRoom(lines)) return null;
+      this.#account = known.guest ?? await createAccount(0, onRetry);
     }
-    this.#account ??= await askForKnownAccount(id, { name, email: this.#email.firstAddress })
-      ?? await createAccount(0, onRetry);
     const { number, name: knownName, email: knownEmail } = this.#account;
     if (!knownName) await nameAccount(number, name, onRetry);
     if (!knownEmail) await this.#email.save(number, onRetry);
-    if (item === undefined) await changeGuests(id, [{ account: number }], onRetry);
-    else if (!await this.#buy(number, { item_id: item.id, quantity }, onRetry)) return null;
-    return number;
+    if (lines.length > 0) return this.#buy(number, lines, onRetry);
+    await changeGuests(this.#sale.id, [{ account: number }], onRetry);
+    return { account: number, orders: [] };
+  }
+
+  /**
+   * The server compares only seats with the capacity, but guests without tickets need room too.
+   * @param {Line[]} lines
+   */
+  async #hasRoom(lines) {
+    const { id, capacity } = this.#sale;
+    if (!capacity) return true;
+    const { counts } = await readDoor(id, { limit: '1' });
+    const seats = lines.reduce((sum, { item, quantity }) => sum + quantity * (item.seats ?? 1), 0);
+    return counts.expected + Math.max(1, seats) <= capacity || this.#mayExceed();
   }
 
   async #mayExceed() {
@@ -102,19 +114,22 @@ class WalkIn {
 
   /**
    * @param {number} account
-   * @param {{item_id: string, quantity: number}} line
+   * @param {Line[]} lines
    * @param {OnRetry} onRetry
-   * @returns {Promise<boolean>}
+   * @returns {Promise<Saved | null>}
    */
-  async #buy(account, line, onRetry) {
+  async #buy(account, lines, onRetry) {
     try {
-      await explained(write('POST', `${salePath(this.#sale.id)}/purchases`,
-        { bidder: `#${account}`, lines: [line], over_capacity: this.#exceeds }, onRetry));
-      return true;
+      /** @type {{answer: Api.Purchase}} */
+      const { answer } = await explained(write('POST', `${salePath(this.#sale.id)}/purchases`, {
+        bidder: `#${account}`, over_capacity: this.#exceeds,
+        lines: lines.map(({ item, quantity }) => ({ item_id: item.id, quantity })),
+      }, onRetry));
+      return { account, orders: answer.orders.map(({ id }) => id) };
     } catch (error) {
       const isFull = error instanceof RequestError && error.code === 'over_capacity';
       if (!isFull || this.#exceeds) throw error;
-      return await this.#mayExceed() && this.#buy(account, line, onRetry);
+      return await this.#mayExceed() ? this.#buy(account, lines, onRetry) : null;
     }
   }
 }

@@ -8,8 +8,19 @@ export const SEAT_STATES = {
 };
 
 /** @param {Api.DoorParty} party */
-export function partyName({ name, email }) {
-  return name || email || texts.door.noName;
+export function partyName({ account, name, email, seats }) {
+  // A buyer without a name may have been erased, so "No name yet" would mislead.
+  return name || email
+    || (seats.length > 0 ? texts.door.account({ number: String(account) }) : texts.door.noName);
+}
+
+/**
+ * True if the sale has tickets, and this party has never had one.
+ * @param {Api.Sale | null} sale
+ * @param {Api.DoorParty} party
+ */
+export function lacksTicket(sale, { seats }) {
+  return sale?.seats_taken !== undefined && seats.length === 0;
 }
 
 /**

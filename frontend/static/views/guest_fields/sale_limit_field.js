@@ -18,7 +18,7 @@ export class SaleLimitField extends LimitField {
   #model;
   /** @type {Sale | null} */
   #sale = null;
-  /** @type {Price[]} the levels and prices of the sale's items */
+  /** @type {Price[]} the levels and prices of the sale's items, except tickets */
   #ofItems = [];
   #isTyped = false;
   /** @type {number | null | undefined} shown instead of the sale's limit */
@@ -98,8 +98,9 @@ export class SaleLimitField extends LimitField {
     try {
       const items = await readItems(sale.id);
       if (sale.id !== this.#sale?.id) return;
-      this.#ofItems = items.flatMap(({ name, price, levels = [] }) => (
-        [price ?? 0, ...levels].map((amount) => ({ amount, name }))));
+      this.#ofItems = items.filter(({ admits }) => !admits)
+        .flatMap(({ name, price, levels = [] }) => (
+          [price ?? 0, ...levels].map((amount) => ({ amount, name }))));
       this.follow(this.#sale);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;

@@ -48,10 +48,12 @@ export function checkTable(field) {
 /**
  * Resolves with null if the user cancels. card: the sign-in slip of a new account.
  * isSignedOut: her address was corrected, so her earlier slips no longer work.
+ * host: nothing was saved, because she has a seat in this account's party.
  * @param {Model} model
  * @param {Sale} sale
  * @param {Guest | null} guest null for one who walks in
- * @returns {Promise<{name: string, card?: GuestCard, isSignedOut: boolean} | null>}
+ * @returns {Promise<{name: string, card?: GuestCard, isSignedOut: boolean} | {host: number}
+ *   | null>}
  */
 export function askForGuest(model, sale, guest) {
   const listedPaddle = sale.has_paddles ? guest?.paddle ?? '' : '';
@@ -91,7 +93,7 @@ export function askForGuest(model, sale, guest) {
       const wayBack = saver.renewsInvitation ? texts.emails.sendsInvitation : undefined;
       if (!await email.confirm(wayBack)) return null;
       const saved = await saver.save(entries, listedPaddle, onRetry);
-      if (saved !== null && proposesLimit() && entries.limit !== 0) {
+      if (saved !== null && !('host' in saved) && proposesLimit() && entries.limit !== 0) {
         await limit.keep(entries.limit, onRetry);
       }
       return saved;
@@ -152,10 +154,21 @@ class Saver {
    * @param {Entries} entries
    * @param {string} paddleBefore
    * @param {OnRetry} onRetry
+   * @returns {ReturnType<typeof askForGuest>}
    */
   async save(entries, paddleBefore, onRetry) {
     const { name, paddle, limit, table, isHere } = entries;
-    if (this.#guest === null && !this.#isNew) await this.#findAccount(entries);
+    if (this.#guest === null && !this.#isNew) {
+      const known = await askForKnownAccount(this.#sale, entries);
+      if (known === null) return null;
+      if (known.host) return { host: known.host };
+      this.#before = known.guest ?? null;
+      this.#guest = this.#before;
+      this.#isNew = this.#before === null;
+      // The mark on the list would check in all her seats, also of those who are absent.
+      const { paid = 0, unpaid = 0 } = known.guest?.seats ?? {};
+      if (known.guest && isHere && paid + unpaid > 1) return { host: known.guest.number };
+    }
     const isOtherPaddle = paddleKey(paddle) !== paddleKey(paddleBefore);
     const others = isOtherPaddle ? await this.#makeRoom(paddle, paddleBefore) : [];
     if (others === null) return null;
@@ -190,13 +203,6 @@ class Saver {
     const guest = this.#before;
     if (guest === null) return true;
     return limit !== guest.limit && (isLimitTyped || getsUsualLimit(this.#sale, guest, isHere));
-  }
-
-  /** @param {Entries} entries */
-  async #findAccount(entries) {
-    this.#before = await askForKnownAccount(this.#sale.id, entries);
-    this.#guest = this.#before;
-    this.#isNew = this.#before === null;
   }
 
   /**

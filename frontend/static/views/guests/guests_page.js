@@ -1,6 +1,5 @@
 // The guest list of a sale. The server searches it, so that the page holds only what it shows.
 
-import { readParty } from '../../connection/door.js';
 import { readGuestPage, readGuests } from '../../connection/guests.js';
 import { RequestError } from '../../connection/requests.js';
 import { formatWhole } from '../../format/locale.js';
@@ -11,10 +10,8 @@ import { Field } from '../../parts/field.js';
 import { FormStatus, statusLine } from '../../parts/form_status.js';
 import { Menu } from '../../parts/menu.js';
 import { texts } from '../../texts/staff_texts.js';
-import { checkIn, expectedOf } from '../door/check_in.js';
 import { PageSale, saleHash } from '../frame/page_sale.js';
 import { guestWords } from '../guest_fields/guest_field.js';
-import { validSeats } from '../guest_fields/parties.js';
 import { WaitingGuests } from '../guest_fields/waiting_guests.js';
 import { cardsOf } from '../printing/cards_page.js';
 import { PrintPanel } from '../printing/print_panel.js';
@@ -22,6 +19,7 @@ import { SlipLinks } from '../printing/slip_links.js';
 import { askToChange, askToInvite, askToRemove } from './chosen_guests.js';
 import { askForGuest } from './guest_dialog.js';
 import { GuestTable } from './guest_table.js';
+import { checkInRow } from './row_check_in.js';
 
 /** @typedef {import('../../connection/guests.js').Guest} Guest */
 
@@ -217,6 +215,10 @@ export class GuestsPage {
     await this.#refresh();
     if (guest !== null) this.#table.focus(guest);
     if (saved === null) return;
+    if ('host' in saved) {
+      location.hash = `${saleHash(sale.id, 'door')}?party=${saved.host}`;
+      return;
+    }
     const name = saved.name || (guest === null ? '' : guestWords(guest));
     this.#status.show(texts.guests.saved({ name }), 'done');
     if (saved.isSignedOut) {
@@ -225,18 +227,12 @@ export class GuestsPage {
     if (saved.card) this.#showSlips([saved.card, ...this.#cards]);
   }
 
-  /**
-   * Checks in the guest and those who share her paddle, with the questions of the door.
-   * @param {Guest} guest
-   */
+  /** @param {Guest} guest */
   #checkIn(guest) {
     const { sale } = this.#sale;
     if (sale === null) return;
     this.#status.follow(async (onRetry) => {
-      const party = await readParty(sale.id, guest.number);
-      const seats = validSeats(party)
-        .filter(({ account }) => (account ?? party.account) === guest.number);
-      const admission = await checkIn(this.#model, sale, expectedOf(party, seats), onRetry);
+      const admission = await checkInRow(this.#model, sale, guest.number, onRetry);
       await this.#refresh();
       this.#search.control.select();
       if (this.#search.value === '') this.#table.focus(guest);

@@ -9,9 +9,9 @@ import { costOf } from './item_progress.js';
 
 /** @extends {Field<HTMLInputElement>} */
 export class QuantityField extends Field {
-  constructor() {
-    super(texts.items.quantity, element('input', {
-      name: 'quantity', inputMode: 'numeric', autocomplete: 'off', value: '1',
+  constructor(label = texts.items.quantity, value = '1') {
+    super(label, element('input', {
+      name: 'quantity', inputMode: 'numeric', autocomplete: 'off', value,
     }));
   }
 
