@@ -65,12 +65,18 @@ export class CodeScreen {
       event.preventDefault();
       this.#readCode();
     });
-    addEventListener('popstate', () => { if (!history.state?.codeStep) this.close(); });
+    addEventListener('popstate', () => { if (!this.#entry.codeStep) this.close(); });
     // She has opened the link in another tab.
     identity.listen(() => { if (identity.account !== null && !this.#status.busy) this.close(); });
   }
 
   get isOpen() { return !this.root.hidden; }
+
+  get #entry() {
+    /** @type {{state: {codeStep?: {question: Question<Wish>, challenge?: string}} | null}} */
+    const { state } = history;
+    return state ?? {};
+  }
 
   /**
    * Sends the mail, and opens the screen. Throws a RequestError.
@@ -84,16 +90,15 @@ export class CodeScreen {
     const { answer } = await write(
       'POST', 'api/sign_in', { email, page, language, with_code: true }, onRetry);
     if (question !== this.#question) return;
-    const state = { ...history.state, codeStep: { question, challenge: answer.challenge } };
-    if (history.state?.codeStep) history.replaceState(state, '');
+    const state = { ...this.#entry, codeStep: { question, challenge: answer.challenge } };
+    if (this.#entry.codeStep) history.replaceState(state, '');
     else history.pushState(state, '');
     this.resume();
   }
 
   /** Opens the screen if the present entry of the history is its own. */
   resume() {
-    /** @type {{question: Question<Wish>, challenge?: string} | undefined} */
-    const step = history.state?.codeStep;
+    const step = this.#entry.codeStep;
     if (!step || this.#identity.account !== null) return;
     const { email } = step.question;
     const [before, after] = texts.tickets.sentTo({ email: '\n' }).split('\n');
@@ -127,8 +132,8 @@ export class CodeScreen {
 
   /** Closes the screen, and returns to the form's entry in the history. */
   async #leave() {
-    if (history.state?.codeStep) {
-      history.replaceState({ ...history.state, codeStep: undefined }, '');
+    if (this.#entry.codeStep) {
+      history.replaceState({ ...this.#entry, codeStep: undefined }, '');
       history.back();
       await new Promise((resolve) => { addEventListener('popstate', resolve, { once: true }); });
     }
