@@ -133,8 +133,8 @@ TEST_CASE("audit: a route shows each number and choice of its request, unless th
     const std::set<std::string> secret{"reserve",  "max_amount", "bids", "passkey",
                                        "passkeys", "keys",       "data", "settings"};
     const std::set<std::string> without_effect_on_money{
-        "language", "images", "estimate_low", "estimate_high", "cover",
-        "sponsors", "image",  "level_texts",  "expirationTime"};
+        "language", "images", "estimate_low", "estimate_high",  "cover",
+        "sponsors", "image",  "level_texts",  "expirationTime", "seat_question"};
     const json document = Rehearsal(AccessMode::open).openapi();
     for (const Route& route : public_routes()) {
         const Audit& audit = route.policy.audit;
