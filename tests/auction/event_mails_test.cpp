@@ -36,6 +36,7 @@ TEST_CASE("event mails: tickets, their refunds and late gifts are confirmed from
         b.done(b.refund(50, gift));
         b.done(b.refund(100, seats, 1));
         CHECK(b.refund_mails() == std::vector<std::int64_t>(one, 100));
+        b.give(5);  // an open bill keeps the ledger out of the archive
         b.done(steer(b.id, SaleStep::close));
         b.give(20);
         CHECK(b.purchase_mails() == 2 * one);
