@@ -185,7 +185,7 @@ TEST_CASE("several wins share a mail, with a sum for each currency") {
           "In all: €60.50 + KWD\u00a012.345\n\n"
           "This link leads to your purchases and signs you in. It works once, within a week:\n\n"
           "https://auctions.example.org/#/in/purchases/LINK\n\n"
-          "To get no more mails about lots:\n\n"
+          "To get no more mails about lots and events:\n\n"
           "https://auctions.example.org/#/unsubscribe/KEY\n\nTown Hall\n");
     CHECK(mail.headers.find("List-Unsubscribe") ==
           "<https://auctions.example.org/api/unsubscribe/KEY>");

@@ -160,7 +160,7 @@ scenario('the link in a message about a lot signs in and leads to it', async (da
   await dashboard.go(await mails.link('dora@example.org', 'unsubscribe', 'Outbid: Vase'));
   await button(page, 'Unsubscribe').click();
   await expectText(page.getByRole('status').filter({ hasText: 'no more e-mails' }),
-    'You get no more e-mails about lots.');
+    'You get no more e-mails about lots and events.');
   await dashboard.go('#/account');
   await expectCount(page.getByRole('checkbox', { name: /^E-mail me/, checked: false }), 1);
 }, SITE);
