@@ -4,10 +4,11 @@
 import { readItems } from '../../connection/items.js';
 import { saveItem } from '../../connection/staff_requests.js';
 import { formatMoney, formatWhole } from '../../format/locale.js';
+import { countIn } from '../../format/typed_count.js';
 import { readPercent } from '../../parts/percent_field.js';
 import { texts } from '../../texts/staff_texts.js';
 import {
-  changesOf, countIn, ITEM_FIELDS, KIND_WORDS, kindOf, LABELS, problemsOf, splitLevels,
+  changesOf, ITEM_FIELDS, KIND_WORDS, kindOf, LABELS, problemsOf, splitLevels,
 } from '../orders/item_fields.js';
 import { CellReader, isNothing, isZero, SheetReader } from '../sheets/cell_reader.js';
 import { areAmounts, areWords, LOT_COLUMNS } from '../sheets/lot_columns.js';

@@ -2,6 +2,7 @@
 
 import { editSale, saveItem } from '../../connection/staff_requests.js';
 import { formatForField, readAmount } from '../../format/amounts.js';
+import { countIn } from '../../format/typed_count.js';
 import { AmountField } from '../../parts/amount_field.js';
 import { select, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
@@ -12,7 +13,7 @@ import { texts } from '../../texts/staff_texts.js';
 import { readOptional } from '../selling/catalogue_fields.js';
 import { lacksWayToPay, payAtDoorBox } from '../ticketing/ticket_settings.js';
 import {
-  changesOf, countIn, ITEM_FIELDS, KIND_WORDS, LABELS, problemsOf, splitLevels,
+  changesOf, ITEM_FIELDS, KIND_WORDS, LABELS, problemsOf, splitLevels,
 } from './item_fields.js';
 import { ItemPresentation } from './item_presentation.js';
 

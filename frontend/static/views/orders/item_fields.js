@@ -42,20 +42,12 @@ export function splitLevels(text) {
 }
 
 /**
- * Returns null for empty text, and NaN for text that is not a whole number.
- * @param {string} text
- */
-export function countIn(text) {
-  if (text.trim() === '') return null;
-  return /^(?:\d+|[1-9]\d{0,2}(?:[.,\s]\d{3})+)$/.test(text.trim())
-    ? Number(text.replace(/\D/g, '')) : NaN;
-}
-
-/**
  * @param {Api.ItemFields} fields
  * @returns {Partial<Record<keyof Api.ItemFields, string>>} a sentence for each wrong field
  */
-export function problemsOf({ name = '', price, levels, stock, max_per_buyer: most, seats, admits }) {
+export function problemsOf({
+  name = '', price, levels, stock, max_per_buyer: most, seats, admits,
+}) {
   /** @type {ReturnType<typeof problemsOf>} */
   const problems = {};
   const units = formatWhole(ITEM_UNITS);

@@ -3,13 +3,13 @@
 import { editSale } from '../../connection/staff_requests.js';
 import { formatWhole } from '../../format/locale.js';
 import { bytesOf } from '../../format/text.js';
+import { countIn } from '../../format/typed_count.js';
 import { SALE_SEATS, SEAT_CHOICE_BYTES, SEAT_CHOICES, SEAT_QUESTION_BYTES } from '../../limits.js';
 import { check, textInput } from '../../parts/controls.js';
 import { element } from '../../parts/element.js';
 import { Field } from '../../parts/field.js';
 import { askAndSend } from '../../parts/form_dialog.js';
 import { texts } from '../../texts/staff_texts.js';
-import { countIn } from '../orders/item_fields.js';
 
 /**
  * True if a guest who is not approved has no way to pay for a ticket.

@@ -48,7 +48,7 @@ SaleLimit sale_limit_of(const Sale& sale, const AccountTable& accounts, AccountN
 std::int64_t assigned_limit(const Sale& sale, const AccountTable& accounts, AccountNumber number) {
     const SaleLimit limit = sale_limit_of(sale, accounts, number);
     return limit.source == SaleLimit::Source::entry ? limit.units
-                                                    : accounts.find(number)->rights.limit_units;
+                                                    : limit_in(nullptr, accounts, number);
 }
 
 std::int64_t limit_in(const Sale* sale, const AccountTable& accounts, AccountNumber number) {
