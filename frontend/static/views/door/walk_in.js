@@ -15,6 +15,7 @@ import { askAndSend } from '../../parts/form_dialog.js';
 import { nameProblem } from '../../state/identity.js';
 import { texts } from '../../texts/staff_texts.js';
 import { EmailFields } from '../guest_fields/email_fields.js';
+import { isTicket } from '../items/item_progress.js';
 import { QuantityField } from '../items/quantity_field.js';
 import { askForKnownAccount } from './known_account.js';
 import { askAnyway } from './questions.js';
@@ -31,7 +32,7 @@ import { askAnyway } from './questions.js';
  */
 export async function askForWalkIn(model, sale, typed) {
   const [items] = await Promise.all([readItems(sale.id), model.sales.refresh()]);
-  const tickets = items.filter(({ admits }) => admits).map((item, i) => {
+  const tickets = items.filter(isTicket).map((item, i) => {
     const price = formatMoneyBriefly(item.price_with_tax ?? item.price ?? 0, sale.currency);
     return { item, field: new QuantityField(`${item.name} · ${price}`, i === 0 ? '1' : '0') };
   });
