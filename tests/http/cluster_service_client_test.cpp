@@ -173,6 +173,17 @@ TEST_CASE("reads stay with one node, but long polls go to the leader") {
     CHECK(c.asked() == 0);
 }
 
+TEST_CASE("long polls leave a node that no longer leads") {
+    Cluster c;
+    c.read("/feed?after=3&wait_ms=20000");
+    c.leads();
+    c.read("/feed?after=4&wait_ms=20000");
+    CHECK(c.asked() == 0);
+    c.follows("http://n2:9001");
+    c.read("/feed?after=5&wait_ms=20000");
+    CHECK(c.asked() == 2);
+}
+
 TEST_CASE("reads move to the next node when theirs fails, and stay there") {
     Cluster c;
     c.read();

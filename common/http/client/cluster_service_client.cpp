@@ -163,8 +163,11 @@ std::size_t ClusterServiceClient::choose_node(Call& call) {
 }
 
 void ClusterServiceClient::learn(const Call& call, const Response& response) {
-    // A node that answers reads may be behind, and name an earlier leader.
-    if (call.kind != Kind::write && leader_known_) return;
+    // A node that answers reads may be behind, and name an earlier leader. But when the
+    // supposed leader itself names another one, long polls must move there: a follower receives new
+    // events later.
+    const bool polled_leader = call.kind == Kind::long_poll && call.node == leader_;
+    if (call.kind != Kind::write && leader_known_ && !polled_leader) return;
     const auto leader = response.headers.find(leader_header);
     if (!leader) return;
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
