@@ -100,7 +100,7 @@ constexpr struct {
     {"refunds_lack_keys", 4},
     {"charges_overlap", 22},
     {"consents_forget_charges", 1},
-    {"cash_ignores_charges", 9},
+    {"cash_ignores_charges", 39},
     {"charges_leave_pages_open", 3},
     {"late_orders_are_oversold", 2},
     {"blocks_hold_two_lots", 1},
