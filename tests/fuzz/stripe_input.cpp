@@ -32,9 +32,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     Checkout saving = opened;
     saving.purpose = Checkout::Purpose::saving;
     stripe.follow(saving, {}, true, 0);
+    saving.keep_card.emplace();
+    stripe.follow(saving, {}, false, 0);
     stripe.delete_card("key", {1, "cs_1"});
-    stripe.check_card(1, {"key", "cs_1"}, "2030-07");
-    stripe.charge(fresh, {}, {"cus_1", "pm_1", "", Stripe::Earlier::none, 0, "cs_1"});
+    const SavedCard card{"key", "cs_1"};
+    stripe.check_card(1, card, "2030-07");
+    stripe.charge(fresh, {}, {"cus_1", "pm_1", "", Stripe::Earlier::none, 0, card});
     for (const char* const obstacle : {"", "restored"}) {
         stripe.charge(opened, {}, {"cus_1", "pm_1", obstacle});
     }
