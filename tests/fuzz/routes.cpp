@@ -84,6 +84,8 @@ constexpr std::array routes = {
     Route{"gateway", "POST", "/api/sales"},
     Route{"gateway", "PATCH", "/api/auctions/{}"},
     Route{"gateway", "POST", "/api/auctions/{}/corrections"},
+    Route{"gateway", "PATCH", "/api/sales/1/seats"},
+    Route{"gateway", "POST", "/api/sales/1/arrivals"},
 };
 
 enum Asked : std::uint8_t {
