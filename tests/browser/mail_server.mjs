@@ -64,9 +64,10 @@ export class MailServer {
   // The decoded plain texts of the mails to this address, oldest first.
   texts(address) {
     return this.#output.split('MESSAGE FOLLOWS').filter((text) => text.includes(`To: <${address}>`))
+      // Wrapped lines are joined first, since the rest of a link can begin like a boundary.
+      .map((text) => text.replaceAll(/=\r?\n/g, ''))
       .map((text) => /text\/plain.*?\n\r?\n(.*?)\n--\S/s.exec(text)?.[1] ?? '')
-      .map((text) => decodeURIComponent(
-        text.replaceAll(/=\r?\n/g, '').replaceAll('%', '%25').replaceAll('=', '%')));
+      .map((text) => decodeURIComponent(text.replaceAll('%', '%25').replaceAll('=', '%')));
   }
 
   // The address behind "#" of a link in a mail: `#/in/…`, or `#/unsubscribe/…`. subject: the
