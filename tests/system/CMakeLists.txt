@@ -42,7 +42,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
         import invoices invoice_documents invoice_records invoice_sums payments old_keys paddles paging merging viewers
         guests seats open_work delivery copies gift_receipts line_refunds units setup scheduled_backups publish
         cluster_script five_services house_settings public_page members_command tls tls_machines signed_receipts
-        off_site_faults off_site_restore field_errors sale_fields
+        off_site_faults off_site_restore field_errors sale_fields event_mails
         raft_disks raft_elections raft_members raft_partitions returning_machines volumes)
   set(labels system)
   if(name IN_LIST concurrent_tests)
