@@ -34,7 +34,7 @@ OPAQUE = ("passkey", "keys")
 # Valid values for the required members of nested objects, by name.
 SIBLINGS = {"amount": 5, "percent": 5, "step": 1, "floor": 1, "interval_seconds": 5, "name": "Ann",
             "window_seconds": 5, "extension_seconds": 5, "starting_bid": 5, "bidder": "#1",
-            "account": 1, "large": "0" * 64, "small": "0" * 64}
+            "account": 1, "large": "0" * 64, "small": "0" * 64, "text": "Meal"}
 
 
 class Calls(InvoicesTest):

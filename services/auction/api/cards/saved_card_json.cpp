@@ -66,8 +66,9 @@ std::optional<KeepCard> read_keep_card(const Fields& purchase, const CallingAcco
                                        bool pays_now) {
     const auto keep = purchase.find("keep_card");
     if (!keep) return std::nullopt;
+    const Money up_to = Fields(*keep).at("up_to").money();
     if (!pays_now) throw keep->refusal("keep_card is allowed only with pay_now: true");
-    return KeepCard{Fields(*keep).at("up_to").money().units, caller.credential, caller.is_proved};
+    return KeepCard{up_to.units, caller.credential, caller.is_proved};
 }
 
 void add_saved_card(JSONMembers& members, const char* name, const AccountTable& accounts,

@@ -25,6 +25,7 @@ ReducedLine read_reduced_line(const Fields& fields) {
     const auto quantity = fields.find("quantity");
     const auto premium = fields.find("premium");
     const auto seats = fields.find("seats");
+    const std::set<SeatId> seat_ids = seats ? read_seat_ids(*seats) : std::set<SeatId>();
     if (seats && !quantity) throw invalid_field("seats", "seats needs line and quantity");
     if (line && lot) throw invalid_field("auction_id", "give line or auction_id, not both");
     if (quantity && !line)
@@ -43,7 +44,7 @@ ReducedLine read_reduced_line(const Fields& fields) {
                             "quantity must be from 1 to " + std::to_string(limits::max_item_units));
     }
     return {ReducedLine::Of::free_line, read_line_id(*line, "a line of the invoice"), count,
-            seats ? read_seat_ids(*seats) : std::set<SeatId>()};
+            seat_ids};
 }
 
 bool read_reduce_price(const Fields& fields, const ReducedLine& reduced) {
