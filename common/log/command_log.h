@@ -82,6 +82,11 @@ class CommandLog {
     // For linearizable reads: calls `done` with true when this node has applied every entry that
     // any node had acknowledged before this call, or with false after a time-out.
     virtual void confirm(std::function<void(bool confirmed)> done) = 0;
+    // True while the owner may withhold acknowledged entries from this node for more than a few
+    // milliseconds, to send them in one batch.
+    virtual bool may_lack_deferred() const { return false; }
+    // Calls `done` when this node has applied those entries, or soon if the owner does not respond.
+    virtual void fetch_deferred(const Task& done) { done(); }
 
     // Passes the entries from `first` to `last` to `visit` in order. All of them must be applied.
     // Any thread; blocks on the disk. Throws when entries are damaged or no longer stored.

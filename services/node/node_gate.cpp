@@ -185,6 +185,13 @@ void NodeGate::read(const JSONRequest& request, const Responder& respond,
         respond(JSONResponse::error(invalid_field("level", "level must be none or linearizable")));
         return;
     }
+    // A read that does not say how current it must be should not notice the leader's batching.
+    if (node_.log()->may_lack_deferred() && !request.query("level") &&
+        !request.query("min_index")) {
+        node_.log()->fetch_deferred(lifetime_.guard(
+            [this, request, respond, &route] { answer_here(request, respond, route); }));
+        return;
+    }
     // If this node has not applied the client's write (`min_index`) yet, it catches up in the same
     // way as for a linearizable read.
     const auto min_index = request.query_number("min_index", ~0ULL).value_or(0);

@@ -901,6 +901,7 @@ Settings Settings::read(const Environment& environment) {
             environment.flag("RAFT_JOIN") && settings.raft.join_url.empty();
         settings.raft.log_path = settings.data_dir + "/raft.db";
         settings.raft.port = environment.port("RAFT_NODE_PORT", 9001);
+        settings.raft.is_dedicated = true;
     }
     if (!settings.auction_database.empty()) {
         // The others find this process at the only address on which it listens, else at the one

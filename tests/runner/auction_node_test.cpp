@@ -37,6 +37,33 @@ TEST_CASE("every node answers reads, and a linearizable read has all acknowledge
     CHECK(tier.send(follower, "GET", "/nowhere")->status() == 404);
 }
 
+TEST_CASE(
+    "a dedicated follower fetches deferred entries for a read, but does not need the leader") {
+    Tier tier(3);
+    tier.is_dedicated = true;
+    for (raft::NodeId id = 1; id <= 3; ++id) {
+        tier.stop(id);
+        tier.start(id);
+    }
+    const auto leader = tier.leader();
+    const auto follower = tier.follower();
+    const auto path = tier.make(leader);
+    const auto price_at = [&](raft::NodeId id) {
+        return parse_json(tier.send(id, "GET", path)->body())["auction"]["current_bid"].get<int>();
+    };
+    tier.wait_for_equal_books();
+    for (int amount = 2; amount <= 10; ++amount) {
+        tier.bid(leader, path, amount);
+        CHECK(price_at(static_cast<raft::NodeId>(amount % 3) + 1) == amount);
+    }
+    CHECK(price_at(follower) == 10);
+    tier.cut_off = leader;
+    CHECK(tier.ask(follower, "GET", path + "?level=none")->arrived);
+    const auto begin_us = tier.scheduler.now_us();
+    CHECK(price_at(follower) == 10);
+    CHECK(tier.scheduler.now_us() < begin_us + 200'000);
+}
+
 TEST_CASE("every node knows the caller of a request, because it asks the leader") {
     Tier tier(3);
     CHECK(tier.send(tier.leader(), "GET", "/caller")->status() == 200);

@@ -46,6 +46,7 @@ class Tier {
         options.node.token = cluster_secret;
         options.on_fatal = [this](const std::string& why) { fatal.push_back(why); };
         options.access = access;
+        options.node.is_dedicated = is_dedicated;
         if (id == patient) {
             options.node.election_min_ms = 100'000;
             options.node.election_max_ms = 200'000;
@@ -161,6 +162,7 @@ class Tier {
     testing::WaitingScheduler scheduler;
     std::vector<std::string> fatal;
     AccessMode access = AccessMode::open;  // of nodes that start
+    bool is_dedicated = false;             // likewise
     std::int64_t clock_delay_ms = 1;       // of POST /clock
     std::map<raft::NodeId, std::int64_t> wall_clock_error_us;
     // From its next start, this node does not notice that the others are silent.

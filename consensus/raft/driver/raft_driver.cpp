@@ -18,9 +18,17 @@ constexpr Index replayed_snapshot_intervals = 10;  // between two snapshots of a
 // Deferred entries are sent after this time, several together, which saves messages and fsyncs of
 // the followers. If a follower that the majority needs fails, a write takes this much longer.
 constexpr std::int64_t deferred_ms = 5;
+// Least time between two such sends of a dedicated node, unless a commit is late or a follower
+// lacks more than so many entries.
+constexpr std::int64_t dedicated_deferred_us = 80'000;
+constexpr Index max_deferred_entries = 32;
+// How long after a batch a follower expects that the leader defers the next one.
+constexpr std::int64_t lag_after_batch_us = 2 * dedicated_deferred_us;
+constexpr std::int64_t catch_up_timeout_ms = 100;
 constexpr std::size_t max_entries_on_loop = 8;
 // Limits for writes on the loop: the moving average, and a single write.
 constexpr std::int64_t quick_save_us = 300;
+constexpr std::int64_t quick_dedicated_save_us = 2'000;
 constexpr std::int64_t stalled_save_us = 20'000;
 constexpr std::int64_t recent_saves = 8;
 constexpr std::int64_t slow_disk_pause_us = 1'000'000;
@@ -44,6 +52,14 @@ auto log() {
 LogEntry to_log_entry(Entry entry) {
     return {entry.index, entry.term,
             entry.kind == EntryKind::command ? std::move(entry.payload) : Payload()};
+}
+
+// `awaited` is an entry that the majority has had enough time to store.
+bool may_defer_longer(const RaftCore& core, Index awaited) {
+    if (core.commit_index() < awaited) return false;
+    return std::ranges::none_of(core.peers(), [&core](const auto& peer) {
+        return peer.recently_heard && peer.match + max_deferred_entries < core.log().last_index();
+    });
 }
 
 }  // namespace
@@ -229,6 +245,19 @@ void RaftDriver::drop_entries(std::uint64_t through,
 }
 
 void RaftDriver::confirm(std::function<void(bool confirmed)> done) {
+    confirm_within(read_timeout_ms, std::move(done));
+}
+
+bool RaftDriver::may_lack_deferred() const {
+    return !is_owner() && scheduler_.now_us() < may_lag_until_us_;
+}
+
+// The leader sends all deferred entries with its response to a read.
+void RaftDriver::fetch_deferred(const Task& done) {
+    confirm_within(catch_up_timeout_ms, [done](bool) { done(); });
+}
+
+void RaftDriver::confirm_within(std::int64_t timeout_ms, std::function<void(bool confirmed)> done) {
     if (failed_ || reads_.size() >= max_pending_reads) {
         done(false);
         return;
@@ -242,7 +271,7 @@ void RaftDriver::confirm(std::function<void(bool confirmed)> done) {
     }
     const auto context = ++last_context_;
     const auto deadline = scheduler_.call_after_ms(
-        read_timeout_ms, lifetime_.guard([this, context] { finish_read(context, false); }));
+        timeout_ms, lifetime_.guard([this, context] { finish_read(context, false); }));
     reads_[context] = {std::move(done), deadline, std::nullopt};
     if (core_.read(context).refusal != ProposeError::none) {
         finish_read(context, false);
@@ -280,14 +309,26 @@ void RaftDriver::pump() {
 void RaftDriver::send_deferred_later() {
     if (deferred_is_scheduled_ || !core_.has_deferred()) return;
     deferred_is_scheduled_ = true;
-    scheduler_.call_after_ms(deferred_ms, lifetime_.guard([this] {
+    scheduler_.call_after_ms(deferred_ms, lifetime_.guard([this, last = core_.log().last_index()] {
         deferred_is_scheduled_ = false;
+        const std::int64_t now_us = scheduler_.now_us();
+        if (now_us < next_deferred_us_ && may_defer_longer(core_, last)) {
+            return send_deferred_later();
+        }
+        // Only a batch with new entries starts a pause, because all followers notice that batch.
+        const Index before = std::exchange(last_sent_to_all_, core_.log().last_index());
+        if (options_.is_dedicated && before != last_sent_to_all_) {
+            next_deferred_us_ = now_us + dedicated_deferred_us;
+        }
         core_.send_deferred();
         pump();
     }));
 }
 
 void RaftDriver::handle(Ready ready) {
+    if (options_.is_dedicated && (ready.persist || !ready.committed.empty())) {
+        may_lag_until_us_ = scheduler_.now_us() + lag_after_batch_us;
+    }
     for (auto& message : ready.messages) send(std::move(message));
     transport_.flush();  // the followers write at the same time as this node (thesis 10.2.1)
     if (ready.persist) save(std::make_shared<PersistBatch>(std::move(*ready.persist)));
@@ -338,14 +379,18 @@ void RaftDriver::save(const std::shared_ptr<PersistBatch>& batch) {
 
 // Only one thread at a time may use the storage.
 bool RaftDriver::may_save_on_loop(const PersistBatch& batch) const {
+    // Several entries come from several clients, whose next requests a leader can read meanwhile.
+    const bool delays_clients = is_owner() && recent_save_us_ > quick_save_us;
+    const std::size_t max_entries = delays_clients ? 1 : max_entries_on_loop;
     return options_.saves_on_loop && disk_tasks_ == 0 && batch.chunks.empty() &&
-           batch.install == nullptr && batch.entries.size() <= max_entries_on_loop &&
+           batch.install == nullptr && batch.entries.size() <= max_entries &&
            (starting_ || scheduler_.now_us() >= save_on_loop_again_us_);
 }
 
 void RaftDriver::note_save_on_loop(std::int64_t duration_us) {
     recent_save_us_ += (duration_us - recent_save_us_) / recent_saves;
-    if (recent_save_us_ <= quick_save_us && duration_us <= stalled_save_us) return;
+    const std::int64_t quick_us = options_.is_dedicated ? quick_dedicated_save_us : quick_save_us;
+    if (recent_save_us_ <= quick_us && duration_us <= stalled_save_us) return;
     save_on_loop_again_us_ = scheduler_.now_us() + slow_disk_pause_us;
     recent_save_us_ = 0;
 }

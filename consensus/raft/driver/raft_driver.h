@@ -40,6 +40,10 @@ class RaftDriver : public CommandLog {
         // disk's thread and back takes as long as their fsync. After a slow write, the disk's
         // thread writes all batches for one second.
         bool saves_on_loop = false;
+        // No other service runs in the processes of the nodes, so no event stream depends on a
+        // follower. The leader then sends deferred entries less often, and all nodes write on
+        // the loop thread with a slower disk, too.
+        bool is_dedicated = false;
     };
     struct Parts {
         Scheduler& scheduler;
@@ -79,6 +83,8 @@ class RaftDriver : public CommandLog {
     Appended append(std::string record) override;
     // A linearizable read (thesis 6.4).
     void confirm(std::function<void(bool confirmed)> done) override;
+    bool may_lack_deferred() const override;
+    void fetch_deferred(const Task& done) override;
     void read(std::uint64_t first, std::uint64_t last, const Visit& visit) const override;
     std::optional<Snapshot> read_snapshot() const override;
     void drop_entries(std::uint64_t through,
@@ -136,6 +142,7 @@ class RaftDriver : public CommandLog {
     void snapshot_stored(const SnapshotMeta& meta, RaftStorage::Result result);
     void find_unused_rows(bool is_kept);
     void drop_rows(const std::shared_ptr<std::vector<std::uint64_t>>& unused);
+    void confirm_within(std::int64_t timeout_ms, std::function<void(bool confirmed)> done);
     void answer_reads(const std::vector<ReadState>& states);
     void finish_read(std::uint64_t context, bool confirmed);
     void send_deferred_later();
@@ -169,6 +176,9 @@ class RaftDriver : public CommandLog {
     bool pumping_ = false;
     bool pump_posted_ = false;
     bool deferred_is_scheduled_ = false;
+    std::int64_t next_deferred_us_ = 0;  // until then, deferred entries are sent only if urgent
+    Index last_sent_to_all_ = 0;
+    std::int64_t may_lag_until_us_ = 0;  // see may_lack_deferred()
 
     bool disk_full_ = false;
     std::size_t disk_tasks_ = 0;       // on the disk's thread

@@ -41,6 +41,7 @@ RaftDriver::Options driver_options(const NodeSettings& settings, NodeId id, std:
     options.keep_entries = settings.snapshot_interval_entries / 10;
     options.seed = seed;
     options.saves_on_loop = true;
+    options.is_dedicated = settings.is_dedicated;
     return options;
 }
 

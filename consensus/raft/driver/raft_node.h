@@ -37,6 +37,7 @@ struct NodeSettings {
     std::uint64_t snapshot_interval_entries = 200'000;
     // Of the commands that the reader of the log knows; see founders_version().
     std::uint8_t version = 0;
+    bool is_dedicated = false;  // see RaftDriver::Options
 };
 
 // The sender takes the receiver for a member of its cluster, which is not this one. The request may

@@ -258,7 +258,7 @@ void CoordinatorService::check_services() {
 void CoordinatorService::read_unfinished() {
     ServiceRequest request;
     request.method = "GET";
-    request.target = "/transactions?unfinished=1";
+    request.target = "/transactions?unfinished=1&level=none";
     request.timeout_ms = message_timeout_ms;
     request.idempotent = true;
     record_owner().send(std::move(request), lifetime_.guard([this](const ServiceResult& result) {

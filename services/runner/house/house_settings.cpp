@@ -96,7 +96,7 @@ void HouseSettings::read_node() {
 void HouseSettings::poll() {
     const auto done = [this] { is_polling_ = false; };
     if (!has_state_) return refresh(done);
-    parts_.auctions.send(by_house("GET", "/house_setup"),
+    parts_.auctions.send(by_house("GET", "/house_setup?level=none"),
                          lifetime_.guard([this, done](const ServiceResult& result) {
                              if (setup_state_in(result).value_or(state_) == state_) return done();
                              refresh(done);

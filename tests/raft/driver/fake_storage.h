@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@ namespace gavel::raft::testing {
 class FakeStorage : public RaftStorage {
   public:
     Result save(const PersistBatch& batch) override {
+        if (during_save) during_save();
         const auto result = next_result();
         if (result == Result::durable) saved_entries += batch.entries.size();
         return result;
@@ -66,6 +68,7 @@ class FakeStorage : public RaftStorage {
     }
 
     std::deque<Result> results;
+    std::function<void()> during_save;
     Index packed_index = 0;
     std::size_t saved_entries = 0;
     SnapshotMeta snapshot;

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include <map>
+
 #include "tests/raft/driver/fake_storage.h"
 #include "tests/raft/driver/node_cluster.h"
 #include "tests/support/manual_executor.h"
@@ -34,8 +36,7 @@ struct Driving {
     std::unique_ptr<RaftDriver> driver;
 
     explicit Driving(std::size_t nodes, std::uint64_t snapshot_interval_entries = 1'000,
-                     Index on_disk = 0) {
-        RaftDriver::Options options;
+                     Index on_disk = 0, RaftDriver::Options options = {}) {
         options.core.id = 1;
         options.snapshot_interval_entries = snapshot_interval_entries;
         options.keep_entries = 0;
@@ -131,6 +132,83 @@ TEST_CASE("a follower acknowledges entries only after its disk has them") {
     REQUIRE(d.transport.sent.size() == 1);
     CHECK(d.transport.sent[0].type == MessageType::append_response);
     CHECK(d.transport.sent[0].log.index == 1);
+}
+
+// How many of 20 entries a follower writes without the disk's thread.
+std::size_t saves_on_loop(bool is_dedicated, std::int64_t save_ms) {
+    RaftDriver::Options options;
+    options.saves_on_loop = true;
+    options.is_dedicated = is_dedicated;
+    Driving d(3, 1'000, 0, options);
+    d.storage.during_save = [&] { d.scheduler.pass_ms(save_ms); };
+    Message append;
+    append.type = MessageType::append_request;
+    append.from = 2;
+    append.to = 1;
+    append.term = 1;
+    for (Index index = 1; index <= 20; ++index) {
+        append.entries = {{index, 1, EntryKind::no_op, {}}};
+        d.driver->step(append);
+        d.scheduler.run_ready();
+        append.log = {index, 1};
+    }
+    return d.storage.saved_entries;
+}
+
+TEST_CASE("only a dedicated follower keeps writing on the loop when a write takes a millisecond") {
+    CHECK(saves_on_loop(true, 1) == 20);
+    CHECK(saves_on_loop(false, 1) < 5);
+    CHECK(saves_on_loop(true, 10) < 5);
+}
+
+// A message takes one millisecond.
+struct FiveNodes {
+    testing::NodeCluster cluster{5};
+    NodeId leader = no_node;
+
+    explicit FiveNodes(bool is_dedicated) {
+        for (NodeId id = 1; id <= 5; ++id) cluster.settings(id).is_dedicated = is_dedicated;
+        cluster.start_all();
+        leader = cluster.wait_for_leader();
+        cluster.run_ms(100);
+    }
+    // Proposes commands every 4 ms, 20 times, and returns the number of writes to all disks.
+    int count_writes(int commands) {
+        int writes = 0;
+        for (int ms = 0; ms < 80; ++ms) {
+            const auto before = stored();
+            for (int i = 0; ms % 4 == 0 && i < commands; ++i) cluster.propose("a");
+            cluster.run_ms(1);
+            for (const auto& [id, index] : stored()) writes += index > before.at(id) ? 1 : 0;
+        }
+        return writes;
+    }
+    std::map<NodeId, Index> stored() {
+        std::map<NodeId, Index> indexes;
+        for (NodeId id = 1; id <= 5; ++id) indexes[id] = cluster[id].node->stored_index();
+        return indexes;
+    }
+};
+
+TEST_CASE("dedicated followers outside the majority write rarely, unless many entries wait") {
+    constexpr int of_majority = 3 * 20;
+    CHECK(FiveNodes(true).count_writes(1) <= of_majority + 6);
+    CHECK(FiveNodes(false).count_writes(1) >= of_majority + 20);
+    CHECK(FiveNodes(true).count_writes(40) >= of_majority + 20);
+}
+
+TEST_CASE("dedicated nodes spread a single write at once, and soon replace a failed follower") {
+    FiveNodes five(true);
+    auto& cluster = five.cluster;
+    cluster.propose("a");
+    cluster.run_ms(8);
+    for (NodeId id = 1; id <= 5; ++id) CHECK(cluster[id].machine->commands().size() == 1);
+    cluster.isolate(five.leader == 1 ? 2 : 1);  // of equal followers, the first ones are needed
+    cluster.propose("b");
+    cluster.run_ms(3);
+    CHECK(cluster[five.leader].machine->commands().size() == 1);
+    cluster.run_ms(10);
+    CHECK(cluster[five.leader].machine->commands().size() == 2);
 }
 
 TEST_CASE("applied entries are compressed in the background, one block at a time with pauses") {

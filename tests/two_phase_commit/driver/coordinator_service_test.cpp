@@ -126,7 +126,7 @@ TEST_CASE("a commit that another coordinator did not complete is completed after
         const json record = {{"id", "t"}, {"decided", 10.0}, {"votes", votes}};
         return json_text(json({{"time", now}, {"transactions", json::array({record})}}));
     };
-    CHECK(test.auctions.last().target == "/transactions?unfinished=1");
+    CHECK(test.auctions.last().target == "/transactions?unfinished=1&level=none");
     test.auctions.answer(200, page(11));
     CHECK(test.history.requests().empty());
     test.scheduler.advance_ms(1'000);
