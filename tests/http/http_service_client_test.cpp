@@ -439,6 +439,22 @@ TEST_CASE("incremental lines of JSON are passed on as they arrive") {
     }
 }
 
+TEST_CASE("the connection of a complete stream is used again, whatever its former reader does") {
+    Streaming s("/pieces?type=application/jsonl");
+    s.start();
+    s.server.thread.on_loop([&] { s.server.handler.sinks[0]->close(); });
+    REQUIRE(s.calling.thread.wait_until([&] { return s.sink->closed; }));
+    auto second = wait_for(s.calling.send(get("/pieces?type=application/jsonl")));
+    CHECK(s.server.thread.on_loop(
+        [&] { return s.server.handler.sinks.at(0) == s.server.handler.sinks.at(1); }));
+    s.calling.thread.on_loop([&] {
+        s.sink->gone();
+        std::exchange(second.response.stream, nullptr)(s.sink);
+    });
+    s.write("1\n");
+    CHECK(s.received(2));
+}
+
 TEST_CASE("a stream is read only as fast as its reader accepts it") {
     Streaming s;
     s.calling.thread.on_loop([&] { s.sink->queued = limits::max_proxied_queue_bytes + 1; });

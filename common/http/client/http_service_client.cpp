@@ -245,12 +245,12 @@ void ClientConnection::take(std::string_view bytes) {
         fail(ServiceFailure::lost);
         return;
     }
+    // Further bytes belong to no request, so the connection cannot be used again.
+    const bool is_reusable = parser_.keep_alive() && output_.empty() && taken == bytes.size();
     if (state_ == State::streaming) {
         pass_on();
-        if (parser_.state() == ResponseParser::State::complete) {
-            end_stream();
-        }
-        return;
+        if (parser_.state() != ResponseParser::State::complete) return;
+        return is_reusable && sink_ != nullptr ? keep_after_stream() : end_stream();
     }
     if (parser_.state() == ResponseParser::State::body &&
         (is_incremental(parser_) || (takes_stream_ && is_long(parser_)))) {
@@ -260,8 +260,7 @@ void ClientConnection::take(std::string_view bytes) {
     if (parser_.body_bytes() > limits::max_response_bytes) {
         fail(ServiceFailure::too_large);
     } else if (parser_.state() == ResponseParser::State::complete) {
-        // Further bytes belong to no request, so the connection cannot be used again.
-        finish_exchange(parser_.keep_alive() && output_.empty() && taken == bytes.size());
+        finish_exchange(is_reusable);
     }
 }
 
@@ -284,11 +283,10 @@ void ClientConnection::begin_stream() {
     has_end_ = !is_event_stream(parser_.headers().find("Content-Type").value_or(""));
     begun.response.has_end = has_end_;
     // If the stream is destroyed before it was started, the connection is closed.
-    const std::shared_ptr<ClientConnection> handle(this,
-                                                   [self = shared_from_this()](ClientConnection*) {
-                                                       if (self->sink_ == nullptr)
-                                                           self->release(false);
-                                                   });
+    const auto close_unread = [self = shared_from_this(), before = completed_streams_](void*) {
+        if (self->completed_streams_ == before && self->sink_ == nullptr) self->release(false);
+    };
+    const std::shared_ptr<ClientConnection> handle(this, close_unread);
     begun.response.stream = [handle](const std::shared_ptr<StreamSink>& sink) {
         handle->feed_stream(sink);
     };
@@ -299,12 +297,15 @@ void ClientConnection::begin_stream() {
 
 void ClientConnection::feed_stream(const std::shared_ptr<StreamSink>& sink) {
     sink_ = sink;
-    const std::weak_ptr<ClientConnection> weak = weak_from_this();
-    sink->on_close([weak] {
-        if (const auto self = weak.lock()) self->release(false);
+    const auto while_streaming = [weak = weak_from_this(), before = completed_streams_] {
+        const auto self = weak.lock();
+        return self != nullptr && self->completed_streams_ == before ? self : nullptr;
+    };
+    sink->on_close([while_streaming] {
+        if (const auto self = while_streaming()) self->release(false);
     });
-    sink->on_drain([weak] {
-        if (const auto self = weak.lock()) {
+    sink->on_drain([while_streaming] {
+        if (const auto self = while_streaming()) {
             self->paused_ = false;
             self->watch();
         }
@@ -331,6 +332,15 @@ void ClientConnection::end_stream() {
         sink->close(has_end_ && parser_.state() != ResponseParser::State::complete);
     }
     if (socket_.valid()) release(false);
+}
+
+// A new connection would cost a TLS handshake.
+void ClientConnection::keep_after_stream() {
+    const auto sink = std::exchange(sink_, nullptr);
+    ++completed_streams_;
+    paused_ = false;
+    release(true);
+    sink->close(false);
 }
 
 void ClientConnection::fail(ServiceFailure failure) {
@@ -482,6 +492,10 @@ void HTTPServiceClient::resolved(std::shared_ptr<const ResolvedAddress> address)
 
 void HTTPServiceClient::released(const std::shared_ptr<ClientConnection>& connection,
                                  bool reusable) {
+    if (reusable && streams_.erase(connection) > 0) {
+        if (pool_.size() >= limits::max_pooled_connections) return;  // its destructor closes it
+        pool_.insert(connection);
+    }
     if (reusable) {
         idle_.push_back(connection);
     } else {

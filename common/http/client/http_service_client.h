@@ -29,7 +29,7 @@ struct ResolvedAddress {
     socklen_t size = 0;
 };
 
-// One connection to a service. Sends one request after the other, and is closed after a stream.
+// One connection to a service. Sends one request after the other.
 // Loop thread only; owned by its HTTPServiceClient.
 class ClientConnection : public IOHandler, public std::enable_shared_from_this<ClientConnection> {
   public:
@@ -85,6 +85,7 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     void feed_stream(const std::shared_ptr<StreamSink>& sink);
     void pass_on();
     void end_stream();
+    void keep_after_stream();
     void fail(ServiceFailure failure);
     void release(bool reusable);
     void close_socket();
@@ -115,6 +116,8 @@ class ClientConnection : public IOHandler, public std::enable_shared_from_this<C
     std::shared_ptr<StreamSink> sink_;  // the reader of a stream
     bool paused_ = false;               // the reader is slow, or there is none yet
     bool has_end_ = false;              // see Response
+    // The callbacks of a stream do nothing once this has grown: the connection serves others then.
+    std::uint64_t completed_streams_ = 0;
 };
 
 // Sends requests to a service over HTTP/1.1, with a pool of persistent connections. Runs on the
