@@ -30,9 +30,9 @@ std::string valid_request_id(std::string_view id);
 class RouteMetrics;
 class Trace;
 
-// The base of types that hold what a sender in this process has already read from a request's body.
-struct ParsedBody {
-    virtual ~ParsedBody() = default;
+// The base of types in which a handler passes facts about a request to the code that it calls.
+struct RequestContext {
+    virtual ~RequestContext() = default;
 };
 
 // A request without its connection, so that tests can construct one. Used by one thread at a time.
@@ -74,10 +74,10 @@ class JSONRequest {
     // 400 for other JSON values, invalid JSON and invalid UTF-8.
     const nlohmann::json& object() const;
 
-    // What the body contains, if the sender runs in this process and has attached it; else null.
-    const std::shared_ptr<const ParsedBody>& parsed_body() const { return parsed_body_; }
-    void set_parsed_body(std::shared_ptr<const ParsedBody> parsed) {
-        parsed_body_ = std::move(parsed);
+    // Null unless a handler of this service has set it.
+    const RequestContext* context() const { return context_.get(); }
+    void set_context(std::shared_ptr<const RequestContext> context) {
+        context_ = std::move(context);
     }
 
     // The same in every service that the request passes (header X-Request-Id).
@@ -133,7 +133,7 @@ class JSONRequest {
     RouteNote route_note_;
     std::vector<std::pair<std::string, std::string>> path_parameters_;
     mutable std::shared_ptr<const nlohmann::json> object_;
-    std::shared_ptr<const ParsedBody> parsed_body_;
+    std::shared_ptr<const RequestContext> context_;
     std::shared_ptr<Trace> trace_;
 };
 

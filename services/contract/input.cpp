@@ -250,23 +250,7 @@ std::optional<BidInput> read_usual_bid(std::string_view json, const Caller& call
     return is_usual ? std::optional(std::move(bid)) : std::nullopt;
 }
 
-namespace {
-
-struct ParsedBid final : ParsedBody {
-    explicit ParsedBid(BidInput read) : bid(std::move(read)) {}
-    BidInput bid;
-};
-
-}  // namespace
-
-std::shared_ptr<const ParsedBody> as_parsed_body(BidInput bid) {
-    return std::make_shared<const ParsedBid>(std::move(bid));
-}
-
 BidInput read_bid(const JSONRequest& request) {
-    if (const auto* const parsed = dynamic_cast<const ParsedBid*>(request.parsed_body().get())) {
-        return parsed->bid;
-    }
     auto bid = read_usual_bid(request.body(), request.caller());
     return bid ? std::move(*bid) : read_bid(request.object(), request.caller());
 }

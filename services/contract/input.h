@@ -81,11 +81,8 @@ struct BidInput {
     bool is_maximum = false;  // the client sent `max_amount` instead of `amount`
 };
 BidInput read_bid(const nlohmann::json& object, const Caller& caller = {});
-// The same for the body and the caller of a request. It parses nothing if the request's
-// parsed_body() is from as_parsed_body().
+// The same for the body and the caller of a request.
 BidInput read_bid(const JSONRequest& request);
-// REQUIRES: the bid is valid
-std::shared_ptr<const ParsedBody> as_parsed_body(BidInput bid);
 // Reads a bid in its usual form, `{"bidder":…,"amount":…}`, without a JSON document. Nothing for
 // any other text, also if it is a valid bid.
 std::optional<BidInput> read_usual_bid(std::string_view json, const Caller& caller);

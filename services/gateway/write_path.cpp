@@ -93,7 +93,6 @@ void WritePath::bid(const JSONRequest& request, std::uint64_t auction_id, BidInp
         object.money(bid.is_maximum ? "max_amount" : "amount", bid.amount);
     }
     ServiceRequest outgoing = forwarded(request, auction_path(auction_id, "bid"), std::move(body));
-    outgoing.parsed_body = as_parsed_body(std::move(bid));
     send(corrected_.contains(auction_id) ? auctions_ : bidding_, request, auction_id,
          std::move(outgoing), std::move(callback));
 }

@@ -426,18 +426,6 @@ TEST_CASE("with and without a JSON document a body is read equally") {
     }
 }
 
-TEST_CASE("a bid that a sender in this process has parsed is not parsed again") {
-    JSONRequest request("POST", "/auctions/1/bid", "not JSON");
-    request.set_parsed_body(as_parsed_body({"ann", {60 * Money::units_per_whole}, true}));
-    const BidInput bid = read_bid(request);
-    CHECK(bid.bidder == "ann");
-    CHECK(bid.amount.units == 60 * Money::units_per_whole);
-    CHECK(bid.is_maximum);
-
-    request.set_parsed_body(std::make_shared<const ParsedBody>());
-    CHECK_THROWS_AS(read_bid(request), HTTPError);
-}
-
 TEST_CASE("a caller with a credential can leave out the bidder") {
     const Caller caller{.is_house = false, .credential = Digest{}};
     const std::pair<const char*, const char*> rows[] = {

@@ -94,7 +94,6 @@ ServiceRequest forwarded(const JSONRequest& request, std::string target, std::st
 ServiceRequest relayed(const JSONRequest& request) {
     ServiceRequest outgoing =
         forwarded_for(request.header(client_header), request, request.target(), request.body());
-    outgoing.parsed_body = request.parsed_body();
     if (const auto number = request.header(write_number_header)) {
         outgoing.headers.set(write_number_header, *number);
         outgoing.idempotent = true;

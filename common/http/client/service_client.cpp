@@ -128,7 +128,6 @@ void InProcessServiceClient::send(ServiceRequest request, Callback callback) {
     incoming.set_caller(request.caller);
     incoming.set_from_service(true);
     incoming.set_takes_value(request.takes_value);
-    incoming.set_parsed_body(std::move(request.parsed_body));
     handle_and_log(clock_, handler_, is_traced, std::move(incoming), std::move(respond));
 }
 

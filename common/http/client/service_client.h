@@ -36,8 +36,6 @@ struct ServiceRequest {
     // The caller accepts a Response::value in place of the body. Only a handler within this process
     // can respond with one.
     bool takes_value = false;
-    // Null, or the same content as `body`. Only a handler within this process receives it.
-    std::shared_ptr<const ParsedBody> parsed_body = {};
     std::shared_ptr<Trace> trace = {};  // of the request from which this one follows
 };
 

@@ -8,7 +8,7 @@
 namespace gavel::gateway {
 
 const Attempt* attempt_of(const JSONRequest& request) {
-    return dynamic_cast<const Attempt*>(request.parsed_body().get());
+    return dynamic_cast<const Attempt*>(request.context());
 }
 
 bool is_done(const JSONRequest& request) {

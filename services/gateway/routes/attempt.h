@@ -12,7 +12,7 @@ namespace gavel::gateway {
 
 // What RepetitionGuard knows about a request with an Idempotency-Key. It attaches this to the
 // request that the route's action receives, where a client cannot forge it.
-struct Attempt : ParsedBody {
+struct Attempt : RequestContext {
     // These three are the same in all attempts of a request, and differ for all other requests.
     std::string step_key;       // for the command that has the request's effect
     std::string seed;           // of its secrets; never leaves the gateway

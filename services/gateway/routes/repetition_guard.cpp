@@ -138,7 +138,7 @@ void RepetitionGuard::attempt(const std::shared_ptr<Job>& job, const json& notes
     known->remembered = success.remembered;
     JSONRequest request = job->request;
     request.headers().remove("Idempotency-Key");
-    request.set_parsed_body(known);
+    request.set_context(known);
 
     if (!known->is_done) {
         const Responder noting(lifetime_.guard(
