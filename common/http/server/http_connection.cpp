@@ -331,6 +331,7 @@ void HTTPConnection::deliver_stream(Response response) {
     keep_alive_ = keep_alive_ && chunked_;  // else the stream ends with its connection
     state_ = head_only_ ? State::flushing : State::streaming;
     send(std::move(response));
+    if (!has_end_) handed_over_ = nullptr;  // no further response will need its buffer
     if (state_ == State::streaming) start(shared_from_this());
     watch();
 }
@@ -369,20 +370,23 @@ bool HTTPConnection::hand_over(std::string_view bytes) {
     const bool is_idle = state_ == State::reading && output_.empty() && input_.empty();
     if (response_sends_ == nullptr || !is_idle || peer_finished_ || !response_sends_->takes_next())
         return false;
-    handed_over_ =
-        std::make_shared<ResponseSends::Send>(socket_.get(), bytes, [weak = weak_from_this()] {
-            const auto self = weak.lock();
-            if (self == nullptr) return;
-            self->take_back();
-            self->flush();
-        });
+    if (handed_over_ == nullptr) {
+        handed_over_ =
+            std::make_shared<ResponseSends::Send>(socket_.get(), [weak = weak_from_this()] {
+                const auto self = weak.lock();
+                if (self == nullptr) return;
+                self->take_back();
+                self->flush();
+            });
+    }
+    handed_over_->fill(bytes);
     response_sends_->add(handed_over_);
     return true;
 }
 
 void HTTPConnection::take_back() {
     if (handed_over_ == nullptr) return;
-    std::string unsent = std::exchange(handed_over_, nullptr)->take_back();
+    std::string unsent = handed_over_->take_back();
     if (unsent.empty()) return;
     output_.push(std::make_shared<const std::string>(std::move(unsent)));
     stalled_ = true;
@@ -522,7 +526,7 @@ void HTTPConnection::close_now() {
 }
 
 void HTTPConnection::check_deadline(std::int64_t now_us) {
-    if (deadline_us_ == 0 || now_us < deadline_us_) return;
+    if (!is_overdue(now_us)) return;
     const auto self = shared_from_this();
     if (stop_waiting()) {
         deliver(JSONResponse::unavailable("too many unread responses; read them first"));

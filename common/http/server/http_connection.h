@@ -46,6 +46,9 @@ class HTTPConnection : public IOHandler,
     void start_surplus();
     // Sends a response without a request, and closes the connection.
     void refuse(Response response);
+    bool is_overdue(std::int64_t now_us) const {
+        return deadline_us_ != 0 && now_us >= deadline_us_;
+    }
     // Applies the time limits of limits.h. Called regularly.
     void check_deadline(std::int64_t now_us);
     // Accepts no further request. Closes an idle connection and an event stream at once, any other
@@ -116,7 +119,7 @@ class HTTPConnection : public IOHandler,
     RequestParser parser_;
     std::string input_;  // pipelined requests, which wait until the current response is sent
     OutputQueue output_;
-    std::shared_ptr<ResponseSends::Send> handed_over_;  // comes before output_, which is empty
+    std::shared_ptr<ResponseSends::Send> handed_over_;  // output_ is empty while it has bytes
     bool is_processing_ = false;                        // process() is running
     bool stalled_ = false;                              // the client does not read output_
     bool peer_finished_ = false;                        // the client has closed its sending side

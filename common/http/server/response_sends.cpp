@@ -10,11 +10,19 @@ namespace {
 
 constexpr std::size_t sent_by_loop = 4;   // responses that the loop sends itself in each turn
 constexpr std::size_t sends_at_once = 8;  // responses that are passed to the thread in one batch
+// A connection keeps a buffer up to this size for its next response.
+constexpr std::size_t kept_send_bytes = 4096;
 
 }  // namespace
 
+void ResponseSends::Send::fill(std::string_view bytes) {
+    const std::lock_guard lock(mutex_);
+    bytes_ = bytes;
+}
+
 std::string ResponseSends::Send::take_back() {
     const std::lock_guard lock(mutex_);
+    if (bytes_.empty() && bytes_.capacity() <= kept_send_bytes) return {};
     return std::exchange(bytes_, {});
 }
 
@@ -25,7 +33,7 @@ void ResponseSends::Send::run(Scheduler& loop) {
     if (bytes_.empty()) return;
     const auto sent = ::send(socket_, bytes_.data(), bytes_.size(), MSG_NOSIGNAL);
     if (sent > 0) bytes_.erase(0, static_cast<std::size_t>(sent));
-    if (!bytes_.empty()) loop.post(std::move(on_unsent_));
+    if (!bytes_.empty()) loop.post(on_unsent_);
 }
 
 ResponseSends::ResponseSends(Scheduler& scheduler)

@@ -20,12 +20,15 @@ namespace gavel {
 // are sent directly by their connections. Loop thread only.
 class ResponseSends {
   public:
+    // The response of one connection that waits for the thread. The connection reuses it.
     class Send {
       public:
         // `on_unsent` runs on the loop if the socket does not accept all bytes.
-        Send(int socket, std::string_view bytes, Task on_unsent)
-            : socket_(socket), bytes_(bytes), on_unsent_(std::move(on_unsent)) {}
+        Send(int socket, Task on_unsent) : socket_(socket), on_unsent_(std::move(on_unsent)) {}
 
+        // The thread may send these bytes at once, if it still has this object in its queue.
+        // REQUIRES: the previous response was taken back
+        void fill(std::string_view bytes);
         // Returns the bytes that are not sent. Afterwards the thread does not use the socket, so
         // call it before any other send, and before the socket is closed.
         std::string take_back();
@@ -37,7 +40,7 @@ class ResponseSends {
         std::mutex mutex_;  // is held during the system call, which does not block
         const int socket_;
         std::string bytes_;
-        Task on_unsent_;
+        const Task on_unsent_;
     };
 
     // On a machine with a single CPU no thread is used, and takes_next() is always false.
