@@ -31,7 +31,8 @@ EventLoop::EventLoop()
     if (!epoll_.valid()) throw_errno("epoll_create1");
     if (!wake_.valid()) throw_errno("eventfd");
     epoll_event event{};
-    event.events = EPOLLIN;
+    // Edge-triggered: each write wakes the loop once, so it never has to read the 64-bit counter.
+    event.events = EPOLLIN | EPOLLET;
     event.data.u64 = wake_tag;
     if (::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, wake_.get(), &event) != 0) {
         throw_errno("epoll_ctl");
@@ -116,10 +117,7 @@ void EventLoop::run() {
         run_timers();
         for (int i = 0; i < ready; ++i) {
             const auto& event = events[static_cast<std::size_t>(i)];
-            if (event.data.u64 == wake_tag) {
-                drain_wake();
-                continue;
-            }
+            if (event.data.u64 == wake_tag) continue;
             const auto slot = static_cast<std::size_t>(event.data.u64 & 0xffffffffU);
             const auto generation = static_cast<std::uint32_t>(event.data.u64 >> 32);
             const Watch watch = watches_[slot];
@@ -142,13 +140,6 @@ void EventLoop::run_posted() {
         tasks.swap(posted_);
     }
     for (auto& task : tasks) task();
-}
-
-// Must be called before run_posted() clears `wake_pending_`. Otherwise it could remove the signal
-// of a task that was posted since then, and the loop would wait for ever.
-void EventLoop::drain_wake() {
-    std::uint64_t count = 0;
-    [[maybe_unused]] const auto got = ::read(wake_.get(), &count, sizeof count);
 }
 
 void EventLoop::run_timers() {

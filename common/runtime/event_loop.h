@@ -53,7 +53,6 @@ class EventLoop : public Scheduler {
     bool runs_here() const { return thread_.load() == std::this_thread::get_id(); }
     bool has_posted();
     void run_posted();
-    void drain_wake();
     void run_timers();
     int wait_ms();
 
