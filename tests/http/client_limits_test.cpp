@@ -125,6 +125,29 @@ TEST_CASE("an accepted credential counts as its account for a minute, else as it
     CHECK_FALSE(l.allows("192.0.2.1", cookie, later_us));
 }
 
+TEST_CASE("a credential counts as the account of its latest response") {
+    Limited l;
+    const Caller cookie = caller_with("cookie");
+    for (const char* account : {"42", "43"}) {
+        l.limiter.learn(*cookie.credential, {{account_header, account}}, 0);
+        CHECK(l.allows("192.0.2.1", cookie));
+        CHECK_FALSE(l.allows("192.0.2.1", cookie));
+    }
+}
+
+TEST_CASE("a credential gets a new bucket after its account was forgotten") {
+    Limited l(3);
+    const Caller cookie = caller_with("cookie");
+    for (int round = 0; round < 2; ++round) {
+        for (const char* other : {"192.0.2.2", "192.0.2.3"}) {
+            l.allows(other);
+            l.limiter.learn(*cookie.credential, {{account_header, "42"}}, 0);
+        }
+        CHECK(l.allows("192.0.2.1", cookie));
+        CHECK_FALSE(l.allows("192.0.2.1", cookie));
+    }
+}
+
 TEST_CASE("the house and an operator's token have no limit") {
     Limited l;
     const Caller token = caller_with("token");
@@ -159,7 +182,7 @@ TEST_CASE("a 429 has Retry-After, and each response the remaining requests") {
     RateLimiter::Result result;
     for (int i = 0; i < 10; ++i) result = *limiter.take("192.0.2.1", {}, 0);
     Response answer;
-    RateLimiter::describe(result, answer);
+    limiter.describe(result, answer);
     CHECK(answer.headers.find("RateLimit-Policy") == R"("default";q=10;w=5)");
     CHECK(answer.headers.find("RateLimit") == R"("default";r=0;t=5)");
     try {

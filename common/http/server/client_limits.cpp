@@ -36,42 +36,73 @@ std::string name_of_credential(const Digest& credential) {
     return std::string(bytes_of(credential).substr(0, 15));
 }
 
+std::string policy_text(const RateLimit& limit) {
+    const std::uint64_t window_s = limit.burst / std::max<std::uint64_t>(1, limit.per_second);
+    return R"("default";q=)" + std::to_string(limit.burst) +
+           ";w=" + std::to_string(std::max<std::uint64_t>(1, window_s));
+}
+
 }  // namespace
+
+RateLimiter::RateLimiter(const Options& options)
+    : options_(options),
+      account_policy_(policy_text(options.account)),
+      address_policy_(policy_text(options.address)) {}
 
 // A move in the order writes to list nodes that are seldom in the CPU's cache. A client in the
 // first half is far from being forgotten, so it stays where it is.
+void RateLimiter::note_use(Client& used) {
+    if (moves_ - used.moved_at < options_.max_clients / 2) return;
+    order_.splice(order_.begin(), order_, used.place);
+    used.moved_at = ++moves_;
+}
+
 RateLimiter::Client& RateLimiter::client(const std::string& name) {
     const auto [entry, is_new] = by_name_.try_emplace(name);
     Client& found = entry->second;
-    if (is_new) {
-        found.place = order_.insert(order_.begin(), &entry->first);
-    } else if (moves_ - found.moved_at < options_.max_clients / 2) {
+    if (!is_new) {
+        note_use(found);
         return found;
     }
-    order_.splice(order_.begin(), order_, found.place);
+    found.place = order_.insert(order_.begin(), &entry->first);
     found.moved_at = ++moves_;
     if (by_name_.size() > options_.max_clients) {
         by_name_.erase(by_name_.find(*order_.back()));
         order_.pop_back();
+        ++forgotten_;
     }
     return found;
 }
 
-const RateLimiter::Client* RateLimiter::account_of(const Caller& caller,
-                                                   std::int64_t now_us) const {
+RateLimiter::Client* RateLimiter::known_credential(const Caller& caller, std::int64_t now_us) {
     if (!caller.credential) return nullptr;
     const auto known = by_name_.find(name_of_credential(*caller.credential));
     const bool is_recent = known != by_name_.end() && now_us < known->second.known_until_us;
     return is_recent ? &known->second : nullptr;
 }
 
+RateLimiter::Client& RateLimiter::account_of(Client& credential) {
+    if (credential.account_entry != nullptr && credential.linked_at == forgotten_) {
+        note_use(*credential.account_entry);
+        return *credential.account_entry;
+    }
+    const std::uint64_t forgotten_before = forgotten_;
+    Client& account = client('#' + credential.account);
+    if (forgotten_ == forgotten_before) {
+        credential.account_entry = &account;
+        credential.linked_at = forgotten_;
+    }
+    return account;
+}
+
 std::optional<RateLimiter::Result> RateLimiter::take(const std::string& address,
                                                      const Caller& caller, std::int64_t now_us) {
-    const Client* const credential = account_of(caller, now_us);
-    if (caller.is_house || (credential != nullptr && credential->is_unlimited)) return std::nullopt;
-    const RateLimit& limit = credential != nullptr ? options_.account : options_.address;
-    const std::string name = credential != nullptr ? credential->account : address;
-    const Result result{client(name).bucket.take(limit, now_us), limit};
+    Client* const credential = known_credential(caller, now_us);
+    const bool is_of_account = credential != nullptr;
+    if (caller.is_house || (is_of_account && credential->is_unlimited)) return std::nullopt;
+    const RateLimit& limit = is_of_account ? options_.account : options_.address;
+    Client& counted = is_of_account ? account_of(*credential) : client(address);
+    const Result result{counted.bucket.take(limit, now_us), is_of_account};
     refused_ += result.allowed ? 0 : 1;
     return result;
 }
@@ -80,8 +111,10 @@ void RateLimiter::learn(const Digest& credential, const Headers& answer, std::in
     const auto account = answer.find(account_header);
     if (!account) return;
     Client& known = client(name_of_credential(credential));
-    known.account = '#';
-    known.account += *account;
+    if (known.account != *account) {
+        known.account = *account;
+        known.account_entry = nullptr;
+    }
     known.is_unlimited = answer.find(unlimited_header).has_value();
     known.known_until_us = now_us + limits::known_account_us;
 }
@@ -100,18 +133,12 @@ void RateLimiter::append_to(MetricsPage& page) const {
 }
 
 void RateLimiter::describe(const Result& result, Response& response) {
-    const auto& limit = result.limit;
-    const auto window_s = std::max<std::uint64_t>(1, limit.burst / limit.per_second);
-    constexpr std::size_t usual_bytes = 48;
-    std::string value;
-    value.reserve(usual_bytes);
-    value = R"("default";q=)";
-    append_number(value, limit.burst);
-    append_number(value += ";w=", window_s);
-    response.headers.set("RateLimit-Policy", value);
-    append_number(value = R"("default";r=)", result.remaining);
-    append_number(value += ";t=", whole_seconds(result.full_after_us));
-    response.headers.set("RateLimit", value);
+    response.headers.set("RateLimit-Policy",
+                         result.is_of_account ? account_policy_ : address_policy_);
+    header_value_.clear();
+    append_number(header_value_ += R"("default";r=)", result.remaining);
+    append_number(header_value_ += ";t=", whole_seconds(result.full_after_us));
+    response.headers.set("RateLimit", header_value_);
 }
 
 void UnreadResponses::change(const std::string& client, std::size_t from_bytes,

@@ -56,10 +56,10 @@ class RateLimiter {
         std::size_t max_clients = limits::max_rate_limited_clients;
     };
     struct Result : TokenBucket::Result {
-        RateLimit limit;
+        bool is_of_account = false;
     };
 
-    explicit RateLimiter(const Options& options) : options_(options) {}
+    explicit RateLimiter(const Options& options);
 
     // Counts one request. `address` is JSONRequest::client(). Nothing: it has no limit.
     std::optional<Result> take(const std::string& address, const Caller& caller,
@@ -70,7 +70,7 @@ class RateLimiter {
     // Throws HTTPError 429 with Retry-After when the request is not allowed.
     static void check(const Result& result);
     // Adds RateLimit-Policy and RateLimit (draft-ietf-httpapi-ratelimit-headers).
-    static void describe(const Result& result, Response& response);
+    void describe(const Result& result, Response& response);
 
     void append_to(MetricsPage& page) const;
 
@@ -85,15 +85,26 @@ class RateLimiter {
         std::string account;
         bool is_unlimited = false;
         std::int64_t known_until_us = 0;
+        // Null, or the entry of `account`. Valid only while `forgotten_` equals `linked_at`.
+        Client* account_entry = nullptr;
+        std::uint64_t linked_at = 0;
     };
+    // Adds the client if it is new, which may remove another one.
     Client& client(const std::string& name);
-    // The credential's account, if it is known; else null.
-    const Client* account_of(const Caller& caller, std::int64_t now_us) const;
+    void note_use(Client& used);
+    // Null unless the account of the caller's credential is known.
+    Client* known_credential(const Caller& caller, std::int64_t now_us);
+    // May remove the credential's entry, like client().
+    Client& account_of(Client& credential);
 
     const Options options_;
+    const std::string account_policy_;  // the values of RateLimit-Policy
+    const std::string address_policy_;
+    std::string header_value_;  // a buffer for describe()
     std::unordered_map<std::string, Client> by_name_;
     Order order_;  // of the names, about by their last use, the newest first
     std::uint64_t moves_ = 0;
+    std::uint64_t forgotten_ = 0;  // the number of removed clients
     std::uint64_t refused_ = 0;
 };
 

@@ -205,7 +205,7 @@ void Middleware::finish(const Exchange& exchange, const std::string& request_id,
     } else if (exchange.wants_problem) {
         make_problem(response, request_id, parts_.unix_us());
     }
-    if (exchange.rate) RateLimiter::describe(*exchange.rate, response);
+    if (exchange.rate) parts_.limiter->describe(*exchange.rate, response);
     if (parts_.limiter != nullptr && exchange.credential) {
         parts_.limiter->learn(*exchange.credential, response.headers, now_us);
     }
