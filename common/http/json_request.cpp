@@ -120,14 +120,24 @@ std::string_view JSONRequest::path() const {
 }
 
 std::string_view JSONRequest::path_parameter(std::string_view name) const {
-    for (const auto& [key, value] : path_parameters_) {
+    if (first_parameter_ && first_parameter_->first == name) return first_parameter_->second;
+    for (const auto& [key, value] : further_parameters_) {
         if (key == name) return value;
     }
     return {};
 }
 
-void JSONRequest::set_path_parameters(std::vector<std::pair<std::string, std::string>> parameters) {
-    path_parameters_ = std::move(parameters);
+void JSONRequest::add_path_parameter(std::string_view name, std::string&& value) {
+    if (first_parameter_) {
+        further_parameters_.emplace_back(name, std::move(value));
+    } else {
+        first_parameter_.emplace(name, std::move(value));
+    }
+}
+
+void JSONRequest::clear_path_parameters() {
+    first_parameter_.reset();
+    further_parameters_.clear();
 }
 
 std::optional<std::string> JSONRequest::query(std::string_view name) const {

@@ -63,7 +63,8 @@ class JSONRequest {
 
     // The decoded value of `<name>` in the route's pattern; "" when the pattern has no such name.
     std::string_view path_parameter(std::string_view name) const;
-    void set_path_parameters(std::vector<std::pair<std::string, std::string>> parameters);
+    void add_path_parameter(std::string_view name, std::string&& value);
+    void clear_path_parameters();
 
     // The first value of a query parameter, percent-decoded; `+` is a space.
     std::optional<std::string> query(std::string_view name) const;
@@ -131,7 +132,9 @@ class JSONRequest {
     bool is_from_service_ = false;
     bool takes_value_ = false;
     RouteNote route_note_;
-    std::vector<std::pair<std::string, std::string>> path_parameters_;
+    // Names and values. Most routes have at most one parameter, which then needs no allocation.
+    std::optional<std::pair<std::string, std::string>> first_parameter_;
+    std::vector<std::pair<std::string, std::string>> further_parameters_;
     mutable std::shared_ptr<const nlohmann::json> object_;
     std::shared_ptr<const RequestContext> context_;
     std::shared_ptr<Trace> trace_;

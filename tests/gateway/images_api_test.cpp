@@ -30,7 +30,7 @@ struct Images {
         auto answer = std::make_shared<Response>();
         answer->status = 0;
         JSONRequest request(method, "/api/images/" + name + query);
-        request.set_path_parameters({{"sha256", name}});
+        request.add_path_parameter("sha256", std::string(name));
         const Responder respond([answer](Response response) { *answer = std::move(response); });
         method == "DELETE" ? api.remove(request, respond) : api.read(request, respond);
         return answer;

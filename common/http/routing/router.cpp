@@ -42,6 +42,13 @@ class Segments {
     std::size_t count_ = 0;
 };
 
+// An order in which most comparisons need not read the texts.
+struct ShorterFirst {
+    bool operator()(std::string_view a, std::string_view b) const {
+        return a.size() != b.size() ? a.size() < b.size() : a < b;
+    }
+};
+
 bool is_parameter(std::string_view segment) {
     return segment.size() > 2 && segment.front() == '<' && segment.back() == '>';
 }
@@ -80,7 +87,8 @@ struct Router::Table {
     };
     using Candidates = std::vector<const Row*>;
     struct OfLength {
-        std::map<std::string, Candidates, std::less<>> by_last_segment;
+        // The keys point into Row::segments.
+        std::map<std::string_view, Candidates, ShorterFirst> by_last_segment;
         Candidates ending_in_parameter;
     };
 
@@ -114,7 +122,8 @@ struct Router::Table {
             if (is_parameter(segments[i])) rows.back().parameters.push_back(i);
         }
         OfLength& same = index[segments.size()];
-        const std::string last(segments.last());
+        const std::string_view last =
+            segments.size() == 0 ? std::string_view() : rows.back().segments.back();
         (is_parameter(last) ? same.ending_in_parameter : same.by_last_segment[last])
             .push_back(&rows.back());
     }
@@ -206,13 +215,12 @@ const Router::Route* Router::select(JSONRequest& request) const {
     const Segments path(request.path());
     const auto* const row = table_->find(request.method(), path);
     if (row == nullptr) return nullptr;
-    std::vector<std::pair<std::string, std::string>> parameters;
-    parameters.reserve(row->parameters.size());
+    request.clear_path_parameters();
     for (const std::size_t i : row->parameters) {
         const std::string_view expected = row->segments[i];
-        parameters.emplace_back(expected.substr(1, expected.size() - 2), percent_decode(path[i]));
+        request.add_path_parameter(expected.substr(1, expected.size() - 2),
+                                   percent_decode(path[i]));
     }
-    request.set_path_parameters(std::move(parameters));
     request.note_route(row->metrics);
     return &row->route;
 }
