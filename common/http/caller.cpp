@@ -18,10 +18,11 @@ Caller caller_from_header(std::string_view value) {
 
 Caller caller_of(const Headers& headers, bool is_from_service) {
     if (is_from_service) return caller_from_header(headers.find(caller_header).value_or(""));
+    const std::string_view cookies = headers.find("Cookie").value_or("");
     std::string_view secret = bearer_token(headers).value_or("");
-    if (!secret.starts_with(token_prefix)) secret = cookie_of(headers, sign_in_cookie_of_host);
-    if (secret.empty()) secret = cookie_of(headers, sign_in_cookie_of_path);
-    if (secret.empty()) secret = cookie_of(headers, sign_in_cookie);
+    if (!secret.starts_with(token_prefix)) secret = cookie_in(cookies, sign_in_cookie_of_host);
+    if (secret.empty()) secret = cookie_in(cookies, sign_in_cookie_of_path);
+    if (secret.empty()) secret = cookie_in(cookies, sign_in_cookie);
     if (secret.empty()) return {};
     return {false, sha256_of({secret})};
 }

@@ -10,6 +10,12 @@ std::uint64_t bit_of(std::string_view name) {
     return std::uint64_t{1} << (name.size() * 7 + last) % 64;
 }
 
+// Many names begin with "Gavel-" or "Content-", so the last character is compared first.
+bool is_same_name(std::string_view a, std::string_view b) {
+    if (a.size() != b.size()) return false;
+    return a.empty() || (to_lower(a.back()) == to_lower(b.back()) && equal_ignoring_case(a, b));
+}
+
 // True if one of the eight bytes is below 0x20, or is 0x7f.
 bool has_control_character(const char* bytes) {
     constexpr std::uint64_t ones = 0x0101010101010101;
@@ -20,11 +26,10 @@ bool has_control_character(const char* bytes) {
 }
 
 bool is_derived(std::string_view name) {
-    return equal_ignoring_case(name, "Content-Length") ||
-           equal_ignoring_case(name, "Transfer-Encoding") ||
-           equal_ignoring_case(name, "Connection") || equal_ignoring_case(name, "Date") ||
-           equal_ignoring_case(name, "Host") || equal_ignoring_case(name, "X-Request-Id") ||
-           equal_ignoring_case(name, caller_header);
+    return is_same_name(name, "Content-Length") || is_same_name(name, "Transfer-Encoding") ||
+           is_same_name(name, "Connection") || is_same_name(name, "Date") ||
+           is_same_name(name, "Host") || is_same_name(name, "X-Request-Id") ||
+           is_same_name(name, caller_header);
 }
 
 }  // namespace
@@ -101,14 +106,14 @@ void Headers::set(std::string_view name, std::string_view value) {
 void Headers::remove(std::string_view name) {
     if (!may_have(name)) return;
     for (Iterator field = begin(); field != end();) {
-        field = equal_ignoring_case((*field).first, name) ? erase(*field) : ++field;
+        field = is_same_name((*field).first, name) ? erase(*field) : ++field;
     }
 }
 
 void Headers::keep_only(std::span<const std::string_view> names) {
     for (Iterator field = begin(); field != end();) {
         const auto is_its_name = [own = (*field).first](std::string_view name) {
-            return equal_ignoring_case(own, name);
+            return is_same_name(own, name);
         };
         field = std::any_of(names.begin(), names.end(), is_its_name) ? ++field : erase(*field);
     }
@@ -117,7 +122,7 @@ void Headers::keep_only(std::span<const std::string_view> names) {
 std::optional<std::string_view> Headers::find(std::string_view name) const {
     if (!may_have(name)) return std::nullopt;
     for (const Field field : *this) {
-        if (equal_ignoring_case(field.first, name)) return field.second;
+        if (is_same_name(field.first, name)) return field.second;
     }
     return std::nullopt;
 }
@@ -125,7 +130,8 @@ std::optional<std::string_view> Headers::find(std::string_view name) const {
 bool Headers::has_token(std::string_view name, std::string_view token) const {
     if (!may_have(name)) return false;
     for (const Field field : *this) {
-        if (!equal_ignoring_case(field.first, name)) continue;
+        if (!is_same_name(field.first, name)) continue;
+        if (field.second == token && !token.empty()) return true;
         std::string_view rest = field.second;
         while (!rest.empty()) {
             const auto comma = rest.find(',');
@@ -139,13 +145,16 @@ bool Headers::has_token(std::string_view name, std::string_view token) const {
 }
 
 std::string_view cookie_of(const Headers& headers, std::string_view name) {
-    std::string_view rest = headers.find("Cookie").value_or("");
-    while (!rest.empty()) {
-        const auto pair = without_outer_blanks(rest.substr(0, rest.find(';')));
-        rest.remove_prefix(std::min(rest.find(';'), rest.size() - 1) + 1);
-        const auto equals = pair.find('=');
-        if (equals != std::string_view::npos && pair.substr(0, equals) == name) {
-            return pair.substr(equals + 1);
+    return cookie_in(headers.find("Cookie").value_or(""), name);
+}
+
+std::string_view cookie_in(std::string_view cookies, std::string_view name) {
+    while (!cookies.empty()) {
+        const auto end = cookies.find(';');
+        const auto pair = without_outer_blanks(cookies.substr(0, end));
+        cookies.remove_prefix(std::min(end, cookies.size() - 1) + 1);
+        if (pair.size() > name.size() && pair[name.size()] == '=' && pair.starts_with(name)) {
+            return pair.substr(name.size() + 1);
         }
     }
     return {};

@@ -64,11 +64,12 @@ constexpr std::string_view without_outer_blanks(std::string_view text) {
 
 // Splits "Name: value"; false when the line is malformed.
 inline bool split_field(std::string_view line, std::string_view& name, std::string_view& value) {
-    const auto colon = line.find(':');
-    if (colon == std::string_view::npos) return false;
+    std::size_t colon = 0;
+    while (colon < line.size() && is_token_character(line[colon])) ++colon;
+    if (colon == 0 || colon == line.size() || line[colon] != ':') return false;
     name = line.substr(0, colon);
     value = without_outer_blanks(line.substr(colon + 1));
-    return is_token(name) && is_field_value(value);
+    return is_field_value(value);
 }
 
 constexpr char to_lower(char c) {
@@ -203,6 +204,8 @@ inline std::optional<std::string_view> bearer_token(const Headers& headers) {
 // The value of a cookie (RFC 6265, section 4.2.1); "" when the request has none of that name.
 // Borrows the headers.
 std::string_view cookie_of(const Headers& headers, std::string_view name);
+// The same for the value of the header `Cookie`.
+std::string_view cookie_in(std::string_view cookies, std::string_view name);
 
 // The secret that all processes of an installation share (CLUSTER_TOKEN). Requests between them
 // that change the cluster, or need an operator's rights, contain it.

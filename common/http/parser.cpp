@@ -341,7 +341,7 @@ void ResponseParser::parse_head(std::string_view head) {
             state_ = State::failed;
             return;
         }
-        headers_.add(std::string(name), std::string(value));
+        headers_.add(name, value);
     }
     const bool is_interim = status_ < 200 && status_ != 101;
     if (!is_interim) choose_framing(http_1_0);

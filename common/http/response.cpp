@@ -90,6 +90,17 @@ const std::string& http_date(std::int64_t now_s) {
     return text;
 }
 
+// The value of time_header. Rendered once a millisecond.
+const std::string& time_header_value(std::int64_t now_ms) {
+    thread_local std::int64_t rendered_ms = -1;
+    thread_local std::string text;
+    if (now_ms != rendered_ms) {
+        text = unix_seconds_text(now_ms * 1000);
+        rendered_ms = now_ms;
+    }
+    return text;
+}
+
 }  // namespace
 
 ErrorStatus::ErrorStatus(int general)
@@ -98,8 +109,7 @@ ErrorStatus::ErrorStatus(int general)
       is_in_body(general != 400 && general != 404 && general != 405 && general != 409) {}
 
 void append_status_line(std::string& out, int status) {
-    out += "HTTP/1.1 ";
-    out += std::to_string(status);
+    append_number(out += "HTTP/1.1 ", status);
     out += ' ';
     out += reason_phrase(status);
 }
@@ -112,16 +122,16 @@ void append_response_head(std::string& out, const Response& response, const Head
     append_field(out, "Date", http_date(options.unix_us / 1'000'000));
     append_fields(out, response.headers);
     if (!response.headers.find(time_header)) {
-        append_field(out, time_header, unix_seconds_text(options.unix_us));
+        append_field(out, time_header, time_header_value(options.unix_us / 1000));
     }
     if (response.status >= 400 && !response.headers.find(error_header)) {
         append_field(out, error_header, general_code(response.status));
     }
     if (has_content && !response.headers.find("Content-Type")) {
-        append_field(out, "Content-Type", "application/json");
+        out += "\r\nContent-Type: application/json";
     }
     if (has_content && !response.stream) {
-        append_field(out, "Content-Length", std::to_string(response.body.size()));
+        append_number(out += "\r\nContent-Length: ", response.body.size());
     }
     if (options.chunked) append_field(out, "Transfer-Encoding", "chunked");
     if (!options.request_id.empty()) append_field(out, "X-Request-Id", options.request_id);
