@@ -186,7 +186,7 @@ class Responder {
     template <class Deliver>
     class DeliveryBy : public Delivery {
       public:
-        explicit DeliveryBy(Deliver deliver) : deliver_(std::move(deliver)) {}
+        explicit DeliveryBy(Deliver&& deliver) : deliver_(std::move(deliver)) {}
         ~DeliveryBy() override {
             if (deliver_) send(dropped(typeid(Deliver)));
         }

@@ -44,17 +44,6 @@ void add_current_price(Response& refusal, const AuctionDocument& auction) {
     if (in.ok()) refusal.body = std::move(body);
 }
 
-// Returns a callback that applies add_current_price() to a 409 response.
-WritePath::Callback with_current_price(const AuctionsView& view, std::uint64_t auction_id,
-                                       const Responder& respond) {
-    return [&view, life = view.life(), auction_id, respond](Response response) {
-        const bool refused = response.status == 409 && !life.expired();
-        const auto* auction = refused ? view.find(auction_id) : nullptr;
-        if (auction != nullptr) add_current_price(response, *auction);
-        respond(std::move(response));
-    };
-}
-
 }  // namespace
 
 void AuctionsAPI::create(const JSONRequest& request, const Responder& respond) {
@@ -85,21 +74,21 @@ void AuctionsAPI::place_bid(const JSONRequest& request, const Responder& respond
 
 void AuctionsAPI::send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond) {
     const auto id = auction_id_of(request);
-    WritePath::Callback callback = respond;
-    if (wants_problem(request.headers())) callback = with_current_price(view_, id, respond);
     // Bids on a sealed auction are not measured. The activity figures are public, and nobody may
     // learn when a sealed auction receives a bid.
     const AuctionDocument* const auction = view_.find(id);
-    if (auction == nullptr || !auction->hides_bids()) callback = measured(std::move(callback));
-    writes_.bid(request, id, std::move(bid), std::move(callback));
-}
-
-WritePath::Callback AuctionsAPI::measured(WritePath::Callback callback) const {
-    return [bid_durations = activity_.bid_durations(), &loop = loop_, began_us = loop_.now_us(),
-            callback = std::move(callback)](Response response) {
-        bid_durations->add_us(loop.now_us() - began_us);
-        callback(std::move(response));
+    const bool is_sealed = auction != nullptr && auction->hides_bids();
+    auto finish = [durations = is_sealed ? nullptr : activity_.bid_durations(), &loop = loop_,
+                   began_us = loop_.now_us(), wants_price = wants_problem(request.headers()),
+                   &view = view_, life = view_.life(), id,
+                   respond = Responder(respond)](Response&& response) {
+        if (durations != nullptr) durations->add_us(loop.now_us() - began_us);
+        if (response.status == 409 && wants_price && !life.expired()) {
+            if (const auto* const current = view.find(id)) add_current_price(response, *current);
+        }
+        respond(std::move(response));
     };
+    writes_.bid(request, id, std::move(bid), std::move(finish));
 }
 
 void AuctionsAPI::place_bids(const JSONRequest& request, const Responder& respond) {

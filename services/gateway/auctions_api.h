@@ -39,8 +39,6 @@ class AuctionsAPI {
 
   private:
     void send_bid(const JSONRequest& request, BidInput&& bid, const Responder& respond);
-    // Wraps the callback so that it records the bid's latency in the activity figures.
-    WritePath::Callback measured(WritePath::Callback callback) const;
     void read_forgotten(const JSONRequest& request, const Responder& respond);
     // Calls `render` once the view includes ?min_index= and every write that this gateway has
     // acknowledged; answers 503 when that takes too long.

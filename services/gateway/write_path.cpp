@@ -92,15 +92,14 @@ void WritePath::bid(const JSONRequest& request, std::uint64_t auction_id, BidInp
         add_bidder(object, bid.bidder);
         object.money(bid.is_maximum ? "max_amount" : "amount", bid.amount);
     }
-    ServiceRequest outgoing = forwarded(request, auction_path(auction_id, "bid"), std::move(body));
     send(corrected_.contains(auction_id) ? auctions_ : bidding_, request, auction_id,
-         std::move(outgoing), std::move(callback));
+         auction_path(auction_id, "bid"), std::move(body), std::move(callback));
 }
 
 void WritePath::bulk(const JSONRequest& request, std::uint64_t auction_id, Callback callback) {
     read_bulk_bids(request.object());
-    send(bidding_, request, auction_id, auction_path(auction_id, "bids/bulk"), request.body(),
-         std::move(callback));
+    send(bidding_, request, auction_id, auction_path(auction_id, "bids/bulk"),
+         std::string(request.body()), std::move(callback));
 }
 
 void WritePath::send_action(const JSONRequest& request, std::uint64_t auction_id,
@@ -123,24 +122,20 @@ void WritePath::correct(const JSONRequest& request, std::uint64_t auction_id, Ca
 
 void WritePath::send_body(const JSONRequest& request, std::string path, std::uint64_t auction_id,
                           Callback callback) {
-    send(auctions_, request, auction_id, std::move(path), request.body(), std::move(callback));
-}
-
-void WritePath::send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
-                     std::string path, std::string body, Callback callback) {
-    send(target, request, auction_id, forwarded(request, std::move(path), std::move(body)),
+    send(auctions_, request, auction_id, std::move(path), std::string(request.body()),
          std::move(callback));
 }
 
 void WritePath::send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
-                     ServiceRequest&& outgoing, Callback callback) {
+                     std::string&& path, std::string&& body, Callback callback) {
+    ServiceRequest outgoing = forwarded(request, std::move(path), std::move(body));
     if (!add_condition(outgoing, request, auction_id)) {
         return callback(JSONResponse::unavailable("the auctions are being read, try again"));
     }
     transmit(target, std::move(outgoing), request.prefers_minimal(), std::move(callback));
 }
 
-void WritePath::transmit(const Target& target, ServiceRequest outgoing,
+void WritePath::transmit(const Target& target, ServiceRequest&& outgoing,
                          std::optional<bool> without_bids, Callback callback) {
     const bool must_be_repeatable = target.is_transaction || options_.has_replicas();
     if (must_be_repeatable && target.waits_for_cluster) {
@@ -156,11 +151,13 @@ void WritePath::transmit(const Target& target, ServiceRequest outgoing,
             answer.headers.set("ETag", state_tag(view_.log_part_at(*index), *index, *without_bids));
         }
     });
-    pass_on(*target.client, target.name, std::move(outgoing),
-            [finish = std::move(finish), callback = std::move(callback)](Response answer) mutable {
-                finish(answer);
-                callback(std::move(answer));
-            });
+    target.client->send(std::move(outgoing),
+                        [service = target.name, finish = std::move(finish),
+                         callback = std::move(callback)](ServiceResult&& result) mutable {
+                            Response answer = passed_back(std::move(result), service);
+                            finish(answer);
+                            callback(std::move(answer));
+                        });
 }
 
 bool WritePath::add_condition(ServiceRequest& outgoing, const JSONRequest& request,

@@ -93,11 +93,9 @@ class WritePath {
     };
 
     void send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
-              std::string path, std::string body, Callback callback);
-    void send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
-              ServiceRequest&& outgoing, Callback callback);
+              std::string&& path, std::string&& body, Callback callback);
     // `without_bids`: whether the answer has auctions without bids; nothing if it has no auctions.
-    void transmit(const Target& target, ServiceRequest outgoing, std::optional<bool> without_bids,
+    void transmit(const Target& target, ServiceRequest&& outgoing, std::optional<bool> without_bids,
                   Callback callback);
     // False while the view does not know the log yet.
     bool add_condition(ServiceRequest& outgoing, const JSONRequest& request,

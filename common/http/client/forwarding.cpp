@@ -41,16 +41,15 @@ std::optional<std::string_view> read_write_key(const JSONRequest& request, const
 
 ServiceRequest following(const JSONRequest& request, std::string method, std::string target,
                          std::string body) {
-    ServiceRequest outgoing;
-    outgoing.idempotent = is_read(method);
-    outgoing.method = std::move(method);
-    outgoing.target = std::move(target);
-    outgoing.body = std::move(body);
-    outgoing.request_id = request.request_id();
-    outgoing.client = request.client();
-    outgoing.caller = request.caller();
-    outgoing.trace = request.trace();
-    return outgoing;
+    const bool is_idempotent = is_read(method);
+    return {.method = std::move(method),
+            .target = std::move(target),
+            .body = std::move(body),
+            .request_id = request.request_id(),
+            .client = request.client(),
+            .caller = request.caller(),
+            .idempotent = is_idempotent,
+            .trace = request.trace()};
 }
 
 ServiceRequest by_house(std::string method, std::string target, std::string body) {
@@ -101,8 +100,8 @@ ServiceRequest relayed(const JSONRequest& request) {
     return outgoing;
 }
 
-Response passed_back(ServiceResult result, const std::string& service) {
-    if (!result.ok()) return response_for(result.failure, service);
+Response passed_back(ServiceResult&& result, std::string_view service) {
+    if (!result.ok()) return response_for(result.failure, std::string(service));
     result.response.headers.keep_only(passed_back_headers);
     return std::move(result.response);
 }

@@ -54,7 +54,7 @@ ServiceRequest relayed(const JSONRequest& request);
 
 // The response for the client: status, body and public headers of the service's response, or
 // response_for() its failure.
-Response passed_back(ServiceResult result, const std::string& service);
+Response passed_back(ServiceResult&& result, std::string_view service);
 
 // Sends the request, then calls `respond` with the response for the client (passed_back()).
 template <class Respond>
