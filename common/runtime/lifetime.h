@@ -21,6 +21,8 @@ class Lifetime {
             if (*alive) callback(std::forward<decltype(arguments)>(arguments)...);
         };
     }
+    // For a callback that checks by itself. The value is false once the owner is destroyed.
+    std::shared_ptr<const bool> alive() const { return alive_; }
 
   private:
     const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

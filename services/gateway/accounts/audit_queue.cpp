@@ -39,32 +39,50 @@ bool may_need_row(const JSONRequest& request, Audit::When when) {
 
 }  // namespace
 
-std::function<void(const Response&)> AuditQueue::recorder(const JSONRequest& request,
-                                                          const Audit& audit) {
-    if (accounts_ == nullptr || audit.when == Audit::When::never) return [](const Response&) {};
-    // On the heap, since the callback is moved several times.
-    auto begun = std::make_shared<Row>();
-    begun->address = request.client();
-    begun->action = request.method();
-    begun->target = audited_path(request.path(), audit);
-    begun->is_of_house = request.caller().is_house;
-    const bool is_candidate = may_need_row(request, audit.when);
-    const bool has_values = is_candidate && request.caller().has_credential();
-    auto record = [this, begun = std::move(begun), audit, is_candidate,
-                   body = has_values ? request.body() : ""](const Response& answer) {
-        Row& row = *begun;
-        row.account = parse_number<AccountNumber>(answer.headers.find(account_header).value_or(""));
-        row.status = answer.status;
-        note_address(row);
-        if (answer.status == 401 || answer.status == 403) return add(std::move(row));
-        if (!is_candidate) return;
-        const bool is_accepted = answer.status < 300;
-        row.is_for_other = audit.when == Audit::When::for_others;
-        if (row.is_for_other && !(is_accepted && names_other_bidder(body, row.account))) return;
-        if (is_accepted) row.change = change_in(body, audit.values);
-        add(std::move(row));
-    };
-    return lifetime_.guard(std::move(record));
+// A request that waits for its response.
+struct AuditQueue::Pending {
+    Pending(AuditQueue& owner, const JSONRequest& request, const Audit& its_audit)
+        : queue(owner),
+          is_queue_alive(owner.lifetime_.alive()),
+          audit(its_audit),
+          row{.account = std::nullopt,
+              .address = request.client(),
+              .action = request.method(),
+              .target = audited_path(request.path(), audit),
+              .is_of_house = request.caller().is_house},
+          is_candidate(may_need_row(request, audit.when)) {
+        if (is_candidate && request.caller().has_credential()) body = request.body();
+    }
+
+    AuditQueue& queue;
+    std::shared_ptr<const bool> is_queue_alive;
+    Audit audit;
+    Row row;
+    bool is_candidate;
+    std::string body;
+};
+
+AuditQueue::Recorder AuditQueue::recorder(const JSONRequest& request, const Audit& audit) {
+    if (accounts_ == nullptr || audit.when == Audit::When::never) return {};
+    return {std::make_shared<Pending>(*this, request, audit)};
+}
+
+void AuditQueue::Recorder::operator()(const Response& answer) const {
+    if (pending != nullptr && *pending->is_queue_alive) pending->queue.record(*pending, answer);
+}
+
+void AuditQueue::record(Pending& pending, const Response& answer) {
+    Row& row = pending.row;
+    row.account = parse_number<AccountNumber>(answer.headers.find(account_header).value_or(""));
+    row.status = answer.status;
+    note_address(row);
+    if (answer.status == 401 || answer.status == 403) return add(std::move(row));
+    if (!pending.is_candidate) return;
+    const bool is_accepted = answer.status < 300;
+    row.is_for_other = pending.audit.when == Audit::When::for_others;
+    if (row.is_for_other && !(is_accepted && names_other_bidder(pending.body, row.account))) return;
+    if (is_accepted) row.change = change_in(pending.body, pending.audit.values);
+    add(std::move(row));
 }
 
 void AuditQueue::note_address(const Row& row) {

@@ -2,8 +2,8 @@
 
 #include <compare>
 #include <cstdint>
-#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -23,15 +23,21 @@ namespace gavel::gateway {
 // the accounts service once a second. While that service is down, rows wait here up to a limit; no
 // request waits for them. Loop thread only; borrows the scheduler and the client.
 class AuditQueue {
+    struct Pending;
+
   public:
+    // Records one request if its response belongs in the audit log. Call it once. It does nothing
+    // after the queue was destroyed.
+    struct Recorder {
+        void operator()(const Response& answer) const;
+        std::shared_ptr<Pending> pending;  // null: the request is not audited
+    };
+
     // Null: there is no audit log.
     AuditQueue(Scheduler& scheduler, ServiceClient* accounts)
         : scheduler_(scheduler), accounts_(accounts) {}
 
-    // Returns a function that records the request if its answer belongs into the audit log. Call it
-    // once.
-    std::function<void(const Response& answer)> recorder(const JSONRequest& request,
-                                                         const Audit& audit);
+    Recorder recorder(const JSONRequest& request, const Audit& audit);
 
     // Sends the waiting rows now. Returns true if the service has all rows.
     bool flush();
@@ -57,6 +63,7 @@ class AuditQueue {
     };
     using Rows = std::map<Row, Requests>;
 
+    void record(Pending& pending, const Response& answer);
     void note_address(const Row& row);
     void add(Row row);
     void send_later(std::int64_t delay_ms);
