@@ -68,7 +68,8 @@ class GatewayService : public JSONRequestHandler {
         SetupLinks setup = {};
         PeerEncryption encryption = {};
         Watched watched = {};
-        std::string cluster_secret = {};  // for RepetitionGuard
+        std::string cluster_secret = {};          // for RepetitionGuard
+        ServiceClient* behind_bidding = nullptr;  // see WritePath::Options
     };
 
     // `nodes` lists those of the auction service, `has_replicas` returns whether it is a cluster

@@ -92,8 +92,15 @@ void WritePath::bid(const JSONRequest& request, std::uint64_t auction_id, BidInp
         add_bidder(object, bid.bidder);
         object.money(bid.is_maximum ? "max_amount" : "amount", bid.amount);
     }
-    send(corrected_.contains(auction_id) ? auctions_ : bidding_, request, auction_id,
-         auction_path(auction_id, "bid"), std::move(body), std::move(callback));
+    send(target_of_bid(request, auction_id), request, auction_id, auction_path(auction_id, "bid"),
+         std::move(body), std::move(callback));
+}
+
+WritePath::Target WritePath::target_of_bid(const JSONRequest& request,
+                                           std::uint64_t auction_id) const {
+    if (corrected_.contains(auction_id)) return auctions_;
+    if (options_.behind_bidding == nullptr || request.trace() != nullptr) return bidding_;
+    return {options_.behind_bidding, auctions_.name};
 }
 
 void WritePath::bulk(const JSONRequest& request, std::uint64_t auction_id, Callback callback) {

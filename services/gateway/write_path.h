@@ -49,6 +49,9 @@ class WritePath {
         // Whether the auction service is a cluster now.
         std::function<bool()> has_replicas = [] { return false; };
         ServiceClient* coordinator = nullptr;  // null: there is none
+        // A client of the auction service, if the bidding service runs in this process and would
+        // only pass each bid on; else null. Bids without a trace then go to this client directly.
+        ServiceClient* behind_bidding = nullptr;
     };
 
     WritePath(ServiceClient& auctions, ServiceClient& bidding, const AuctionsView& view,
@@ -92,6 +95,7 @@ class WritePath {
         bool is_transaction = false;
     };
 
+    Target target_of_bid(const JSONRequest& request, std::uint64_t auction_id) const;
     void send(const Target& target, const JSONRequest& request, std::uint64_t auction_id,
               std::string&& path, std::string&& body, Callback callback);
     // `without_bids`: whether the answer has auctions without bids; nothing if it has no auctions.

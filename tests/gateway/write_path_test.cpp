@@ -11,6 +11,7 @@
 
 #include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
+#include "common/http/tracing/trace.h"
 #include "common/limits.h"
 #include "tests/gateway/feed.h"
 #include "tests/support/fake_service_client.h"
@@ -76,6 +77,20 @@ TEST_CASE("create and close go to the auction service, bids through the bidding 
         CHECK(sent.request_id == "r1");
         CHECK(sent.idempotent);
     }
+}
+
+TEST_CASE("a bid skips a bidding service that would only pass it on, unless it is traced") {
+    testing::FakeServiceClient behind;
+    Writing w({.behind_bidding = &behind});
+    auto request = request_with({});
+    w.writes->bid(request, 7, {"ann", {600'000}}, w.record());
+    CHECK(behind.last().target == "/auctions/7/bid");
+    CHECK(w.bidding.requests().empty());
+
+    const JSONRequestHandler gateway("gateway");
+    request.set_trace(std::make_shared<Trace>(w.scheduler, gateway, request));
+    w.writes->bid(request, 8, {"ann", {600'000}}, w.record());
+    CHECK(w.bidding.last().target == "/auctions/8/bid");
 }
 
 TEST_CASE("with a coordinator, create and close go there, and can be repeated") {
