@@ -17,8 +17,7 @@ constexpr std::pair<OutcomeCode, const char*> counted_outcomes[] = {
 }  // namespace
 
 bool BidMetrics::counts(const Command& command) {
-    return std::holds_alternative<PlaceBid>(command.action) ||
-           std::holds_alternative<PlaceBids>(command.action);
+    return command.action.is<PlaceBid>() || command.action.is<PlaceBids>();
 }
 
 void BidMetrics::note(const Outcome* outcome) {

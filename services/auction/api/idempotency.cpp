@@ -75,12 +75,11 @@ void match_older_fingerprint(Command& command, const AuctionBook& book,
         return !first || first->code != OutcomeCode::key_reused;
     };
     const nlohmann::json& body = request.object();
-    const bool prepares = std::holds_alternative<PrepareTransaction>(command.action);
+    const bool prepares = command.action.is<PrepareTransaction>();
     const bool is_same = matches(
         prepares ? body.at("transaction").value("request", nlohmann::json::object()) : body);
     // The gateway of that release sent this body with each cancellation.
-    if (!is_same && std::holds_alternative<CancelAuction>(command.action))
-        matches({{"bidder", ""}});
+    if (!is_same && command.action.is<CancelAuction>()) matches({{"bidder", ""}});
     key = std::move(older.idempotency);
 }
 

@@ -90,7 +90,7 @@ const Sale* sale_of_written_lot(const Action& action, const Auction* auction,
     if (const auto* const create = std::get_if<CreateAuction>(&action)) {
         return book.sales().find(create->sale_id);
     }
-    const bool edits = std::holds_alternative<EditAuction>(action) && auction != nullptr;
+    const bool edits = action.is<EditAuction>() && auction != nullptr;
     return edits ? book.sales().find(auction->sale_id()) : nullptr;
 }
 
@@ -105,9 +105,8 @@ std::optional<RivalBids::Ask> ask_of(const Command& command, const AuctionBook& 
 // True if the right to perform the action depends on what the book knows about the caller or about
 // the auction's owner.
 bool needs_current_book(const Caller& caller, const Action& action) {
-    return caller.credential || std::holds_alternative<CloseAuction>(action) ||
-           std::holds_alternative<EditAuction>(action) ||
-           std::holds_alternative<PrepareTransaction>(action);
+    return caller.credential || action.is<CloseAuction>() || action.is<EditAuction>() ||
+           action.is<PrepareTransaction>();
 }
 
 // True if the action grants something that would outlast the revocation of the caller's credential.
@@ -116,9 +115,8 @@ bool grants_access(const Action& action) {
     if (const auto* const order = std::get_if<PlaceOrder>(&action)) {
         return order->keep_card.has_value();
     }
-    return std::holds_alternative<AddCredential>(action) ||
-           std::holds_alternative<CreateAccounts>(action) ||
-           std::holds_alternative<ConsentToCharges>(action);
+    return action.is<AddCredential>() || action.is<CreateAccounts>() ||
+           action.is<ConsentToCharges>();
 }
 
 }  // namespace
@@ -300,7 +298,7 @@ void Submitter::read_keys(const JSONRequest& request, const CallingAccount& call
         read_idempotency(request, command.action, has_account ? command.caller : std::nullopt);
     command.session = read_session(request);
     if (takes_condition(command.action)) command.unchanged_since = read_unchanged_since(request);
-    const bool prepares = std::holds_alternative<PrepareTransaction>(command.action);
+    const bool prepares = command.action.is<PrepareTransaction>();
     // A coordinator repeats a request with another transaction id, so the fingerprint must not
     // depend on that id.
     if (prepares && command.session) command.session->fingerprint = fingerprint_of(command.action);

@@ -421,8 +421,8 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
         // An older state may be kept, from before the auction was recalled.
         std::erase_if(archived_, [&](const auto& kept) { return kept->auction.id == left.id; });
     }
-    const bool is_recall = std::holds_alternative<RecallAuction>(command.action) &&
-                           applied.outcome.code == OutcomeCode::accepted;
+    const bool is_recall =
+        command.action.is<RecallAuction>() && applied.outcome.code == OutcomeCode::accepted;
     const Auction* const recalled = is_recall ? book_.find(applied.outcome.auction_id) : nullptr;
     if (recalled != nullptr) settlements_.update(*recalled);
     if (events != nullptr && (recalled != nullptr || !applied.left.empty())) {

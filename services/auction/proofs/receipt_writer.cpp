@@ -73,7 +73,7 @@ void ReceiptWriter::read_public_act(const Auction& auction) {
 void ReceiptWriter::read_sealed_act(const Auction& auction) {
     const JournalPlace before = place_;
     const JournalAct act = read_act(auction, place_);
-    if (!act.action || std::holds_alternative<EditAuction>(*act.action)) {
+    if (!act.action || act.action->is<EditAuction>()) {
         JournalPlace same = before;
         before_ = sha256_of({read_line(auction, same, before_)});  // an edit's line is stored
         return;

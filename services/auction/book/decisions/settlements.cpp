@@ -72,8 +72,8 @@ void AuctionBook::begin_receipts(const Command& command) {
 
 void AuctionBook::follow_ledgers(const Command& command) {
     const std::vector<AccountNumber> renamed = accounts_renamed_by(command.action);
-    const bool sets_numbers = std::holds_alternative<FinishRestore>(command.action) ||
-                              std::holds_alternative<SkipInvoiceNumbers>(command.action);
+    const bool sets_numbers =
+        command.action.is<FinishRestore>() || command.action.is<SkipInvoiceNumbers>();
     for (const auto& [id, sale] : sales_.all()) {
         if (sale.has_archived_ledger()) continue;
         follow_ticket_holders(*sales_.find_mutable(id), command.action, last_index_, accounts_,

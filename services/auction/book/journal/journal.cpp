@@ -10,7 +10,7 @@ namespace gavel::auction {
 
 std::optional<Action> action_of(const Command& command, const Outcome& outcome, bool has_events) {
     const bool accepted = outcome.code == OutcomeCode::accepted;
-    if (std::holds_alternative<PlaceBid>(command.action)) {
+    if (command.action.is<PlaceBid>()) {
         return accepted ? std::optional(command.action) : std::nullopt;
     }
     if (const auto* bids = std::get_if<PlaceBids>(&command.action)) {
@@ -25,12 +25,12 @@ std::optional<Action> action_of(const Command& command, const Outcome& outcome, 
     if (!has_events) return std::nullopt;
     // A commit that reaches this point has closed the auction. A prepare or an abort can have ended
     // an auction whose time was over.
-    if (std::holds_alternative<CommitTransaction>(command.action)) {
+    if (command.action.is<CommitTransaction>()) {
         return CloseAuction{outcome.auction_id};
     }
-    const bool ended_by_itself = std::holds_alternative<ExpireAuction>(command.action) ||
-                                 std::holds_alternative<AbortTransaction>(command.action) ||
-                                 std::holds_alternative<PrepareTransaction>(command.action);
+    const bool ended_by_itself = command.action.is<ExpireAuction>() ||
+                                 command.action.is<AbortTransaction>() ||
+                                 command.action.is<PrepareTransaction>();
     if (ended_by_itself) return ExpireAuction{outcome.auction_id};
     const bool is_act = accepted && traits_of(command.action).is_act();
     return is_act ? std::optional(command.action) : std::nullopt;
@@ -77,7 +77,7 @@ Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_v
     journal.head = sha256_of({line});
     const Receipt receipt{act.index, act.time_us, journal.head};
     add_record(auction, act, rules_version);
-    const bool is_edit = act.action && std::holds_alternative<EditAuction>(*act.action);
+    const bool is_edit = act.action && act.action->is<EditAuction>();
     if (is_edit) auction.edits->lines.push_back(line);
     return receipt;
 }

@@ -120,7 +120,7 @@ void TransactionTable::read(Decoder& in, std::int64_t now_us) {
 
 void TransactionTable::read_prepared(Decoder& in, std::int64_t now_us) {
     const Command command = decode(in.text_view());
-    in.require(std::holds_alternative<PrepareTransaction>(command.action),
+    in.require(command.action.is<PrepareTransaction>(),
                "a prepared transaction has the wrong command");
     const auto& prepare = std::get<PrepareTransaction>(command.action);
     in.require(prepared_.empty() || prepare.transaction > *prepared_.rbegin(),
