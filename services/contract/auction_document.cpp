@@ -19,7 +19,7 @@ constexpr std::size_t usual_bid_bytes = 66;  // without its bidder
 constexpr std::size_t tail_bytes = 256;      // more than the text between head and bids
 
 // With the comma before it, unless it is the first.
-void append_listed_bid(std::string& out, std::size_t number, const Bid& bid) {
+void append_listed_bid(std::string& out, std::size_t number, const BidView& bid) {
     if (number > 0) out += ',';
     out += R"({"bidder":)"sv;
     append_json_string(out, bid.bidder);
@@ -145,9 +145,14 @@ void AuctionDocument::note_bid(std::uint32_t bid_count, const Event& bid) {
                          has_end ? bid.closing_time_us - moved_by_us_ : 0);
 }
 
-std::string AuctionDocument::rule_state(std::uint32_t bid_count) const {
+const std::string* AuctionDocument::stored_rule_state(std::uint32_t bid_count) const {
     const auto& corrected = rules_->corrected;
-    if (corrected && corrected->first == bid_count) return corrected->second;
+    if (corrected && corrected->first == bid_count) return &corrected->second;
+    return rules_->history.is_last(bid_count) ? &rules_->history.last().members : nullptr;
+}
+
+std::string AuctionDocument::rule_state(std::uint32_t bid_count) const {
+    if (const std::string* const stored = stored_rule_state(bid_count)) return *stored;
     return rules_->history.after(bid_count).members;
 }
 
@@ -155,7 +160,7 @@ std::int64_t AuctionDocument::closing_time_us(Version version) const {
     const bool closed_early = public_status(version.status) == AuctionStatus::closed;
     if (closed_early && status_since_us_ > 0) return status_since_us_;
     const std::int64_t by_bids_us =
-        has_rules() ? rules_->history.after(version.bid_count).closing_time_us : 0;
+        has_rules() ? rules_->history.closing_time_after(version.bid_count) : 0;
     const std::int64_t planned_us = by_bids_us != 0 ? by_bids_us : closing_time_us_;
     return planned_us == 0 ? 0 : planned_us + moved_by_us_;
 }
@@ -167,8 +172,10 @@ void AuctionDocument::append_rules(std::string& out, Version version) const {
     out += is_scheduled ? "SCHEDULED" : is_paused ? "PAUSED" : to_string(version.status);
     out += "\",";
     out += rules_->rules;
-    const std::string now =
-        is_over(version.status) ? rules_->result : rule_state(version.bid_count);
+    const std::string* const stored =
+        is_over(version.status) ? &rules_->result : stored_rule_state(version.bid_count);
+    const std::string rebuilt = stored == nullptr ? rule_state(version.bid_count) : std::string();
+    const std::string& now = stored == nullptr ? rebuilt : *stored;
     if (now.empty()) return;
     out += ',';
     out += now;
@@ -177,19 +184,23 @@ void AuctionDocument::append_rules(std::string& out, Version version) const {
 Money AuctionDocument::price(std::uint32_t bid_count) const {
     assert(bid_count <= bids_.size());
     if (bid_count == 0) return starting_bid_;
-    return bid_count == bids_.size() ? bids_.back().amount : bids_[bid_count - 1].amount;
+    return bids_.view(bid_count - 1).amount;
+}
+
+std::string_view AuctionDocument::highest_bidder(std::uint32_t bid_count) const {
+    assert(bid_count <= bids_.size());
+    return bid_count == 0 ? ""sv : bids_.view(bid_count - 1).bidder;
 }
 
 std::string AuctionDocument::highest_bidder_json(std::uint32_t bid_count) const {
-    assert(bid_count <= bids_.size());
     std::string json;
-    append_json_string(json, bid_count == 0 ? std::string() : bids_[bid_count - 1].bidder);
+    append_json_string(json, highest_bidder(bid_count));
     return json;
 }
 
 void AuctionDocument::render_bids(std::uint32_t bid_count) const {
     for (std::size_t number = bid_ends_.size(); number < bid_count; ++number) {
-        append_listed_bid(bids_text_.next_record(), number, bids_[number]);
+        append_listed_bid(bids_text_.next_record(), number, bids_.view(number));
         bid_ends_.push_back(bids_text_.end());
     }
 }
@@ -208,7 +219,7 @@ void AuctionDocument::append_json(std::string& out, Version version, bool withou
 void AuctionDocument::append_bid(std::string& out, std::uint32_t number) const {
     // The text of a bid is five times its other memory, so one long read must not keep all of it.
     if (number >= std::max(bid_ends_.size(), limits::quickly_rendered_bids)) {
-        return append_listed_bid(out, number, bids_[number]);
+        return append_listed_bid(out, number, bids_.view(number));
     }
     render_bids(number + 1);
     const AppendText::Place before = number == 0 ? AppendText::Place() : bid_ends_[number - 1];
@@ -222,7 +233,11 @@ void AuctionDocument::append_until_bids(std::string& out, Version version,
     out += R"(,"current_bid":)"sv;
     append_json_money(out, result != nullptr ? result->price : price(version.bid_count));
     out += R"(,"highest_bidder":)"sv;
-    out += result != nullptr ? result->winner_json : highest_bidder_json(version.bid_count);
+    if (result != nullptr) {
+        out += result->winner_json;
+    } else {
+        append_json_string(out, highest_bidder(version.bid_count));
+    }
     out += R"(,"duration_seconds":)"sv;
     append_number(out, duration_seconds_);
     out += R"(,"status":")"sv;
@@ -244,7 +259,7 @@ void AuctionDocument::append_until_bids(std::string& out, Version version,
         ((out += R"(,"settlement":{)") += settlement_) += '}';
     }
     if (without_bids) {
-        if (lot_ != 0) (out += R"(,"lot":)") += std::to_string(lot_);
+        if (lot_ != 0) append_number(out += R"(,"lot":)"sv, lot_);
         out += R"(,"bid_count":)"sv;
         append_number(out, version.bid_count);
     } else {

@@ -98,6 +98,9 @@ class AuctionDocument {
     void take_result(const Event& event);
     void move_end(std::int64_t to_us);
     void add_bid(const Event& event);
+    std::string_view highest_bidder(std::uint32_t bid_count) const;
+    // Null if the state must be rebuilt from the history.
+    const std::string* stored_rule_state(std::uint32_t bid_count) const;
     void render_bids(std::uint32_t bid_count) const;
     // 0: the auction does not end by itself.
     std::int64_t closing_time_us(Version version) const;

@@ -38,15 +38,30 @@ struct PackedBid {
         time_us = in.step(time_us);
         units = in.step(units);
     }
-    Bid unpacked() const {
+    BidView view() const {
         const bool is_decimal = (head & BidFlags::decimal) != 0;
-        return {std::string(bidder),
+        return {bidder,
                 {units, is_decimal ? Money::Notation::decimal : Money::Notation::integer},
                 time_us,
                 (head & BidFlags::automatic) != 0,
-                std::string(retracted_by)};
+                retracted_by};
     }
 };
+
+BidView view_of_bid(const Bid& bid) {
+    return {bid.bidder, bid.amount, bid.time_us, bid.automatic, bid.retracted_by};
+}
+
+Bid copy_of_bid(const BidView& bid) {
+    return {std::string(bid.bidder), bid.amount, bid.time_us, bid.automatic,
+            std::string(bid.retracted_by)};
+}
+
+BidView read_packed_bid(const DeltaRecords& records, std::size_t number) {
+    PackedBid bid;
+    records.read_up_to(number, [&bid](ByteReader& in) { bid.read_next(in); });
+    return bid.view();
+}
 
 }  // namespace
 
@@ -63,7 +78,7 @@ BidList BidList::unpack(std::string bytes, std::int64_t earliest_us, std::int64_
         list.name_bytes_ += bid.bidder.size();
         if (!bid.retracted_by.empty()) list.end_of_retractions_ = number + 1;
     });
-    if (!list.empty()) list.last_ = list.read(list.size() - 1);
+    if (!list.empty()) list.last_ = copy_of_bid(read_packed_bid(list.records_, list.size() - 1));
     return list;
 }
 
@@ -86,20 +101,24 @@ void BidList::push_back(Bid bid) {
     name_bytes_ += bid.bidder.size();
     if (!bid.retracted_by.empty()) end_of_retractions_ = size();
     const bool is_pair = size() > 1 && bid.time_us == last_.time_us;
-    before_last_ = is_pair ? std::make_shared<const Bid>(std::move(last_)) : nullptr;
+    before_last_.clear();
+    if (is_pair) before_last_.push_back(std::move(last_));
     last_ = std::move(bid);
 }
 
 void BidList::shrink_to_fit() {
     records_.shrink_to_fit();
-    before_last_ = nullptr;
+    before_last_ = std::vector<Bid>();
 }
 
-Bid BidList::read(std::size_t number) const {
-    if (number + 2 == size() && before_last_ != nullptr) return *before_last_;
-    PackedBid bid;
-    records_.read_up_to(number, [&bid](ByteReader& in) { bid.read_next(in); });
-    return bid.unpacked();
+Bid BidList::operator[](std::size_t number) const {
+    return copy_of_bid(view(number));
+}
+
+BidView BidList::view(std::size_t number) const {
+    if (number + 1 == size()) return view_of_bid(last_);
+    if (number + 2 == size() && !before_last_.empty()) return view_of_bid(before_last_.front());
+    return read_packed_bid(records_, number);
 }
 
 }  // namespace gavel

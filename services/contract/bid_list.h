@@ -3,8 +3,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
-#include <memory>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "common/base/delta_records.h"
 #include "common/base/money.h"
@@ -20,6 +21,15 @@ struct Bid {
     // The bidder whose retracted or voided offer has led to this entry; "" for a bid.
     std::string retracted_by = {};
     bool operator==(const Bid&) const = default;
+};
+
+// A Bid whose names are borrowed from its list. Valid until the list changes.
+struct BidView {
+    std::string_view bidder;
+    Money amount;
+    std::int64_t time_us = 0;
+    bool automatic = false;
+    std::string_view retracted_by;
 };
 
 // The append-only list of an auction's bids. Bids take most of a server's memory, so the list packs
@@ -47,8 +57,9 @@ class BidList {
     // Call this when the auction is over: frees the space reserved for further bids.
     void shrink_to_fit();
 
-    // REQUIRES: number < size()
-    Bid operator[](std::size_t number) const { return number + 1 == size() ? last_ : read(number); }
+    // REQUIRES for both: number < size()
+    Bid operator[](std::size_t number) const;
+    BidView view(std::size_t number) const;
     // REQUIRES: !empty()
     const Bid& back() const { return last_; }
 
@@ -57,13 +68,12 @@ class BidList {
     bool operator==(const BidList& other) const { return packed() == other.packed(); }
 
   private:
-    Bid read(std::size_t number) const;
-
     DeltaRecords records_;
     std::size_t name_bytes_ = 0;
     std::size_t end_of_retractions_ = 0;
     Bid last_;
-    std::shared_ptr<const Bid> before_last_;  // null unless it has the time of the last one
+    // One bid if it has the time of the last one, otherwise none. The vector reuses its memory.
+    std::vector<Bid> before_last_;
 };
 
 class BidList::Iterator {

@@ -51,7 +51,7 @@ class RuleHistory {
     }
     // REQUIRES: has(bid_count)
     State after(std::uint32_t bid_count) const {
-        if (bid_count - first_ + 1 == records_.size()) return last_;
+        if (is_last(bid_count)) return last_;
         State state;
         records_.read_up_to(bid_count - first_, [&state](ByteReader& in) {
             const std::uint64_t start = in.varint();
@@ -60,6 +60,21 @@ class RuleHistory {
             state.closing_time_us = in.step(state.closing_time_us);
         });
         return state;
+    }
+    // The closing time of after(), without building the text.
+    std::int64_t closing_time_after(std::uint32_t bid_count) const {
+        if (is_last(bid_count)) return last_.closing_time_us;
+        std::int64_t time_us = 0;
+        records_.read_up_to(bid_count - first_, [&time_us](ByteReader& in) {
+            in.varint();  // the start of the changed text
+            in.varint();  // the length that it replaces
+            in.raw(in.varint());
+            time_us = in.step(time_us);
+        });
+        return time_us;
+    }
+    bool is_last(std::uint32_t bid_count) const {
+        return bid_count - first_ + 1 == records_.size();
     }
     const State& last() const { return last_; }
 

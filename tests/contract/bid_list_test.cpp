@@ -86,6 +86,7 @@ TEST_CASE("the history of the rules has each state since its last gap") {
     for (std::uint32_t i = 0; i < states.size(); ++i) {
         REQUIRE(history.after(10 + i).members == states[i].members);
         REQUIRE(history.after(10 + i).closing_time_us == states[i].closing_time_us);
+        REQUIRE(history.closing_time_after(10 + i) == states[i].closing_time_us);
     }
 }
 

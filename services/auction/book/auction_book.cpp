@@ -590,7 +590,7 @@ void AuctionBook::add_end_event(const Auction& auction) {
 
 void AuctionBook::add_bid_events(const Auction& auction, std::size_t first) {
     for (std::size_t number = first; number < auction.bids.size(); ++number) {
-        const bool retracted = !auction.bids[number].retracted_by.empty();
+        const bool retracted = !auction.bids.view(number).retracted_by.empty();
         add_event(retracted ? Event::Type::retracted : Event::Type::bid, auction, number);
     }
 }

@@ -250,8 +250,8 @@ void note_withdrawals(Auction& auction, const std::vector<Offer>& before,
 
 Lead public_lead(const Auction& auction, std::uint32_t bid_count) {
     if (bid_count == 0) return {"", auction.starting_bid, auction.starting_bid};
-    const Bid& last = auction.bids[bid_count - 1];
-    return {last.bidder, last.amount, last.amount};
+    const BidView last = auction.bids.view(bid_count - 1);
+    return {std::string(last.bidder), last.amount, last.amount};
 }
 
 AuctionResult result_of(const Auction& auction) {

@@ -146,12 +146,12 @@ void add_public_values(Event& event, const Auction& auction, const PublicClock& 
     event.amount = auction.starting_bid;
     if (event.type == Type::opened || event.type == Type::paused) return;
     if (!auction.bids.empty()) {
-        Bid bid = auction.bids[event.bid_number];
-        event.bidder = std::move(bid.bidder);
+        const BidView bid = auction.bids.view(event.bid_number);
+        event.bidder = bid.bidder;
         event.amount = bid.amount;
         if (event.type != Type::extended) {
             event.automatic = bid.automatic;
-            event.retracted_by = std::move(bid.retracted_by);
+            if (!bid.retracted_by.empty()) event.retracted_by = bid.retracted_by;
         }
     }
     if (has_rules && event.type != Type::extended) {

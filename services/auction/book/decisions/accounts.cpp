@@ -26,7 +26,7 @@ void AuctionBook::begin_people() {
 
 void AuctionBook::note_public_account(const Auction& auction, const BookEvent& event) {
     if (event.type == Event::Type::bid) {
-        accounts_.make_public(auction.bids[event.bid_number].bidder);
+        accounts_.make_public(auction.bids.view(event.bid_number).bidder);
     } else if (event.type == Event::Type::corrected && !auction.corrections.empty()) {
         accounts_.make_public(auction.corrections.back().bidder);
     } else if (event.type == Event::Type::created && auction.rule_state) {

@@ -76,7 +76,7 @@ bool follows_from_bid(const Auction& auction, const JournalAct& act) {
                           act.status == AuctionStatus::open &&
                           act.bid_count == auction.journal.last_bid_count + 1;
     if (!is_plain) return false;
-    const Bid bid = auction.bids[act.bid_count - 1];
+    const BidView bid = auction.bids.view(act.bid_count - 1);
     return bid.bidder == placed->bidder && bid.amount == placed->amount &&
            bid.time_us == act.time_us && bid.amount.notation == placed->amount.notation;
 }
@@ -96,9 +96,10 @@ struct ShortOffer {
     static bool write(ByteWriter& out, const Auction& auction, const JournalAct& act) {
         const auto* const placed = act.action ? std::get_if<PlaceBid>(&*act.action) : nullptr;
         const std::uint32_t added = act.bid_count - auction.journal.last_bid_count;
-        const bool fits = placed != nullptr && act.entered_by.empty() &&
-                          act.status == AuctionStatus::open && added <= added_bids &&
-                          (added == 0 || auction.bids[act.bid_count - 1].time_us == act.time_us);
+        const bool fits =
+            placed != nullptr && act.entered_by.empty() && act.status == AuctionStatus::open &&
+            added <= added_bids &&
+            (added == 0 || auction.bids.view(act.bid_count - 1).time_us == act.time_us);
         if (!fits) return false;
         const bool is_decimal = placed->amount.notation == Money::Notation::decimal;
         out.u8(static_cast<std::uint8_t>(mark | added | (placed->is_maximum ? maximum : 0U) |
@@ -129,7 +130,8 @@ struct ShortOffer {
     JournalAct act(const Auction& auction) const {
         const Money amount{
             units, (head & decimal) != 0 ? Money::Notation::decimal : Money::Notation::integer};
-        return {index, (head & added_bids) == 0 ? time_us : auction.bids[bid_count - 1].time_us,
+        return {index,
+                (head & added_bids) == 0 ? time_us : auction.bids.view(bid_count - 1).time_us,
                 bid_count, AuctionStatus::open,
                 PlaceBid{auction.id, std::string(bidder), amount, (head & maximum) != 0}};
     }
