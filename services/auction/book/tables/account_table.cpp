@@ -396,8 +396,9 @@ void AccountTable::change_ledger(AccountNumber number, Change change) {
     if (number == 0) return;
     const auto found = ledgers_.try_emplace(holder_of(number)).first;
     change(found->second);
-    if (found->second.sums.sums().empty() && found->second.open_auctions == 0)
-        ledgers_.erase(found);
+    // An account keeps its empty ledger, since a bidder who was outbid is likely to bid again.
+    const bool is_empty = found->second.sums.sums().empty() && found->second.open_auctions == 0;
+    if (is_empty && number > last()) ledgers_.erase(found);
 }
 
 void AccountTable::add_cost(const Cost& cost, int sign) {

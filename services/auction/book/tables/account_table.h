@@ -244,7 +244,7 @@ class AccountTable {
     std::set<std::pair<AccountNumber, AccountNumber>> merged_by_holder_;
     std::unordered_map<CredentialId, Credential> credentials_;
     std::set<std::pair<std::int64_t, CredentialId>> by_expiry_;
-    std::unordered_map<AccountNumber, Ledger> ledgers_;  // by holder; none is empty
+    std::unordered_map<AccountNumber, Ledger> ledgers_;  // by holder
     struct ArchivedCosts {
         std::int64_t units = 0;  // also in the ledger; never 0
         std::int64_t last_win_us = 0;
