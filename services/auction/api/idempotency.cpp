@@ -54,7 +54,11 @@ std::optional<IdempotencyKey> read_idempotency(const JSONRequest& request, const
     IdempotencyKey read{"", std::string(*key), fingerprint_of(action)};
     read.scope.reserve(usual_scope_bytes);
     append_path(read.scope += "POST ", request, action);
-    read.scope += sender != nullptr ? " by " + *sender : " from " + client_of(request);
+    if (sender != nullptr) {
+        (read.scope += " by ") += *sender;
+    } else {
+        (read.scope += " from ") += client_of(request);
+    }
     read.hash = KeyTable::hash(read);
     return read;
 }

@@ -1,4 +1,5 @@
 #include <cassert>
+#include <span>
 #include <tuple>
 
 #include "common/base/bytes.h"
@@ -74,15 +75,15 @@ constexpr bool is_among = (std::same_as<T, Listed> || ...);
 
 template <class... All, class... Listed>
 std::vector<Kind> list_kinds(std::type_identity<std::variant<All...>>, KindOf<Listed>... listed) {
-    static_assert((is_among<All, Listed...> && ...), "each action needs a kind in kinds()");
+    static_assert((is_among<All, Listed...> && ...), "each action needs a kind in make_kinds()");
     return {Kind{listed.first_version, std::move(listed.prototype)}...};
 }
 
 // The kinds of actions. Records number them from 1 in this order, so a new action goes to the end.
 // Creates and bids have several kinds, from before there were numbered fields; a new field needs
-// none.
-const std::vector<Kind>& kinds() {
-    static const std::vector<Kind> all = list_kinds(
+// none. Not inlined, because each call of kinds() would then pay for its large stack frame.
+[[gnu::noinline]] std::vector<Kind> make_kinds() {
+    return list_kinds(
         std::type_identity<ActionVariant>(),  //
         kind(1, CreateAuction{}), kind(1, PlaceBid{}), kind(1, PlaceBids{}),
         kind(1, CloseAuction{}), kind(1, ExpireAuction{}), kind(2, PrepareTransaction{}),
@@ -111,6 +112,10 @@ const std::vector<Kind>& kinds() {
         kind(29, FinishRestore{}), kind(29, AssignPayment{}), kind(30, NoteRequest{}),
         kind(31, ChangeDelivery{}), kind(33, SendAnnouncement{}), kind(33, ReleaseTickets{}),
         kind(33, ChangeSeats{}), kind(33, RecordArrival{}));
+}
+
+const std::vector<Kind>& kinds() {
+    static const std::vector<Kind> all = make_kinds();
     return all;
 }
 
@@ -129,16 +134,25 @@ bool parts_of(const auto&) {
     return true;
 }
 
+// The position in kinds() of the first kind with this type.
+template <class T>
+std::size_t first_kind_of() {
+    std::size_t position = 0;
+    while (!kinds()[position].prototype.is<T>()) ++position;
+    return position;
+}
+
 template <class T>
 std::uint8_t kind_of(const T& action) {
-    std::uint8_t number = 1;
-    for (const Kind& kind : kinds()) {
+    static const std::size_t first = first_kind_of<T>();
+    std::size_t number = first + 1;
+    for (const Kind& kind : std::span(kinds()).subspan(first)) {
         const T* const prototype = std::get_if<T>(&kind.prototype);
         if (prototype != nullptr && parts_of(*prototype) == parts_of(action)) break;
         ++number;
     }
     assert(number <= kinds().size());
-    return number;
+    return static_cast<std::uint8_t>(number);
 }
 
 template <class T>
@@ -196,13 +210,13 @@ void write_bare_head(Encoder& out) {
 template <class T>
 std::uint64_t fingerprint_of_known(const T& action) {
     Encoder trial(format_version);
-    trial(action);
+    // A bid has no numbered fields. If it gets one, Encoder::numbered() fails its assertion below.
+    if constexpr (!std::same_as<T, PlaceBid>) trial(action);
     Encoder out(std::max(trial.needed_version(), Command::rules_with_conditions));
-    out.reserve(usual_record_bytes);
     out.ignores_notation = true;
     write_bare_head(out);
     write_known(out, action);
-    return fnv1a(out.take());
+    return fnv1a(out.bytes());
 }
 
 }  // namespace
@@ -750,6 +764,7 @@ Command decode(std::string_view record) {
 
 std::uint8_t first_rules_version(const Action& action) {
     Encoder out(format_version);
+    out.reserve(usual_record_bytes);
     write_action(out, action);
     return out.needed_version();
 }

@@ -102,6 +102,7 @@ void KeyTable::evict(std::int64_t now_us) {
 void KeyTable::remember(const IdempotencyKey& key, const Outcome& outcome, std::int64_t now_us) {
     const KeyEntry entry{hash_of(key), key.fingerprint, now_us, outcome};
     places_.insert_or_assign(entry.hash, entries_.size());
+    hashes_.push_back(entry.hash);
     Encoder out(key_batch_version, std::move(entries_));
     out(entry);
     entries_ = out.take();
@@ -115,11 +116,7 @@ std::optional<KeyTable::Batch> KeyTable::take_batch(std::size_t keys) {
     out(out.version, index_.first());
     out.raw(entries_);
     Batch batch{index_.end(), out.take()};
-    std::vector<KeyHash> hashes;
-    hashes.reserve(places_.size());
-    for (Decoder in = entries_in(entries_); !in.at_end();)
-        hashes.push_back(in.next<KeyEntry>().hash);
-    index_.add(hashes, last_us_);
+    index_.add(hashes_, last_us_);
     clear_entries();
     return batch;
 }
@@ -129,6 +126,7 @@ void KeyTable::find_places() {
         const std::size_t place = entries_.size() - in.bytes_left();
         const auto entry = in.next<KeyEntry>();
         places_.insert_or_assign(entry.hash, place);
+        hashes_.push_back(entry.hash);
         last_us_ = entry.time_us;
     }
 }
@@ -136,6 +134,7 @@ void KeyTable::find_places() {
 void KeyTable::clear_entries() {
     entries_.clear();
     places_.clear();
+    hashes_.clear();
 }
 
 }  // namespace gavel::auction

@@ -75,6 +75,7 @@ class KeyTable {
 
     std::string entries_;                                          // the newest keys, oldest first
     std::unordered_map<KeyHash, std::size_t, FirstBytes> places_;  // in entries_
+    std::vector<KeyHash> hashes_;                                  // in the order of entries_
     std::int64_t last_us_ = 0;                                     // of the newest entry
     KeyIndex index_;
     // Caches the last hash, because a command's key is looked up several times.
