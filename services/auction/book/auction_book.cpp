@@ -292,7 +292,7 @@ Receipt AuctionBook::append_to_journal(Auction& auction, const JournalAct& act) 
         }
     }
     const std::int64_t before_us = journal.last_us;
-    const Receipt receipt = append_act(auction, act, rules_version_);
+    const Receipt receipt = append_act(auction, act, rules_version_, line_buffer_);
     daily_heads_.add(auction, before_us);
     return receipt;
 }

@@ -422,6 +422,7 @@ class AuctionBook {
     std::vector<BookEvent> events_;
     // For the journal: LiveMove::voids, or OfferLot::passed_over.
     std::vector<std::string> excluded_bidders_;
+    std::string line_buffer_;  // for append_act(); not part of the state
 };
 
 }  // namespace gavel::auction

@@ -66,13 +66,14 @@ bool names_bidder(const Action& action, const std::string& bidder) {
     return std::visit(check, action);
 }
 
-Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_version) {
+Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_version,
+                   std::string& line) {
     Journal& journal = auction.journal;
     const bool times_salts = rules_version >= Command::rules_with_signed_receipts;
     if (times_salts && journal.timed_from == 0 && auction.rule_state)
         journal.timed_from = act.index;
-    // act_line() may read the journal's earlier acts, so `acts` is incremented only afterwards.
-    const std::string line = act_line(auction, act, journal.acts + 1, journal.head);
+    // A line may depend on the journal's earlier acts, so `acts` is incremented only afterwards.
+    write_act_line(line, auction, act, journal.acts + 1, journal.head);
     ++journal.acts;
     journal.head = sha256_of({line});
     const Receipt receipt{act.index, act.time_us, journal.head};

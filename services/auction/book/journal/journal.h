@@ -71,9 +71,14 @@ bool names_bidder(const Action& action, const std::string& bidder);
 // after the act.
 std::string act_line(const Auction& auction, const JournalAct& act, std::uint32_t n,
                      const Digest& before);
+// The same, replacing the text in `line`.
+void write_act_line(std::string& line, const Auction& auction, const JournalAct& act,
+                    std::uint32_t n, const Digest& before);
 
-// Appends the act to the auction's journal.
-Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_version);
+// Appends the act to the auction's journal. Its line is rendered in `line`, so that a caller can
+// use the same memory for all acts.
+Receipt append_act(Auction& auction, const JournalAct& act, std::uint8_t rules_version,
+                   std::string& line);
 
 // The part of append_act() that stores the act in Journal::records, in a form that nodes with these
 // rules can read.

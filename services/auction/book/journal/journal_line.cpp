@@ -406,6 +406,13 @@ std::string act_line(const Auction& auction, const JournalAct& act, std::uint32_
                      const Digest& before) {
     std::string line;
     line.reserve(usual_line_bytes);
+    write_act_line(line, auction, act, n, before);
+    return line;
+}
+
+void write_act_line(std::string& line, const Auction& auction, const JournalAct& act,
+                    std::uint32_t n, const Digest& before) {
+    line.clear();
     line += R"({"n":)"sv;
     append_number(line, n);
     line += R"(,"before":")"sv;
@@ -431,7 +438,6 @@ std::string act_line(const Auction& auction, const JournalAct& act, std::uint32_
     if (!act.entered_by.empty()) members.text("entered_by", act.entered_by);
     add_state(members, auction, act);
     line += '}';
-    return line;
 }
 
 bool hides_amount(const AuctionRules& rules, const Offer& offer) {
@@ -465,11 +471,14 @@ std::vector<Secret> secrets_of(const Auction& auction, const JournalAct& act) {
 
 Salt salt_of(const Journal& journal, std::uint64_t index, std::int64_t time_us,
              const Secret& secret) {
-    const std::string number = std::to_string(index);
-    const std::string offer = std::to_string(secret.offer);
-    std::string time;
-    if (journal.has_timed_salts(index)) append_number(time += '@', time_us);
-    const Digest digest = sha256_of({journal.seed, number, "/", offer, "/", secret.field, time});
+    constexpr std::size_t usual_name_bytes = 63;
+    std::string name;
+    name.reserve(usual_name_bytes);
+    append_number(name, index);
+    append_number(name += '/', secret.offer);
+    (name += '/') += secret.field;
+    if (journal.has_timed_salts(index)) append_number(name += '@', time_us);
+    const Digest digest = sha256_of({journal.seed, name});
     Salt salt;
     std::copy_n(digest.begin(), salt.size(), salt.begin());
     return salt;
