@@ -4,6 +4,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "common/base/json_text.h"
 #include "common/http/invalid_field.h"
 #include "services/contract/input.h"
 #include "services/contract/limits.h"
@@ -46,7 +47,9 @@ std::int64_t cookie_seconds_of(Role role) {
 }
 
 std::string name_of_account(AccountNumber number) {
-    return '#' + std::to_string(number);
+    std::string name = "#";
+    append_number(name, number);
+    return name;
 }
 
 std::optional<AccountNumber> parse_account_name(std::string_view name) {

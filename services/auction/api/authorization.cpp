@@ -468,16 +468,12 @@ bool is_active_staff(const CallingAccount& caller) {
     return caller.role && is_staff(*caller.role) && caller.state == AccountState::active;
 }
 
-namespace {
-
 void name_account(const CallingAccount& caller, Headers& headers) {
     if (caller.number == house_account) return;
     headers.set(account_header, std::to_string(caller.number));
     const bool is_unlimited = caller.has_token && caller.role == Role::manager;
     if (is_unlimited) headers.set(unlimited_header, "1");
 }
-
-}  // namespace
 
 Headers account_headers(const CallingAccount& caller) {
     Headers headers;

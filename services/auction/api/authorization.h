@@ -39,6 +39,8 @@ CallingAccount find_account(const Caller& caller, const AccountTable& accounts,
 // account_header, and unlimited_header for an operator's token. None for a caller without an
 // account. The errors that the functions below throw have them, too.
 Headers account_headers(const CallingAccount& caller);
+// Adds them to `headers`.
+void name_account(const CallingAccount& caller, Headers& headers);
 // A responder that adds them.
 Responder naming_account(const CallingAccount& caller, const Responder& respond);
 

@@ -21,21 +21,6 @@ namespace {
 // Appending a "text"sv literal avoids a call of strlen().
 using namespace std::string_view_literals;
 
-constexpr std::size_t usual_receipt_bytes = 128;
-
-void add_receipt(Response& response, const Receipt& receipt) {
-    std::string value;
-    value.reserve(usual_receipt_bytes);
-    value += "index="sv;
-    append_number(value, receipt.index);
-    value += ", time_us="sv;
-    append_number(value, receipt.time_us);
-    value += ", hash=\""sv;
-    append_hex(value, bytes_of(receipt.hash));
-    value += '"';
-    response.headers.add("Gavel-Receipt", value);
-}
-
 // The number of keys that a command with a new key counts as. A list of refused bids is in the log
 // only for its key, so it counts as one key for each bid.
 std::uint64_t keys_in(const Command& command, const AuctionBook& book) {
@@ -130,6 +115,11 @@ Render render_count(const char* name) {
     };
 }
 
+void Submitter::Reply::operator()(Response&& response) const {
+    name_account(caller, response.headers);
+    respond(std::move(response));
+}
+
 void Submitter::submit(const Caller& sender, const JSONRequest* request, Action action,
                        Render render, const Responder& respond) {
     const SubmitError missing =
@@ -154,10 +144,9 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
         require_consignor_fields(request->object(), auction == nullptr, *sale, caller);
     }
     complete_action(action, mode, house_);
-    Command command;
+    Command command{.action = std::move(action)};
     if (caller.role) command.caller = caller.name();
-    if (grants_access(action)) command.if_credential = caller.credential;
-    command.action = std::move(action);
+    if (grants_access(command.action)) command.if_credential = caller.credential;
     command.time_us = house_.clock().to_log_us(began_us);  // for admission; set again at append
     if (request != nullptr) read_keys(*request, caller, command);
     // This must follow read_keys(), so that a repeated request has the same fingerprint even if the
@@ -177,9 +166,9 @@ void Submitter::submit(const Caller& sender, const JSONRequest* request, Action 
     const bool is_house = caller.number == house_account;
     std::string client = is_house && command.idempotency ? client_of(*request) : "";
     const SaltHeader salts(command.action, auction);
-    admit(std::move(command), {caller, std::move(client), began_us, std::move(render),
-                               is_house ? respond : naming_account(caller, respond), salts,
-                               request != nullptr ? request->trace() : nullptr});
+    admit(std::move(command),
+          {std::move(client), began_us, std::move(render), Reply{caller, respond}, salts,
+           request != nullptr ? request->trace() : nullptr});
 }
 
 void Submitter::find_outcome(const JSONRequest& request, const CallingAccount& caller,
@@ -211,13 +200,13 @@ void Submitter::search_key(Command command, const Sender& sender) {
         });
 }
 
-void Submitter::admit(Command command, Sender sender) {
+void Submitter::admit(Command&& command, Sender sender) {
     const AuctionBook& book = house_.live().book();
     if (!book.batches_to_search(command).empty()) return search_key(std::move(command), sender);
-    const CallingAccount& caller = sender.caller;
+    const CallingAccount& caller = sender.reply.caller;
     const std::int64_t began_us = sender.began_us;
     Render& render = sender.render;
-    const Responder& reply = sender.reply;
+    const Reply& reply = sender.reply;
     if (answer_if_final(command, sender) || answer_if_missed(command, sender)) return;
     if (command.idempotency && cannot_spend(caller, book.accounts())) {
         Command without_key = command;
@@ -306,7 +295,7 @@ void Submitter::read_keys(const JSONRequest& request, const CallingAccount& call
 }
 
 bool Submitter::take_key(const Sender& sender, const Command& command) {
-    const CallingAccount& caller = sender.caller;
+    const CallingAccount& caller = sender.reply.caller;
     const std::uint64_t count = keys_in(command, house_.live().book());
     const std::int64_t now_us = house_.scheduler().now_us();
     if (caller.number == house_account) return key_quota_.take(sender.client, now_us, count);
@@ -351,7 +340,7 @@ bool Submitter::answer_if_missed(const Command& command, Sender& sender) {
 }
 
 void Submitter::answer(const Render& render, const SaltHeader& salts, const Outcome& outcome,
-                       bool is_replayed, const Responder& respond) {
+                       bool is_replayed, const Reply& respond) {
     Response response = render(outcome);
     if (is_replayed && outcome.code != OutcomeCode::key_reused) {
         response.headers.set(replayed_header, "true");
@@ -375,6 +364,19 @@ void Submitter::answer(const Render& render, const SaltHeader& salts, const Outc
             if (older) add_evidence(*waiting, outcome, *older);
             respond(std::move(*waiting));
         });
+}
+
+void Submitter::add_receipt(Response& response, const Receipt& receipt) {
+    std::string& value = receipt_buffer_;
+    value.clear();
+    value += "index="sv;
+    append_number(value, receipt.index);
+    value += ", time_us="sv;
+    append_number(value, receipt.time_us);
+    value += ", hash=\""sv;
+    append_hex(value, bytes_of(receipt.hash));
+    value += '"';
+    response.headers.add("Gavel-Receipt", value);
 }
 
 Render Submitter::render_auction(bool lean, int success_status) const {

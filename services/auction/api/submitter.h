@@ -62,20 +62,26 @@ class Submitter {
     const LateBids& late_bids() const { return late_bids_; }
 
   private:
+    // Sends a response with the headers that name the caller's account.
+    struct Reply {
+        CallingAccount caller;
+        Responder respond;
+        void operator()(Response&& response) const;
+    };
+
     // The parts of a request that are kept until its command is answered.
     struct Sender {
-        CallingAccount caller;
         std::string client;  // client_of() the request, if it has a key and no account
         std::int64_t began_us = 0;
         Render render;
-        Responder reply;
+        Reply reply;
         SaltHeader salts;
         std::shared_ptr<Trace> trace;
         int waits = 0;  // how often the bid has waited for a rival
     };
 
     // Responds with a final outcome or a refusal, or passes the command to the house.
-    void admit(Command command, Sender sender);
+    void admit(Command&& command, Sender sender);
     // Wraps `done`, so that it first adds the command's entry and its times to the trace.
     Done with_trace(std::shared_ptr<Trace> trace, Done done) const;
     void search_key(Command command, const Sender& sender);
@@ -94,7 +100,8 @@ class Submitter {
     void wait_for_rival(const RivalBids::Ask& ask, Command command, Sender sender);
     // Renders the outcome and adds its receipt. `is_replayed`: the client has repeated a request.
     void answer(const Render& render, const SaltHeader& salts, const Outcome& outcome,
-                bool is_replayed, const Responder& respond);
+                bool is_replayed, const Reply& respond);
+    void add_receipt(Response& response, const Receipt& receipt);
 
     AuctionHouse& house_;
     ImageLibrary& image_library_;
@@ -105,6 +112,7 @@ class Submitter {
     RivalBids rivals_;
     KeyQuota key_quota_;
     ReceiptSearch receipts_{house_.scheduler(), house_.live()};
+    std::string receipt_buffer_;  // reused by add_receipt()
     std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
