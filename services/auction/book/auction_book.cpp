@@ -166,8 +166,8 @@ Applied AuctionBook::take_effect(const Command& command) {
     applied.events = std::exchange(events_, {});
     if (tracks_changes()) {
         for (const auto& event : applied.events) {
-            prefetch_lots_after(event, applied.events, &BookEvent::auction_id, *this);
-            Auction& auction = *auctions_.find_mutable(event.auction_id);
+            prefetch_lots_after(event, applied.events);
+            Auction& auction = auctions_.to_change(*event.auction);
             auction.changed_index = last_index_;
             if (has_archive()) begin_rest(auction);
             if (rules_version_ >= Command::rules_with_people) note_public_account(auction, event);
@@ -580,6 +580,7 @@ void AuctionBook::add_event(Event::Type type, const Auction& auction, std::size_
     event.type = type;
     event.status = auction.status;
     event.auction_id = auction.id;
+    event.auction = &auction;
     event.time_us = clock_.at(time_us_);
     event.bid_number = static_cast<std::uint32_t>(bid_number);
 }

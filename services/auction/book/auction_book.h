@@ -60,6 +60,7 @@ Ledger read_ledger(std::string_view state);
 // command can change all lots of a sale.
 struct BookEvent {
     AuctionId auction_id = 0;
+    const Auction* auction = nullptr;  // in the book; valid until the next command
     std::int64_t time_us = 0;
     std::uint32_t n = 0;
     std::uint32_t bid_number = 0;

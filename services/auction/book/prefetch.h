@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "services/auction/book/auction_book.h"
+#include "services/auction/book/auction.h"
 
 namespace gavel::auction {
 
@@ -19,17 +19,17 @@ void prefetch(const T* object) {
 
 // A loop over the lots of a large sale spends much of its time waiting for memory. Call this for
 // each `item` of such a `list`, so that the next lots are loaded meanwhile: first an auction, and
-// two steps later the parts to which it points. It changes nothing in the book.
+// two steps later the parts to which it points. Item::auction may be null.
 template <class Item>
-void prefetch_lots_after(const Item& item, const std::vector<Item>& list, AuctionId Item::*id,
-                         const AuctionBook& book) {
+void prefetch_lots_after(const Item& item, const std::vector<Item>& list) {
     const auto position = static_cast<std::size_t>(&item - list.data());
     if (position + 4 >= list.size()) return;
-    prefetch(book.find(list[position + 4].*id));
-    const Auction* const near = book.find(list[position + 2].*id);
+    prefetch(list[position + 4].auction);
+    const Auction* const near = list[position + 2].auction;
     if (near == nullptr || !near->place) return;
     prefetch(&*near->place);
     prefetch(&*near->rule_state);
+    prefetch(near->journal.records.last_piece().data());
 }
 
 }  // namespace gavel::auction

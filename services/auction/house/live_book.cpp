@@ -398,8 +398,8 @@ Outcome LiveBook::apply(const Command& command, EventBatch* events) {
     // are dropped without an update, and each is rendered again when it is read.
     const bool drops_ended = applied.events.size() > limits::ended_in_memory;
     for (const BookEvent& decided : applied.events) {
-        prefetch_lots_after(decided, applied.events, &BookEvent::auction_id, book_);
-        const Auction& auction = *book_.find(decided.auction_id);
+        prefetch_lots_after(decided, applied.events);
+        const Auction& auction = *decided.auction;
         Event event = event_of(decided, auction, index);
         complete(event, auction, book_.public_clock());
         if (is_over(auction.status)) settlements_.update(auction);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "services/auction/book/auction_book.h"
@@ -83,6 +84,21 @@ std::int64_t end_in_sale(const AuctionBook& book, const Sale& sale, std::size_t 
                             sale.details.interval_seconds, ends_before);
 }
 
+struct FoundLot {
+    AuctionId id = 0;
+    bool is_skipped = false;
+    const Auction* auction = nullptr;  // null: it has left the book
+};
+
+// Looks up all lots before any is changed. In this short loop, the CPU waits for the memory of
+// several look-ups at the same time.
+std::vector<FoundLot> find_lots(const AuctionBook& book, std::span<const Sale::Lot> lots) {
+    std::vector<FoundLot> found;
+    found.reserve(lots.size());
+    for (const Sale::Lot& lot : lots) found.push_back({lot.id, lot.is_skipped, book.find(lot.id)});
+    return found;
+}
+
 }  // namespace
 
 // ---- Sales -------------------------------------------------------------------------------------
@@ -147,10 +163,12 @@ Outcome AuctionBook::decide(const SteerSale& change, const Command& command) {
 OutcomeCode AuctionBook::end_timed_lots(const Sale& sale, const Command& command) {
     if (sale.state == SaleState::preview) return OutcomeCode::sale_state;
     if (lock_on_sale(*this, sale) != nullptr) return OutcomeCode::in_transaction;
-    for (const Sale::Lot& lot : sale.lots) {
-        prefetch_lots_after(lot, sale.lots, &Sale::Lot::id, *this);
-        Auction* const auction = auctions_.find_mutable(lot.id);
-        if (auction == nullptr || is_over(auction->status) || auction->live() != nullptr) continue;
+    const auto lots = find_lots(*this, sale.lots);
+    for (const FoundLot& lot : lots) {
+        prefetch_lots_after(lot, lots);
+        if (lot.auction == nullptr) continue;
+        Auction* const auction = &auctions_.to_change(*lot.auction);
+        if (is_over(auction->status) || auction->live() != nullptr) continue;
         decide(*auction, CloseAuction{lot.id}, command);
         add_act(*auction, CloseAuction{lot.id}, command.caller.value_or(""));
     }
@@ -178,12 +196,15 @@ void AuctionBook::steer(Sale& sale, SaleStep step, const Command& command) {
     if (sale.state == SaleState::closed) sale.accepted.clear();
     const std::string by = command.caller.value_or("");
     std::size_t ends_before = 0;
-    for (const Sale::Lot& lot : sale.lots) {
-        prefetch_lots_after(lot, sale.lots, &Sale::Lot::id, *this);
+    events_.reserve(events_.size() + sale.lots.size());
+    const auto lots = find_lots(*this, sale.lots);
+    for (const FoundLot& lot : lots) {
+        prefetch_lots_after(lot, lots);
         const std::int64_t end_us = end_in_sale(*this, sale, ends_before);
         ends_before += lot.is_skipped ? 0 : 1;
-        Auction* const auction = auctions_.find_mutable(lot.id);
-        if (auction == nullptr || (is_over(auction->status) && step != SaleStep::discard)) continue;
+        if (lot.auction == nullptr) continue;
+        Auction* const auction = &auctions_.to_change(*lot.auction);
+        if (is_over(auction->status) && step != SaleStep::discard) continue;
         SteerLot act{lot.id, step};
         if (step == SaleStep::close) {
             decide(*auction, CloseAuction{lot.id}, command);
@@ -266,13 +287,14 @@ void AuctionBook::schedule(const Sale& sale, std::size_t first, std::size_t end,
                            const Command& command) {
     if (first == end) return;
     std::size_t ends_before = sale.ends_before(first);
-    for (std::size_t position = first; position < end; ++position) {
-        const Sale::Lot& lot = sale.lots[position];
-        prefetch_lots_after(lot, sale.lots, &Sale::Lot::id, *this);
+    const auto lots = find_lots(*this, std::span(sale.lots).subspan(first, end - first));
+    for (const FoundLot& lot : lots) {
+        prefetch_lots_after(lot, lots);
         if (lot.is_skipped) continue;
         SteerLot act{lot.id, SaleStep::move_end, end_in_sale(*this, sale, ends_before++)};
-        Auction* const auction = auctions_.find_mutable(lot.id);
-        if (auction == nullptr || is_over(auction->status) || auction->place->has_own_end) continue;
+        if (lot.auction == nullptr) continue;
+        Auction* const auction = &auctions_.to_change(*lot.auction);
+        if (is_over(auction->status) || auction->place->has_own_end) continue;
         if (auction->status == AuctionStatus::open) {
             act.holds_price = holds_falling_price(*auction, command);
             if (decide(*auction, act, command).code != OutcomeCode::accepted) continue;

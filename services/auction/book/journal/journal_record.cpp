@@ -27,11 +27,14 @@ std::string record_of_action(const JournalAct& act) {
 // Writes all fields of the act. Snapshots before Layout::with_short_journals store every act in
 // this form.
 void write_whole(ByteWriter& out, const JournalAct& act) {
+    constexpr std::size_t head_bytes = 25;
+    const std::string record = act.action ? record_of_action(act) : "";
+    out.reserve(out.bytes().size() + head_bytes + record.size());
     out.u64(act.index);
     out.i64(act.time_us);
     out.u32(act.bid_count);
     out.u8(static_cast<std::uint8_t>(act.status));
-    out.text(act.action ? record_of_action(act) : "");
+    out.text(record);
 }
 
 bool is_possible_time(std::int64_t time_us) {

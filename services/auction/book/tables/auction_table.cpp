@@ -15,11 +15,13 @@ void AuctionTable::add(std::unique_ptr<Auction> auction) {
 }
 
 void AuctionTable::watch(const Auction& auction) {
-    if (const std::int64_t due_us = auction.due_us()) due_.emplace(due_us, auction.id);
+    const std::int64_t due_us = auction.due_us();
+    // The lots of a sale end one after another, so the new entry is often the last one.
+    if (due_us != 0) due_.emplace_hint(due_.end(), due_us, auction.id);
 }
 
 void AuctionTable::unwatch(const Auction& auction) {
-    due_.erase({auction.due_us(), auction.id});
+    if (const std::int64_t due_us = auction.due_us()) due_.erase({due_us, auction.id});
 }
 
 void AuctionTable::postpone(const Auction& auction, std::int64_t before_us) {
@@ -31,7 +33,7 @@ void AuctionTable::postpone(const Auction& auction, std::int64_t before_us) {
 void AuctionTable::rest(Auction& auction, std::int64_t since_us) {
     resting_.erase({auction.resting_since_us, auction.id});
     auction.resting_since_us = since_us;
-    resting_.emplace(since_us, auction.id);
+    resting_.emplace_hint(resting_.end(), since_us, auction.id);
 }
 
 const Auction* AuctionTable::resting_since(std::int64_t log_us) const {

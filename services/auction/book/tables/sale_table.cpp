@@ -41,7 +41,7 @@ void SaleTable::count(const Auction& lot, std::int64_t sold_units, int sign) {
         if (lot.live() != nullptr) sums.live_lots += static_cast<std::uint32_t>(sign);
     }
     sums.sold_units += static_cast<std::uint64_t>(sign * sold_units);
-    watch(id);
+    watch(id, sums);
 }
 
 std::uint32_t SaleTable::open_lots(SaleId id) const {
@@ -58,7 +58,10 @@ std::int64_t SaleTable::due_us(SaleId id) const {
 }
 
 void SaleTable::watch(SaleId id) {
-    Derived& sums = derived_[id];
+    watch(id, derived_[id]);
+}
+
+void SaleTable::watch(SaleId id, Derived& sums) {
     std::int64_t wanted_us = 0;
     if (const Sale* const sale = find(id)) {
         if (sale->state == SaleState::preview) wanted_us = sale->details.opens_at_us;

@@ -55,6 +55,8 @@ class SaleTable {
         std::int64_t due_us = 0;
     };
     Derived derived(SaleId id) const;
+    // `sums` is the entry of derived_ for the sale, which this may erase.
+    void watch(SaleId id, Derived& sums);
 
     std::map<SaleId, Sale> sales_;
     std::unordered_map<SaleId, Derived> derived_;
