@@ -28,7 +28,7 @@ void append_rules(std::string& out, const Event& event) {
     };
     const bool described = event.has_description();
     if (!described && event.closing_time_us != 0) {
-        out += R"(,"closing_time":)";
+        out += R"(,"closing_time":)"sv;
         append_json_seconds(out, event.closing_time_us);
     }
     if (described && event.status == AuctionStatus::scheduled) out += R"(,"scheduled":true)";
@@ -55,6 +55,22 @@ void append_correction(std::string& out, const Event& event) {
 
 }  // namespace
 
+void EventList::share(std::shared_ptr<const void> owner, std::span<const Event> events) {
+    if (!events.empty()) shared_.push_back({std::move(owner), events});
+}
+
+std::size_t EventList::size() const {
+    std::size_t count = owned_.size();
+    for (const SharedRun& shared : shared_) count += shared.events.size();
+    return count;
+}
+
+std::span<const Event> EventList::run(std::size_t number) const {
+    if (number >= run_count()) return {};
+    if (number < shared_.size()) return shared_[number].events;
+    return owned_;
+}
+
 const char* to_string(Event::Type type) {
     return type_names.at(static_cast<std::size_t>(type)).data();
 }
@@ -72,13 +88,12 @@ std::string to_json_text(const Event& event) {
 }
 
 void append_json(std::string& text, const Event& event) {
-    text.reserve(text.size() + 160);
     text += R"({"index":)"sv;
     append_number(text, event.index);
     text += R"(,"n":)"sv;
     append_number(text, event.n);
     text += R"(,"type":")"sv;
-    text += to_string(event.type);
+    text += type_names.at(static_cast<std::size_t>(event.type));
     text += '"';
     const bool is_settlement = event.type == Event::Type::settled;
     if (event.type == Event::Type::edited) text += R"(,"edited":true)"sv;
@@ -327,11 +342,11 @@ std::optional<FeedPage> FeedPageParser::step(std::string_view text) {
                 continue;
             }
             has_events_ = true;
-            page_.events.clear();
-            page_.events.reserve(text.size() / usual_event_bytes);
+            page_.events.owned().clear();
+            page_.events.owned().reserve(text.size() / usual_event_bytes);
             if (!in.begin_items('[', ']')) continue;
         }
-        if (!add_events(in, page_.events)) {
+        if (!add_events(in, page_.events.owned())) {
             paused_at_ = text.size() - in.bytes_left();
             return std::nullopt;
         }

@@ -1,9 +1,13 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/base/money.h"
@@ -181,12 +185,65 @@ struct Event {
 
 void read_facts(Event& event);
 
+// The events of a page, in order. A list owns the events that were parsed for it. Within the
+// process of the auction service, it instead refers to events that all readers share.
+class EventList {
+  public:
+    class Iterator {
+      public:
+        Iterator(const EventList& list, std::size_t run)
+            : list_(&list), run_(run), rest_(list.run(run)) {}
+        const Event& operator*() const { return rest_.front(); }
+        Iterator& operator++() {
+            rest_ = rest_.size() > 1 ? rest_.subspan(1) : list_->run(++run_);
+            return *this;
+        }
+        bool operator==(const Iterator& other) const { return rest_.data() == other.rest_.data(); }
+
+      private:
+        const EventList* list_;
+        std::size_t run_;
+        std::span<const Event> rest_;
+    };
+
+    EventList() = default;
+    EventList(std::vector<Event> events) : owned_(std::move(events)) {}
+    EventList(std::initializer_list<Event> events) : owned_(events) {}
+
+    // Appends the events of whole entries without copying them. `owner` keeps them alive, and they
+    // must never change, since any thread may read the list. REQUIRES: owned().empty()
+    void share(std::shared_ptr<const void> owner, std::span<const Event> events);
+    void push_back(Event event) { owned_.push_back(std::move(event)); }
+    // All events, unless share() was called.
+    std::vector<Event>& owned() { return owned_; }
+    const std::vector<Event>& owned() const { return owned_; }
+
+    bool empty() const { return shared_.empty() && owned_.empty(); }
+    std::size_t size() const;
+    Iterator begin() const { return {*this, 0}; }
+    Iterator end() const { return {*this, run_count()}; }
+
+    // A run is a part of the list that is contiguous in memory and consists of whole entries.
+    std::size_t run_count() const { return shared_.size() + (owned_.empty() ? 0 : 1); }
+    // Empty from run_count() on.
+    std::span<const Event> run(std::size_t number) const;
+
+  private:
+    struct SharedRun {
+        std::shared_ptr<const void> owner;
+        std::span<const Event> events;
+    };
+
+    std::vector<SharedRun> shared_;
+    std::vector<Event> owned_;
+};
+
 // All events after the index that was asked for, up to `index`. Not every entry has events, so
 // `index` may be higher than that of the last event.
 struct FeedPage {
     std::string log_id;
     std::uint64_t index = 0;
-    std::vector<Event> events;
+    EventList events;
     std::uint64_t head = 0;            // the end of the feed when the page was made
     std::uint64_t settings_index = 0;  // the entry that last changed a setting (SettingsTable)
     std::uint64_t messages_index = 0;  // the entry that last queued messages (MessageTable)

@@ -272,9 +272,9 @@ inline constexpr int max_waits_for_rivals = 3;
 // ---- The feed -------------------------------------------------------------------------------
 inline constexpr std::size_t feed_window_events = 65'536;  // in memory; older ones are on disk
 inline constexpr std::size_t feed_window_bytes = 64 * 1024 * 1024;  // likewise
-// Readers within the process get the newest bids as values. The time exceeds the longest pause of a
-// stored view.
-inline constexpr std::size_t recent_bids = 16'384;
+// Readers within the process get the newest bids as values. Both limits cover the longest pause of
+// a stored view, also at full load. A reader that is further behind gets JSON.
+inline constexpr std::size_t recent_bids = 32'768;
 inline constexpr std::int64_t recent_bids_us = 2'000'000;
 // Events are written to the disk when there are so many new entries, or after this time.
 inline constexpr std::uint64_t feed_store_batch_entries = 2'000;

@@ -183,18 +183,18 @@ void AuctionStandings::apply(const FeedPage& page, NoticeKinds wanted,
         known_count_ = 0;
     }
     log_id_ = page.log_id;
-    const std::span<const Event> events(page.events);
     PeriodicYield yield(page.index < page.head);
-    for (std::size_t begin = 0; begin < events.size();) {
-        const auto& first = events[begin];
-        std::size_t end = begin + 1;
-        while (end < events.size() && events[end].index == first.index &&
-               events[end].auction_id == first.auction_id) {
-            ++end;
+    for (std::size_t run = 0; run < page.events.run_count(); ++run) {
+        for (std::span<const Event> rest = page.events.run(run); !rest.empty();) {
+            std::size_t count = 1;
+            while (count < rest.size() && rest[count].index == rest.front().index &&
+                   rest[count].auction_id == rest.front().auction_id) {
+                ++count;
+            }
+            apply_entry(rest.first(count), emit);
+            rest = rest.subspan(count);
+            yield.step();
         }
-        apply_entry(events.subspan(begin, end - begin), emit);
-        begin = end;
-        yield.step();
     }
     write(page.index);
 }

@@ -104,10 +104,30 @@ TEST_CASE("recent bids are limited in number and age, and never lack a part of a
     CHECK(recent.between(0, 1).value().size() == 2);
     recent.add(bid_in_entry(limits::recent_bids));
     CHECK_FALSE(recent.between(0, 1));
-    CHECK(recent.between(1, 3).value().size() == 2);
-    recent.add(bid_in_entry(limits::recent_bids + 1, limits::recent_bids_us + 1));
-    CHECK_FALSE(recent.between(limits::recent_bids - 1, limits::recent_bids + 1));
-    CHECK(recent.between(limits::recent_bids, limits::recent_bids + 1).value().size() == 1);
+    constexpr std::uint64_t dropped = RecentBids::block_events - 1;
+    CHECK_FALSE(recent.between(dropped - 1, dropped));
+    CHECK(recent.between(dropped, dropped + 2).value().size() == 2);
+    constexpr std::uint64_t last = limits::recent_bids + 1;
+    recent.add(bid_in_entry(last, limits::recent_bids_us + 1));
+    CHECK_FALSE(recent.between(last - 3, last));
+    CHECK(recent.between(last - 2, last).value().size() == 2);
+}
+
+TEST_CASE("readers share recent bids, which stay valid whatever follows") {
+    constexpr std::uint64_t entries = RecentBids::block_events + 5;
+    RecentBids recent;
+    for (std::uint64_t index = 1; index <= entries; ++index) recent.add(bid_in_entry(index));
+    const EventList early = recent.between(0, entries).value();
+    CHECK(early.run(0).data() == recent.between(0, 1).value().run(0).data());
+
+    constexpr std::size_t long_entry = 3 * RecentBids::block_events;
+    for (std::size_t i = 0; i < long_entry; ++i) recent.add(bid_in_entry(entries + 1));
+    CHECK(recent.between(entries, entries + 1).value().run(0).size() == long_entry);
+
+    recent = RecentBids();
+    std::uint64_t index = 0;
+    for (const Event& event : early) CHECK(event.index == ++index);
+    CHECK(index == entries);
 }
 
 }  // namespace

@@ -12,7 +12,8 @@ Event parsed_event(const std::string& members) {
     return parse_feed_page(R"({"log_id":"a","index":1,"events":[{"index":1,"n":1,"auction_id":7,)"
                            R"("bidder":"ann","amount":5,)" +
                            members + "}]}")
-        .events.at(0);
+        .events.owned()
+        .at(0);
 }
 
 TEST_CASE("the act of a live event comes from its members, whatever its summary says") {

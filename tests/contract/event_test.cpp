@@ -48,7 +48,7 @@ std::string page_of(const std::string& events, const std::string& index = "9") {
 Event round_trip(const Event& event) {
     const auto page = parse_feed_page(page_of(to_json_text(event)));
     REQUIRE(page.events.size() == 1);
-    return page.events[0];
+    return page.events.owned()[0];
 }
 
 void check_same(const Event& a, const Event& b) {
@@ -183,8 +183,8 @@ TEST_CASE("events keep the order of the page") {
     const auto page =
         parse_feed_page(page_of(to_json_text(created_event()) + "," + to_json_text(bid_event())));
     REQUIRE(page.events.size() == 2);
-    CHECK(page.events[0].type == Event::Type::created);
-    CHECK(page.events[1].type == Event::Type::bid);
+    CHECK(page.events.owned()[0].type == Event::Type::created);
+    CHECK(page.events.owned()[1].type == Event::Type::bid);
 }
 
 TEST_CASE("text that is not a page is refused") {
@@ -355,7 +355,7 @@ TEST_CASE("edits and settlements have their own types, and are read in their ear
         CHECK(object["type"] == to_string(event.type));
         object["type"] = "created";
         const auto earlier = parse_feed_page(page_of(json_text(object)));
-        CHECK(to_json_text(earlier.events.at(0)) == to_json_text(event));
+        CHECK(to_json_text(earlier.events.owned().at(0)) == to_json_text(event));
     }
 }
 

@@ -34,7 +34,7 @@ void compare(const FeedPage& page, const nlohmann::json& document) {
     }
     require(page.events.size() == known.size(), "no event of a lot with a known type is lost");
     for (std::size_t i = 0; i < page.events.size(); ++i) {
-        const Event& event = page.events[i];
+        const Event& event = page.events.owned()[i];
         const auto& object = known[i];
         require(event.index == object["index"], "the index is that of the document");
         require(event.auction_id == object["auction_id"], "the auction is that of the document");

@@ -279,7 +279,7 @@ struct Listing {
         FeedPage feed_page{"L", count, {}};
         for (std::uint64_t i = 1; i <= count; ++i) {
             feed_page.events.push_back(testing::created(i, 1'000 - i, "Lamp", 50));
-            feed_page.events.back().description = std::string(description_bytes, 'd');
+            feed_page.events.owned().back().description = std::string(description_bytes, 'd');
         }
         apply(numbered(feed_page));
     }

@@ -512,7 +512,7 @@ TEST_CASE("a snapshot is limited to the newest auctions, and says so") {
         FeedPage feed_page{"L", 900, {}};
         for (std::uint64_t i = 1; i <= 900; ++i) {
             feed_page.events.push_back(created(i, i, "x", 1));
-            feed_page.events.back().description = std::string(10'000, 'd');
+            feed_page.events.owned().back().description = std::string(10'000, 'd');
         }
         s.apply(numbered(feed_page));
         const auto frames = s.subscribe()->frames();

@@ -12,7 +12,7 @@ namespace gavel::gateway {
 inline FeedPage numbered(FeedPage page) {
     std::uint64_t index = 0;
     std::uint32_t n = 1;
-    for (auto& event : page.events) {
+    for (auto& event : page.events.owned()) {
         n = event.index == index ? n + 2 : 1;
         index = event.index;
         event.n = n;

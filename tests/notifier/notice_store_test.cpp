@@ -106,7 +106,7 @@ TEST_CASE("a log that is read again from its beginning adds no notice") {
     NoticeStore store(directory.file("notices.db"));
     store.append(all);
     CHECK(notices(store, everything)["notifications"].size() == count);
-    store.append(page("M", 5, all.events));
+    store.append(page("M", 5, all.events.owned()));
     CHECK(notices(store, everything)["notifications"].size() == 2 * count);
 }
 
