@@ -172,14 +172,12 @@ AuctionStandings::AuctionStandings(Database& database)
 void AuctionStandings::apply(const FeedPage& page, NoticeKinds wanted,
                              const std::function<void(const Notice&)>& emit) {
     wants_outbid_ = (wanted & bit_of(Notice::Kind::outbid)) != 0;
-    // After a failed transaction these have the changes of a page that is not in the file.
-    changes_.clear();
-    new_bidders_.clear();
+    touched_.clear();
+    // After a failed transaction the cache has the changes of a page that is not in the file.
     const bool was_committed = std::exchange(is_committed_, false);
-    const bool is_full = std::max(known_count_, known_leaders_.size()) > limits::max_known_bidders;
+    const bool is_full = std::max(known_count_, standings_.size()) > limits::max_known_bidders;
     if (!was_committed || log_id_ != page.log_id || is_full) {
-        known_bidders_.clear();
-        known_leaders_.clear();
+        standings_.clear();
         known_count_ = 0;
     }
     log_id_ = page.log_id;
@@ -202,52 +200,47 @@ void AuctionStandings::apply(const FeedPage& page, NoticeKinds wanted,
 void AuctionStandings::apply_entry(std::span<const Event> events,
                                    const std::function<void(const Notice&)>& emit) {
     const Auction auction = events.front().auction_id;
+    Standing& standing = touch(auction);
+    std::size_t bids = 0;
     for (const auto& event : events) {
-        if (event.type == Event::Type::bid) add_bidder(event);
+        if (event.type != Event::Type::bid) continue;
+        add_bidder(standing, event.bidder);
+        ++bids;
     }
-    const bool is_single_bid = events.size() == 1 && events.front().type == Event::Type::bid;
-    if (is_single_bid && !wants_outbid_) {  // most entries: there is no notice
-        leader(auction) = events.front().bidder;
+    if (bids == events.size() && !wants_outbid_) {  // most entries: there is no notice
+        standing.leader = events.back().bidder;
         return;
     }
-    bool is_over = false;
-    const auto notices = notices_of(events, leader(auction), [&] {
-        is_over = true;
-        return bidders(auction);
-    });
+    const auto notices =
+        notices_of(events, standing.leader, [this, auction] { return bidders(auction); });
     for (const auto& notice : notices) emit(notice);
-    if (is_over) forget(auction);
+    if (std::any_of(events.begin(), events.end(), is_end)) forget(auction);
 }
 
-std::string& AuctionStandings::leader(Auction auction) {
-    const auto [place, is_new] = changes_.try_emplace(auction);
+AuctionStandings::Standing& AuctionStandings::touch(Auction auction) {
+    const auto [place, is_new] = standings_.try_emplace(auction);
+    Standing& standing = place->second;
     if (is_new) {
-        place->second.before = stored_leader(auction);
-        place->second.now = place->second.before;
+        const Resetting resetting(read_leader_);
+        if (read_leader_.bind_text(1, log_id_).bind(2, auction).step()) {
+            standing.leader = standing.stored_leader = read_leader_.column_bytes(0);
+        }
     }
-    return place->second.now;
+    if (!std::exchange(standing.is_touched, true)) touched_.push_back(auction);
+    return standing;
 }
 
-std::string AuctionStandings::stored_leader(Auction auction) {
-    const auto known = known_leaders_.find(auction);
-    if (known != known_leaders_.end()) return known->second;
-    const Resetting resetting(read_leader_);
-    if (!read_leader_.bind_text(1, log_id_).bind(2, auction).step()) return {};
-    return std::string(read_leader_.column_bytes(0));
-}
-
-void AuctionStandings::add_bidder(const Event& bid) {
-    if (!known_bidders_[bid.auction_id].insert(bid.bidder).second) return;
+void AuctionStandings::add_bidder(Standing& standing, const std::string& bidder) {
+    if (!standing.known_bidders.insert(bidder).second) return;
     ++known_count_;
-    std::string& names = new_bidders_[bid.auction_id];
-    append_json_string(names, bid.bidder);
-    names += ',';
+    append_json_string(standing.new_bidders, bidder);
+    standing.new_bidders += ',';
 }
 
 std::vector<std::string> AuctionStandings::bidders(Auction auction) {
     const Resetting resetting(read_bidders_);
     read_bidders_.bind_text(1, log_id_).bind(2, auction);
-    std::string list = "[" + new_bidders_[auction];
+    std::string list = "[" + touch(auction).new_bidders;
     while (read_bidders_.step()) list += read_bidders_.column_bytes(0);
     if (list.size() == 1) return {};
     list.back() = ']';
@@ -261,7 +254,7 @@ std::vector<std::string> AuctionStandings::bidders(Auction auction) {
 
 std::vector<std::string> AuctionStandings::trailing(std::uint64_t auction) {
     std::vector<std::string> others = bidders(auction);
-    std::erase(others, leader(auction));
+    std::erase(others, touch(auction).leader);
     return others;
 }
 
@@ -270,11 +263,8 @@ void AuctionStandings::forget(Auction auction) {
                             "DELETE FROM leaders WHERE log_id = ?1 AND auction_id = ?2"}) {
         Statement(database_, sql).bind_text(1, log_id_).bind(2, auction).run();
     }
-    changes_.erase(auction);
-    new_bidders_.erase(auction);
-    known_count_ -= known_bidders_[auction].size();
-    known_bidders_.erase(auction);
-    known_leaders_.erase(auction);
+    known_count_ -= standings_.at(auction).known_bidders.size();
+    standings_.erase(auction);
 }
 
 void AuctionStandings::restart(const std::string& log_id) {
@@ -286,14 +276,21 @@ void AuctionStandings::restart(const std::string& log_id) {
 }
 
 void AuctionStandings::write(std::uint64_t page_index) {
-    for (const auto& [auction, change] : changes_) {
-        if (change.now == change.before) continue;
-        write_leader_.bind_text(1, log_id_).bind(2, auction).bind_text(3, change.now).run();
-        known_leaders_[auction] = change.now;
-    }
-    for (const auto& [auction, names] : new_bidders_) {
-        add_bidders_.bind_text(1, log_id_).bind(2, auction).bind(3, page_index);
-        add_bidders_.bind_text(4, names).run();
+    write_leader_.bind_text(1, log_id_);
+    add_bidders_.bind_text(1, log_id_).bind(3, page_index);
+    std::sort(touched_.begin(), touched_.end());  // the order of the tables
+    for (const Auction auction : touched_) {
+        const auto found = standings_.find(auction);
+        if (found == standings_.end()) continue;  // it has ended
+        Standing& standing = found->second;
+        standing.is_touched = false;
+        if (standing.leader != standing.stored_leader) {
+            write_leader_.bind(2, auction).bind_text(3, standing.leader).run();
+            standing.stored_leader = standing.leader;
+        }
+        if (standing.new_bidders.empty()) continue;
+        add_bidders_.bind(2, auction).bind_text(4, standing.new_bidders).run();
+        standing.new_bidders.clear();
     }
 }
 

@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -68,11 +67,20 @@ class AuctionStandings {
   private:
     using Auction = std::uint64_t;
 
+    struct Standing {
+        std::string leader;
+        std::string stored_leader;
+        // Bidders who need not be written again. The file may have others.
+        std::unordered_set<std::string> known_bidders;
+        std::string new_bidders;  // of the current page, in the format of the file
+        bool is_touched = false;  // by the current page
+    };
+
     void apply_entry(std::span<const Event> events, const std::function<void(const Notice&)>& emit);
-    std::string& leader(Auction auction);  // as of now
-    std::string stored_leader(Auction auction);
+    // Returns the present standing, and notes that write() must store its changes.
+    Standing& touch(Auction auction);
     std::vector<std::string> bidders(Auction auction);
-    void add_bidder(const Event& bid);
+    void add_bidder(Standing& standing, const std::string& bidder);
     void forget(Auction auction);
     void write(std::uint64_t page_index);
 
@@ -82,18 +90,10 @@ class AuctionStandings {
     Statement add_bidders_;
     Statement read_bidders_;
 
-    // Changes of the current page.
-    struct Leader {
-        std::string before;
-        std::string now;
-    };
-    std::map<Auction, Leader> changes_;
-    std::map<Auction, std::string> new_bidders_;  // in the format of the file
-
-    // A cache of the bidders in the file: these need not be written again.
-    std::unordered_map<Auction, std::unordered_set<std::string>> known_bidders_;
-    std::size_t known_count_ = 0;
-    std::unordered_map<Auction, std::string> known_leaders_;  // likewise: these need not be read
+    // A cache of the file, with the changes of the current page.
+    std::unordered_map<Auction, Standing> standings_;
+    std::vector<Auction> touched_;
+    std::size_t known_count_ = 0;  // the sum of all known_bidders
     bool wants_outbid_ = false;
     std::string log_id_;  // of the last page
     bool is_committed_ = true;
