@@ -32,8 +32,13 @@ std::string decompress_next(std::string_view& packed, std::size_t max_bytes) {
     if (ZSTD_isError(packed_size) || size > max_bytes) {  // errors are large numbers
         throw MalformedBytes("this is no compressed data");
     }
+    // A new context queries the CPU's features, which is slow in a virtual machine.
+    thread_local const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(
+        ZSTD_createDCtx(), &ZSTD_freeDCtx);
+    if (!context) throw std::bad_alloc();
     std::string plain(size, '\0');
-    if (ZSTD_decompress(plain.data(), size, packed.data(), packed_size) != size) {
+    if (ZSTD_decompressDCtx(context.get(), plain.data(), size, packed.data(), packed_size) !=
+        size) {
         throw MalformedBytes("compressed data is damaged");
     }
     packed.remove_prefix(packed_size);

@@ -17,7 +17,9 @@ namespace {
 
 using Column = std::vector<std::uint64_t>;
 
-constexpr int level = 3;
+constexpr int full_block_level = 3;
+// A growing block is replaced by the next write, so its size matters less than the time.
+constexpr int growing_block_level = -1;
 constexpr std::size_t max_block_bytes = 64 * 1024 * 1024;
 constexpr auto last_event_type = static_cast<std::uint64_t>(Event::Type::live);
 constexpr std::size_t max_known_bidders = 100;  // of a group, since they are searched
@@ -42,6 +44,7 @@ std::uint64_t step_from(std::int64_t& before, std::int64_t value) {
 
 void write_texts(ByteWriter& out, const std::vector<std::string_view>& texts) {
     Column lengths;
+    lengths.reserve(texts.size());
     for (const auto& text : texts) lengths.push_back(text.size());
     out.u32(static_cast<std::uint32_t>(texts.size()));
     write_column(out, lengths);
@@ -103,6 +106,7 @@ std::string payload_of(const LogEvent& event) {
 
 std::string pack_events(const std::vector<LogEvent>& events) {
     Column positions, indexes, ns, times;
+    for (auto* column : {&positions, &indexes, &ns, &times}) column->reserve(events.size());
     LogEvent before;
     for (const auto& event : events) {
         positions.push_back(step_from(before.position, event.position));
@@ -117,7 +121,9 @@ std::string pack_events(const std::vector<LogEvent>& events) {
         return events[a].auction_id < events[b].auction_id;
     });
     Groups groups;
+    groups.for_each_column([&events](Column& column) { column.reserve(events.size()); });
     std::vector<std::string_view> names, texts, known;
+    names.reserve(events.size());
     std::uint64_t auction = 0;
     std::uint64_t rank = 0;
     std::int64_t amount = 0;
@@ -155,7 +161,8 @@ std::string pack_events(const std::vector<LogEvent>& events) {
     groups.for_each_column([&out](const Column& column) { write_column(out, column); });
     write_texts(out, names);
     write_texts(out, texts);
-    return compress(out.bytes(), level);
+    return compress(out.bytes(),
+                    events.size() < block_events ? growing_block_level : full_block_level);
 }
 
 std::vector<LogEvent> unpack_events(std::string_view block,

@@ -31,6 +31,10 @@ LogEvent to_log_event(const Event& event, std::uint64_t position);
 void set_payload(LogEvent& event, std::string payload);
 std::string payload_of(const LogEvent& event);
 
+// A block with fewer events is still growing. A higher number saves little, and a page of a few
+// events needs a whole block.
+inline constexpr std::size_t block_events = 1'000;
+
 // Compresses events to a few bytes each. They must be in the order of their positions.
 std::string pack_events(const std::vector<LogEvent>& events);
 // Returns all events, or those of one auction, in the same order. Throws MalformedBytes.

@@ -19,9 +19,6 @@ namespace gavel::history {
 
 namespace {
 
-// A higher number saves little, and a page of a few events needs a whole block.
-constexpr std::size_t block_events = 1'000;
-
 // The columns of posted events are JSON text. A block is known by the position of its first event;
 // `auction_blocks` has the blocks with events of an auction.
 constexpr const char* tables_of_version_2 = R"(
@@ -116,8 +113,13 @@ void HistoryStore::append(const FeedPage& page) {
         // positions, so the events of the log get theirs again, too.
         std::uint64_t position = tail.last_position;
         std::uint64_t taken = next_posted(position);
+        std::uint64_t generation_end = 0;
         for (const auto& event : page.events) {
-            select_log(tail, log_part(page.log_id, page.generations, event.index));
+            if (event.index >= generation_end) {
+                select_log(tail, log_part(page.log_id, page.generations, event.index));
+                const auto next = page.generations.upper_bound(event.index);
+                generation_end = next == page.generations.end() ? max_position : next->first;
+            }
             if (std::pair(event.index, event.n) <= std::pair(tail.index, tail.n)) continue;
             while (++position == taken) taken = next_posted(position);
             add(tail, to_log_event(event, position));
@@ -304,10 +306,12 @@ namespace {
 // All statements within its lifetime see the same state of the database.
 class SameState {
   public:
-    explicit SameState(Database& database) : database_(database) { database_.execute("BEGIN"); }
+    explicit SameState(Database& database) : database_(database) {
+        Statement(database_, "BEGIN").run();
+    }
     ~SameState() {
         try {
-            database_.execute("COMMIT");
+            Statement(database_, "COMMIT").run();
         } catch (const StorageError&) {  // it has no writes
         }
     }
@@ -407,10 +411,11 @@ class Events {
     }
 
     void append(std::string& out, const LogEvent& event) const {
-        out += '{';
-        append_event_fields(out, json_text_of(std::to_string(event.auction_id)),
-                            json_text_of(to_string(event.type)), json_text_of(payload_of(event)),
-                            event.time_us);
+        // The members of append_event_fields(), without a temporary text for each.
+        append_number(out += R"({"auction_id":")", event.auction_id);
+        (out += R"(","event_type":")") += to_string(event.type);
+        append_json_string(out += R"(","payload":)", payload_of(event));
+        append_json_seconds(out += R"(,"timestamp":)", event.time_us);
         if (query_.full) {
             out += R"(,"id":)" + json_text_of(event_id(log_id_, event.index, event.n));
             out += R"(,"seq":)" + std::to_string(event.position);
@@ -457,7 +462,9 @@ HistoryAnswer HistoryReader::read(const HistoryQuery& query) {
     } else {
         answer.truncated = has_others;
     }
-    answer.next = [this, rest](std::string& out) mutable { return append_piece(rest, out); };
+    answer.next = [this, rest = std::move(rest)](std::string& out) mutable {
+        return append_piece(rest, out);
+    };
     return answer;
 }
 
@@ -482,11 +489,11 @@ bool HistoryReader::find_events(Rest& rest, std::uint64_t& last) {
         if (!query.is_paged()) rest.after = last - 1;
         ++rest.count;
         if (bytes < limits::response_piece_bytes) {
-            rest.rendered.push_back(std::exchange(event, {}));
+            rest.rendered.push_back(event);
         } else {
             rest.rendered.clear();
-            event.clear();
         }
+        event.clear();
     }
     if (!query.is_paged()) std::reverse(rest.rendered.begin(), rest.rendered.end());
     return has_others;
