@@ -42,6 +42,16 @@ class EventBatch {
         last_index_ = index;
         return json_;
     }
+    // Removes everything. Keeps the memory for the next events, unless a long entry has enlarged
+    // it.
+    void clear() {
+        constexpr std::size_t max_kept_bytes = 512 * 1024;
+        if (json_.capacity() > max_kept_bytes) std::string().swap(json_);
+        entries_.clear();
+        json_.clear();
+        archive_.clear();
+        last_index_ = event_count_ = archive_bytes_ = 0;
+    }
     void add(ArchiveChange change) {
         last_index_ = change.index;
         for (const auto& left : change.left) archive_bytes_ += sizeof left + left.state.size();

@@ -26,7 +26,7 @@ constexpr std::uint64_t numbers_first_mark = 0;
 // Larger blocks compress hardly better, and a page of the feed may need only a few entries.
 constexpr std::size_t block_bytes = 128 * 1024;
 // The next write compresses the last block again with its events, unless the block has this size.
-constexpr std::size_t growing_block_bytes = 32 * 1024;
+constexpr std::size_t growing_block_bytes = 16 * 1024;
 constexpr std::size_t checked_auctions_at_once = 100;
 
 // The statements here are constant, so SQLite refuses one only if the stored schema or a key is
@@ -237,7 +237,7 @@ void EventStore::write(const EventBatches& batches, std::uint64_t reached_index)
             if (entries[i].index <= reached_index_) continue;
             if (block.size_bytes() >= block_bytes) {
                 store(block, std::exchange(stored_index, 0));
-                block = EventBatch();
+                block.clear();
                 // A block takes some 100 microseconds; see PeriodicYield.
                 std::this_thread::yield();
             }
@@ -254,7 +254,8 @@ void EventStore::write(const EventBatches& batches, std::uint64_t reached_index)
     const std::string value = reached_text(reached_index);
     reached.bind_text(1, value).run();
     transaction.commit();
-    last_block_ = block.size_bytes() < growing_block_bytes ? std::move(block) : EventBatch();
+    if (block.size_bytes() >= growing_block_bytes) block.clear();
+    last_block_ = std::move(block);
     reached_index_ = reached_index;
 }
 
