@@ -48,6 +48,10 @@ std::string immutable_uri(const std::string& path) {
 
 }  // namespace
 
+void configure_sqlite() {
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+}
+
 bool database_exists(const std::string& path) {
     sqlite3_vfs* const files = sqlite3_vfs_find(nullptr);
     int exists = 0;
@@ -145,20 +149,20 @@ void Database::Finalize::operator()(sqlite3_stmt* statement) const {
 }
 
 Database::PreparedStatement Database::prepare(std::string_view sql) {
-    if (auto found = unused_.extract(sql)) return std::move(found.mapped());
+    if (auto found = unused_.extract(sql)) return found;
     sqlite3_stmt* statement = nullptr;
     check(sqlite3_prepare_v3(handle(), sql.data(), static_cast<int>(sql.size()),
                              SQLITE_PREPARE_PERSISTENT, &statement, nullptr),
           "prepare");
-    return PreparedStatement(statement);
+    StatementsByText::mapped_type owned(statement);
+    return unused_.extract(unused_.try_emplace(sqlite3_sql(statement), std::move(owned)).first);
 }
 
 void Database::keep(PreparedStatement statement) {
-    sqlite3_reset(statement.get());
-    sqlite3_clear_bindings(statement.get());
+    sqlite3_reset(statement.mapped().get());
+    sqlite3_clear_bindings(statement.mapped().get());
     if (unused_.size() == max_unused_statements) unused_.clear();
-    const std::string_view sql = sqlite3_sql(statement.get());
-    unused_.try_emplace(sql, std::move(statement));
+    unused_.insert(std::move(statement));
 }
 
 Statement::Statement(Database& database, std::string_view sql)
@@ -169,37 +173,37 @@ Statement::~Statement() {
 }
 
 Statement& Statement::bind(int parameter, std::int64_t value) {
-    database_->check(sqlite3_bind_int64(statement_.get(), parameter, value), "bind");
+    database_->check(sqlite3_bind_int64(handle(), parameter, value), "bind");
     return *this;
 }
 
 Statement& Statement::bind_text(int parameter, std::string_view value) {
-    database_->check(sqlite3_bind_text64(statement_.get(), parameter, bytes_of(value), value.size(),
+    database_->check(sqlite3_bind_text64(handle(), parameter, bytes_of(value), value.size(),
                                          SQLITE_STATIC, SQLITE_UTF8),
                      "bind");
     return *this;
 }
 
 Statement& Statement::bind_blob(int parameter, std::string_view value) {
-    database_->check(sqlite3_bind_blob64(statement_.get(), parameter, bytes_of(value), value.size(),
-                                         SQLITE_STATIC),
-                     "bind");
+    database_->check(
+        sqlite3_bind_blob64(handle(), parameter, bytes_of(value), value.size(), SQLITE_STATIC),
+        "bind");
     return *this;
 }
 
 Statement& Statement::bind_null(int parameter) {
-    database_->check(sqlite3_bind_null(statement_.get(), parameter), "bind");
+    database_->check(sqlite3_bind_null(handle(), parameter), "bind");
     return *this;
 }
 
 bool Statement::step() {
-    const int result = sqlite3_step(statement_.get());
+    const int result = sqlite3_step(handle());
     if (result != SQLITE_ROW && result != SQLITE_DONE) {
         // The reset would replace the error message.
         try {
             database_->check(result, "statement");
         } catch (...) {
-            sqlite3_reset(statement_.get());
+            sqlite3_reset(handle());
             throw;
         }
     }
@@ -212,22 +216,22 @@ void Statement::run() {
 }
 
 void Statement::reset() {
-    sqlite3_reset(statement_.get());
+    sqlite3_reset(handle());
 }
 
 std::int64_t Statement::column_int(int column) const {
-    return sqlite3_column_int64(statement_.get(), column);
+    return sqlite3_column_int64(handle(), column);
 }
 
 std::string_view Statement::column_bytes(int column) const {
-    const void* bytes = sqlite3_column_blob(statement_.get(), column);
-    const int size = sqlite3_column_bytes(statement_.get(), column);
+    const void* bytes = sqlite3_column_blob(handle(), column);
+    const int size = sqlite3_column_bytes(handle(), column);
     if (bytes == nullptr || size == 0) return {};
     return {static_cast<const char*>(bytes), static_cast<std::size_t>(size)};
 }
 
 bool Statement::column_is_null(int column) const {
-    return sqlite3_column_type(statement_.get(), column) == SQLITE_NULL;
+    return sqlite3_column_type(handle(), column) == SQLITE_NULL;
 }
 
 Transaction::Transaction(Database& database) : database_(database) {

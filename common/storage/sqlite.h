@@ -29,6 +29,10 @@ class StorageError : public std::runtime_error {
     Kind kind_;
 };
 
+// Turns off SQLite's statistics of memory, for which each allocation of any thread takes the same
+// lock. Call it before any other use of SQLite, and before other threads start.
+void configure_sqlite();
+
 // All files are those of SQLite's default VFS, which the simulator and tests replace.
 // True when the file exists and is not empty.
 bool database_exists(const std::string& path);
@@ -80,7 +84,10 @@ class Database {
     struct Finalize {
         void operator()(sqlite3_stmt* statement) const;
     };
-    using PreparedStatement = std::unique_ptr<sqlite3_stmt, Finalize>;
+    using StatementsByText =
+        std::unordered_map<std::string_view, std::unique_ptr<sqlite3_stmt, Finalize>>;
+    // A statement that is in use keeps its node of the map, so its return allocates nothing.
+    using PreparedStatement = StatementsByText::node_type;
     PreparedStatement prepare(std::string_view sql);
     void keep(PreparedStatement statement);
     // SQLite will neither copy the write-ahead log into the file nor delete it when the connection
@@ -91,7 +98,7 @@ class Database {
     std::unique_ptr<sqlite3, Close> handle_;
     // Prepared statements for reuse, by their text. Most statements take less time than their
     // preparation.
-    std::unordered_map<std::string_view, PreparedStatement> unused_;
+    StatementsByText unused_;
 };
 
 // A prepared statement. Like in SQLite, the first parameter is 1 and the first column is 0. Borrows
@@ -107,7 +114,7 @@ class Statement {
     Statement& bind(int parameter, std::uint64_t value) {
         return bind(parameter, static_cast<std::int64_t>(value));
     }
-    // Borrows the bytes until reset().
+    // Borrows the bytes for each later step(), until the parameter is bound again.
     Statement& bind_text(int parameter, std::string_view value);
     Statement& bind_blob(int parameter, std::string_view value);
     Statement& bind_null(int parameter);
@@ -124,6 +131,8 @@ class Statement {
     bool column_is_null(int column) const;
 
   private:
+    sqlite3_stmt* handle() const { return statement_.mapped().get(); }
+
     Database* database_;
     Database::PreparedStatement statement_;
 };

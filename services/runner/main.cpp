@@ -35,6 +35,7 @@
 #include "common/logging/logging.h"
 #include "common/postgres/connection_string.h"
 #include "common/storage/files.h"
+#include "common/storage/sqlite.h"
 #include "common/web/trusted_client.h"
 #include "services/auction/book/command.h"
 #include "services/auction/proofs/proof_check.h"
@@ -555,6 +556,7 @@ int run(std::vector<std::string> arguments) {
 int main(int argc, char** argv) {
     ::umask(077);  // the files contain secrets: only this user may read them
     std::signal(SIGPIPE, SIG_IGN);
+    gavel::configure_sqlite();
     try {
         const int status = gavel::run(std::vector<std::string>(argv + 1, argv + argc));
         if (!std::cout.flush()) throw std::runtime_error("cannot write to standard output");
