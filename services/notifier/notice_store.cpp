@@ -162,8 +162,7 @@ AuctionStandings::AuctionStandings(Database& database)
     : database_(database),
       read_leader_(database, "SELECT leader FROM leaders WHERE log_id = ?1 AND auction_id = ?2"),
       write_leader_(database,
-                    "INSERT INTO leaders(log_id, auction_id, leader) VALUES(?1, ?2, ?3)"
-                    " ON CONFLICT DO UPDATE SET leader = excluded.leader"),
+                    "REPLACE INTO leaders(log_id, auction_id, leader) VALUES(?1, ?2, ?3)"),
       add_bidders_(database,
                    "INSERT INTO bidders(log_id, auction_id, idx, names) VALUES(?1, ?2, ?3, ?4)"
                    " ON CONFLICT DO UPDATE SET names = names || excluded.names"),
