@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(gavel VERSION 0.5.0 LANGUAGES CXX)
+project(gavel VERSION 0.6.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -15,6 +15,7 @@ string(REPLACE "-O3" "" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")  #
 option(GAVEL_TESTS "Build the tests" ON)
 set(GAVEL_SANITIZE "" CACHE STRING "Sanitizers to build with, e.g. address,undefined or thread")
 option(GAVEL_QUICK "Compile quickly, without optimization" OFF)
+option(GAVEL_LTO "Optimize at link time, as for the package; needs clang and lld" OFF)
 option(GAVEL_WERROR "Warnings are errors, as in CI and with GAVEL_QUICK" OFF)
 option(GAVEL_COMBINE_SOURCES "Compile several sources as one" ON)
 option(GAVEL_TCMALLOC "Link tcmalloc if it is installed" ON)

@@ -6,7 +6,13 @@ WORKDIR /gavel
 COPY scripts/common.bash scripts/run scripts/
 RUN scripts/run --install-only
 COPY . .
-RUN scripts/run --build-only && strip build/run/gavel
+# Without link-time optimization, the image is built sooner and accepts fewer bids a second.
+ARG LTO=on
+RUN case "$LTO" in \
+        on) scripts/package --build-only && install -D build/package/gavel build/run/gavel ;; \
+        off) scripts/run --build-only ;; \
+        *) echo "LTO must be on or off, not $LTO" >&2 && false ;; \
+    esac && strip build/run/gavel
 
 FROM debian:bookworm-slim
 # A new volume takes its owner from the folder on which it is first mounted, so all of those exist.

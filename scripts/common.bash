@@ -2,7 +2,8 @@
 # shellcheck shell=bash disable=SC2034
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-release_build=$root/build/release  # one set of objects for running, testing and packaging
+release_build=$root/build/release  # one set of objects for running and testing
+package_build=$root/build/package  # with link-time optimization
 clang_version=19                   # Debian 12 and 13 both have it
 cmake_version=3.25                 # the minimum in CMakeLists.txt
 

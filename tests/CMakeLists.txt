@@ -29,6 +29,13 @@ add_custom_target(concurrent_tests)
 
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
+# The campaign "package" gives the system tests another executable than that of this build.
+set(GAVEL_SYSTEM_EXECUTABLE "" CACHE STRING "The executable for the system tests, if not this build's")
+set(tested_gavel $<TARGET_FILE:gavel>)
+if(GAVEL_SYSTEM_EXECUTABLE)
+  set(tested_gavel ${GAVEL_SYSTEM_EXECUTABLE})
+endif()
+
 # CI puts Debian's node and npm first on the PATH, so CMake looks for them each time.
 find_program(NODE_PROGRAM NAMES node nodejs NO_CACHE)
 find_program(NPM_PROGRAM npm NO_CACHE)

@@ -16,6 +16,18 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   list(APPEND options_LIGHT "SHELL:-mllvm -inline-threshold=20" "SHELL:-mllvm -inlinehint-threshold=20")
 endif()
 
+# Link-time optimization covers the code that runs for each bid. It would gain nothing on the LIGHT
+# objects, so they stay as they are, and the compiler's cache shares them with the usual build.
+if(GAVEL_LTO AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND HAS_LLD)
+  set(options_FULL -O2 -flto=thin)
+  set(options_NORMAL ${options_FULL})
+  add_link_options(LINKER:--thinlto-jobs=all,--thinlto-cache-dir=${PROJECT_BINARY_DIR}/thinlto)
+  # ar cannot index the symbols of such objects, and lld needs no index.
+  set(CMAKE_CXX_CREATE_STATIC_LIBRARY "<CMAKE_COMMAND> -E rm -f <TARGET>" "<CMAKE_AR> qcS <TARGET> <OBJECTS>")
+elseif(GAVEL_LTO)
+  message(WARNING "Link-time optimization needs clang and lld, so Gavel is built without it")
+endif()
+
 # Builds with sanitizers compile in half the time without optimization. Only these libraries need it,
 # since they run in the tests' long loops.
 set(optimized_with_sanitizers gavel_base gavel_raft gavel_auction_rules gavel_auction_book)

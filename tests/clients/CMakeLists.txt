@@ -16,4 +16,4 @@ add_test(NAME system_saved_cards COMMAND ${NODE_PROGRAM} --test saved_cards.test
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(system_clients system_cards system_saved_cards
   PROPERTIES LABELS system TIMEOUT 300 SKIP_RETURN_CODE 77
-  FIXTURES_REQUIRED client_packages ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>")
+  FIXTURES_REQUIRED client_packages ENVIRONMENT "GAVEL_BIN=${tested_gavel}")

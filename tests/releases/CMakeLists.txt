@@ -3,7 +3,7 @@
 function(gavel_release_test name file)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${file} ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS system TIMEOUT 600 SKIP_RETURN_CODE 77 ENVIRONMENT
-    "GAVEL_BIN=$<TARGET_FILE:gavel>")
+    "GAVEL_BIN=${tested_gavel}")
 endfunction()
 
 # The first run on a machine compiles the earlier releases.

@@ -52,8 +52,13 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
             ${cases_of_${name}})
   set_tests_properties(system_${name} PROPERTIES
-    LABELS "${labels}" TIMEOUT ${timeout_seconds} ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>")
+    LABELS "${labels}" TIMEOUT ${timeout_seconds} ENVIRONMENT "GAVEL_BIN=${tested_gavel}")
 endforeach()
+
+if(is_release)
+  set_property(TEST system_executable APPEND PROPERTY
+    ENVIRONMENT "GAVEL_BUILT_WITH_TESTS=$<TARGET_FILE:gavel>")
+endif()
 
 # The same answers with the log in PostgreSQL.
 set(postgres_cases_of_recovery DamagedSnapshot InvoiceNumbers)
@@ -63,7 +68,7 @@ foreach(name contract large_sales live recovery notices rules sales trace)
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
             ${postgres_cases_of_${name}})
   set_tests_properties(system_${name}_with_postgres PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
-    ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_TEST_LOG=postgresql")
+    ENVIRONMENT "GAVEL_BIN=${tested_gavel};GAVEL_TEST_LOG=postgresql")
 endforeach()
 
 # The cases that these files mark with @extended are a second test, which is in a later tier.
@@ -74,7 +79,7 @@ if(NOT GAVEL_SANITIZE)
     add_test(NAME system_${name}_extended
       COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(system_${name}_extended PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
-      ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>;GAVEL_TEST_PART=extended")
+      ENVIRONMENT "GAVEL_BIN=${tested_gavel};GAVEL_TEST_PART=extended")
   endforeach()
 endif()
 
@@ -92,7 +97,7 @@ foreach(name archive damage)
   add_test(NAME system_${name}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(system_${name} PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
-    ENVIRONMENT "GAVEL_BIN=$<TARGET_FILE:gavel>;WRITE_HISTORY_BIN=$<TARGET_FILE:write_history>")
+    ENVIRONMENT "GAVEL_BIN=${tested_gavel};WRITE_HISTORY_BIN=$<TARGET_FILE:write_history>")
 endforeach()
 
 # A test is skipped if the machine lacks something for any of its cases (harness/program.py). The
