@@ -132,8 +132,8 @@ void AuctionHouse::submit(Command command, Done done) {
     // Before there were accounts, a caller was a name.
     if (command.rules_version < Command::rules_with_accounts) command.caller.reset();
     if (command.rules_version < Command::rules_with_ordered_revocations) command.if_credential = 0;
-    const bool needs_key = live_.book().receipt_keys().empty() ||
-                           std::holds_alternative<AddReceiptKey>(command.action);
+    const bool needs_key =
+        live_.book().receipt_keys().empty() || command.action.is<AddReceiptKey>();
     command.key_secret.clear();
     if (needs_key && command.rules_version >= Command::rules_with_signed_receipts) {
         command.key_secret = host_.random_bytes(limits::seed_bytes);
@@ -384,7 +384,7 @@ void AuctionHouse::apply_command(const LogEntry& entry, std::unique_ptr<Submissi
     note_time_before_start();
     if (!own) return;
     outcome.is_replayed = outcome.index != entry.index;
-    if (std::holds_alternative<ExtendAuctions>(own->command.action) && !outcome.is_replayed &&
+    if (own->command.action.is<ExtendAuctions>() && !outcome.is_replayed &&
         outcome.code == OutcomeCode::accepted) {
         settle_dispute("the operator has extended the auctions");
     }
