@@ -59,6 +59,12 @@ class BiddingService : public JSONRequestHandler {
     // Begins to follow the auction service's feed.
     void start() { follower_.start(); }
     void append_to(MetricsPage& page) const;
+    // The client to which this service passes bids on, if it neither refuses nor logs any of them;
+    // else null. A gateway in the same process sends its bids there directly.
+    ServiceClient* bypass() const {
+        const bool logs_bids = request_logger().should_log(LogLevel::debug);
+        return access_ == AccessMode::accounts && !logs_bids ? &auctions_ : nullptr;
+    }
 
   private:
     Response validate_bid(const JSONRequest& request);

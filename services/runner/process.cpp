@@ -324,7 +324,7 @@ void Process::make_gateway() {
             &client_for(accounts_.get(), settings_.accounts_url), settings_.access,
             settings_.public_url, settings_.secrets_dir, settings_.start_lines(),
             settings_.public_peers(), make_setup_service(), encryption, watched_parts(),
-            settings_.secrets.cluster},
+            settings_.secrets.cluster, bidding_ != nullptr ? bidding_->bypass() : nullptr},
         auction_nodes(),
         [this] { return auction_node_ ? !auction_node_->is_alone() : auctions_are_a_cluster(); },
         settings_.max_subscribers);
