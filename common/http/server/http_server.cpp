@@ -182,7 +182,12 @@ void HTTPServer::pause_accepting() {
 
 void HTTPServer::check_deadlines() {
     const std::int64_t now_us = loop_.now_us();
-    for (const auto& connection : connections()) connection->check_deadline(now_us);
+    // Collected first, because a connection that closes is removed from the set.
+    std::vector<std::shared_ptr<HTTPConnection>> overdue;
+    for (const auto& connection : connections_) {
+        if (connection->is_overdue(now_us)) overdue.push_back(connection);
+    }
+    for (const auto& connection : overdue) connection->check_deadline(now_us);
     deadline_timer_ = loop_.call_after_ms(deadline_check_ms, [this] { check_deadlines(); });
 }
 
