@@ -1,4 +1,5 @@
-"""The loop of benchmark.py against docker-compose.yml: five Raft nodes and two-phase commit.
+"""Measures docker-compose.yml, with its five Raft nodes and two-phase commit: the loop of
+benchmark.py, the pause when the leader is killed, and the throughput of real bids.
 
 The image is the last stage of the Dockerfile with the measured executable, which therefore must
 have been built on the same release of Debian."""
@@ -6,24 +7,33 @@ have been built on the same release of Debian."""
 from __future__ import annotations
 
 import contextlib
+import functools
+import itertools
 import json
 import os
+import re
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Iterator
+from typing import Callable
 
 import servers
-from bench import TOOL_LIMIT_S, Bench, Result, median
-from servers import ServerError
+from bench import TOOL_LIMIT_S, Bench, Result, median, table
+from real_bids import house
+from servers import Server, ServerError
 
 ROOT = Path(__file__).resolve().parent.parent
-BUILT_EXECUTABLE = "--from=build /gavel/build/run/gavel"
+BUILT_EXECUTABLE = re.compile(r"--from=build \S+")
 PROXY = "services/runner/deploy/internet"  # docker-compose demands the folders of all profiles
-LOOPS_OF_A_ROUND = 6
+SETTLE_S = 1.2  # for the delayed messages and writes of the round before
+BID_PAUSE_S = 0.02
+
+Round = Callable[[], Result]
 
 
 def compose_command() -> list[str]:
@@ -36,10 +46,54 @@ def compose_command() -> list[str]:
 
 def write_project(executable: str, folder: Path) -> None:
     stage = "FROM " + (ROOT / "Dockerfile").read_text(encoding="utf-8").rpartition("\nFROM ")[2]
-    (folder / "Dockerfile").write_text(stage.replace(BUILT_EXECUTABLE, "gavel"), encoding="utf-8")
-    shutil.copy(executable, folder / "gavel")
+    (folder / "Dockerfile").write_text(BUILT_EXECUTABLE.sub("gavel", stage), encoding="utf-8")
+    subprocess.run(["strip", "-o", str(folder / "gavel"), executable], check=True)
     shutil.copy(ROOT / "docker-compose.yml", folder)
     shutil.copytree(ROOT / PROXY, folder / PROXY)
+
+
+class Installation:
+    """The containers of one executable."""
+
+    def __init__(self, executable: str, folder: Path):
+        write_project(executable, folder)
+        self.url, frontend = servers.free_urls(2)
+        port = servers.port_of(self.url)
+        self.settings = {"GATEWAY_PORT": port, "FRONTEND_PORT": servers.port_of(frontend)}
+        self.command = [*compose_command(), "--file", str(folder / "docker-compose.yml"),
+                        "--project-name", f"gavel_benchmark_{port}"]
+        # For the tools of real bids, which run `gavel link`. It is never entered.
+        gavel = [*self.command, "exec", "-T", "accounts_service", "gavel"]
+        self.server = Server(folder, {"gavel": (gavel, {})}, [self.url], is_whole, url=self.url)
+
+    def compose(self, *arguments: str) -> None:
+        done = subprocess.run([*self.command, *arguments], env=os.environ | self.settings,
+                              capture_output=True, text=True, timeout=TOOL_LIMIT_S, check=False)
+        if done.returncode != 0:
+            raise ServerError(f"compose {arguments[0]}: {done.stderr.strip()[-2000:]}")
+
+    def start_empty(self, settings: dict[str, str]) -> None:
+        self.settings |= settings
+        self.compose("down", "--volumes", "--timeout", "0")
+        self.compose("up", "--detach")
+        wait_until(lambda: is_whole(self.url))
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + servers.START_LIMIT_S
+    while time.monotonic() < deadline:
+        with contextlib.suppress(OSError):
+            if condition():
+                return
+        time.sleep(0.2)
+    raise ServerError("the containers do not serve")
+
+
+def is_whole(url: str) -> bool:
+    """Whether the gateway is ready, one node leads and all others follow."""
+    servers.exchange(f"{url}/readyz")
+    roles = [node["role"] for node in servers.exchange(f"{url}/api/cluster")["nodes"]]
+    return [role for role in roles if role != "follower"] == ["leader"]
 
 
 def loop(url: str) -> subprocess.CompletedProcess[str]:
@@ -47,64 +101,83 @@ def loop(url: str) -> subprocess.CompletedProcess[str]:
                           capture_output=True, text=True, timeout=TOOL_LIMIT_S, check=False)
 
 
-@contextlib.contextmanager
-def running(executable: str, folder: Path) -> Iterator[str]:
-    """The URL of the API, once a loop has passed. Containers, volumes and images end with it."""
-    write_project(executable, folder)
-    gateway, frontend = servers.free_urls(2)
-    ports = {"GATEWAY_PORT": servers.port_of(gateway), "FRONTEND_PORT": servers.port_of(frontend)}
-    command = [*compose_command(), "--project-name", f"gavel_benchmark_{ports['GATEWAY_PORT']}"]
-
-    def compose(*arguments: str) -> None:
-        done = subprocess.run([*command, *arguments], cwd=folder, env=os.environ | ports,
-                              capture_output=True, text=True, timeout=TOOL_LIMIT_S, check=False)
-        if done.returncode != 0:
-            raise ServerError(f"compose {arguments[0]}: {done.stderr.strip()[-2000:]}")
-
-    try:
-        compose("up", "--build", "--detach")
-        deadline = time.monotonic() + servers.START_LIMIT_S
-        while (done := loop(gateway)).returncode != 0:
-            if time.monotonic() > deadline:
-                raise ServerError(f"the containers do not serve: {done.stderr.strip()}")
-            time.sleep(1)
-        yield gateway
-    finally:
-        compose("down", "--volumes", "--rmi", "local")
-
-
 def timed_loop(url: str) -> Result:
+    time.sleep(SETTLE_S)
     done = loop(url)
     if done.returncode != 0:
         raise ServerError(f"benchmark.py failed: {done.stdout[-2000:]}{done.stderr}")
     report = json.loads(done.stdout)
-    return {"per_second": report["settings"]["iterations"] / report["window_s"]}
+    return {"value": 1000 * report["window_s"] / report["settings"]["iterations"]}
 
 
-def one_round(bench: Bench, programs: list[tuple[str, str]]) -> Iterator[tuple[str, Result]]:
-    """Fresh installations run side by side. Their histories, which a loop reads, grow alike."""
-    with contextlib.ExitStack() as stack:
-        urls = []
-        for name, program in programs:
-            folder = stack.enter_context(tempfile.TemporaryDirectory(dir=bench.data))
-            urls.append((name, stack.enter_context(running(program, Path(folder)))))
-        for _ in range(LOOPS_OF_A_ROUND):
-            urls.reverse()
-            yield from ((name, timed_loop(url)) for name, url in urls)
+def pause_without_leader(installation: Installation) -> Result:
+    """The slowest bid of one client who keeps bidding while the leader is killed."""
+    api = f"{installation.url}/api"
+    lot = servers.exchange(f"{api}/auctions", {"name": "Lamp", "starting_bid": 1})["auction"]["id"]
+    leader = f"raft_node_{servers.exchange(f'{api}/cluster')['leader_id']}"
+    slowest_s = 0.0
+    with ThreadPoolExecutor(1) as pool:
+        kill = pool.submit(installation.compose, "kill", leader)
+        for amount in itertools.count(2):
+            is_last, began = kill.done(), time.monotonic()
+            servers.exchange(f"{api}/auctions/{lot}/bid", {"bidder": "ann", "amount": amount},
+                             {"Idempotency-Key": f"{lot}-{amount}"})
+            slowest_s = max(slowest_s, time.monotonic() - began)
+            if is_last:
+                break
+            time.sleep(BID_PAUSE_S)
+        kill.result()
+    installation.compose("start", leader)
+    time.sleep(SETTLE_S)
+    wait_until(lambda: is_whole(installation.url))
+    return {"value": 1000 * slowest_s}
+
+
+def prepare_loop(installation: Installation) -> Round:
+    installation.start_empty({})
+    wait_until(lambda: loop(installation.url).returncode == 0)
+    return functools.partial(timed_loop, installation.url)
+
+
+def prepare_real_bids(bench: Bench, installation: Installation) -> Round:
+    installation.start_empty(house.SETTINGS)
+    people = house.signed_in(installation.server, bench.size(house.ACCOUNTS))
+
+    def one_round() -> Result:
+        lots = people.write(house.open_lots(people))  # the amounts start again in each round
+        time.sleep(SETTLE_S)
+        result = bench.load(installation.server, "--real-bids", lots)
+        if result["failed"]:
+            raise ServerError("some bids failed")
+        return {"value": result["accepted_per_second"]}
+
+    return one_round
 
 
 def measure(bench: Bench) -> None:
-    """Equal installations differ by several percent, so each round has new ones, which start in the
-    other order."""
-    programs = [("Gavel", bench.program)]
+    """The installations run side by side and take turns. Their histories, which the loop reads,
+    grow alike."""
+    programs = {"Gavel": bench.program}
     if bench.baseline:
-        programs.append(("baseline", bench.baseline.program))
-    results: list[tuple[str, Result]] = []
-    for number in range(bench.rounds):
-        print(f"round {number + 1}", file=sys.stderr)
-        results += one_round(bench, programs)
-        programs.reverse()
-    rate = {wanted: median([one for name, one in results if name == wanted], "per_second")
-            for wanted in ("Gavel", "baseline")}
-    bench.compare("iterations of benchmark.py in compose", rate["Gavel"], "/s",
-                  "baseline" if bench.baseline else "", rate["baseline"])
+        programs["baseline"] = bench.baseline.program
+    installations: dict[str, Installation] = {}
+
+    def report(what: str, unit: str, prepare: Callable[[Installation], Round]) -> None:
+        results = bench.in_turns({name: prepare(one) for name, one in installations.items()})
+        values = {name: [one["value"] for one in rounds] for name, rounds in results.items()}
+        table(f"{what}, {unit}|median|lowest|highest",
+              [(name, statistics.median(its), min(its), max(its)) for name, its in values.items()])
+        bench.compare(f"compose: {what}", median(results["Gavel"], "value"), unit,
+                      "baseline" if bench.baseline else "",
+                      median(results.get("baseline", []), "value"))
+
+    with contextlib.ExitStack() as stack:
+        for name, program in programs.items():
+            folder = stack.enter_context(tempfile.TemporaryDirectory(dir=bench.data))
+            installations[name] = Installation(program, Path(folder))
+            stack.callback(installations[name].compose, "down", "--volumes", "--timeout", "0",
+                           "--rmi", "local")
+        report("an iteration of benchmark.py", "ms", prepare_loop)
+        report("the pause when the leader is killed", "ms",
+               lambda one: functools.partial(pause_without_leader, one))
+        report("real bids", "/s", functools.partial(prepare_real_bids, bench))

@@ -83,9 +83,14 @@ def signed_in(server: Server, guests: int) -> House:
 
 
 def prepare(bench: Bench, server: Server) -> tuple[House, list[str]]:
-    """The house, and the ids of its lots. They end in a day."""
+    """The house, and the ids of its lots."""
     house = signed_in(server, bench.size(ACCOUNTS))
-    return house, house.create_lots([
+    return house, open_lots(house)
+
+
+def open_lots(house: House) -> list[str]:
+    """The ids of new lots that end in a day."""
+    return house.create_lots([
         {"name": f"Lot {number}", "duration_seconds": 86_400,
          "soft_close": {"window_seconds": 120, "extension_seconds": 120}}
         for number in range(LOTS)])
