@@ -112,6 +112,19 @@ TEST_CASE("a page ends after so many events, but never within an entry") {
     CHECK(page->index == 3);
 }
 
+TEST_CASE("an entry that is not urgent reaches waiting readers with the next one, or soon") {
+    MemoryFeed f;
+    auto answer = read(f.feed, 0, 5'000);
+    f.feed.publish(1, EventFeed::Wake::with_next_entry);
+    CHECK_FALSE(answer->has_value());
+    f.publish(2);
+    CHECK(answer->value().index == 2);
+    answer = read(f.feed, 2, 5'000);
+    f.feed.publish(3, EventFeed::Wake::with_next_entry);
+    f.scheduler.advance_ms(10);
+    CHECK(answer->value().index == 3);
+}
+
 TEST_CASE("readers see added events only after publish()") {
     MemoryFeed f;
     add_entry(f.feed.next_batch(), 1);

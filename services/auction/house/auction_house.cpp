@@ -319,7 +319,12 @@ void AuctionHouse::apply(const std::vector<LogEntry>& entries) {
     for (const auto& entry : entries) apply_entry(entry);
     const std::int64_t outage_us = end_of_logged_outage_us(live_.book());
     const std::uint64_t index = live_.book().last_index();
-    if (index > feed_->index()) feed_->publish(index);
+    // A vote to commit changes no view, and the decision usually follows it at once.
+    const bool is_vote = entries.size() == 1 && applied_.size() == 1 &&
+                         applied_.front()->outcome.code == OutcomeCode::prepared;
+    if (index > feed_->index()) {
+        feed_->publish(index, is_vote ? EventFeed::Wake::with_next_entry : EventFeed::Wake::now);
+    }
     clock_.saw_stamp(live_.book().time_us(), live_.book().public_clock().offset_us());
     log_new_heads();
     if (on_change_) on_change_();

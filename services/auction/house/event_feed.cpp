@@ -10,6 +10,7 @@ namespace gavel::auction {
 namespace {
 
 constexpr std::int64_t store_retry_ms = 500;
+constexpr std::int64_t next_entry_patience_ms = 10;
 
 // So that the text of a batch is not copied often while it grows.
 constexpr std::size_t full_batch_bytes = 64 * 1024;
@@ -120,6 +121,7 @@ EventFeed::~EventFeed() {
     }
     scheduler_.cancel(store_timer_);
     scheduler_.cancel(wake_timer_);
+    scheduler_.cancel(next_entry_timer_);
     scheduler_.cancel(large_pages_timer_);
     for (const auto& waiter : waiters_) scheduler_.cancel(waiter.timeout);
 }
@@ -142,11 +144,19 @@ void EventFeed::close_batch() {
     window_.push_back(std::exchange(next_batch_, std::make_shared<EventBatch>()));
 }
 
-void EventFeed::publish(std::uint64_t index) {
+void EventFeed::publish(std::uint64_t index, Wake wake) {
     index_ = index;
     close_batch();
     store_soon();
     trim_window();
+    if (wake == Wake::with_next_entry && next_entry_timer_ == TimerId()) {
+        next_entry_timer_ = scheduler_.call_after_ms(next_entry_patience_ms, [this] {
+            next_entry_timer_ = {};
+            wake_readers();
+        });
+        return;
+    }
+    scheduler_.cancel(std::exchange(next_entry_timer_, {}));
     wake_readers();
 }
 

@@ -51,7 +51,9 @@ class EventFeed {
     // The batch for the events of the next entry. Readers see them after publish().
     EventBatch& next_batch();
     // The batches have all events up to `index`: stores them and wakes the waiting readers.
-    void publish(std::uint64_t index);
+    // With Wake::with_next_entry they wait a few milliseconds for the next call.
+    enum class Wake : std::uint8_t { now, with_next_entry };
+    void publish(std::uint64_t index, Wake wake = Wake::now);
 
     // Passes the events after entry `after` to `callback`: at once if there are any, else with the
     // next event, else an empty page after `wait_ms`. With many readers, one that may wait gets the
@@ -131,6 +133,7 @@ class EventFeed {
     std::list<Waiter> waiters_;
     std::int64_t next_wake_us_ = 0;  // until then, readers wait although there are events
     TimerId wake_timer_;
+    TimerId next_entry_timer_;
     Lifetime lifetime_;
 };
 
