@@ -1,5 +1,7 @@
 #include "consensus/raft/driver/log_tables.h"
 
+#include <array>
+#include <bit>
 #include <cassert>
 
 #include "common/base/bytes.h"
@@ -109,13 +111,18 @@ LogEnd end_of_empty_log(const LogPosition& start) {
 }
 
 LogEnd end_after(const LogEnd& end, const Entry& entry) {
-    ByteWriter header;
-    header.reserve(2 * sizeof(std::uint64_t) + 1 + sizeof(std::uint32_t));
-    header.u64(entry.index);
-    header.u64(entry.term);
-    header.u8(static_cast<std::uint8_t>(entry.kind));
-    header.u32(static_cast<std::uint32_t>(entry.payload.size()));
-    return {entry.position(), crc32(entry.payload.view(), crc32(header.bytes(), end.checksum))};
+    // The bytes that a ByteWriter would write, without its allocation.
+    struct [[gnu::packed]] Header {
+        std::uint64_t index;
+        std::uint64_t term;
+        std::uint8_t kind;
+        std::uint32_t size;
+    };
+    const auto header = std::bit_cast<std::array<char, sizeof(Header)>>(
+        Header{entry.index, entry.term, static_cast<std::uint8_t>(entry.kind),
+               static_cast<std::uint32_t>(entry.payload.size())});
+    const auto checksum = crc32({header.data(), header.size()}, end.checksum);
+    return {entry.position(), crc32(entry.payload.view(), checksum)};
 }
 
 std::string name_of_entry(Index index) {
