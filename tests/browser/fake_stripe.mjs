@@ -479,12 +479,23 @@ class FakeStripe {
       <a href="${session.cancel_url?.replaceAll('"', '%22')}">Back</a>`);
   }
 
+  // For tests in another process: opens the dispute of a payment, or changes its status.
+  #changeDispute(payment, { status }) {
+    const known = this.disputes.find((one) => one.payment_intent === payment);
+    if (known) this.setDispute(known.id, status);
+    return known ?? this.dispute(payment, { status });
+  }
+
   async #serve(request, response) {
     const { pathname, search } = new URL(request.url, this.url);
     const body = String(Buffer.concat(await request.toArray()));
     this.#expireOld();
     if (pathname.startsWith('/pay/')) {
       return this.#page(request.method, this.session(pathname), body, response);
+    }
+    if (pathname.startsWith('/dispute/')) {
+      const dispute = this.#changeDispute(pathname.split('/').at(-1), parameters(body));
+      return response.end(JSON.stringify(dispute));
     }
     const reply = this.#answer(request, pathname, body || search);
     const headers = { 'Content-Type': 'application/json', 'Request-Id': `req_${this.calls.length}` };

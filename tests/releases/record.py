@@ -28,8 +28,9 @@ Keys, credentials and lots expire, so libfaketime starts the servers at the date
 15 January 2026. The log has the URLs of nodes and webhooks, so these have fixed ports from 31000
 on. A test is skipped if another program uses them.
 
-Two things are in no recording: the snapshot file of a single machine of 0.1, which needs 200,000
-entries, and a transaction that is undecided at the stop."""
+These things are in no recording: the snapshot file of a single machine of 0.1, which needs 200,000
+entries; a transaction that is undecided at the stop; a restore that is unconfirmed at the stop; and
+saved settings with which a server would call another one."""
 
 from __future__ import annotations
 
@@ -159,6 +160,7 @@ class Recorder:
         with (contextlib.closing(MailServer()) as mail, contextlib.ExitStack() as stripe,
               receivers(gavel, 500) as (working, failing)):
             settings = {"MAIL_URL": mail.url, **stripe.enter_context(fake_stripe(gavel.clock))}
+            del settings["STRIPE_WEBHOOK_SECRET"]  # the scenario saves it on the page Setup
             gavel.start(**settings)
             if name == "restored":
                 scenario.after_restore()
@@ -225,13 +227,14 @@ class Recorder:
 
     def _undelivered(self, archive: Path, recording: dict[str, Any]) -> dict[str, str]:
         """The messages that the failing webhook gets when it works again, two hours later."""
-        won = sum('"won"' in body or '.won"' in body for body in recording["delivered"].values())
+        count = sum(any(kind in body for kind in ('"won"', '.won"', '"dispute_'))
+                    for body in recording["delivered"].values())
         if archive.name.startswith("export"):
             return {}  # it has the log only
         with open_folder(self._executable, archive, recording["setup"],
                          recording["time"] + 7_200) as gavel, receivers(gavel, 204) as (_, failing):
             gavel.start()
-            wait_for(lambda: len(messages_of(failing)) == won, 60, f"{won} messages arrive")
+            wait_for(lambda: len(messages_of(failing)) == count, 60, f"{count} messages arrive")
             return messages_of(failing)
 
 

@@ -26,6 +26,7 @@ from recording.webhooks import ABSENT_RECEIVERS, messages_of, receivers
 
 from harness import passkey
 from harness.command import verified
+from harness.fake_stripe import fake_stripe
 from harness.faults import CheckedTest
 from harness.gavel_process import EXECUTABLE, ROOT
 from harness.http_client import HOST
@@ -228,6 +229,21 @@ class WithTickets:
             self.assertEqual(named.json["seats"], [seats[1] | {"name": "Priya"}])
 
 
+class WithLapsedOrders:
+    def test_a_buyer_whose_orders_have_lapsed_cannot_hold_another_on_that_day(self) -> None:
+        [buyer] = [read["request"]["headers"] for read in self.reads("/api/me")
+                   if "Lets orders lapse" in str(read["response"])]
+        with self.open(10) as gavel, fake_stripe(gavel.clock) as stripe:
+            gavel.start(**stripe)
+            sales = send(gavel, request("GET", "/api/sales", None, ADMIN)).json["sales"]
+            [path] = [f"/api/sales/{one['id']}/purchases" for one in sales
+                      if one["name"] == "Purchases"]
+            purchase = {"lines": [{"item_id": "1"}], "pay_now": True}
+            answer = send(gavel, request("POST", path, purchase, buyer))
+            gavel.stop()  # before Stripe ends
+        self.assertEqual(answer.code, "too_many_lapses")
+
+
 class WithBackups:
     def test_a_backup_after_the_upgrade_restores_old_and_new_bids(self):
         """If the release has begun the folder of the backup, the new one continues it."""
@@ -280,6 +296,8 @@ def add_classes():
                 bases.append(WithBackups)
             if release.name == "0.5" and name in ("machine", "pruned"):
                 bases.append(WithTickets)
+            if release.name == "0.6" and name in ("machine", "pruned"):
+                bases.append(WithLapsedOrders)
             if (release.name, name) == ("0.2", "backup"):
                 bases.append(WithNamesInBackup)
             title = f"Folder_{release.name.replace('.', '_')}_{name}"

@@ -103,6 +103,12 @@ class Installation:
     def _set_ports(self) -> None:
         self.environment |= {PORT_VARIABLES[name]: str(self.ports[name]) for name in self.services}
 
+    def _urls(self, auction_urls: list[str]) -> dict[str, str]:
+        """For a separate process, whose defaults are the host names of Docker Compose."""
+        urls = {variable: _url(self.ports[name])
+                for name, variable in URL_VARIABLES.items() if name in self.ports}
+        return urls | {"AUCTION_SERVICE_URL": ",".join(auction_urls)}
+
     def _add_machine(self) -> None:
         self._set_ports()
         self._add("gavel")
@@ -114,7 +120,7 @@ class Installation:
         self._add("coordinator", SERVICE="two_phase_coordinator",
                   COORDINATOR_PORT=str(self.ports["coordinator"]),
                   PARTICIPANTS=",".join(participants), TWO_PHASE_TIMEOUT_MS="10000",
-                  AUCTION_SERVICE_URL=",".join(auction_urls))
+                  **self._urls(auction_urls))
         self.environment["COORDINATOR_URL"] = _url(self.ports["coordinator"])
 
     def _add_coordinated(self) -> None:
@@ -124,6 +130,7 @@ class Installation:
     def _add_cluster(self) -> None:
         urls = {number: _url(port) for number, port in self.stored.nodes.items()}
         self._add_coordinator(list(urls.values()))
+        self.environment |= self._urls(list(urls.values()))
         for number, port in self.stored.nodes.items():
             self.ports[f"node{number}"] = port
             self._add(f"node{number}", SERVICE="raft_node", DATA_DIR=f"node{number}",
@@ -131,9 +138,6 @@ class Installation:
                       RAFT_PEERS=",".join(f"{number}={url}" for number, url in urls.items()))
         self._set_ports()
         self.ports["auction_service"] = self.stored.nodes[1]
-        self.environment |= {variable: _url(self.ports[name])
-                             for name, variable in URL_VARIABLES.items() if name in self.ports}
-        self.environment["AUCTION_SERVICE_URL"] = ",".join(urls.values())
         for name in self.services:
             if name not in ("auction_service", "go_gateway"):
                 self._add(name, SERVICE=name)

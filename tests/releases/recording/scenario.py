@@ -17,8 +17,11 @@ from harness.webhook_receiver import Receiver
 from .exchange import Request, request
 from .installation import ADMIN
 from .steps import DAY_S
+from .steps.access_steps import AccessSteps
+from .steps.checkout_steps import CheckoutSteps
 from .steps.event_steps import EventSteps
 from .steps.guest_steps import GuestSteps
+from .steps.purchase_steps import PurchaseSteps
 from .steps.receipt_steps import ReceiptSteps
 from .steps.refund_steps import RefundSteps
 from .steps.saved_card_steps import SavedCardSteps
@@ -28,6 +31,7 @@ MONTH = {"duration_seconds": 30 * DAY_S}
 PROXY = {"proxy": True, "increments": 5}
 KINDS = ["won", "outbid", "lost", "unsold", "extended"]
 CHARGE_KINDS = ["charge_succeeded", "charge_failed"]
+DISPUTE_KINDS = ["dispute_opened", "dispute_won", "dispute_lost"]
 WEBHOOK_SECRET = "whsec_" + base64.b64encode(b"the secret of recorded webhooks.").decode()
 GO_EXECUTE = "/auction.AuctionGateway/Execute"
 HOUSE_OF_SALES = {"time_zone": "Europe/Berlin", "language": "de", "bidder_names": "shown",
@@ -37,10 +41,12 @@ LIVE = "/api/auctions/{auction_id}/live"
 GIVERS = "/api/sales/{sale_id}/givers"
 GUESTS = "/api/sales/{sale_id}/guests"
 CHARGES = "/api/sales/{sale_id}/charges"
+PURCHASES = "/api/sales/{sale_id}/purchases"
 PROBLEM = {"Accept": "application/problem+json"}
 
 
-class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps, SetupSteps):
+class Scenario(AccessSteps, CheckoutSteps, EventSteps, GuestSteps, PurchaseSteps, ReceiptSteps,
+               RefundSteps, SavedCardSteps, SetupSteps):
     # ---- The first day ----
 
     def first_day(self) -> None:
@@ -64,6 +70,8 @@ class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps
             self._settled_sale()
         if self.has(GIVERS, "get"):
             self._old_gift()
+        if self.has(PURCHASES):
+            self._old_seats()
         if self.has("/api/setup", "patch"):
             self._save_settings()
         self.repeats.clear()
@@ -106,6 +114,7 @@ class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps
             self._sales()
         if self.has(LIVE):
             self._gala()
+        hall = self._since_0_5(mail) if self.has(PURCHASES) else None
         self._since_0_4(mail, stop_stripe)
         if self.has("/api/sessions", "get"):
             self._devices(working.url + "/push")
@@ -113,6 +122,8 @@ class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps
             self._waiting_mail(mail)
         if self.has(GUESTS, "patch"):
             self._waiting_invitation()
+        if hall:
+            self._waiting_announcement(hall)
         if self.has("/api/auctions/extend"):
             self._with_key("/api/auctions/extend", {"seconds": 600}, ADMIN)
         self._fill_a_snapshot()
@@ -139,6 +150,18 @@ class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps
         if self.has("/api/setup", "patch"):
             self._setup_session()
 
+    def _since_0_5(self, mail: MailServer) -> str:
+        """Needs Stripe. Returns the path of a sale whose guest has an e-mail address."""
+        # The secrets of the first day are lost after a restore, or with another CLUSTER_TOKEN.
+        self._save_settings()
+        self._access(mail)
+        self._checkout()
+        self._end_of_timed_lots()
+        self._deliveries()
+        self._seats()
+        self._purchases()
+        return self._mails_about_tickets(mail)
+
     def _busy_lot(self, bids: int) -> None:
         """Thousands of bids fill the compressed blocks of the log, the events and the history."""
         self._create("busy")
@@ -163,7 +186,8 @@ class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps
 
         self._do("DELETE", add(working.url + "/deleted", KINDS), None, ADMIN)
         kinds = KINDS + (CHARGE_KINDS if self.has(CHARGES) else [])
-        paths = [add(working.url, kinds), add(failing.url, ["won"])]
+        disputes = DISPUTE_KINDS if self.has(PURCHASES) else []
+        paths = [add(working.url, kinds + disputes), add(failing.url, ["won", *disputes])]
         if self.has("/api/webhooks/{webhook_id}/secret"):
             paths.append(add(working.url + "/off", ["unsold"]))
             self._do("POST", paths[-1] + "/secret", {"overlap_seconds": DAY_S}, ADMIN)
@@ -391,7 +415,7 @@ class Scenario(EventSteps, GuestSteps, ReceiptSteps, RefundSteps, SavedCardSteps
         paths += [f"/api/log/heads/{day['day']}"
                   for day in self._do("GET", "/api/log/heads").json["heads"]]
         paths += [path for path in ("/api/house", "/api/settlement", "/api/accounts", "/api/links",
-                                    "/api/me") if self.has(path, "get")]
+                                    "/api/me", "/api/restore") if self.has(path, "get")]
         if self.has("/api/audit", "get"):
             paths.append("/api/audit?limit=1000")  # one page, although later requests add rows
         for lot, number in self.lots.items():

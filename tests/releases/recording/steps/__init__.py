@@ -69,7 +69,10 @@ class Steps:
 
     def _sign_in(self, link: str, name: str) -> tuple[str, dict[str, str]]:
         """The path of the account, and its cookie."""
-        answer = self._do("POST", "/api/sign_in", {"link": link, "name": name})
+        return self._sign_in_with(link=link, name=name)
+
+    def _sign_in_with(self, **body: str) -> tuple[str, dict[str, str]]:
+        answer = self._do("POST", "/api/sign_in", body)
         cookie = {"Cookie": answer.headers["set-cookie"].split(";")[0]}
         self.reads.append(request("GET", "/api/me", None, cookie))
         return f"/api/accounts/{answer.json['account']['number']}", cookie

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from typing import Any
-from urllib.parse import urlsplit
 
-from harness.http_client import call
 from harness.invoices import FEES
 from harness.waiting import wait_for
 
 from ..exchange import request
 from ..installation import ADMIN
+from ..stripe import submit_page
 from .sale_steps import SaleSteps
 
 
@@ -142,8 +141,7 @@ class GalaSteps(SaleSteps):
         self._with_key(sale + "/open", None, ADMIN)
         self._bids("paid by card", ann=120)
         self._with_key(sale + "/close", None, ADMIN)
-        page = urlsplit(self._do("POST", invoice + "/checkout", {}, ADMIN).json["url"])
-        call(page.port, "POST", page.path)
+        submit_page(self._do("POST", invoice + "/checkout", {}, ADMIN).json["url"])
         check = invoice + "/checkout/check"
         paid = wait_for(lambda: self._do("POST", check, {}, ADMIN).json["invoice"]["payments"], 30,
                         "the card has paid")

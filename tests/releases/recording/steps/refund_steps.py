@@ -53,10 +53,6 @@ class RefundSteps(SaleSteps):
                         for count in (4, 1)]
         self.writes.append(request("POST", invoice + "/gift_receipt/replace", {}, ADMIN))
 
-    def _pay_balance(self, invoice: str) -> None:
-        balance = self._do("GET", invoice, None, ADMIN).json["invoice"]["balance"]
-        self._with_key(invoice + "/payments", {"amount": balance, "method": "cash"}, ADMIN)
-
     def _reduce_lines(self, invoice: str) -> None:
         """Line 1 has the seats, and line 2 the gift. Each refund corrects the gift receipt."""
         lot = self.lots["reduced"]

@@ -31,6 +31,10 @@ class SaleSteps(Steps):
         self._with_key(self._path(lot, "corrections"),
                        {"kind": kind, "reason": "typing_error", **fields}, ADMIN)
 
+    def _pay_balance(self, invoice: str) -> None:
+        balance = self._do("GET", invoice, None, ADMIN).json["invoice"]["balance"]
+        self._with_key(invoice + "/payments", {"amount": balance, "method": "cash"}, ADMIN)
+
     def _read_papers(self, sale: str) -> None:
         self.reads += [request("GET", f"{sale}/{name}", None, ADMIN)
                        for name in ("invoices", "statements", "report")]

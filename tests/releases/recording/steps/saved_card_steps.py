@@ -5,30 +5,23 @@ refunds are not among the repeats, because a server without Stripe refuses them.
 from __future__ import annotations
 
 from typing import Any, Callable, NamedTuple
-from urllib.parse import urlsplit
 
-from harness.http_client import call
 from harness.waiting import wait_for
 
 from ..exchange import request
 from ..installation import ADMIN
+from ..stripe import submit_page
 from .sale_steps import SaleSteps
 
 GOOD_CARD = "4242424242424242"
 DECLINED_CARD = "4000000000000341"
+STOLEN_CARD = "4000000000009979"
 PRICE = 100  # of each card holder's lot
 
 
 class Holder(NamedTuple):
     number: int
     cookie: dict[str, str]
-
-
-def submit_page(url: str, form: str = "") -> None:
-    """As a guest does on the page of the fake Stripe."""
-    page = urlsplit(url)
-    answer = call(page.port, "POST", page.path, form)
-    assert answer.status == 303, str(answer)
 
 
 class SavedCardSteps(SaleSteps):
@@ -139,14 +132,16 @@ class SavedCardSteps(SaleSteps):
         return self._do("GET", sale + "/charges", None, ADMIN).json["progress"]
 
     def _charges(self, sale: str) -> Holder:
-        """One charge succeeds, two fail, and one is skipped. Returns the guest who has paid."""
+        """One charge succeeds, three fail, and one is skipped. Returns the guest who has paid."""
         charged = self._winner(sale, "charged")
         declined = self._winner(sale, "charge declined", card=DECLINED_CARD)
+        stolen = self._winner(sale, "card stolen", card=STOLEN_CARD)
+        self._later("card limit", "bid", {"amount": 20}, stolen.cookie)
         above = self._winner(sale, "above consent", up_to=PRICE / 2)
         withdrawn = self._winner(sale, "consent withdrawn")
         self._do("PUT", sale + "/card_consent", {"up_to": 0}, withdrawn.cookie)
-        self._charge(sale, charged, declined, above, withdrawn)
-        expected = {"succeeded": 1, "failed": 2, "skipped": 1, "pending": 0, "given_up": 0}
+        self._charge(sale, charged, declined, stolen, above, withdrawn)
+        expected = {"succeeded": 1, "failed": 3, "skipped": 1, "pending": 0, "given_up": 0}
         wait_for(lambda: self._progress(sale) == expected, 30, "each charge has its result")
         self.unlisted_notices += expected["succeeded"] + expected["failed"]
         invoice = f"{sale}/invoices/{charged.number}"

@@ -8,12 +8,16 @@ from harness.waiting import wait_for
 
 from ..exchange import request
 from ..installation import ADMIN
+from ..stripe import STRIPE_WEBHOOK_SECRET
 from . import Steps
 
 # With these settings, a server that opens the folder neither calls another server nor writes
-# outside the folder. A saved MAIL_URL, STRIPE_SECRET_KEY or BACKUP_DIR would make it do so.
+# outside the folder. A saved MAIL_URL, STRIPE_SECRET_KEY, BACKUP_DIR or BACKUP_REPOSITORY would
+# make it do so.
 SETTINGS = {"FRONTEND_BIND_ADDRESS": "127.0.0.1", "BACKUP_INTERVAL_SECONDS": "7200",
-            "STRIPE_WEBHOOK_SECRET": "whsec_of_the_recordings"}
+            "STRIPE_WEBHOOK_SECRET": STRIPE_WEBHOOK_SECRET}
+OFF_SITE_SETTINGS = {"BACKUP_REGION": "eu-central-1",
+                     "BACKUP_PASSWORD": "the-password-of-the-recordings"}
 
 
 class SetupSteps(Steps):
@@ -21,12 +25,15 @@ class SetupSteps(Steps):
         return self.gavel.run("link", "--setup", settings=self.gavel.started_with).strip()
 
     def _save_settings(self) -> None:
-        """The server restarts with them. With several machines the page is read-only."""
+        """Saves those that the release and the layout allow. The server may restart with them."""
         before = self._do("GET", "/api/setup", None, ADMIN).json
         if before["read_only"]:
             return
+        wanted = SETTINGS | (OFF_SITE_SETTINGS if before.get("can_download") else {})
+        allowed = before["settings"].keys() - before.get("read_only_settings", [])
+        settings = {name: value for name, value in wanted.items() if name in allowed}
 
-        def has_restarted() -> bool:
+        def are_in_force() -> bool:
             try:
                 answer = self.gavel.call("GET", "/api/setup", None, ADMIN)
             except (OSError, http.client.HTTPException):
@@ -34,8 +41,8 @@ class SetupSteps(Steps):
             return answer.status == 200 and answer.json["started_at"] != before["started_at"]
 
         _, operator = self._sign_in(self._setup_link(), "Installer")
-        self._do("PATCH", "/api/setup", SETTINGS, operator)
-        wait_for(has_restarted, 30, "the server has restarted")
+        if self._do("PATCH", "/api/setup", settings, operator).json["restarts"]:
+            wait_for(are_in_force, 30, "the settings are in force")
         self.gavel.wait_until_ready()
         failure = self._do("GET", "/api/setup", None, ADMIN).json["failure"]
         assert failure is None, failure
