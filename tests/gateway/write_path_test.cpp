@@ -7,12 +7,14 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/http/client/forwarding.h"
 #include "common/http/json_request.h"
 #include "common/http/tracing/trace.h"
 #include "common/limits.h"
+#include "services/bidding/bidding_service.h"
 #include "tests/gateway/feed.h"
 #include "tests/support/fake_service_client.h"
 #include "tests/support/manual_scheduler.h"
@@ -91,6 +93,52 @@ TEST_CASE("a bid skips a bidding service that would only pass it on, unless it i
     request.set_trace(std::make_shared<Trace>(w.scheduler, gateway, request));
     w.writes->bid(request, 8, {"ann", {600'000}}, w.record());
     CHECK(w.bidding.last().target == "/auctions/8/bid");
+}
+
+// The request that the auction service receives for a bid, followed by the client's response.
+std::string bid_transcript(bool skips_bidding, const Headers& headers, int status) {
+    Writing w;
+    bidding::BiddingService service(w.scheduler, w.auctions, AccessMode::accounts);
+    REQUIRE(service.bypass() == &w.auctions);
+    InProcessServiceClient client(w.scheduler, service);
+    WritePath writes(w.auctions, client, w.view,
+                     {.has_replicas = [] { return true; },
+                      .behind_bidding = skips_bidding ? service.bypass() : nullptr});
+    auto request = request_with(headers);
+    request.set_caller({.credential = Digest()});
+    writes.bid(request, 7, {"", {600'000}}, w.record());
+
+    const ServiceRequest sent = w.auctions.last();
+    CHECK(sent.caller == request.caller());
+    CHECK(sent.idempotent);
+    std::string text = sent.target + sent.body + std::to_string(sent.timeout_ms);
+    for (const auto& [name, value] :
+         std::set<Headers::Field>(sent.headers.begin(), sent.headers.end())) {
+        append_field(text, name, value);
+    }
+    if (status == 0) {
+        w.auctions.fail(ServiceFailure::lost);
+    } else {
+        w.auctions.answer(status, "{}", {{"Gavel-Index", "5"}, {"Internal", "1"}});
+    }
+    const Response response = w.answer.value_or(no_content());
+    CHECK(response.status == (status == 0 ? 504 : status));
+    append_response_head(text, response, {});
+    return text + response.body;
+}
+
+TEST_CASE("a bid has the same request and response whether or not it skips the bidding service") {
+    const Headers with_key{{"Idempotency-Key", "k"}, {"Prefer", "return=minimal"}};
+    for (const Headers& headers : {Headers(), with_key}) {
+        for (const int status : {200, 401, 409, 0}) {  // 0: the connection is lost
+            CHECK(bid_transcript(true, headers, status) == bid_transcript(false, headers, status));
+        }
+    }
+}
+
+TEST_CASE("without accounts, no bid skips the bidding service") {
+    Writing w;
+    CHECK(bidding::BiddingService(w.scheduler, w.auctions).bypass() == nullptr);
 }
 
 TEST_CASE("with a coordinator, create and close go there, and can be repeated") {
