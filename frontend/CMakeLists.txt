@@ -26,5 +26,5 @@ add_custom_command(OUTPUT ${embedding}
   COMMENT "Rendering the manual" VERBATIM)
 gavel_embedding_library(gavel_manual ${embedding})
 
-gavel_library(gavel_frontend NORMAL FOLDER .
+gavel_library(gavel_frontend MIXED FOLDER .
   LINKS gavel_http_client gavel_texts gavel_zones gavel_dashboard gavel_manual)

@@ -30,14 +30,14 @@ block()
            auction/book/persons auction/book/merging auction/book/snapshot auction/book/invariants
     LINKS gavel_auction_rules gavel_contract)
 endblock()
-gavel_library(gavel_auction_json NORMAL FOLDER auction/json LINKS gavel_auction_book)
+gavel_library(gavel_auction_json MIXED FOLDER auction/json LINKS gavel_auction_book)
 gavel_library(gavel_auction_proofs LIGHT FOLDER auction/proofs LINKS gavel_auction_json)
 gavel_library(gavel_auction_house NORMAL FOLDER auction/house
   LINKS gavel_auction_proofs gavel_log)
 gavel_library(gavel_auction_attachments LIGHT FOLDER auction/attachments LINKS gavel_auction_house)
 gavel_library(gavel_auction_cards LIGHT FOLDER auction/cards auction/cards/restore
   LINKS gavel_auction_attachments gavel_web)
-gavel_library(gavel_auction NORMAL FOLDER auction/api auction/api/invoices auction/api/resources
+gavel_library(gavel_auction MIXED FOLDER auction/api auction/api/invoices auction/api/resources
   auction/api/mails
   auction/api/guests auction/api/seats
   auction/api/cards auction/api/codes LINKS gavel_auction_cards gavel_zones)
@@ -55,7 +55,7 @@ endforeach()
 list(TRANSFORM listed_services PREPEND gavel_)
 
 gavel_embed(gavel_documentation gavel::gateway ${CMAKE_CURRENT_SOURCE_DIR}/gateway docs/*)
-gavel_library(gavel_gateway NORMAL FOLDER gateway gateway/routes gateway/accounts gateway/stream
+gavel_library(gavel_gateway MIXED FOLDER gateway gateway/routes gateway/accounts gateway/stream
   gateway/health
   LINKS gavel_contract gavel_documentation PkgConfig::webp PkgConfig::turbojpeg)
 

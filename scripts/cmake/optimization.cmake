@@ -2,6 +2,7 @@
 #
 #   FULL    loops over the bytes of every request and event
 #   NORMAL  the other code that runs for each bid
+#   MIXED   handlers, of which bids pass only a few: LIGHT, but NORMAL with link-time optimization
 #   LIGHT   code that bids pass in batches or not at all, and the simulator of servers
 #   NONE    unit tests
 #
@@ -15,12 +16,14 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   list(APPEND options_NORMAL "SHELL:-mllvm -inline-threshold=50" "SHELL:-mllvm -inlinehint-threshold=50")
   list(APPEND options_LIGHT "SHELL:-mllvm -inline-threshold=20" "SHELL:-mllvm -inlinehint-threshold=20")
 endif()
+set(options_MIXED ${options_LIGHT})
 
-# Link-time optimization covers the code that runs for each bid. It would gain nothing on the LIGHT
-# objects, so they stay as they are, and the compiler's cache shares them with the usual build.
+# Link-time optimization covers the code that runs for each bid. The LIGHT objects stay as they are,
+# which shortens the link, and the compiler's cache shares them with the usual build.
 if(GAVEL_LTO AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND HAS_LLD)
   set(options_FULL -O2 -flto=thin)
   set(options_NORMAL ${options_FULL})
+  set(options_MIXED ${options_FULL})
   add_link_options(LINKER:--thinlto-jobs=all,--thinlto-cache-dir=${PROJECT_BINARY_DIR}/thinlto)
   # ar cannot index the symbols of such objects, and lld needs no index.
   set(CMAKE_CXX_CREATE_STATIC_LIBRARY "<CMAKE_COMMAND> -E rm -f <TARGET>" "<CMAKE_AR> qcS <TARGET> <OBJECTS>")
@@ -35,7 +38,7 @@ set(optimized_with_sanitizers gavel_base gavel_raft gavel_auction_rules gavel_au
 # Call it when the target has its links.
 function(gavel_optimize target degree)
   if(NOT DEFINED options_${degree})
-    message(FATAL_ERROR "${target}: the optimization is FULL, NORMAL, LIGHT or NONE, not ${degree}")
+    message(FATAL_ERROR "${target}: the optimization is FULL, NORMAL, MIXED, LIGHT or NONE, not ${degree}")
   endif()
   if(GAVEL_SANITIZE AND target IN_LIST optimized_with_sanitizers)
     set(degree LIGHT)
@@ -59,5 +62,6 @@ function(gavel_link_optimized_first program)
     get_target_property(degree ${library} GAVEL_OPTIMIZATION)
     list(APPEND objects_${degree} $<TARGET_OBJECTS:${library}>)
   endforeach()
-  target_link_options(${program} PRIVATE ${objects_FULL} ${objects_NORMAL} ${objects_LIGHT})
+  target_link_options(${program} PRIVATE
+    ${objects_FULL} ${objects_NORMAL} ${objects_MIXED} ${objects_LIGHT})
 endfunction()

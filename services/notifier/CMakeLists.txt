@@ -1,1 +1,1 @@
-gavel_library(gavel_notifier NORMAL FOLDER . LINKS gavel_contract gavel_web)
+gavel_library(gavel_notifier MIXED FOLDER . LINKS gavel_contract gavel_web)
