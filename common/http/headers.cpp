@@ -10,12 +10,6 @@ std::uint64_t bit_of(std::string_view name) {
     return std::uint64_t{1} << (name.size() * 7 + last) % 64;
 }
 
-// Many names begin with "Gavel-" or "Content-", so the last character is compared first.
-bool is_same_name(std::string_view a, std::string_view b) {
-    if (a.size() != b.size()) return false;
-    return a.empty() || (to_lower(a.back()) == to_lower(b.back()) && equal_ignoring_case(a, b));
-}
-
 // True if one of the eight bytes is below 0x20, or is 0x7f.
 bool has_control_character(const char* bytes) {
     constexpr std::uint64_t ones = 0x0101010101010101;
@@ -26,10 +20,11 @@ bool has_control_character(const char* bytes) {
 }
 
 bool is_derived(std::string_view name) {
-    return is_same_name(name, "Content-Length") || is_same_name(name, "Transfer-Encoding") ||
-           is_same_name(name, "Connection") || is_same_name(name, "Date") ||
-           is_same_name(name, "Host") || is_same_name(name, "X-Request-Id") ||
-           is_same_name(name, caller_header);
+    return equal_ignoring_case(name, "Content-Length") ||
+           equal_ignoring_case(name, "Transfer-Encoding") ||
+           equal_ignoring_case(name, "Connection") || equal_ignoring_case(name, "Date") ||
+           equal_ignoring_case(name, "Host") || equal_ignoring_case(name, "X-Request-Id") ||
+           equal_ignoring_case(name, caller_header);
 }
 
 }  // namespace
@@ -106,14 +101,14 @@ void Headers::set(std::string_view name, std::string_view value) {
 void Headers::remove(std::string_view name) {
     if (!may_have(name)) return;
     for (Iterator field = begin(); field != end();) {
-        field = is_same_name((*field).first, name) ? erase(*field) : ++field;
+        field = equal_ignoring_case((*field).first, name) ? erase(*field) : ++field;
     }
 }
 
 void Headers::keep_only(std::span<const std::string_view> names) {
     for (Iterator field = begin(); field != end();) {
         const auto is_its_name = [own = (*field).first](std::string_view name) {
-            return is_same_name(own, name);
+            return equal_ignoring_case(own, name);
         };
         field = std::any_of(names.begin(), names.end(), is_its_name) ? ++field : erase(*field);
     }
@@ -122,7 +117,7 @@ void Headers::keep_only(std::span<const std::string_view> names) {
 std::optional<std::string_view> Headers::find(std::string_view name) const {
     if (!may_have(name)) return std::nullopt;
     for (const Field field : *this) {
-        if (is_same_name(field.first, name)) return field.second;
+        if (equal_ignoring_case(field.first, name)) return field.second;
     }
     return std::nullopt;
 }
@@ -130,7 +125,7 @@ std::optional<std::string_view> Headers::find(std::string_view name) const {
 bool Headers::has_token(std::string_view name, std::string_view token) const {
     if (!may_have(name)) return false;
     for (const Field field : *this) {
-        if (!is_same_name(field.first, name)) continue;
+        if (!equal_ignoring_case(field.first, name)) continue;
         if (field.second == token && !token.empty()) return true;
         std::string_view rest = field.second;
         while (!rest.empty()) {
