@@ -5,7 +5,6 @@
 
 #include <array>
 #include <cerrno>
-#include <span>
 
 namespace gavel {
 namespace {
@@ -15,17 +14,6 @@ constexpr std::size_t kept_pieces = 16;  // capacity of an empty queue
 
 bool would_block() {
     return errno == EAGAIN || errno == EWOULDBLOCK;
-}
-
-// Most queues have one piece. With send(), the kernel need not copy a header and a list for it.
-ssize_t send_pieces(int socket, std::span<iovec> pieces) {
-    if (pieces.size() == 1) {
-        return ::send(socket, pieces[0].iov_base, pieces[0].iov_len, MSG_NOSIGNAL);
-    }
-    msghdr message{};
-    message.msg_iov = pieces.data();
-    message.msg_iovlen = pieces.size();
-    return ::sendmsg(socket, &message, MSG_NOSIGNAL);
 }
 
 }  // namespace
@@ -47,7 +35,10 @@ OutputQueue::Progress OutputQueue::send_to(int socket) {
             vectors[count] = {const_cast<char*>(pieces_[piece]->data()) + skip,
                               pieces_[piece]->size() - skip};
         }
-        const auto sent = send_pieces(socket, {vectors.data(), count});
+        msghdr message{};
+        message.msg_iov = vectors.data();
+        message.msg_iovlen = count;
+        const auto sent = ::sendmsg(socket, &message, MSG_NOSIGNAL);
         if (sent < 0) {
             if (errno == EINTR) continue;
             return would_block() ? Progress::blocked : Progress::broken;
