@@ -427,10 +427,7 @@ ServiceClient& Process::cluster_client(const std::string& service,
                                        const std::vector<ServiceURL>& urls) {
     std::vector<ClusterServiceClient::Node> nodes;
     for (const auto& url : urls) {
-        // Requests that wait for a locked auction must not hold back the commit that unlocks it.
-        auto client = std::make_unique<BatchingServiceClient>(loop_, connect(url),
-                                                              limits::max_pooled_connections);
-        nodes.push_back({"http://" + url.authority(), std::move(client)});
+        nodes.push_back({"http://" + url.authority(), connect(url)});
     }
     clients_.push_back(
         std::make_unique<ClusterServiceClient>(service, std::move(nodes), loop_, host_.random()));

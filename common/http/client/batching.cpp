@@ -339,7 +339,7 @@ void BatchingServiceClient::send(ServiceRequest request, Callback callback) {
 
 // Sends the waiting requests at the end of this turn of the loop.
 void BatchingServiceClient::schedule() {
-    if (scheduled_ || under_way_ >= max_under_way_) return;
+    if (scheduled_ || under_way_ >= limits::max_batches_under_way) return;
     scheduled_ = true;
     scheduler_.post(lifetime_.guard([this] {
         scheduled_ = false;
@@ -348,7 +348,7 @@ void BatchingServiceClient::schedule() {
 }
 
 void BatchingServiceClient::send_waiting() {
-    while (!waiting_.empty() && under_way_ < max_under_way_) {
+    while (!waiting_.empty() && under_way_ < limits::max_batches_under_way) {
         Batch batch = take_batch();
         if (batch.size() == 1) {
             send_alone(batch.front());

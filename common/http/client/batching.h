@@ -10,7 +10,6 @@
 
 #include "common/http/client/service_client.h"
 #include "common/http/json_request_handler.h"
-#include "common/limits.h"
 #include "common/runtime/deadlines.h"
 #include "common/runtime/lifetime.h"
 #include "common/runtime/scheduler.h"
@@ -60,7 +59,7 @@ class BatchHandler : public JSONRequestHandler {
 };
 
 // The caller's side: sends the POST requests of one event-loop turn as one batch, and further ones
-// when fewer than `max_under_way` are unanswered. A single request is sent as it is,
+// when fewer than limits::max_batches_under_way are unanswered. A single request is sent as it is,
 // without delay. GET requests, which may wait at the service, and large requests are never batched.
 //
 // A failure of the batch is the failure of each of its requests. Each request keeps its own time
@@ -68,12 +67,10 @@ class BatchHandler : public JSONRequestHandler {
 // service rejects are sent one by one. Loop thread only. Borrows the scheduler.
 class BatchingServiceClient : public ServiceClient {
   public:
-    BatchingServiceClient(Scheduler& scheduler, std::unique_ptr<ServiceClient> client,
-                          std::size_t max_under_way = limits::max_batches_under_way)
+    BatchingServiceClient(Scheduler& scheduler, std::unique_ptr<ServiceClient> client)
         : scheduler_(scheduler),
           deadlines_(std::make_shared<Deadlines>(scheduler)),
-          client_(std::move(client)),
-          max_under_way_(max_under_way) {}
+          client_(std::move(client)) {}
 
     void send(ServiceRequest request, Callback callback) override;
 
@@ -95,7 +92,6 @@ class BatchingServiceClient : public ServiceClient {
     Scheduler& scheduler_;
     std::shared_ptr<Deadlines> deadlines_;
     std::unique_ptr<ServiceClient> client_;
-    const std::size_t max_under_way_;
     std::deque<std::shared_ptr<Call>> waiting_;
     std::size_t under_way_ = 0;  // batches and single requests without a response
     bool scheduled_ = false;
