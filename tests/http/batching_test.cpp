@@ -327,6 +327,39 @@ TEST_CASE("a reference to a response that is no longer kept is a lost response")
     CHECK(f.results.back() == "/long failed 2");
 }
 
+TEST_CASE("a response that cannot be fetched is lost, since its request has taken effect") {
+    for (const auto failure : {ServiceFailure::unreachable, ServiceFailure::overloaded}) {
+        Fixture f;
+        f.post("/long");
+        f.post("/echo");
+        f.turn();
+        f.deliver();
+        f.network.fail(failure);
+        CHECK(f.results.back() == "/long failed 2");
+    }
+}
+
+TEST_CASE("the stream of a batch is closed when all its requests have timed out") {
+    Fixture f;
+    f.post("/a");
+    f.post("/b");
+    f.turn();
+    const std::int64_t timeout_ms = f.network.last().timeout_ms;
+    bool is_closed = false;
+    std::shared_ptr<StreamSink> reader;
+    Response silent;
+    silent.stream = [&](const std::shared_ptr<StreamSink>& sink) { reader = sink; };
+    f.scheduler.advance_ms(limits::batch_patience_ms);
+    f.network.answer(silent);
+    REQUIRE(static_cast<bool>(reader));
+    reader->on_close([&] { is_closed = true; });
+    f.scheduler.advance_ms(timeout_ms - 1);
+    CHECK(f.results.size() == 2);
+    CHECK_FALSE(is_closed);
+    f.scheduler.advance_ms(1);
+    CHECK(is_closed);
+}
+
 TEST_CASE("a slow request does not delay the others of its batch, nor the next batches") {
     Fixture f;
     for (std::size_t i = 0; i < limits::max_batches_under_way; ++i) {

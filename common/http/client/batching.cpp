@@ -418,9 +418,15 @@ void BatchingServiceClient::receive(Batch batch, ServiceResult result) {
         [this](const auto& call, ServiceResult one) { finish(call, std::move(one)); });
     const int status = result.ok() ? result.response.status : 0;
     if (status == 200) {
+        std::int64_t timeout_ms = 0;
+        for (const auto& call : batch) timeout_ms = std::max(timeout_ms, call->request.timeout_ms);
         const auto reader =
             std::make_shared<ResponseReader>(std::move(batch), std::move(finish_call));
         if (result.response.stream) {
+            // A machine that has lost its power never ends the stream.
+            scheduler_.call_after_ms(timeout_ms, [weak = std::weak_ptr(reader)] {
+                if (const auto late = weak.lock()) late->close(true);
+            });
             result.response.stream(reader);
         } else {
             reader->read(result.response.body);
@@ -452,8 +458,12 @@ void BatchingServiceClient::finish(const std::shared_ptr<Call>& call, ServiceRes
     request.timeout_ms = call->request.timeout_ms;
     request.takes_stream = call->request.takes_stream;
     client_->send(std::move(request), [call](ServiceResult fetched) {
-        const bool is_gone = fetched.ok() && fetched.response.status == 410;
-        call->finish(is_gone ? ServiceResult{ServiceFailure::lost, {}} : std::move(fetched));
+        // The request has taken effect, so no failure of the fetch may claim that it had none.
+        const bool is_lost =
+            fetched.failure == ServiceFailure::unreachable ||
+            fetched.failure == ServiceFailure::overloaded ||
+            (fetched.ok() && (fetched.response.status == 410 || fetched.response.status >= 500));
+        call->finish(is_lost ? ServiceResult{ServiceFailure::lost, {}} : std::move(fetched));
     });
 }
 
