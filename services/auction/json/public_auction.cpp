@@ -180,7 +180,9 @@ std::string settlement_summary(const Auction& auction) {
 std::string public_rules(const Auction& auction, const PublicClock& clock) {
     const auto time_of = [&](std::int64_t own_us) { return clock.at(auction.in_log_time(own_us)); };
     const AuctionRules& rules = auction.rule_state->rules;
+    constexpr std::size_t usual_bytes = 191;
     std::string out;
+    out.reserve(usual_bytes);
     JSONMembers members(out);
     members.text("format", to_string(rules.format));
     if (rules.currency) members.text("currency", rules.currency->code);
