@@ -156,10 +156,11 @@ std::string_view cookie_in(std::string_view cookies, std::string_view name) {
 }
 
 void append_field(std::string& out, std::string_view name, std::string_view value) {
-    out += "\r\n";
-    out += name;
-    out += ": ";
-    out += value;
+    const std::size_t begin = out.size();
+    out.resize(begin + name.size() + value.size() + 4);
+    char* place = std::copy_n("\r\n", 2, out.data() + begin);
+    place = std::copy_n(": ", 2, std::copy(name.begin(), name.end(), place));
+    std::copy(value.begin(), value.end(), place);
 }
 
 void append_fields(std::string& out, const Headers& headers) {

@@ -142,7 +142,8 @@ void RequestParser::parse_head(std::string_view head) {
     while (state_ == State::head) {
         const auto end = rest.find('\r');  // the head ends with an empty line
         const std::string_view line = rest.substr(0, end);
-        const bool is_bare = rest[end + 1] != '\n' || line.find('\n') != line.npos;
+        // parse_field() refuses a line feed within a header line.
+        const bool is_bare = rest[end + 1] != '\n' || (first && line.find('\n') != line.npos);
         rest.remove_prefix(end + 2);
         if (is_bare) {
             fail(400, "request header has a bare line break");
@@ -203,7 +204,8 @@ bool RequestParser::parse_field(std::string_view line) {
     std::string_view name;
     std::string_view value;
     if (!split_field(line, name, value)) {
-        fail(400, "request header is malformed");
+        const bool is_bare = line.find('\n') != std::string_view::npos;
+        fail(400, is_bare ? "request header has a bare line break" : "request header is malformed");
         return false;
     }
     if (headers_.size() >= limits::max_header_count) {
