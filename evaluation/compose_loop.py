@@ -48,7 +48,10 @@ def write_project(executable: str, folder: Path) -> None:
     stage = "FROM " + (ROOT / "Dockerfile").read_text(encoding="utf-8").rpartition("\nFROM ")[2]
     (folder / "Dockerfile").write_text(BUILT_EXECUTABLE.sub("gavel", stage), encoding="utf-8")
     subprocess.run(["strip", "-o", str(folder / "gavel"), executable], check=True)
-    shutil.copy(ROOT / "docker-compose.yml", folder)
+    # An older executable may lack a service, whose restarts would disturb the measurement.
+    project = (ROOT / "docker-compose.yml").read_text(encoding="utf-8")
+    (folder / "docker-compose.yml").write_text(
+        project.replace("restart: unless-stopped", 'restart: "no"'), encoding="utf-8")
     shutil.copytree(ROOT / PROXY, folder / PROXY)
 
 
