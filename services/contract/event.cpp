@@ -28,7 +28,7 @@ void append_rules(std::string& out, const Event& event) {
     };
     const bool described = event.has_description();
     if (!described && event.closing_time_us != 0) {
-        out += R"(,"closing_time":)"sv;
+        out += R"(,"closing_time":)";
         append_json_seconds(out, event.closing_time_us);
     }
     if (described && event.status == AuctionStatus::scheduled) out += R"(,"scheduled":true)";
@@ -88,12 +88,13 @@ std::string to_json_text(const Event& event) {
 }
 
 void append_json(std::string& text, const Event& event) {
+    text.reserve(text.size() + 160);
     text += R"({"index":)"sv;
     append_number(text, event.index);
     text += R"(,"n":)"sv;
     append_number(text, event.n);
     text += R"(,"type":")"sv;
-    text += type_names.at(static_cast<std::size_t>(event.type));
+    text += to_string(event.type);
     text += '"';
     const bool is_settlement = event.type == Event::Type::settled;
     if (event.type == Event::Type::edited) text += R"(,"edited":true)"sv;
