@@ -22,6 +22,8 @@ class AccessSteps(Steps):
         """It may not change the e-mail address."""
         address = "code@example.org"
         asked = self._do("POST", "/api/sign_in", {"email": address, "with_code": True})
+        if asked.json["link_only"]:  # as for three minutes after a restore
+            return
         code = re.findall(r"\b\d{8}\b", text_of(mail.mail_to(address)))[0]
         path, cookie = self._sign_in_with(challenge=asked.json["challenge"], code=code, name="Bea")
         self.writes.append(request("PATCH", path, {"email": "bea@example.org"}, cookie))
