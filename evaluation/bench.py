@@ -31,7 +31,7 @@ class Bench:
         self.rounds = arguments.rounds or (1 if self.quick else 3)
         self.seconds = arguments.seconds or (0.3 if self.quick else 5)
         self.build = arguments.build
-        self.program = str(self.build / "gavel")
+        self.program = str((arguments.executable or self.build / "gavel").resolve())
         self.data = arguments.data
         self.results = arguments.results or self.build / "evaluation"
         self.long_run_bids = arguments.long_run_bids
