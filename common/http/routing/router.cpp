@@ -42,13 +42,6 @@ class Segments {
     std::size_t count_ = 0;
 };
 
-// An order in which most comparisons need not read the texts.
-struct ShorterFirst {
-    bool operator()(std::string_view a, std::string_view b) const {
-        return a.size() != b.size() ? a.size() < b.size() : a < b;
-    }
-};
-
 bool is_parameter(std::string_view segment) {
     return segment.size() > 2 && segment.front() == '<' && segment.back() == '>';
 }
@@ -86,6 +79,12 @@ struct Router::Table {
         std::vector<std::size_t> parameters = {};  // indexes into `segments`
     };
     using Candidates = std::vector<const Row*>;
+    // An order in which most comparisons need not read the texts.
+    struct ShorterFirst {
+        bool operator()(std::string_view a, std::string_view b) const {
+            return a.size() != b.size() ? a.size() < b.size() : a < b;
+        }
+    };
     struct OfLength {
         // The keys point into Row::segments.
         std::map<std::string_view, Candidates, ShorterFirst> by_last_segment;
