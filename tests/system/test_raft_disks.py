@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 import unittest
 from pathlib import Path
@@ -42,6 +43,13 @@ class SlowFollowers(RaftTest):
         def snapshots_at() -> int:
             return min(node.status().get("snapshot_index", 0) for node in there)
 
+        def unsent_entries() -> int:
+            return max((status["last_index"] - peer["next_index"]
+                        for status in (node.status() for node in there)
+                        for peer in status.get("peers", []) if peer["id"] == slow.id), default=0)
+
+        # A paused node still receives the batches that were sent to it meanwhile.
+        wait_for(lambda: unsent_entries() > SNAPSHOT_ENTRIES // 2, 60, "the leader stops sending")
         for _ in range(3):
             before = snapshots_at()
             load.wait_progress(SNAPSHOT_ENTRIES)
@@ -156,7 +164,7 @@ class DamagedLogs(RaftTest):
         self.allow_fault(r"logged error: .*raft\.db", "the damage may be noticed late")
         cluster = self.cluster(3)
         load = self.load(cluster, Ledger())
-        load.wait_progress(300)
+        load.wait_progress(600)
         load.end()
         cluster.wait_equal_books()
         node = cluster.others(cluster.wait_leader())[0]
@@ -168,6 +176,8 @@ class DamagedLogs(RaftTest):
         detected = 0
         for part in range(1, 10):
             place = len(sound[log]) * part // 10
+            if part % 2:  # much of such a small file is padding
+                place = re.compile(rb"[^\0]{8}").search(sound[log], place).start()
             with self.subTest(f"byte {place} of {len(sound[log])}"):
                 changed = bytearray(sound[log])
                 for i in range(8):
