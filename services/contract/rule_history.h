@@ -53,25 +53,12 @@ class RuleHistory {
     State after(std::uint32_t bid_count) const {
         if (is_last(bid_count)) return last_;
         State state;
-        records_.read_up_to(bid_count - first_, [&state](ByteReader& in) {
-            const std::uint64_t start = in.varint();
-            const std::uint64_t replaced = in.varint();
-            state.members.replace(start, replaced, in.raw(in.varint()));
-            state.closing_time_us = in.step(state.closing_time_us);
-        });
+        state.closing_time_us = replay(bid_count, &state.members);
         return state;
     }
     // The closing time of after(), without building the text.
     std::int64_t closing_time_after(std::uint32_t bid_count) const {
-        if (is_last(bid_count)) return last_.closing_time_us;
-        std::int64_t time_us = 0;
-        records_.read_up_to(bid_count - first_, [&time_us](ByteReader& in) {
-            in.varint();  // the start of the changed text
-            in.varint();  // the length that it replaces
-            in.raw(in.varint());
-            time_us = in.step(time_us);
-        });
-        return time_us;
+        return is_last(bid_count) ? last_.closing_time_us : replay(bid_count, nullptr);
     }
     bool is_last(std::uint32_t bid_count) const {
         return bid_count - first_ + 1 == records_.size();
@@ -80,6 +67,19 @@ class RuleHistory {
 
   private:
     static constexpr std::size_t word = 8;  // so many bytes are compared at once
+
+    // Returns the closing time after this bid, and builds its `members` unless they are null.
+    std::int64_t replay(std::uint32_t bid_count, std::string* members) const {
+        std::int64_t time_us = 0;
+        records_.read_up_to(bid_count - first_, [&](ByteReader& in) {
+            const std::uint64_t start = in.varint();
+            const std::uint64_t replaced = in.varint();
+            const std::string_view changed = in.raw(in.varint());
+            if (members != nullptr) members->replace(start, replaced, changed);
+            time_us = in.step(time_us);
+        });
+        return time_us;
+    }
 
     static std::size_t common_start(std::string_view a, std::string_view b) {
         const std::size_t most = std::min(a.size(), b.size());
