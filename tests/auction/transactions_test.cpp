@@ -201,6 +201,28 @@ TEST_CASE("a transaction without a decision is overdue at its deadline") {
     CHECK(b.apply(bid(id, "ann", 60)).outcome.code == Code::accepted);
 }
 
+TEST_CASE("a snapshot keeps the deadline of a decided transaction") {
+    for (const Command& decision : {commit("t"), abort("t")}) {
+        TimedBook b;
+        b.apply(prepare_close("t", b.make("Lamp", 50)));
+        b.book = AuctionBook::deserialize(b.book.serialize());
+        b.apply(decision);
+        const AuctionBook stored = AuctionBook::deserialize(b.book.serialize());
+        CHECK(stored.transactions().find("t")->deadline_us == start_us + vote_time_us);
+    }
+}
+
+TEST_CASE("replicas have equal snapshots, although an older one lacked a transaction's deadline") {
+    TimedBook replayed;
+    replayed.rules_version = Command::rules_with_kept_deadlines - 1;
+    replayed.apply(prepare_close("t", replayed.make("Lamp", 50)));
+    replayed.apply(commit("t"));
+    TimedBook restored{.book = AuctionBook::deserialize(replayed.book.serialize())};
+    replayed.rules_version = format_version;
+    for (TimedBook* replica : {&replayed, &restored}) replica->make("Vase", 50);
+    CHECK(restored.book.serialize() == replayed.book.serialize());
+}
+
 TEST_CASE("transactions are listed the newest first, and commits until all have acknowledged") {
     TimedBook b;
     const auto id = b.make("Lamp", 50);

@@ -584,6 +584,7 @@ struct Command {
     static constexpr std::uint8_t rules_with_undone_payments = 32;
     static constexpr std::uint8_t rules_with_awaited_postage = 32;  // by a merge or a charge
     static constexpr std::uint8_t rules_with_kept_refund_marks = 31;
+    static constexpr std::uint8_t rules_with_kept_deadlines = 34;  // of decided transactions
 
     // The log's owner sets it to a version that all nodes know (AuctionHouse::rules_version()).
     std::uint8_t rules_version = current_rules_version;

@@ -38,7 +38,8 @@ namespace gavel::auction {
 //     available after the close; invoices of merges and charges wait for the postage
 // 33: seats, free tickets and a sale's capacity; purchases of several items; cards that a payment
 //     saves; limits from tickets; arrivals; mails with tickets, refunds and announcements
-inline constexpr std::uint8_t format_version = 33;
+// 34: the deadline of a decided transaction
+inline constexpr std::uint8_t format_version = 34;
 
 // Before this version, records and snapshots were numbered separately: records by the version of
 // the rules (command.h), snapshots by their Layout.

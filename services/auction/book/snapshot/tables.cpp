@@ -90,6 +90,7 @@ void fields(Is<TransactionTable::Details> auto& details, auto& codec) {
 void fields(Is<TransactionTable::Entry> auto& entry, auto& codec) {
     codec(entry.decided_us, entry.began_us, entry.fingerprint, entry.vote, entry.decided);
     if (codec.version >= Layout::with_transaction_details) codec(entry.details);
+    codec.numbered(field<1, 34>(entry.kept_deadline_us));
 }
 
 void TransactionTable::write(Encoder& out) const {
@@ -113,6 +114,7 @@ void TransactionTable::read(Decoder& in, std::int64_t now_us) {
             Entry entry;
             entry.state = state;
             in(entry);
+            entry.deadline_us = entry.kept_deadline_us;
             insert(transaction, std::move(entry));
         });
     }

@@ -191,6 +191,9 @@ void TransactionTable::take(const Command& command, const Outcome& vote, std::in
     }
     entry.prepare = command;
     entry.deadline_us = deadline_of(command, now_us);
+    if (command.rules_version >= Command::rules_with_kept_deadlines) {
+        entry.kept_deadline_us = entry.deadline_us;
+    }
     // A coordinator of release 0.1 may have decided to commit: see release_0_1::Transactions.
     if (prepare.began_us == 0) deadlines_.emplace(entry.deadline_us, prepare.transaction);
     prepared_.insert(prepare.transaction);

@@ -50,6 +50,9 @@ class TransactionTable {
         std::int64_t deadline_us = 0;   // log time; without a decision, it is aborted then
         std::optional<Command> prepare = std::nullopt;  // while it is prepared
         Details details = {};
+        // The deadline that snapshots keep after the decision. It is 0 for a prepare before
+        // rules_with_kept_deadlines, since a replica that began with a snapshot may not know it.
+        std::int64_t kept_deadline_us = 0;
     };
 
     // The first outcome of a prepare, commit or abort. `contradicts` when the transaction was
