@@ -7,7 +7,7 @@ import json
 import time
 
 from harness.accounts import ACCOUNTS, Person, cards, change, people, sign_in, with_token
-from harness.gavel_process import CLUSTER, OPERATOR, free_port
+from harness.gavel_process import OPERATOR, free_port
 from harness.mail_server import MailServer, link_in
 from harness.program import main
 from harness.system_test import SystemTest
@@ -325,13 +325,7 @@ class Secrets(HouseTest):
 class Crowd(HouseTest):
     def test_refused_bids_of_an_account_with_the_limit_0_stay_out_of_the_log(self):
         stranger, lots = self.one(limit=0), (self.lot(), self.lot(buy_now_price=90))
-
-        def settings():
-            return self.gavel.call("GET", "/settings", headers=CLUSTER, service="auction_service")
-
-        wait_for(lambda: b"timed-notice-numbers" in settings().body, 20,
-                 "the notifier has written the entry that follows its start")
-        before = self.gavel.log_index()
+        before = self.gavel.settled_log_index()
         for path, body in ((f"{lots[0]}/bid", {"amount": 60}), (f"{lots[1]}/bid", {"amount": 60}),
                            (f"{lots[0]}/bids/bulk", {"bids": [{"amount": 60}]}),
                            (f"{lots[1]}/buy_now", {})):

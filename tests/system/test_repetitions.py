@@ -56,7 +56,7 @@ class OneMachine(RepetitionTest):
         first = {path: self.send(path) for path in SECRETS}
         self.gavel.kill()
         self.gavel.start()
-        index = self.gavel.log_index()
+        index = self.gavel.settled_log_index()
         for path in SECRETS:
             with self.subTest(path):
                 self.assert_replay(self.send(path), first[path])

@@ -332,6 +332,15 @@ class Platform:
         answer = self.call("GET", "/auctions", headers=CLUSTER, service="auction_service")
         return int(answer.headers["gavel-index"])
 
+    def settled_log_index(self) -> int:
+        """For a test that expects no further entry: the notifier writes one after it is ready."""
+        def settings() -> bytes:
+            return self.call("GET", "/settings", headers=CLUSTER, service="auction_service").body
+
+        wait_for(lambda: b"timed-notice-numbers" in settings(), 20,
+                 "the notifier has written the entry that follows its first start")
+        return self.log_index()
+
     def explain(self) -> str:
         """For failed tests: the last log lines, and the folder of the data."""
         logs = "\n".join(process.last_log_lines() for process in self.processes.values())
