@@ -220,3 +220,10 @@ scenario('with reduced motion no animation runs', async (dashboard, gavel) => {
     0, ...document.getAnimations().map((animation) => animation.effect.getTiming().duration)));
   assert.ok(longest <= 1, `${longest} ms`);
 }, { media: { reducedMotion: 'reduce' } });
+
+scenario('with reduced motion the projector’s controls do not fade', async ({ page }) => {
+  await page.evaluate(() => { window.location.hash = '#/screen'; });
+  const duration = await page.locator('.screen-controls')
+    .evaluate((controls) => getComputedStyle(controls).transitionDuration);
+  assert.equal(duration, '0s');
+}, { media: { reducedMotion: 'reduce' } });

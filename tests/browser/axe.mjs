@@ -8,10 +8,18 @@ const AXE = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.
 export async function faultsOn(page, only = null) {
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(AXE);
   // The whole result is large, and Playwright is slow to copy it out of the page.
-  const violations = await page.evaluate((rules) => window.axe.run(document, {
-    runOnly: rules ?? ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
-    resultTypes: ['violations'], // collects no details of elements without one
-  }).then((result) => result.violations), only);
+  const violations = await page.evaluate(async (rules) => {
+    // An element that is fading has too little contrast.
+    const still = new CSSStyleSheet();
+    still.replaceSync('* { transition: none !important; animation-duration: 0s !important; }');
+    document.adoptedStyleSheets.push(still);
+    const result = await window.axe.run(document, {
+      runOnly: rules ?? ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
+      resultTypes: ['violations'], // collects no details of elements without one
+    });
+    document.adoptedStyleSheets = document.adoptedStyleSheets.filter((one) => one !== still);
+    return result.violations;
+  }, only);
   return violations.filter(({ impact }) => ['serious', 'critical'].includes(impact))
     .map(({ id, help, nodes }) => `${id}: ${help}: ${nodes.map(({ html }) => html).join('\n')}`);
 }
