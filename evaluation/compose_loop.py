@@ -25,7 +25,7 @@ from typing import Callable
 import servers
 from bench import TOOL_LIMIT_S, Bench, Result, median, table
 from real_bids import house
-from servers import Server, ServerError
+from servers import Server, ServerError, wait_for
 
 ROOT = Path(__file__).resolve().parent.parent
 BUILT_EXECUTABLE = re.compile(r"--from=build \S+")
@@ -79,17 +79,7 @@ class Installation:
         self.settings |= settings
         self.compose("down", "--volumes", "--timeout", "0")
         self.compose("up", "--detach")
-        wait_until(lambda: is_whole(self.url))
-
-
-def wait_until(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + servers.START_LIMIT_S
-    while time.monotonic() < deadline:
-        with contextlib.suppress(OSError):
-            if condition():
-                return
-        time.sleep(0.2)
-    raise ServerError("the containers do not serve")
+        wait_for(lambda: is_whole(self.url), "the containers serve")
 
 
 def is_whole(url: str) -> bool:
@@ -132,13 +122,13 @@ def pause_without_leader(installation: Installation) -> Result:
         kill.result()
     installation.compose("start", leader)
     time.sleep(SETTLE_S)
-    wait_until(lambda: is_whole(installation.url))
+    wait_for(lambda: is_whole(installation.url), "all nodes run")
     return {"value": 1000 * slowest_s}
 
 
 def prepare_loop(installation: Installation) -> Round:
     installation.start_empty({})
-    wait_until(lambda: loop(installation.url).returncode == 0)
+    wait_for(lambda: loop(installation.url).returncode == 0, "benchmark.py passes")
     return functools.partial(timed_loop, installation.url)
 
 

@@ -169,6 +169,17 @@ def feed_indexes(server: Server) -> list[int]:
     return [int(float(line.split()[-1])) for line in lines if line.startswith("gavel_feed_index{")]
 
 
+def wait_for(condition: Callable[[], bool], what: str) -> None:
+    """A request of the condition that fails counts as "not yet"."""
+    deadline = time.monotonic() + START_LIMIT_S
+    while time.monotonic() < deadline:
+        with contextlib.suppress(OSError):
+            if condition():
+                return
+        time.sleep(0.2)
+    raise ServerError(f"not within {START_LIMIT_S:.0f} s: {what}")
+
+
 def wait_for_followers(server: Server, limit_s: float) -> None:
     """Returns when all services of a Gavel in one process have the same events."""
     deadline = time.monotonic() + limit_s

@@ -26,7 +26,7 @@ import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 from aiosmtpd.controller import Controller
 
@@ -53,14 +53,6 @@ class Inboxes:
         mail: Any = email.message_from_bytes(self._mails[address].get(timeout=WAIT_S),
                                              policy=email.policy.default)
         return re.findall(r"\S+/#/in/\S+", mail.get_body(("plain",)).get_content())[0]
-
-
-def wait_for(condition: Callable[[], bool], what: str) -> None:
-    deadline = time.monotonic() + WAIT_S
-    while not condition():
-        if time.monotonic() > deadline:
-            raise servers.ServerError(f"not within {WAIT_S:.0f} s: {what}")
-        time.sleep(0.05)
 
 
 def start_machines(stack: contextlib.ExitStack, executable: str,
@@ -131,8 +123,8 @@ def measure_memory(machines: list[servers.Server], guests: int, people: int) -> 
     with ThreadPoolExecutor(WRITERS) as pool:
         list(pool.map(lambda first: add_people(machines[0], range(first, people, WRITERS)),
                       range(WRITERS)))
-    wait_for(lambda: all(people_of(machine) == guests + people for machine in machines),
-             "all machines have all people")
+    servers.wait_for(lambda: all(people_of(machine) == guests + people for machine in machines),
+                     "all machines have all people")
     added_mb = [resident_mb(machine) - before for machine, before in zip(machines, before_mb)]
     print(f"\n| machine | MB before | MB added by {people:,} people |\n|---|---:|---:|")
     for number, (before, added) in enumerate(zip(before_mb, added_mb), 1):
