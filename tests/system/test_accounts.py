@@ -40,7 +40,7 @@ class AccountsTest(SystemTest):
     def assert_refused(self, action: str, auction: str, body: Mapping[str, Any],
                        headers: Mapping[str, str], status: int, code: str) -> None:
         """Sends the write to every port. All refuse it, and the log does not grow."""
-        before = self.gavel.settled_log_index()
+        before = self.gavel.log_index()
         for port in public_ports(action):
             with self.subTest(action, port=port):
                 self.assert_refusal(port, write(self.gavel, port, action, auction, body, headers),
@@ -103,7 +103,7 @@ class Attacks:
             self.assert_refused("bid", auction, {"bidder": "ann", "amount": 1}, headers, 401, code)
 
     def test_signing_in_with_unknown_links_does_not_fill_the_log(self):
-        before = self.gavel.settled_log_index()
+        before = self.gavel.log_index()
         for port in ("gateway", "frontend"):
             answer = self.gavel.call("POST", "/api/sign_in", {"link": "A" * 22}, service=port)
             self.assertEqual((answer.status, answer.code), (410, "link_used"))
@@ -145,7 +145,7 @@ class Attacks:
         [ann] = people(self.gavel, 1, limit=10)
         token = with_token(self.gavel, ann)
         own, auction = f"/api/accounts/{ann.number}", self.auction()
-        before = self.gavel.settled_log_index()
+        before = self.gavel.log_index()
         for method, path, body in (
                 ("POST", "/api/accounts", {"count": 1, "role": "operator", "limit": None}),
                 ("PATCH", own, {"role": "operator"}), ("PATCH", own, {"limit": None}),
@@ -191,7 +191,7 @@ class InSeparateProcesses(Attacks, AccountsTest):
         [listed] = self.gavel.call("GET", "/api/tokens", headers=ann.headers).json["tokens"]
         self.assert_answer(self.gavel.call("DELETE", f"/api/tokens/{listed['id']}",
                                            headers=ann.headers), 204)
-        before = self.gavel.settled_log_index()
+        before = self.gavel.log_index()
         refused = call(other, "POST", path, {"amount": 70}, token.headers)
         self.assertEqual((refused.status, refused.code), (401, "unknown_credential"))
         self.assertEqual(self.gavel.log_index(), before, "the log does not grow")
@@ -257,7 +257,7 @@ class OpenMode(AccountsTest):
             owned = self.gavel.create(headers=sue.headers)["id"]
             free = self.gavel.create(retractions=True)["id"]
             self.assert_answer(self.gavel.bid(free, "ann", 60), 200)
-            before = self.gavel.settled_log_index()
+            before = self.gavel.log_index()
             for action, auction, body, status, code in (
                     ("close", owned, {}, 401, "no_credential"),
                     ("retract", free, {"bidder": "ann"}, 401, "no_credential"),

@@ -116,7 +116,7 @@ class Orders(ItemsTest):
     def test_refusals_of_an_account_without_a_limit_stay_out_of_the_log(self) -> None:
         appeal, lot = self.item(), self.open_lot(self.gala)
         [stranger] = people(self.gavel, 1, limit=0)
-        before = self.gavel.settled_log_index()
+        before = self.gavel.log_index()
         for key in {}, {"Idempotency-Key": "first"}:
             headers = {**stranger.headers, **key}
             refusal = self.ask("POST", appeal + "/orders", {"amount": 5}, 409, headers)

@@ -45,6 +45,9 @@ class LiveTest(InvoicesTest):
         headers = {**bidder.headers, "Idempotency-Key": "-".join(map(str, *body.items()))}
         return self.ask("POST", f"/auctions/{self.lot}/bid", body, status, headers)
 
+    def log_index(self) -> int:
+        return self.gavel.call("GET", "/api/auctions?level=linearizable").headers["gavel-index"]
+
 
 class Live(LiveTest):
     def test_older_clients_see_an_open_lot_whose_next_bid_is_the_ask(self) -> None:
@@ -111,10 +114,10 @@ class Live(LiveTest):
         self.act("floor", amount=100)
         self.assert_has(self.bid(self.ann, 409, amount=100), min_next_bid=110)
         self.act("sell")
-        index = self.gavel.settled_log_index()
+        index = self.log_index()
         self.assert_has(self.bid(self.ann, 409, amount=120), code="after_hammer")
         self.bid(self.bob, 409, max_amount=900)
-        self.assertEqual(self.gavel.log_index(), index)
+        self.assertEqual(self.log_index(), index)
         self.assertEqual(self.ask("GET", path)["late_bid"],
                          {"bidder": self.ann.name, "amount": 120})
         self.ask("GET", path, None, 403, self.bob.headers)

@@ -333,7 +333,8 @@ class Platform:
         return int(answer.headers["gavel-index"])
 
     def settled_log_index(self) -> int:
-        """For a test that expects no further entry: the notifier writes one after it is ready."""
+        """For a test that expects no further entry: the notifier writes one after it is ready.
+        REQUIRES: the platform sends mails; without them, that entry is not written."""
         def settings() -> bytes:
             return self.call("GET", "/settings", headers=CLUSTER, service="auction_service").body
 
