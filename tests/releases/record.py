@@ -49,7 +49,7 @@ from recording.installation import ADMIN, Installation, StoredPorts
 from recording.interface import metrics_of, whole_help
 from recording.scenario import KINDS, Scenario
 from recording.steps import DAY_S
-from recording.webhooks import messages_of, receivers
+from recording.webhooks import log_has_deliveries, messages_of, receivers
 
 from harness.fake_stripe import fake_stripe
 from harness.gavel_process import CLUSTER, OPERATOR
@@ -178,6 +178,8 @@ class Recorder:
             count += scenario.unlisted_notices
             wait_for(lambda: len(messages_of(working)) == count and failing.messages, 30,
                      f"the webhook has {count} messages")
+            if name == "joined":
+                wait_for(lambda: log_has_deliveries(gavel, working), 30, "the log has them, too")
             return scenario, messages_of(working)
 
     def _archive(self, gavel: Installation, name: str) -> list[Path]:

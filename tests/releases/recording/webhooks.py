@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import contextlib
+import json
 from typing import Iterator
 
+from harness.gavel_process import CLUSTER
 from harness.webhook_receiver import Receiver
 
 from .installation import Installation
@@ -26,3 +28,12 @@ def messages_of(receiver: Receiver) -> dict[str, str]:
     """The bodies by their ids."""
     return {message["headers"]["webhook-id"]: message["body"].decode()
             for message in list(receiver.messages)}
+
+
+def log_has_deliveries(gavel: Installation, receiver: Receiver) -> bool:
+    """Until the log has them, a new leader sends these messages again. The responses about a
+    killed cluster would then depend on which machine wins the election."""
+    last = max(json.loads(body)["position"] for body in messages_of(receiver).values())
+    settings = gavel.call("GET", "/settings", None, CLUSTER, "auction_service").json["settings"]
+    webhooks = (json.loads(one["value"]) for one in settings if one["name"].startswith("webhook"))
+    return any(one["url"] == receiver.url and one["done_index"] >= last for one in webhooks)
