@@ -263,11 +263,6 @@ class From05(Upgrade, RaftTest):
     new_fields = {"delivery": True, "capacity": 120, "pay_at_door": True,
                   "seat_question": {"text": "Meal", "choices": ["Fish", "Beans"]}}
 
-    def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
-        # Formats 27 to 30 and 32 have no field of a lot or a sale. SetupOfMachines and the next
-        # test cover their commands.
-        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > 30)
-
     def test_payments_go_on_beside_the_release_and_their_new_fields_wait_for_the_upgrade(self):
         cluster = self.unstarted_cluster(3, environment={"RAFT_ELECTION_TIMEOUT_MS": "2000-3000"})
         leader, _, old = cluster.nodes.values()
@@ -317,6 +312,14 @@ class From05(Upgrade, RaftTest):
         self.assertEqual(len(refund_messages()), 1)
         self.assertEqual(refund_messages(query=""), [], "a notifier of 0.5 cannot read this kind")
         cluster.wait_equal_books()
+
+
+class From06(Upgrade, RaftTest):
+    release = "0.6"
+    new_fields = {}
+
+    def test_a_newer_format_has_a_field_here_that_the_release_does_not_know(self):
+        self.assertEqual(bool(self.new_fields), format_of(EXECUTABLE) > format_of(self.previous))
 
 
 class SetupOfMachines(MachinesTest):
