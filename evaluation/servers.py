@@ -181,7 +181,8 @@ def wait_for(condition: Callable[[], bool], what: str) -> None:
 
 
 def wait_for_followers(server: Server, limit_s: float) -> None:
-    """Returns when all services of a Gavel in one process have the same events."""
+    """Returns when all services of a Gavel in one process have the same events. Unlike wait_for(),
+    it asks only once a second, because its requests fall into the count of instructions."""
     deadline = time.monotonic() + limit_s
     while len(set(feed_indexes(server))) != 1:
         if time.monotonic() > deadline:
