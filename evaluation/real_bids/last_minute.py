@@ -32,7 +32,7 @@ FULL, QUICK = Size(5_000, 1_000, 500, 60, 5, 1), Size(20, 10, 50, 1, 1, 0.3)
 # The planned ends, as parts of the time with bids. The last bids still have a sixth of the lots.
 FIRST_END, LAST_END = 0.5, 1.1
 SHOWN_LOTS = 20
-HANDSHAKE_S = 0.003  # allowed for opening a stream through a proxy
+HANDSHAKE_S = 0.007  # allowed for opening a stream through a proxy
 PATIENCE_S = 60.0  # for the next end of a lot, and for the next mail
 
 
