@@ -369,9 +369,12 @@ TEST_CASE("requests wait for a connection, and fail when the queue is full") {
     });
     REQUIRE(calling.thread.wait_until(
         [&] { return answered == 1; }));  // the service's name is resolved
+
+    ServiceRequest queued = get("/hello");  // its timeout includes the wait behind all others
+    queued.timeout_ms = std::chrono::milliseconds(testing::patience).count();
     calling.thread.on_loop([&] {
         for (std::size_t i = 0; i < most + 10; ++i) {
-            calling.client->send(get("/hello"), [&](const ServiceResult& result) {
+            calling.client->send(queued, [&](const ServiceResult& result) {
                 overloaded += result.failure == ServiceFailure::overloaded;
                 answered += result.ok();
             });
