@@ -65,19 +65,13 @@ bool begins_structure(std::string_view body) {
     return first != std::string_view::npos && (body[first] == '{' || body[first] == '[');
 }
 
-nlohmann::json parse_object(const std::string& body, Extent most) {
+// The result is discarded if the body is not JSON.
+nlohmann::json parse_body(const std::string& body, Extent most) {
     if (body.find_first_not_of(" \t\r\n") == std::string::npos) return nlohmann::json::object();
     // The parser would take a NUL for the end of the text.
-    if (body.find('\0') != std::string::npos) throw bad_request("request body is not valid JSON");
+    if (body.find('\0') != std::string::npos) return nlohmann::json::value_t::discarded;
     if (begins_structure(body)) check_extent(body, most);
-    nlohmann::json parsed;
-    try {
-        parsed = parse_json(body);
-    } catch (const nlohmann::json::exception&) {
-        throw bad_request("request body is not valid JSON");
-    }
-    if (!parsed.is_object()) throw bad_request("request body must be a JSON object");
-    return parsed;
+    return try_parse_json(body);
 }
 
 }  // namespace
@@ -173,8 +167,11 @@ const nlohmann::json& JSONRequest::object() const {
     if (!object_) {
         const Extent most =
             is_from_service_ ? Extent() : Extent{limits::max_json_values, limits::max_json_members};
-        object_ = std::make_shared<const nlohmann::json>(parse_object(body_, most));
+        object_ = std::make_shared<const nlohmann::json>(parse_body(body_, most));
     }
+    // A refused body is kept too, or each handler that the request passes would parse it again.
+    if (object_->is_discarded()) throw bad_request("request body is not valid JSON");
+    if (!object_->is_object()) throw bad_request("request body must be a JSON object");
     return *object_;
 }
 
