@@ -816,6 +816,11 @@ void Settings::read_secrets() {
     const std::string path = secrets_dir + "/cluster.token";
     std::ifstream file(path);
     if (std::getline(file, secrets.cluster) && !secrets.cluster.empty()) return;
+    if (std::error_code denied; !std::filesystem::exists(path, denied) && !denied) {
+        throw ConfigError(path +
+                          " does not exist; start the server first, run this command with its "
+                          "DATA_DIR, or set CLUSTER_TOKEN");
+    }
     throw ConfigError("cannot read the server's secret in " + path +
                       "; run this command as the server's user and with its DATA_DIR, or set "
                       "CLUSTER_TOKEN");

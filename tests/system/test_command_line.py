@@ -207,7 +207,8 @@ class Settings(CommandLineTest):
     def test_a_link_needs_the_secret_of_the_server(self):
         for data in (self.folder, self.folder / "absent"):
             ended = run_gavel("link", environment=self.settings(DATA_DIR=str(data)))
-            self.assert_refused(ended, str(data / "cluster.token"), "CLUSTER_TOKEN")
+            self.assert_refused(ended, str(data / "cluster.token"), "CLUSTER_TOKEN",
+                                "start the server first")
             self.assertFalse((data / "cluster.token").exists())
 
     def test_a_used_port_is_named(self):
