@@ -375,6 +375,14 @@ class BackupRun {
     bool has_exact_records_ = true;
 };
 
+std::string backup_lock_path(const std::string& folder) {
+    return folder + "/backup.lock";
+}
+
+bool can_write_backup_lock(const std::string& folder) {
+    return ::access(backup_lock_path(folder).c_str(), W_OK) == 0;
+}
+
 // Scheduled backups and their copies take the lock every few seconds, so a command must wait for
 // it.
 FileLock wait_for_backup_lock(const std::string& folder) {
@@ -385,8 +393,7 @@ FileLock wait_for_backup_lock(const std::string& folder) {
         try {
             return lock_backup(folder);
         } catch (const std::runtime_error&) {
-            const bool is_writable = ::access((folder + "/backup.lock").c_str(), W_OK) == 0;
-            if (attempt == attempts || !is_writable) throw;
+            if (attempt == attempts || !can_write_backup_lock(folder)) throw;
         }
         std::this_thread::sleep_for(pause);
     }
@@ -404,8 +411,12 @@ std::string run_backup(BackupOrigin& origin, const BackupOptions& options) {
 
 FileLock lock_backup(const std::string& folder) {
     try {
-        return FileLock(folder + "/backup.lock");
+        return FileLock(backup_lock_path(folder));
     } catch (const std::runtime_error&) {
+        if (!can_write_backup_lock(folder)) {
+            throw std::runtime_error("cannot write " + backup_lock_path(folder) +
+                                     "; check that the folder and its files belong to this user");
+        }
         throw std::runtime_error("another backup into " + folder + " is running");
     }
 }

@@ -46,6 +46,7 @@
 #include "services/contract/account.h"
 #include "services/gateway/accounts/credentials.h"
 #include "services/history/history_store.h"
+#include "services/runner/backups/backup_user.h"
 #include "services/runner/demo.h"
 #include "services/runner/gateway_client.h"
 #include "services/runner/house/saved_setup.h"
@@ -224,10 +225,9 @@ std::string backup(BackupOptions options, bool is_offline) {
     Settings settings = Settings::read(environment);
     options.setting_names = names_for_backup(environment);
     const DataFiles files = data_files(settings);
-    if (!is_offline) {
-        settings.read_secrets();
-        return back_up(settings.backup_source(), files, options);
-    }
+    if (!is_offline) settings.read_secrets();
+    become_user_for_backup(options.folder, files);
+    if (!is_offline) return back_up(settings.backup_source(), files, options);
     if (files.log.empty()) {
         throw ConfigError(
             "--offline works only if the log is a file: set SERVICE and AUCTION_LOG as on the "

@@ -22,6 +22,7 @@ from harness.system_test import SystemTest
 from harness.waiting import wait_for
 
 NO_MOUNTS = why_no_mounts()
+SERVER_USER = 65_534
 LEAN = {"Prefer": "return=minimal"}
 
 
@@ -75,6 +76,49 @@ class Backups(DataFolderTest):
 
     def files(self, name: str = "backup") -> dict[str, bytes]:
         return {path.name: path.read_bytes() for path in (self.folder / name).iterdir()}
+
+    def server_of_another_user(self) -> Platform:
+        """As with the package: the data and the empty folder `backup` belong to SERVER_USER."""
+        if os.geteuid() != 0:
+            self.skipTest("only root can change the owner of a file")
+        self.folder.chmod(0o755)
+        gavel = self.platform(data_dir=str(self.folder / "served"))
+        self.bid_often(gavel, 1)
+        (self.folder / "backup").mkdir()
+        for path in (self.folder / "backup", gavel.data_dir, *gavel.data_dir.rglob("*")):
+            os.chown(path, SERVER_USER, SERVER_USER)
+        return gavel
+
+    def owners(self, name: str) -> set[int]:
+        return {path.stat().st_uid for path in (self.folder / name).rglob("*")}
+
+    def test_root_backs_up_as_the_servers_user_into_a_folder_of_that_user(self):
+        gavel = self.server_of_another_user()
+        for name in ("backup", "backup", "backup/new/folder"):
+            self.assert_done(self.backup(gavel, name), "^saved ")
+            self.assertEqual(self.owners("backup"), {SERVER_USER})
+        gavel.stop()
+        self.assert_done(self.backup(gavel, "backup", "--offline"), "^saved ")
+        self.assertEqual(self.owners("backup"), {SERVER_USER})
+        self.assert_done(self.restore(self.folder / "data"), "^restored the backup of ")
+
+    def test_root_stays_root_where_the_servers_user_could_not_back_up(self):
+        gavel = self.server_of_another_user()
+        self.assert_done(self.backup(gavel, "begun_by_root"), "^saved ")
+        (self.folder / "private").mkdir(mode=0o700)
+        (self.folder / "private/unreachable").mkdir()
+        (self.folder / "of_a_third_user").mkdir()
+        for name, owner in (("begun_by_root", SERVER_USER), ("private/unreachable", SERVER_USER),
+                            ("of_a_third_user", SERVER_USER - 1)):
+            with self.subTest(name):
+                os.chown(self.folder / name, owner, owner)
+                self.assert_done(self.backup(gavel, name), "^saved ")
+                self.assertEqual(self.owners(name), {0})
+
+    def test_a_lock_that_cannot_be_written_is_not_taken_for_a_running_backup(self):
+        (self.folder / "backup").mkdir()
+        (self.folder / "backup/backup.lock").symlink_to(self.folder / "missing/lock")
+        self.assert_refused(self.backup(self.platform()), "cannot write .*backup.lock; check")
 
     def test_repeated_backups_add_what_is_new_and_few_files(self):
         gavel = self.platform()
