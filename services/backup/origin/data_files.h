@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 namespace gavel {
 
@@ -20,6 +21,10 @@ struct DataFiles {
     std::string history;
     // history::copy_posted_events(): only that service knows which of its tables a backup needs.
     std::function<void(const std::string& path, const std::string& copy)> copy_posted_events;
+
+    std::vector<std::string> paths() const {
+        return {log, events, people, images, accounts, history};
+    }
 
     bool copy_accounts(const std::string& copy) const;
     bool copy_history(const std::string& copy) const;

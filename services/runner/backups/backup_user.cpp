@@ -20,8 +20,7 @@ bool is_denied(const std::string& path, int mode) {
 }
 
 bool may_make_backup(const std::filesystem::path& folder, const DataFiles& files) {
-    for (const auto& path :
-         {files.log, files.events, files.people, files.images, files.accounts, files.history}) {
+    for (const auto& path : files.paths()) {
         if (is_denied(path, R_OK)) return false;
     }
     std::error_code missing;
