@@ -29,9 +29,9 @@ FileLock::FileLock(const std::string& path) : file_(open_lock(path)) {
         // The transaction has no writes, so the file stays empty.
         file_.execute("PRAGMA busy_timeout=0; PRAGMA journal_mode=OFF; BEGIN EXCLUSIVE");
     } catch (const StorageError&) {
-        throw std::runtime_error(path +
-                                 " is locked: another process is using this data; stop it, "
-                                 "or choose another DATA_DIR");
+        throw LockHeld(path +
+                       " is locked: another process is using this data; stop it, "
+                       "or choose another DATA_DIR");
     }
 }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <stdexcept>
 #include <string>
 
 #include "common/storage/checkpointer.h"
@@ -10,11 +11,16 @@
 
 namespace gavel {
 
+// Another process has the lock, so a later attempt can succeed.
+struct LockHeld : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
 // Prevents a second process from using the same data. The kernel releases the lock when the process
 // dies. The lock is an open SQLite transaction, so that it also works in the simulator's VFS.
 class FileLock {
   public:
-    // Throws std::runtime_error when another process has the lock or the file cannot be created.
+    // Throws LockHeld, or another std::runtime_error when the file cannot be opened or created.
     explicit FileLock(const std::string& path);
 
   private:

@@ -375,14 +375,6 @@ class BackupRun {
     bool has_exact_records_ = true;
 };
 
-std::string backup_lock_path(const std::string& folder) {
-    return folder + "/backup.lock";
-}
-
-bool can_write_backup_lock(const std::string& folder) {
-    return ::access(backup_lock_path(folder).c_str(), W_OK) == 0;
-}
-
 // Scheduled backups and their copies take the lock every few seconds, so a command must wait for
 // it.
 FileLock wait_for_backup_lock(const std::string& folder) {
@@ -392,8 +384,8 @@ FileLock wait_for_backup_lock(const std::string& folder) {
     for (int attempt = 1;; ++attempt) {
         try {
             return lock_backup(folder);
-        } catch (const std::runtime_error&) {
-            if (attempt == attempts || !can_write_backup_lock(folder)) throw;
+        } catch (const LockHeld&) {
+            if (attempt == attempts) throw;
         }
         std::this_thread::sleep_for(pause);
     }
@@ -411,13 +403,9 @@ std::string run_backup(BackupOrigin& origin, const BackupOptions& options) {
 
 FileLock lock_backup(const std::string& folder) {
     try {
-        return FileLock(backup_lock_path(folder));
-    } catch (const std::runtime_error&) {
-        if (!can_write_backup_lock(folder)) {
-            throw std::runtime_error("cannot write " + backup_lock_path(folder) +
-                                     "; check that the folder and its files belong to this user");
-        }
-        throw std::runtime_error("another backup into " + folder + " is running");
+        return FileLock(folder + "/backup.lock");
+    } catch (const LockHeld&) {
+        throw LockHeld("another backup into " + folder + " is running");
     }
 }
 

@@ -54,7 +54,7 @@ std::string back_up(const BackupSource& source, const DataFiles& files,
 // The same from the files of a stopped machine, which stay as they are. It cannot prune.
 std::string back_up_offline(const DataFiles& files, const BackupOptions& options);
 
-// While the result exists, no other backup changes the folder. Throws if one is running.
+// While the result exists, no other backup changes the folder. Throws LockHeld if one is running.
 FileLock lock_backup(const std::string& folder);
 
 // Checks that everything in a backup can be restored. Needs no server, and changes nothing.

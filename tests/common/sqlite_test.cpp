@@ -213,5 +213,24 @@ TEST_CASE("a transaction that is not committed is rolled back") {
     CHECK(count_rows(database) == 2);
 }
 
+TEST_CASE("a lock that is held and one that cannot be created throw different errors") {
+    const TemporaryDirectory folder;
+    const auto attempt = [&folder](const std::string& name) -> std::string {
+        try {
+            const FileLock lock(folder.file(name));
+            return "taken";
+        } catch (const LockHeld&) {
+            return "held";
+        } catch (const std::runtime_error&) {
+            return "failed";
+        }
+    };
+    std::optional<FileLock> first(FileLock(folder.file("lock")));
+    CHECK(attempt("lock") == "held");
+    first.reset();
+    CHECK(attempt("lock") == "taken");
+    CHECK(attempt("missing/lock") == "failed");
+}
+
 }  // namespace
 }  // namespace gavel

@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <stdexcept>
 #include <utility>
 
 #include "common/base/crypto.h"
@@ -52,13 +51,10 @@ struct OffSiteSchedule::CopyJob {
         }
         // BackupSchedule checks the operator's folder.
         result.is_checked = checks || !is_own_folder;
-        bool has_lock = false;
         try {
             const FileLock unchanged = lock_backup(wanted.folder);
-            has_lock = true;
             repository->copy(wanted, cancelled);
-        } catch (const std::runtime_error&) {
-            if (has_lock) throw;
+        } catch (const LockHeld&) {
             // The owner's `gavel backup` came first. The copy stays due, and its next backup waits.
             result.is_postponed = true;
             return;

@@ -57,7 +57,7 @@ class VolumeRestoreRun {
         }
         if (!backup_dir_.empty()) {
             make_folder(backup_dir_);
-            backup_lock_.emplace(backup_dir_ + "/backup.lock");
+            backup_lock_.emplace(lock_backup(backup_dir_));
         }
     }
 

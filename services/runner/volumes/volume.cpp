@@ -43,8 +43,7 @@ std::unique_ptr<FileLock> lock_volume(const std::string& folder, const std::stri
     for (int attempt = 0; attempt < attempts; ++attempt) {
         try {
             return std::make_unique<FileLock>(folder + '/' + database + ".lock");
-        } catch (const std::runtime_error&) {
-            if (!std::filesystem::exists(folder + '/' + database + ".lock")) throw;
+        } catch (const LockHeld&) {
             std::this_thread::sleep_for(pause);
         }
     }
