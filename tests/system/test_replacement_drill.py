@@ -228,7 +228,8 @@ class ReplacementDrill(MachinesTest):
         self.lose(*machines)
         for backup in (*backups, self.folder / "shared"):
             restored = self.unstarted_machine()
-            self.run_command(restored, "restore", backup)
+            # Without the wait, each trial repeats the mails whose delivery its backup lacks.
+            self.run_command(restored, "restore", backup, "--wait")
             self.check_all_is_at(restored.start())
             restored.stop()
 
