@@ -128,6 +128,8 @@ test('a new server finishes the sale of a lost one', async (t) => {
     await operator.request('POST', '/api/setup/backup', {});
     await eventually(async () => {
       const { off_site: copy } = await operator.request('GET', '/api/setup');
+      // Until the requested copy ends, the other fields can describe one from the same second.
+      assert.ok(!copy.is_running, JSON.stringify(copy));
       assert.ok(copy.last_good_at >= Math.floor(since) && copy.uncopied_seconds === 0,
         JSON.stringify(copy));
     }, LONG_MS);
