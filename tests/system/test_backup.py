@@ -118,7 +118,9 @@ class Backups(DataFolderTest):
     def test_a_lock_that_cannot_be_written_is_not_taken_for_a_running_backup(self):
         (self.folder / "backup").mkdir()
         (self.folder / "backup/backup.lock").symlink_to(self.folder / "missing/lock")
-        self.assert_refused(self.backup(self.platform()), "cannot write .*backup.lock.*; check")
+        self.assert_refused(
+            self.backup(self.platform()),
+            "cannot write .*backup.lock: open failed: unable to open database file; check")
 
     def test_repeated_backups_add_what_is_new_and_few_files(self):
         gavel = self.platform()
