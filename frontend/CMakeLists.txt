@@ -1,5 +1,4 @@
 # The executable has the dashboard as a bundle; scripts/cmake/bundle.cmake makes it.
-find_program(ESBUILD esbuild REQUIRED)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS static/*)
 set(bundler ${PROJECT_SOURCE_DIR}/scripts/cmake/bundle.cmake)
 set(embedding ${CMAKE_CURRENT_BINARY_DIR}/gavel_dashboard.cpp)
@@ -13,7 +12,6 @@ add_custom_command(OUTPUT ${embedding}
 gavel_embedding_library(gavel_dashboard ${embedding})
 
 # It also has the manual, which scripts/cmake/manual.cmake renders.
-find_program(CMARK_GFM cmark-gfm REQUIRED)
 file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/pictures/*
      manual/* ${PROJECT_SOURCE_DIR}/README.md)
 set(renderer ${PROJECT_SOURCE_DIR}/scripts/cmake/manual.cmake)

@@ -6,6 +6,7 @@ release_build=$root/build/release  # one set of objects for running and testing
 package_build=$root/build/package  # with link-time optimization
 clang_version=19                   # Debian 12 and 13 both have it
 cmake_version=3.25                 # the minimum in CMakeLists.txt
+compiler_megabytes=650             # the most that one compiler takes
 
 # Debian packages. COMMAND:PACKAGE is installed only if there is no COMMAND on the PATH.
 compiler_packages=("clang-$clang_version" "lld-$clang_version")
@@ -184,6 +185,32 @@ release_compiler() {
     echo "${CXX:-$(clang_compiler || echo c++)}"
 }
 
+# available_megabytes [ROOT]: prints the memory that the system has available, or the limit of this
+# container if that is less. Prints nothing if neither is known.
+available_megabytes() {
+    local kilobytes bytes file
+    {
+        kilobytes=$(sed --quiet 's/^MemAvailable: *\([0-9]*\) kB$/\1/p' "${1-}/proc/meminfo" 2>/dev/null) || true
+        [[ -z $kilobytes ]] || echo $((kilobytes / 1024))
+        for file in "${1-}"/sys/fs/cgroup/{memory.max,memory/memory.limit_in_bytes}; do
+            [[ -r $file ]] || continue
+            bytes=$(<"$file")
+            [[ ! $bytes =~ ^[0-9]+$ ]] || echo $((bytes / 1024 / 1024))
+        done
+    } | sort --numeric-sort | sed --quiet 1p
+}
+
+# parallel_jobs [ROOT]: prints how many compilers to run at a time. That is one for each processor, as far
+# as the memory allows. Tests give ROOT, a folder with their own proc and sys.
+parallel_jobs() {
+    local megabytes jobs
+    megabytes=$(available_megabytes "${1-}") jobs=$(nproc)
+    if [[ -n $megabytes ]] && ((megabytes / compiler_megabytes < jobs)); then
+        jobs=$((megabytes / compiler_megabytes))
+    fi
+    echo $((jobs > 0 ? jobs : 1))
+}
+
 # is_configured FOLDER NAME VALUE: true if this variable of CMake has this value there.
 is_configured() {
     [[ $(sed --quiet "s/^$2:[A-Z]*=//p" "$1/CMakeCache.txt" 2>/dev/null) == "$3" ]]
@@ -197,8 +224,6 @@ configure_build() {
     options=(-DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_COMPILER:FILEPATH=$compiler")
     # When CMake notices another compiler by itself, it forgets the options of this call.
     is_configured "$build" CMAKE_CXX_COMPILER "$compiler" || options+=(--fresh)
-    # The modules of test_packages belong to this Python, which need not be the first on the PATH.
-    [[ ! -x /usr/bin/python3 ]] || options+=(-DPython3_EXECUTABLE=/usr/bin/python3)
     options+=("-DGAVEL_WERROR=$([[ -n ${CI-} ]] && echo ON || echo OFF)")
     output=$(cmake -S "$root" -B "$build" -G Ninja "${options[@]}" "$@" 2>&1) || {
         echo "$output" >&2

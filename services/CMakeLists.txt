@@ -1,6 +1,5 @@
 gavel_embed(gavel_mail_texts gavel::mail_files ${CMAKE_CURRENT_SOURCE_DIR}/contract/texts *.json)
 # The OpenAPI document, and the names of its operations, are generated from the parts in contract/api.
-find_package(Python3 COMPONENTS Interpreter REQUIRED)
 block()
   set(generator ${PROJECT_SOURCE_DIR}/scripts/api_document.py)
   set(folder ${CMAKE_CURRENT_BINARY_DIR})

@@ -1,4 +1,9 @@
-add_library(doctest_main OBJECT main.cpp)
+include(tiers/tiers.cmake)
+
+if(NOT doctest_FOUND)  # the default target then leaves out the unit tests
+  add_library(doctest::doctest INTERFACE IMPORTED)
+endif()
+add_library(doctest_main OBJECT EXCLUDE_FROM_ALL main.cpp)
 target_link_libraries(doctest_main PRIVATE doctest::doctest)
 gavel_optimize(doctest_main NONE)
 
@@ -7,15 +12,18 @@ gavel_optimize(doctest_main NONE)
 # this sanitizer cover the threads of the other services.
 function(gavel_unit_test name)
   cmake_parse_arguments(ARG "CONCURRENT" "" "SOURCES;LINKS" ${ARGN})
-  gavel_program(${name} NONE SOURCES ${ARG_SOURCES} LINKS ${ARG_LINKS} doctest_main doctest::doctest)
-  set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)  # see unit_tests
+  gavel_program(${name} NONE UNIT_TEST SOURCES ${ARG_SOURCES}
+    LINKS ${ARG_LINKS} doctest_main doctest::doctest)
+  if(NOT doctest_FOUND)
+    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
   target_compile_definitions(${name} PRIVATE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
   # Tests that fill a large table take minutes with this sanitizer, and have no threads of their own.
   set(options)
   if(GAVEL_SANITIZE STREQUAL "thread")
     set(options --test-suite-exclude=slow)
   endif()
-  add_test(NAME ${name} COMMAND ${name} ${options})
+  gavel_test(${name} COMMAND ${name} ${options})
   add_dependencies(unit_tests ${name})
   set(labels unit)
   if(ARG_CONCURRENT)
@@ -27,8 +35,6 @@ endfunction()
 add_custom_target(unit_tests)
 add_custom_target(concurrent_tests)
 
-find_package(Python3 COMPONENTS Interpreter REQUIRED)
-
 # The campaign "package" gives the system tests another executable than that of this build.
 set(GAVEL_SYSTEM_EXECUTABLE "" CACHE STRING "The executable for the system tests, if not this build's")
 set(tested_gavel $<TARGET_FILE:gavel>)
@@ -36,14 +42,10 @@ if(GAVEL_SYSTEM_EXECUTABLE)
   set(tested_gavel ${GAVEL_SYSTEM_EXECUTABLE})
 endif()
 
-# CI puts Debian's node and npm first on the PATH, so CMake looks for them each time.
-find_program(NODE_PROGRAM NAMES node nodejs NO_CACHE)
-find_program(NPM_PROGRAM npm NO_CACHE)
-
 # A test that installs the npm packages of this folder, at its first run and after a change. Tests that need
 # them have it as their fixture.
 function(gavel_npm_packages name label)
-  add_test(NAME ${name}
+  gavel_test(${name}
     COMMAND sh -c "test node_modules/.package-lock.json -nt package-lock.json || \
                    '${NPM_PROGRAM}' ci --no-audit --no-fund"
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
@@ -52,7 +54,7 @@ endfunction()
 
 # Stands for a test that this machine cannot run.
 function(gavel_skipped_test name label reason)
-  add_test(NAME ${name} COMMAND sh -c "echo 'skipped: ${reason}'; exit 77")
+  gavel_test(${name} COMMAND sh -c "echo 'skipped: ${reason}'; exit 77")
   set_tests_properties(${name} PROPERTIES LABELS ${label} SKIP_RETURN_CODE 77)
 endfunction()
 
@@ -83,4 +85,3 @@ add_subdirectory(two_phase_commit)
 add_subdirectory(node)
 add_subdirectory(runner)
 add_subdirectory(releases)
-add_subdirectory(tiers)  # must be the last

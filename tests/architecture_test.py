@@ -52,7 +52,7 @@ BOOK = "services/auction/book/"
 CPP_SUFFIXES = {".h", ".cpp"}
 TEXT_SUFFIXES = CPP_SUFFIXES | {".cmake", ".css", ".html", ".js", ".json", ".md", ".mjs", ".py",
                                 ".sh", ".svg", ".toml", ".txt", ".yaml", ".yml"}
-TEXT_NAMES = {"Dockerfile", ".clang-format", ".clang-tidy", ".dockerignore", ".gitignore"}
+TEXT_NAMES = {"Dockerfile", ".clang-format", ".clang-tidy", ".clangd", ".dockerignore", ".gitignore"}
 
 MAX_LINE_CHARACTERS = 100
 PAGE_SUFFIXES = {".css", ".html", ".js"}  # of the dashboard

@@ -68,5 +68,11 @@ function(gavel_use_precompiled target level)
     endif()
   endforeach()
   add_dependencies(${target} precompiled_${layer}_${level})
-  target_compile_options(${target} PRIVATE "SHELL:-include-pch precompiled/${layer}_${level}.pch")
+  # The path is relative, so that clones share the compiler's cache. Ninja starts the compiler at the top
+  # of the build folder, and Make in the target's folder.
+  set(file precompiled/${layer}_${level}.pch)
+  if(NOT CMAKE_GENERATOR MATCHES Ninja)
+    file(RELATIVE_PATH file ${CMAKE_CURRENT_BINARY_DIR} ${PROJECT_BINARY_DIR}/${file})
+  endif()
+  target_compile_options(${target} PRIVATE "SHELL:-include-pch ${file}")
 endfunction()

@@ -1,14 +1,9 @@
 # Browser tests use the dashboard in Chromium.
-find_program(CHROMIUM NAMES chromium-headless-shell chromium chromium-browser google-chrome)
-if(NOT NPM_PROGRAM OR NOT CHROMIUM)
-  gavel_skipped_test(browser_test browser "it needs node, npm and chromium")
-  return()
-endif()
 gavel_npm_packages(browser_packages browser)
 
 # Further arguments are environment variables.
 function(gavel_browser_test name file)
-  add_test(NAME ${name} COMMAND ${NODE_PROGRAM} --test ${file}
+  gavel_test(${name} COMMAND ${NODE_PROGRAM} --test ${file}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set(environment GAVEL_BIN=$<TARGET_FILE:gavel> CHROMIUM_BIN=${CHROMIUM} ${ARGN})
   set_tests_properties(${name} PROPERTIES

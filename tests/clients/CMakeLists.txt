@@ -1,18 +1,12 @@
 # Linters and a generated client check the description of the API.
 # Stripe's package checks card payments.
-if(NOT NODE_PROGRAM OR NOT NPM_PROGRAM)
-  gavel_skipped_test(system_clients system "it needs node and npm")
-  gavel_skipped_test(system_cards system "it needs node and npm")
-  gavel_skipped_test(system_saved_cards system "it needs node and npm")
-  return()
-endif()
 gavel_npm_packages(client_packages system)
 
-add_test(NAME system_clients COMMAND ${NODE_PROGRAM} --test openapi.test.mjs
+gavel_test(system_clients COMMAND ${NODE_PROGRAM} --test openapi.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME system_cards COMMAND ${NODE_PROGRAM} --test cards.test.mjs
+gavel_test(system_cards COMMAND ${NODE_PROGRAM} --test cards.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME system_saved_cards COMMAND ${NODE_PROGRAM} --test saved_cards.test.mjs
+gavel_test(system_saved_cards COMMAND ${NODE_PROGRAM} --test saved_cards.test.mjs
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(system_clients system_cards system_saved_cards
   PROPERTIES LABELS system TIMEOUT 300 SKIP_RETURN_CODE 77

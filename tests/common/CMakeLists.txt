@@ -4,8 +4,7 @@ gavel_unit_test(common_test CONCURRENT
   SOURCES ${tests} ${PROJECT_SOURCE_DIR}/tests/support/power_loss_vfs.cpp
   LINKS gavel_contract gavel_storage gavel_runtime gavel_base gavel_log gavel_texts)
 
-find_package(Python3 COMPONENTS Interpreter REQUIRED)
-add_test(NAME architecture_test
+gavel_test(architecture_test
   COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/architecture_test.py
           ${PROJECT_SOURCE_DIR})
 set_tests_properties(architecture_test PROPERTIES LABELS unit TIMEOUT 120

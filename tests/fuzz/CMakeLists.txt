@@ -16,7 +16,7 @@ function(gavel_fuzz_target name)
   if(GAVEL_SANITIZE MATCHES "address")
     add_dependencies(unit_tests ${target})
     # The kept inputs come first. The search differs between runs, also with one seed.
-    add_test(NAME ${target}
+    gavel_test(${target}
       COMMAND ${target} -seed=1 -max_total_time=5 -print_final_stats=0 -verbosity=0
               -dict=${CMAKE_CURRENT_SOURCE_DIR}/${name}.dict
               ${CMAKE_CURRENT_BINARY_DIR}/${name}_found

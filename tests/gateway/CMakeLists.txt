@@ -10,6 +10,6 @@ gavel_unit_test(gateway_test
 target_compile_definitions(gateway_test PRIVATE
   GAVEL_CONTRACT_EXAMPLES="${PROJECT_SOURCE_DIR}/tests/contract/examples.json")
 
-add_test(NAME error_codes_test
+gavel_test(error_codes_test
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/error_codes_test.py)
 set_tests_properties(error_codes_test PROPERTIES LABELS unit TIMEOUT 60)

@@ -1,7 +1,7 @@
 # Data and responses of each release, and the tests of upgrades. README.md explains them.
 
 function(gavel_release_test name file)
-  add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${file} ${ARGN})
+  gavel_test(${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${file} ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS system TIMEOUT 600 SKIP_RETURN_CODE 77 ENVIRONMENT
     "GAVEL_BIN=${tested_gavel}")
 endfunction()

@@ -20,17 +20,28 @@ def test_files(folder):
                   if not {"node_modules", "harness"} & set(path.relative_to(ROOT).parts))
 
 
+def listed_tests(*options):
+    # In the build folder itself, a second ctest would replace the log of the running one.
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "CTestTestfile.cmake").write_text(f'subdirs("{BUILD}")')
+        listed = subprocess.check_output(["ctest", "--show-only=json-v1", *options], cwd=folder)
+    return [test | {one["name"]: one["value"] for one in test["properties"]}
+            for test in json.loads(listed)["tests"]]
+
+
 class Tiers(unittest.TestCase):
     maxDiff = None
 
     @classmethod
     def setUpClass(cls):
-        # In the build folder itself, a second ctest would replace the log of the running one.
-        with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "CTestTestfile.cmake").write_text(f'subdirs("{BUILD}")')
-            listed = subprocess.check_output(["ctest", "--show-only=json-v1"], cwd=folder)
-        cls.tests = [test | {one["name"]: one["value"] for one in test["properties"]}
-                     for test in json.loads(listed)["tests"]]
+        cls.tests = listed_tests("-C", "all")
+
+    def test_a_plain_ctest_runs_the_basic_tier_or_says_what_it_leaves_out(self):
+        plain = {test["name"] for test in listed_tests()}
+        basic = {test["name"] for test in self.tests if "basic" in test["LABELS"]}
+        self.assertEqual(plain - basic, set())
+        warned = "left_out.cmake" in (BUILD / "tests/CTestTestfile.cmake").read_text()
+        self.assertEqual(plain != basic, warned)
 
     def test_each_test_is_in_exactly_one_tier(self):
         self.assertEqual([test["name"] for test in self.tests

@@ -1,7 +1,7 @@
 # A simulation computes all the time, and has its own clock. So it leaves the processors to tests that
 # wait for something, which have time limits.
 function(gavel_simulation_test name program)
-  add_test(NAME ${name} COMMAND nice $<TARGET_FILE:${program}> ${ARGN})
+  gavel_test(${name} COMMAND nice $<TARGET_FILE:${program}> ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS simulation TIMEOUT 3000)
 endfunction()
 

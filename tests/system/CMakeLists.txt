@@ -48,7 +48,7 @@ foreach(name ${concurrent_tests} access access_control accounts backup bad_clien
   if(name IN_LIST concurrent_tests)
     list(APPEND labels concurrent)
   endif()
-  add_test(NAME system_${name}
+  gavel_test(system_${name}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
             ${cases_of_${name}})
   set_tests_properties(system_${name} PROPERTIES
@@ -64,7 +64,7 @@ endif()
 set(postgres_cases_of_recovery DamagedSnapshot InvoiceNumbers)
 set(postgres_cases_of_trace OneProcess)
 foreach(name contract large_sales live recovery notices rules sales trace)
-  add_test(NAME system_${name}_with_postgres
+  gavel_test(system_${name}_with_postgres
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
             ${postgres_cases_of_${name}})
   set_tests_properties(system_${name}_with_postgres PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
@@ -76,7 +76,7 @@ if(NOT GAVEL_SANITIZE)
   foreach(name access backup cluster_script evening mails off_site off_site_faults
                raft_crashes repetitions restore_wait scheduled_backups setup tls two_phase)
     set_property(TEST system_${name} APPEND PROPERTY ENVIRONMENT GAVEL_TEST_PART=main)
-    add_test(NAME system_${name}_extended
+    gavel_test(system_${name}_extended
       COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
     set_tests_properties(system_${name}_extended PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
       ENVIRONMENT "GAVEL_BIN=${tested_gavel};GAVEL_TEST_PART=extended")
@@ -94,7 +94,7 @@ set_tests_properties(system_invoice_sums PROPERTIES
 # The log of a house with years of auctions; also for evaluation/run_benchmarks.
 gavel_program(write_history LIGHT SOURCES write_history.cpp LINKS gavel_runner ${GAVEL_MALLOC})
 foreach(name archive damage)
-  add_test(NAME system_${name}
+  gavel_test(system_${name}
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(system_${name} PROPERTIES LABELS system TIMEOUT ${timeout_seconds}
     ENVIRONMENT "GAVEL_BIN=${tested_gavel};WRITE_HISTORY_BIN=$<TARGET_FILE:write_history>")

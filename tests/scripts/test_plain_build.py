@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+"""CMake's three usual commands pass in a bare Debian 12, with the packages that configuring names.
+
+    tests/scripts/test_plain_build.py [PlainBuild.test_with_gcc | PlainBuild.test_with_clang]
+
+It builds the last commit in a container, and exits with 77 if there is no Docker engine. The compiler's
+cache is in ~/.cache/gavel/plain_build, so only the first run compiles everything.
+"""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "gavel/plain_build"
+
+
+class PlainBuild(unittest.TestCase):
+    def start_container(self, compiler):
+        CACHE.mkdir(parents=True, exist_ok=True)
+        options = ["--volume", f"{CACHE}:/root/.cache/ccache", "--env", f"CXX={compiler}",
+                   "--env", "DEBIAN_FRONTEND=noninteractive", "--env", "GAVEL_TEST_SLOW"]
+        if certificates := os.environ.get("NODE_EXTRA_CA_CERTS"):  # for npm behind a proxy
+            options += ["--volume", f"{certificates}:/extra.crt:ro",
+                        "--env", "NODE_EXTRA_CA_CERTS=/extra.crt"]
+        self.container = subprocess.check_output(
+            ["docker", "run", "--detach", "--init", "--workdir", "/gavel", *options,
+             "debian:bookworm-slim", "sleep", "4h"], text=True).strip()
+        self.addCleanup(subprocess.run, ["docker", "rm", "--force", self.container])
+        with tempfile.TemporaryDirectory() as clone:
+            subprocess.run(["git", "clone", "--quiet", ROOT, clone], check=True)
+            subprocess.run(["docker", "cp", f"{clone}/.", f"{self.container}:/gavel"], check=True)
+
+    def shell(self, command, status=0):
+        """Runs a command in the container, shows its output, and returns it."""
+        print(f"$ {command}", flush=True)
+        lines = []
+        with subprocess.Popen(["docker", "exec", self.container, "bash", "-ec", command], text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+            for line in process.stdout:
+                print(line, end="", flush=True)
+                lines.append(line)
+        self.assertEqual(process.returncode, status, command)
+        return "".join(lines)
+
+    def build_and_test(self, package, compiler):
+        self.start_container(compiler)
+        self.shell("apt-get update -qq; apt-get install -qq --no-install-recommends "
+                   f"{package} make cmake ccache >/dev/null")
+        advice = self.shell("cmake -S . -B build", status=1)
+        [install] = re.findall(r"apt-get install .*", advice)
+        self.shell(f"{install} -qq >/dev/null")
+
+        self.assertNotIn("Warning", self.shell("cmake -S . -B build"))
+        self.shell("cmake --build build -j2")
+        results = self.shell("ctest --test-dir build --output-on-failure")
+        self.assertNotIn("did not run", results)
+        table = self.shell("sed -n '/^\\[basic]/,/^\\[full]/p' tests/tiers/tiers.txt | grep -c '^[a-z]'")
+        self.assertIn(f"0 tests failed out of {table.strip()}\n", results)
+
+    def test_with_gcc(self):
+        self.build_and_test("g++", "g++")
+
+    def test_with_clang(self):
+        self.build_and_test("clang", "clang++")
+
+
+if __name__ == "__main__":
+    if not shutil.which("docker") or subprocess.run(["docker", "info"], capture_output=True).returncode:
+        print("skipped: no Docker engine answers `docker info`")
+        sys.exit(77)
+    unittest.main()
