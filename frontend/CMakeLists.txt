@@ -13,7 +13,7 @@ gavel_embedding_library(gavel_dashboard ${embedding})
 
 # It also has the manual, which scripts/cmake/manual.cmake renders.
 file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/pictures/*
-     manual/* ${PROJECT_SOURCE_DIR}/README.md)
+     manual/*)
 set(renderer ${PROJECT_SOURCE_DIR}/scripts/cmake/manual.cmake)
 set(embedding ${CMAKE_CURRENT_BINARY_DIR}/gavel_manual.cpp)
 file(CONFIGURE OUTPUT pages.txt CONTENT "${pages}")

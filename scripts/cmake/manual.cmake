@@ -25,7 +25,8 @@ endfunction()
 function(render source name)
   execute_process(COMMAND ${CMARK_GFM} --extension table ${source}
     OUTPUT_VARIABLE BODY COMMAND_ERROR_IS_FATAL ANY)
-  string(REGEX REPLACE "href=\"(docs/)?([A-Za-z-]+)\\.md" "href=\"\\2.html" BODY "${BODY}")
+  string(REGEX REPLACE "href=\"([A-Za-z-]+)\\.md" "href=\"\\1.html" BODY "${BODY}")
+  string(REPLACE "href=\"README.html" "href=\"index.html" BODY "${BODY}")
   # The source files are not in the executable, so their names become plain text.
   string(REGEX REPLACE "<a href=\"\\.\\./[^\"]*\">(([^<]|</?code>)*)</a>" "\\1" BODY "${BODY}")
   # What can scroll must be reachable with the keyboard.
@@ -42,11 +43,7 @@ foreach(source IN LISTS sources)
   get_filename_component(name ${source} NAME_WE)
   render(${source} ${name})
 endforeach()
-# The README ends with the table of contents.
-file(READ ${ROOT}/README.md readme)
-string(REGEX MATCH "# The manual\n.*" index "${readme}")
-file(WRITE ${MANUAL}.md "${index}")
-render(${MANUAL}.md index)
+file(RENAME ${MANUAL}/README.html ${MANUAL}/index.html)  # the table of contents
 
 file(COPY ${ROOT}/frontend/manual/manual.css ${ROOT}/docs/pictures DESTINATION ${MANUAL}
      PATTERN dashboard.png EXCLUDE)  # only the README shows it

@@ -221,9 +221,16 @@ class Links(unittest.TestCase):
             page.write_text("# A `b`: c\n[x](#a-b-c) [x](a.md#d) [x](b.md)\n```sh\n# d\n```\n")
             self.assertEqual(broken_links(page), ["a.md#d", "b.md"])
 
-    def test_the_readme_lists_every_page(self) -> None:
-        pages = {str(path.relative_to(ROOT)) for path in (ROOT / "docs").glob("*.md")}
-        self.assertEqual(pages - set(links((ROOT / "README.md").read_text())), set())
+    def test_the_index_lists_every_page(self) -> None:
+        pages = {path.name for path in (ROOT / "docs").glob("*.md")}
+        self.assertEqual(pages - set(links((ROOT / "docs/README.md").read_text())), {"README.md"})
+
+    def test_the_code_in_the_readme_is_that_of_the_bidding_service(self) -> None:
+        [code] = [block["text"] for block in BLOCK.finditer((ROOT / "README.md").read_text())
+                  if block["language"] == "cpp"]
+        source = (ROOT / "services/bidding/bidding_service.cpp").read_text()
+        for part in code.split("\n\n"):
+            self.assertIn(" ".join(part.split()), " ".join(source.split()))
 
 
 class Help(unittest.TestCase):
